@@ -50,10 +50,10 @@ export function judgeEndpoint(
     return [];
   }
   const { detail, ready, master, isOnHost } = outage;
-  const workers = evidence.nodes.items.filter(({ isMaster }) => !isMaster).map(({ name }) => name);
+  const workers = new Set(evidence.nodes.items.filter(({ isMaster }) => !isMaster).map(({ name }) => name));
   // Kubespray's nodes have proxies of their own, and need the endpoint only to join.
   const isUsed =
-    listCutOff(evidence).length > 0 || findSilentNodes(evidence).some(({ name }) => workers.includes(name));
+    listCutOff(evidence).length > 0 || findSilentNodes(evidence).some(({ name }) => workers.has(name));
   const isOwnOldAddress = master !== undefined && master === findOwnNodeName(evidence) && !isOnHost;
   const { title, next, commands = [] } = findCause(outage, evidence);
   const names = formatNames(ready.map(({ endpoint }) => endpoint));

@@ -9,7 +9,7 @@ import type { KubernetesEvidence, ObjectName, PodEvidence, WorkloadEvidence } fr
 import { formatNames } from '../finding.js';
 import { isThisNode } from '../host-commands.js';
 import { findComponent, findOwnNodeName, hasJustStarted } from '../host-state.js';
-import { findJoiningNodes, findPlannedAbsences, findReturnedNodes } from '../node-lifecycle.js';
+import { findJoiningNodes, findPlannedAbsences, findReturnedNodes, isLeaving } from '../node-lifecycle.js';
 import { explainLostLease, isControllerSilent } from './controllers.js';
 import { blameNetworkPods, isFailingNetworkPod, startingStatus } from './network-pods.js';
 import { findSilentNodes, judgeNodes } from './nodes.js';
@@ -28,7 +28,8 @@ export const systemPodsRule = defineRule('system-pods', 'nodes', codes, judgeSys
 
 /** Reports pods of Kubernetes itself that crash, wait or are missing. Pods on a silent node are reported with their node. */
 function judgeSystemPods(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
-  const silent = new Set(findSilentNodes(evidence).map(({ name }) => name));
+  const absent = findPlannedAbsences(evidence);
+  const silent = new Set(findSilentNodes(evidence).flatMap(({ name }) => (absent.has(name) ? [] : name)));
   const unhealthy = evidence.pods.items.filter(
     (pod) => !silent.has(pod.node) && !isRestarting(pod, evidence),
   );
@@ -74,7 +75,11 @@ const joinMs = 10 * minuteMs;
 const isWaiting = ({ status }: PodEvidence): boolean =>
   startingStatus.test(status) || status === 'Running' || status === 'Unknown';
 
-/** Leaves out the pods of a node that is down on purpose, and the pods that still start after a join or a reboot. */
+/** True for a pod of a Deployment that has no healthy pod. The cluster lacks that service, whatever the reason. */
+const isLastReplica = ({ name, healthyReplicas }: PodEvidence): boolean =>
+  healthyReplicas === 0 && /-[a-f0-9]{6,10}-[a-z0-9]{5}$/u.test(name);
+
+/** Leaves out the pods whose state follows from a node that joins, reboots or leaves on purpose. */
 function omitChangingNodes(
   pods: readonly PodEvidence[],
   evidence: KubernetesEvidence,
@@ -83,7 +88,13 @@ function omitChangingNodes(
   const [joining, returned] = [findJoiningNodes(evidence, joinMs), findReturnedNodes(evidence, restartMs)];
   const isStarting = (pod: PodEvidence) =>
     isWaiting(pod) && (returned.has(pod.node) || (joining.has(pod.node) && pod.isOfDaemonSet));
-  return pods.filter((pod) => !absent.has(pod.node) && !isStarting(pod));
+  const leaving = new Set(evidence.nodes.items.filter(isLeaving).map(({ name }) => name));
+  // The other pods of a draining node still need its network, so a crash counts.
+  const isStopping = (pod: PodEvidence) =>
+    leaving.has(pod.node) && pod.isOfDaemonSet && (isWaiting(pod) || pod.status === 'Terminating');
+  return pods.filter((pod) =>
+    absent.has(pod.node) ? isLastReplica(pod) : !isStarting(pod) && !isStopping(pod),
+  );
 }
 
 /**
@@ -223,14 +234,16 @@ function judgeSystemWorkloads(evidence: KubernetesEvidence): readonly Verdict<Co
 const hasProblem = (verdicts: readonly Verdict[]): boolean =>
   verdicts.some(({ severity }) => isProblem(severity));
 
-/** A StatefulSet waits for a pod that is not ready, and a node under pressure evicts the pods of a DaemonSet. */
-function isExplained({ kind, namespace, name, failure }: WorkloadEvidence, evidence: KubernetesEvidence) {
+/** A StatefulSet waits for a pod that is not ready. A node evicts a DaemonSet's pods under pressure or at shutdown. */
+function isExplained(workload: WorkloadEvidence, evidence: KubernetesEvidence) {
+  const { kind, namespace, name, failure, desired, existing } = workload;
   if (failure !== undefined) {
     return failure.message.includes('failed calling webhook') && hasProblem(judgeWebhooks(evidence));
   }
   return (
     evidence.pods.items.some((pod) => pod.namespace === namespace && pod.name.startsWith(`${name}-`)) ||
-    (kind === 'DaemonSet' && hasProblem(judgeNodes(evidence)))
+    (kind === 'DaemonSet' &&
+      (desired - existing <= findPlannedAbsences(evidence).size || hasProblem(judgeNodes(evidence))))
   );
 }
 

@@ -12,6 +12,7 @@ import {
   nowMs,
   pod,
   timeBefore,
+  workload,
 } from '../../../support/kubernetes/objects.js';
 
 const findProblems = async (...objects: readonly FakeObject[]) =>
@@ -71,4 +72,30 @@ test('a DaemonSet may start slowly on a joining node, but not forever, and not i
     'system-pod-pending',
   ]);
   assert.deepEqual(await listCodes(join('worker-1', 4), daemon(crashing('agent'))), ['system-pod-failing']);
+});
+
+test('a node that is being removed excuses its pods, but not the last replica of a Deployment', async () => {
+  const spec = { taints: [{ key: 'ToBeDeletedByClusterAutoscaler', effect: 'NoSchedule' }] };
+  const draining = { ...node('worker-1'), spec };
+  const down = {
+    ...node('worker-1', { status: 'Unknown', lastTransitionTime: timeBefore(4 * minuteMs) }),
+    spec,
+  };
+  const unready = unreadyFor(4 * minuteMs);
+  const short = workload('DaemonSet', 'logs', { currentNumberScheduled: 1 });
+  assert.deepEqual(await listCodes(draining, daemon(unready)), []);
+  assert.deepEqual(await listCodes(draining, daemon(crashing('agent'))), ['system-pod-failing']);
+  assert.deepEqual(
+    await listCodes(
+      down,
+      daemon(unready),
+      short,
+      pod('nginx-proxy-worker-1', unready, 'worker-1'),
+      pod('coredns-7d4b9c8f5b-bbbbb', unready, 'worker-1'),
+    ),
+    [],
+  );
+  assert.deepEqual(await listCodes(down, pod('coredns-7d4b9c8f5b-x2x7k', unready, 'worker-1')), [
+    'system-pod-not-ready',
+  ]);
 });
