@@ -75,12 +75,12 @@ const readTaints = (node: KubeMap): readonly Taint[] =>
 
 export const nodeFields = [
   'metadata.creationTimestamp',
-  'metadata.labels',
+  'metadata.labels.node-role',
   'metadata.deletionTimestamp',
   'spec.taints',
   'spec.unschedulable',
-  'status.conditions',
-  'status.addresses',
+  ...['type', 'status', 'reason', 'message', 'lastTransitionTime'].map((name) => `status.conditions.${name}`),
+  'status.addresses.address',
   'status.nodeInfo.kubeletVersion',
 ];
 

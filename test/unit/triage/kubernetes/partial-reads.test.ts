@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { describeValue } from '../../../../source/kubernetes/codec/describe.js';
+import { selectFields } from '../../../../source/kubernetes/codec/field-selection.js';
 import type { KubernetesEvidence } from '../../../../source/triage/kubernetes/evidence.js';
 import { buildKubernetesChain, judgeKubernetes } from '../../../../source/triage/kubernetes/judge.js';
+import { nodeFields, readNode } from '../../../../source/triage/kubernetes/object-evidence.js';
 import { isProblem } from '../../../../source/triage/severity.js';
 import { type FakeObject, lookAtFake } from '../../../support/kubernetes/fake-kubernetes.js';
 import { kubeadmConfig } from '../../../support/kubernetes/installed-objects.js';
 import { kubernetesWith, nowMs, webhook } from '../../../support/kubernetes/objects.js';
+import { encodeNode } from '../../../support/kubernetes/stored-nodes.js';
 
 const probe = (objects: readonly FakeObject[], isRefused?: (key: string) => boolean) =>
   lookAtFake(kubernetesWith([...kubeadmConfig('kind: ClusterConfiguration'), ...objects]), nowMs, isRefused);
@@ -56,4 +60,15 @@ test('a dead conversion webhook is found behind a thousand other CRDs', async ()
   const findings = judgeKubernetes(await probe([...others, last]));
   assert.ok(findings.some(({ rule, severity }) => rule === 'webhooks' && isProblem(severity)));
   assert.ok(!findings.some(({ rule }) => rule === 'reading'));
+});
+
+test('the selected fields of a master, a cordoned node and a dead node say as much as the whole object', () => {
+  for (const value of [0, 7, 17].map(encodeNode)) {
+    const [part, whole] = [selectFields(nodeFields), undefined].map((selection) => {
+      const described = describeValue(value, selection);
+      assert.ok(described.kind === 'object');
+      return readNode(described.tree, { key: '', namespace: '', name: 'node', revision: 1, value });
+    });
+    assert.deepEqual(part, whole);
+  }
 });
