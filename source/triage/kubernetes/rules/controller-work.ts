@@ -64,7 +64,8 @@ export const listUnstartedPods = (evidence: KubernetesEvidence): readonly Pendin
  */
 function abridgeSandboxError(message: string): string {
   const inner = findInnermostClause(message);
-  const [part] = /failed to get sandbox image "[^"]+"|plugin type="[^"]+" failed/u.exec(message) ?? [];
+  const [part] =
+    /failed to (?:get sandbox|pull) image "[^"]+"|plugin type="[^"]+" failed/u.exec(message) ?? [];
   return part === undefined || inner.includes(part) ? inner : `${part}: … ${inner}`;
 }
 

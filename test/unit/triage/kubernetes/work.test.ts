@@ -125,6 +125,8 @@ test('the error of a sandbox is cut to its image or plugin, and its innermost cl
   const lookup = 'lookup registry.k8s.io on 127.0.0.53:53: no such host';
   const pull = await failSandbox(`${image}: failed to pull image "pause:3.6": dial tcp: ${lookup}`);
   assert.equal(pull.cause, `${image}: … ${lookup}`);
+  const plain = 'failed to pull image "pause:3.6"';
+  assert.equal((await failSandbox(`${plain}: dial tcp: ${lookup}`)).cause, `${plain}: … ${lookup}`);
   const denial = 'error getting ClusterInformation: connection is unauthorized: Unauthorized';
   const calico = await failSandbox(`${networkFailure}: plugin type="calico" failed (add): ${denial}`);
   assert.equal(calico.cause, `plugin type="calico" failed: … ${denial}`);
