@@ -103,7 +103,7 @@ export function requireNoEtcd(path: string): void {
   const holder = findLockHolder(path);
   if (holder !== undefined) {
     throw new OfflineError(
-      `process ${holder} has ${path} open, so an etcd is running on it: take a snapshot of that etcd with etcdscope snapshot save, and open that`,
+      `process ${holder} has ${path} open, so an etcd is running on it: take a snapshot of that etcd with etcdscope snapshot save, and open that. If you cannot log in, stop the member first and read its files`,
     );
   }
 }
