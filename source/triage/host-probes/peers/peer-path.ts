@@ -1,14 +1,12 @@
 /** Follows the path to each peer step by step: name, route, TCP and TLS. It tells a network fault from a lost member. */
 
-import { errorCode } from '../../../../node-core/shared/disk-error.js';
-import { connectVerified, type VerifiedOptions } from '../../../../node-core/shared/trust/handshake.js';
 import { type HostAndPort, parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { connectPort } from '../../../host/network/connect-port.js';
-import { isRepeatedProbe, noteFailure, noteGap, scaleTimeout } from '../../../host/probe-budget.js';
+import { isRepeatedProbe, noteFailure, noteGap } from '../../../host/probe-budget.js';
 import { findDownMember, isListComplete } from '../../etcd/down-member.js';
 import type { ClusterEvidence } from '../../etcd/evidence.js';
 import { findMemberOnHost, sharesUrl } from '../../etcd/host.js';
@@ -29,6 +27,7 @@ import {
   readPeerCluster,
   readPeerTls,
   requestPeerCluster,
+  tryHandshake,
 } from './peer-port.js';
 import { findOtherScheme } from './peer-scheme.js';
 import { findPeerProxy } from './proxy-variables.js';
@@ -286,26 +285,7 @@ async function findPacketLoss(address: HostAndPort, { tls }: PeerOptions): Promi
   // The last handshake rules out a process that was frozen only during the request.
   const isLossy =
     address.secure &&
-    (await tryHandshake(address, unsupported)).startsWith('ERR_SSL') &&
-    (await tryHandshake(address, tls)) === 'timeout';
+    (await tryHandshake(address, unsupported, timeoutMs)).startsWith('ERR_SSL') &&
+    (await tryHandshake(address, tls, timeoutMs)) === 'timeout';
   return isLossy ? { step: 'tls' } : undefined;
-}
-
-function tryHandshake({ host, port }: HostAndPort, options: VerifiedOptions): Promise<string> {
-  return new Promise<string>((resolve) => {
-    const socket = connectVerified({ ...options, host, port });
-    const startMs = performance.now();
-    const timer = setTimeout(() => finish('timeout'), scaleTimeout(timeoutMs));
-    const finish = (outcome: string): void => {
-      clearTimeout(timer);
-      socket.destroy();
-      resolve(outcome);
-    };
-    socket.once('verified', () => finish('done'));
-    socket.on('error', (error) => {
-      const code = errorCode(error) ?? 'failed';
-      finish(code === 'ECONNRESET' && performance.now() - startMs > timeoutMs ? 'timeout' : code);
-    });
-    // A key that does not fit its certificate is thrown at once.
-  }).catch(() => 'failed');
 }

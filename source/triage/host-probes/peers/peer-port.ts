@@ -5,8 +5,10 @@
 
 import { isIP } from 'node:net';
 import { decodeMemberJson } from '../../../../node-core/formats/membership/member-json.js';
+import { errorCode } from '../../../../node-core/shared/disk-error.js';
+import { connectVerified, type VerifiedOptions } from '../../../../node-core/shared/trust/handshake.js';
 import { debugLog, msSince } from '../../../base/debug/debug-log.js';
-import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
+import { type HostAndPort, parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
@@ -156,4 +158,28 @@ async function get(
     isConnected: result.step === 'request',
     outcome: signal.aborted ? late : (result.code ?? 'failed'),
   };
+}
+
+/** Returns `done`, `timeout` or an error code. */
+export function tryHandshake(
+  { host, port }: HostAndPort,
+  options: VerifiedOptions,
+  timeoutMs: number,
+): Promise<string> {
+  return new Promise<string>((resolve) => {
+    const socket = connectVerified({ ...options, host, port });
+    const startMs = performance.now();
+    const timer = setTimeout(() => finish('timeout'), scaleTimeout(timeoutMs));
+    const finish = (outcome: string): void => {
+      clearTimeout(timer);
+      socket.destroy();
+      resolve(outcome);
+    };
+    socket.once('verified', () => finish('done'));
+    socket.on('error', (error) => {
+      const code = errorCode(error) ?? 'failed';
+      finish(code === 'ECONNRESET' && performance.now() - startMs > timeoutMs ? 'timeout' : code);
+    });
+    // A key that does not fit its certificate is thrown at once.
+  }).catch(() => 'failed');
 }
