@@ -24,10 +24,13 @@ export function sumCodes(calls: readonly (CallCounts & { readonly share?: number
 export const formatCodes = ([first, ...others]: readonly CodeRate[]): string =>
   `${first?.code ?? ''}${others.length > 0 ? ` +${others.length}` : ''}`;
 
-/** `failures 6.5/s Unauthenticated`, or undefined without failures. */
-export function describeFailures(loads: readonly (Load | undefined)[]): string | undefined {
+/** `failures 6.5/s Unauthenticated`, or undefined without failures. The first word is left out if the text exceeds `width`. */
+export function describeFailures(loads: readonly (Load | undefined)[], width: number): string | undefined {
   const codes = sumCodes(loads.flatMap((load) => [...(load?.calls?.values() ?? [])]));
-  return codes.length === 0
-    ? undefined
-    : `failures ${perSecond(sumOf(codes, ({ rate }) => rate))} ${formatCodes(codes)}`;
+  if (codes.length === 0) {
+    return undefined;
+  }
+  const figures = `${perSecond(sumOf(codes, ({ rate }) => rate))} ${formatCodes(codes)}`;
+  const labelled = `failures ${figures}`;
+  return labelled.length <= width ? labelled : figures;
 }

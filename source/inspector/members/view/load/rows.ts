@@ -60,10 +60,11 @@ export function loadRows(evidence: ClusterEvidence, member: MemberEvidence, size
     ({ figures }) => !figures || graphs.some(({ read }) => read(figures) === undefined),
   );
   const latest = samples.at(-1)?.figures;
-  const failures = describeFailures([latest]);
+  const explainedSigns = legendRow(marks.flat(), hasGap);
+  const failures = describeFailures([latest], size.columns - rowWidth(explainedSigns) - 2);
   const unnamed = omitted.filter((graph) => failures === undefined || graph !== failuresGraph);
   const legend = [
-    ...legendRow(marks.flat(), hasGap),
+    ...explainedSigns,
     ...(failures === undefined ? [] : [span(`  ${failures}`, 'warning')]),
     ...nameBusierMember(evidence, member),
   ];

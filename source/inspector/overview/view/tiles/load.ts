@@ -70,7 +70,7 @@ export function loadTile({ evidence, file }: OverviewState, room: ScreenRoom): T
     );
     return { key: label, rows, cursorRow: height - 1, link: tile.link };
   });
-  const note = describeFailures(measured.map(findLatest));
+  const note = describeFailures(measured.map(findLatest), room.columns - 2);
   return { ...tile, summary: describeScope(measured.length, members), items, note };
 }
 
