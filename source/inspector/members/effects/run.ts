@@ -8,6 +8,7 @@ import { addResults, type Probe, probes } from '../../../triage/collect/probe-li
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import { etcdJudge } from '../../../triage/etcd/judge.js';
 import { isMeasurable } from '../../../triage/etcd/measured-members.js';
+import { showsRefusals } from '../../../triage/etcd/refusals/lasting.js';
 import { LocalEvidence } from '../../../triage/host-probes/backups/local-evidence.js';
 import { StoreChecks } from '../../../triage/host-probes/backups/stores/store-checks.js';
 import { perSession } from '../../effects/per-session.js';
@@ -142,7 +143,11 @@ async function observe(
   // The first figures of the load need a second reading, which should not take twelve seconds.
   const lacksLoad = previous.members.some((member) => isMeasurable(member) && !member.loadSamples?.length);
   const deadline = wait(services, metricsTimeoutMs);
-  return metrics.addMetrics(evidence, { isNow, isLive: isLive || lacksLoad, deadline });
+  return metrics.addMetrics(evidence, {
+    isNow,
+    isLive: isLive || lacksLoad || showsRefusals(previous),
+    deadline,
+  });
 }
 
 /** Starts the probes that are due, and returns the runs that are still valid. */

@@ -1,7 +1,7 @@
 import { sumOf } from '../../../base/collections.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findMeasuredMembers, type MeasuredMember } from '../measured-members.js';
-import { type CallSample, countRefusals, isSameKind, type Refusal } from './count.js';
+import { type CallSample, countRefusals, isHarmful, isSameKind, type Refusal } from './count.js';
 
 /** One burst of refusals can fall into two steps. */
 const stepCount = 3;
@@ -12,7 +12,7 @@ const stepSeconds = [11, 5.5, 2.5];
 export function findLastingRefusals(evidence: ClusterEvidence): readonly Refusal[] {
   const measured = findMeasuredMembers(evidence);
   const found = stepSeconds.flatMap((seconds) => {
-    const byMember = measured.map((member) => takeSteps(member, seconds));
+    const byMember = measured.map((member) => takeSteps(member, seconds, stepCount));
     const steps = Array.from({ length: stepCount }, (_, at) =>
       countRefusals(byMember.flatMap((own) => own[at] ?? [])),
     );
@@ -25,12 +25,23 @@ export function findLastingRefusals(evidence: ClusterEvidence): readonly Refusal
     .toSorted((one, other) => other.refused / other.seconds - one.refused / one.seconds);
 }
 
+/** True if refusals are a warning, or become a warning if they last. */
+export const showsRefusals = (evidence: ClusterEvidence): boolean =>
+  findLastingRefusals(evidence).some(isHarmful) ||
+  countRefusals(findMeasuredMembers(evidence).flatMap((member) => takeSteps(member, 0, 1).flat())).some(
+    isHarmful,
+  );
+
 /** Divides a member's newest samples into steps. Returns none if too few samples follow its last gap. */
-function takeSteps({ member, name }: MeasuredMember, secondsMin: number): readonly (readonly CallSample[])[] {
+function takeSteps(
+  { member, name }: MeasuredMember,
+  secondsMin: number,
+  count: number,
+): readonly (readonly CallSample[])[] {
   const steps: CallSample[][] = [];
   let step: CallSample[] = [];
   for (const { figures } of member.loadSamples?.toReversed() ?? []) {
-    if (figures === undefined || steps.length === stepCount) {
+    if (figures === undefined || steps.length === count) {
       break;
     }
     step.push({ member: name, seconds: figures.seconds, calls: figures.calls, scale: figures.seconds });
@@ -39,5 +50,5 @@ function takeSteps({ member, name }: MeasuredMember, secondsMin: number): readon
       step = [];
     }
   }
-  return steps.length === stepCount ? steps : [];
+  return steps.length === count ? steps : [];
 }

@@ -181,3 +181,17 @@ test('a screen reader gets the figures without the bars', () =>
     assert.match(frame, /^failures 2\/s NotFound, commit p99 idle, memory 621 MB/mu);
     assert.doesNotMatch(frame, /[▁-█─○]/u);
   }));
+
+test('refusals become a warning within 26 s in any pane, and the warning ends with them', () =>
+  withLoad({ columns: 120 }, async (screen, client) => {
+    await screen.press('1');
+    const denied =
+      'grpc_server_handled_total{grpc_code="PermissionDenied",grpc_method="Put",grpc_type="unary"}';
+    for (let second = 2; second <= 26; second += 2) {
+      client.values[denied] = 10 * second;
+      await screen.advance(2_000);
+    }
+    assert.match(screen.frame, /▲.* refuse .* Put requests/u);
+    await screen.advance(16_000);
+    assert.doesNotMatch(screen.frame, /▲/u);
+  }));
