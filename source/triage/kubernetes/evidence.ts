@@ -479,6 +479,8 @@ export interface WorkloadEvidence extends ObjectName {
   readonly failure: CreateFailure | undefined;
   /** True if no controller has seen its last change. It then need not lack pods. */
   readonly isUnobserved?: true;
+  /** The revision of that change, if it may be later than `sinceMs`: a write to the `scale` subresource records no time. */
+  readonly undatedRevision?: number;
 }
 
 export interface ServiceName extends ObjectName {

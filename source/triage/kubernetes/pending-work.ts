@@ -35,12 +35,12 @@ export async function readPendingWork(
   const waiting = deployments.items
     .filter(({ isUnobserved }) => isUnobserved)
     .map(
-      ({ namespace, name, sinceMs }): WaitingObject => ({
+      ({ namespace, name, sinceMs, undatedRevision = 0 }): WaitingObject => ({
         step: 'observe',
         namespace,
         name,
         node: '',
-        sinceMs,
+        sinceMs: Math.max(sinceMs, findRenewalBefore(undatedRevision, evidence)),
       }),
     );
   const withoutSandbox: WaitingObject[] = [];
@@ -57,6 +57,12 @@ export async function readPendingWork(
     problem: pods.problem ?? deployments.problem,
   };
 }
+
+/** Dates a write by the last lease that was renewed before it. 0 once all leases were renewed again. */
+const findRenewalBefore = (revision: number, { systemLeases }: Heartbeats): number =>
+  systemLeases.items
+    .filter((lease) => lease.revision < revision)
+    .reduce((lastMs, { renewedAtMs }) => Math.max(lastMs, renewedAtMs || 0), 0);
 
 /** Returns the step that a pod in the phase Pending waits for. */
 export function readPodWork(

@@ -32,7 +32,7 @@ export const readWorkloads = (
 function readShortWorkload(
   kind: WorkloadEvidence['kind'],
 ): (object: KubeMap, stored: StoredObject) => readonly WorkloadEvidence[] {
-  return (object, { namespace, name }) => {
+  return (object, { namespace, name, revision }) => {
     const status = (field: string): number => numberAt(object, 'status', field);
     const [existing, desired] =
       kind === 'DaemonSet'
@@ -52,9 +52,9 @@ function readShortWorkload(
     const writes = listAt(object, 'metadata', 'managedFields').map((entry) => timeAt(entry, 'time'));
     const writtenMs = writes.filter(Number.isFinite).toSorted((a, b) => b - a)[0];
     const sinceMs = condition?.sinceMs ?? writtenMs ?? Number.NaN;
-    return [
-      { kind, namespace, name, existing, desired, sinceMs, failure, ...(isUnobserved && { isUnobserved }) },
-    ];
+    const workload = { kind, namespace, name, existing, desired, sinceMs, failure };
+    const undated = writes.some(Number.isNaN) && { undatedRevision: revision };
+    return [isUnobserved ? { ...workload, isUnobserved, ...undated } : workload];
   };
 }
 

@@ -302,3 +302,16 @@ test('a dead node does not hide a registry that is down', async () => {
     [...silentNode({}), ...apps.map((name) => deploymentPod(name, pulling))],
   );
 });
+
+test('a scaling has no time of its own, so the leases before it date it', async () => {
+  const managedFields = [{ manager: 'autoscaler', subresource: 'scale' }, { time: timeBefore(dayMs) }];
+  const scaled = {
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { name: 'web', namespace: 'shop', generation: 8, managedFields },
+    spec: { replicas: 3 },
+    status: { observedGeneration: 7, replicas: 2 },
+  };
+  await expectCodes([], [lease('kube-system', 'kube-scheduler', 1_000), scaled]);
+  await expectCodes(['deployments-not-observed'], [scaled]);
+});
