@@ -55,6 +55,8 @@ export type Trait =
   | 'independent'
   /** The finding is based only on totals since the member's start, so the fault may be over. */
   | 'statistic'
+  /** The program fails with an error that no expired certificate causes. */
+  | 'blames-no-certificate'
   /** The problem is not just a slow start after a manifest has changed, so waiting does not help. */
   | 'outlasts-start'
   /** Some requests fail, but no program stops. */

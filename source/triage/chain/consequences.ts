@@ -37,7 +37,9 @@ function follows(finding: Finding, headline: Finding): boolean {
   if (finding.code === 'api-server-bad-encryption-config' && headline.code === 'manifest-file-not-mounted') {
     return headline.program === 'kube-apiserver';
   }
-  const isUnaffected = hasTrait(finding, 'about-program') && hasTrait(headline, 'stops-no-program');
+  const isUnaffected =
+    (hasTrait(finding, 'about-program') && hasTrait(headline, 'stops-no-program')) ||
+    (hasTrait(finding, 'blames-no-certificate') && hasTrait(headline, 'about-dates'));
   if (isUnaffected || finding.link === 'membership' || hasTrait(finding, 'independent')) {
     return false;
   }

@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import { isProblem } from '../../../source/triage/severity.js';
-import { exampleFaults, manifests, masterWith, refused } from '../../support/kubernetes/example-faults.js';
+import {
+  apiServerLog,
+  exampleFaults,
+  manifests,
+  masterWith,
+  refused,
+} from '../../support/kubernetes/example-faults.js';
 import { type FakeKubernetes, lookAtFake } from '../../support/kubernetes/fake-kubernetes.js';
 import { newPod } from '../../support/kubernetes/installed-objects.js';
 import { kubernetesWith, lease, minuteMs, node, nowMs } from '../../support/kubernetes/objects.js';
@@ -38,6 +44,16 @@ test('an expired certificate explains a dead worker once the only API server is 
     (await listCodes(kubernetesWith(deadWorker, { host, observed, apiServers }))).at(-1);
   assert.equal(await findLast('10.0.0.1'), '→ node-not-reporting');
   assert.equal(await findLast('10.0.0.1', '10.0.0.2'), 'node-not-reporting');
+});
+
+test('an expired certificate does not explain an API server that exits with an error of its own', async () => {
+  const { host = assert.fail() } = exampleFaults['host-certificates'][0] ?? {};
+  const exitWith = async (error: string) => {
+    const files = masterWith(apiServerLog(`Error: ${error}`));
+    return (await listCodes(kubernetesWith([], { host, files, readiness: refused }))).at(-1);
+  };
+  assert.equal(await exitWith('loading audit policy file: failed decoding'), 'api-server-unhealthy');
+  assert.equal(await exitWith('context deadline exceeded'), '→ api-server-unhealthy');
 });
 
 test('an expired file of a member that serves hides neither a dead member nor a dead worker', async () => {

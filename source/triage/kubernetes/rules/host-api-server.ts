@@ -10,6 +10,7 @@ import {
 import { isPlain, isReadWhole } from '../../../keyspace/storage/kind-storage.js';
 import { type Advice, joinSteps } from '../../finding.js';
 import { adviseFirewall } from '../../host-probes/network/firewall.js';
+import type { Trait } from '../../traits.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { HostApiServer, KubernetesEvidence, LogCause, LoggedFault, Readiness } from '../evidence.js';
 import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';
@@ -194,10 +195,21 @@ export function judgeHostApiServer(evidence: KubernetesEvidence): readonly Kuber
         : 'requests that are routed to this API server fail, and one more failure may stop the control plane',
       evidence: wrong?.evidence ?? describeServer(server, fault),
       ...(wrong === undefined ? suggest(evidence, advice, fault) : { next: wrong.next }),
+      traits: listTraits(evidence),
       ...(kill && explainMemoryKill(kill, program, evidence)),
       ...(hasEnded && advice?.isRoot && { placeOf: 'static-pods' }),
     },
   ];
+}
+
+/** With an expired certificate, a handshake fails, or the API server gives up waiting for etcd. */
+function listTraits(evidence: KubernetesEvidence): readonly Trait[] {
+  const { log, memoryKill } = evidence.hostApiServer ?? {};
+  const mayBeHandshake = /x509|tls:|expired|connection|deadline|timed? ?out|PostStartHook/iu;
+  const hasOwnError = log?.fatal !== undefined && !mayBeHandshake.test(log.fatal.line);
+  return hasOwnError || memoryKill || findWrongEtcdServers(evidence)?.isPeerPort
+    ? ['blames-no-certificate']
+    : [];
 }
 
 /** An OOM kill is preferred to any log line as the cause, unless etcd is down: more memory would not help then. */
