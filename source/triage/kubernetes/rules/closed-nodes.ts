@@ -55,7 +55,10 @@ export function explainClosedNodes(
   if (reasons.length === 0 || !reasons.every((each) => each === cordonReason || isTaintReason(each))) {
     return undefined;
   }
-  const cordon = reasons.includes(cordonReason) ? explainCordon(nodes) : undefined;
+  // The removal of one worker among others does not explain a few pods that fit nowhere.
+  const hasOpenWorker = nodes.some(({ isMaster, isCordoned }) => !isMaster && !isCordoned);
+  const candidates = hasOpenWorker && !isWidespread ? nodes.filter((node) => !isLeaving(node)) : nodes;
+  const cordon = reasons.includes(cordonReason) ? explainCordon(candidates) : undefined;
   const hasOnlyMasters = nodes.length > 0 && nodes.every(({ isMaster }) => isMaster);
   // Workers may be tainted on purpose, and then a single workload lacks a toleration.
   const isClosed = hasOnlyMasters || (isWidespread && nodes.every((node) => listTaints(node).length > 0));
