@@ -13,6 +13,8 @@ import { type DraftContext, type Drafted, skipPlan } from './draft.js';
 
 /** The requests of a batch share the syncs of the WAL. A larger batch would delay each revocation after its check. */
 const batchSize = 32;
+/** etcd sorts all leases before it responds, and a pile may have millions. */
+const listTimeoutMs = 120_000;
 const namedTtlsMax = 3;
 
 /** A revocation stores nothing in the database, but it is an entry in the WAL. */
@@ -60,7 +62,7 @@ export async function draftKeylessRevocation(context: DraftContext): Promise<Dra
 }
 
 async function findKeylessLeases({ client, signal, onProgress }: DraftContext) {
-  const all = await listLeaseIds(client.lease, signal);
+  const all = await listLeaseIds(client.lease, signal, Math.max(client.commandTimeoutMs, listTimeoutMs));
   const found = { ids: [] as bigint[], countByTtl: new Map<number, number>(), withKeys: 0, unread: 0 };
   for (let from = 0; from < all.length; from += batchSize) {
     onProgress?.(`read ${formatNumber(from)} of ${formatCount(all.length, 'lease')}`);

@@ -111,9 +111,12 @@ async function describeLeases(
   keyBytes = 0,
 ): Promise<readonly string[]> {
   const usedBytes = measureUsedBytes(evidence);
-  const leases = await readFillingLeases(client.lease, { usedBytes, keyBytes }, signal);
-  const advice = leases && isMostlyUnused(leases) ? ': etcdscope lease revoke --without-keys does' : '';
-  return leases === undefined ? [] : [`${describeLeaseSpace(leases, usedBytes)}${advice}.`];
+  const leases = await readFillingLeases(client, { usedBytes, keyBytes }, signal);
+  if (leases === undefined || leases instanceof Error) {
+    return [];
+  }
+  const advice = isMostlyUnused(leases) ? ': etcdscope lease revoke --without-keys does' : '';
+  return [`${describeLeaseSpace(leases, usedBytes)}${advice}.`];
 }
 
 export async function chooseSnapshot(

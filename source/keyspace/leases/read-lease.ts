@@ -68,8 +68,9 @@ export async function readLeases(
 export async function listLeaseIds(
   api: LeaseApi,
   signal: AbortSignal | undefined,
+  timeoutMs?: number,
 ): Promise<readonly bigint[]> {
-  const { leases } = await api.list({ signal });
+  const { leases } = await api.list({ signal, ...(timeoutMs && { timeoutMs }) });
   return leases.map(({ id }) => id).sort((one, other) => (one < other ? -1 : 1));
 }
 

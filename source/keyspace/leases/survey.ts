@@ -1,4 +1,4 @@
-import type { CallOptions, LeaseApi } from '../../etcd/client/api.js';
+import type { CallOptions, EtcdClient, LeaseApi } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { fillsDatabase, type LeaseCount, leaseBytes, notableLeases } from './pile.js';
 import { readLeases } from './read-lease.js';
@@ -6,6 +6,10 @@ import { readLeases } from './read-lease.js';
 const sampleSize = 48;
 /** A lease with a shorter TTL belongs to a live session, or expires soon. */
 const longTtlSeconds = 300;
+
+/** etcd sorts all leases before it responds, so the timeout grows with the number that its database can hold. */
+export const chooseListTimeout = (usualMs: number, usedBytes: number): number =>
+  usualMs + Math.min(15_000, Math.round(usedBytes / leaseBytes.min / 10));
 
 /**
  * Counts the leases, and reads a sample if they are many. etcd has no metric for their number, and cannot page their
@@ -24,19 +28,20 @@ export async function countLeases(api: LeaseApi, options: CallOptions): Promise<
 }
 
 /**
- * Returns the leases if they are a large part of the database, and undefined if they are not or cannot be read. It
- * sends no request if the keys explain the size.
+ * Returns the leases if they are a large part of the database, and undefined if they are not. It sends no request
+ * if the keys explain the size. A failed read returns its error.
  */
 export async function readFillingLeases(
-  api: LeaseApi,
+  client: EtcdClient,
   { usedBytes, keyBytes }: { readonly usedBytes: number; readonly keyBytes: number },
   signal: AbortSignal | undefined,
-): Promise<LeaseCount | undefined> {
+): Promise<LeaseCount | EtcdError | undefined> {
   if (usedBytes < Math.max(2 * keyBytes, notableLeases * leaseBytes.min)) {
     return undefined;
   }
-  return countLeases(api, { signal }).then(
+  const timeoutMs = chooseListTimeout(client.commandTimeoutMs, usedBytes);
+  return countLeases(client.lease, { signal, timeoutMs }).then(
     (leases) => (fillsDatabase(leases, usedBytes) ? leases : undefined),
-    (error: unknown) => (error instanceof EtcdError ? undefined : Promise.reject(error)),
+    (error: unknown) => (error instanceof EtcdError ? error : Promise.reject(error)),
   );
 }

@@ -1,5 +1,6 @@
-import { countLeases } from '../../keyspace/leases/survey.js';
+import { chooseListTimeout, countLeases } from '../../keyspace/leases/survey.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
+import { measureUsedBytes } from '../etcd/lease-space.js';
 import { findRespondingMembers } from '../etcd/responding-members.js';
 import { captureResult, type ProbePorts, responseTimeoutMs } from './requests.js';
 
@@ -20,7 +21,6 @@ export async function probeLeases(
   ) {
     return undefined;
   }
-  // etcd sorts all leases before it responds.
-  const timeoutMs = 2 * responseTimeoutMs(client);
+  const timeoutMs = chooseListTimeout(responseTimeoutMs(client), measureUsedBytes(evidence));
   return captureResult(countLeases(client.lease, { endpoint, signal, timeoutMs }));
 }

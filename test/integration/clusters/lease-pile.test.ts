@@ -4,7 +4,9 @@ import assert from 'node:assert/strict';
 import { findSpaceRemedy } from '../../../source/actions/repair/remedies/space.js';
 import type { RemedyContext } from '../../../source/actions/repair/remedy.js';
 import { countLeases } from '../../../source/keyspace/leases/survey.js';
-import { collectEvidenceRepeatedly } from '../../../source/triage/collect/collect-repeatedly.js';
+import { MetricsReader } from '../../../source/triage/collect/metrics-reader.js';
+import { probeCluster } from '../../../source/triage/collect/probe-cluster.js';
+import { probeLeases } from '../../../source/triage/collect/probe-leases.js';
 import { judgeCluster } from '../../../source/triage/etcd/judge.js';
 import { bytes, connect, failure } from '../../support/etcd/connect.js';
 import { chooseVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
@@ -34,12 +36,9 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
       await etcd.restart([`--quota-backend-bytes=${quota}`]);
       const client = connect(t, { endpoints });
       assert.equal((await failure(client.kv.put({ key: bytes('a') }))).kind, 'no-space');
-      const evidence = await collectEvidenceRepeatedly({
-        client,
-        signal: t.signal,
-        nowMs: Date.now,
-        pause: async () => {},
-      });
+      const ports = { client, nowMs: Date.now };
+      const probed = await new MetricsReader(ports).addMetrics(await probeCluster(ports));
+      const evidence = { ...probed, leases: await probeLeases(ports, probed) };
       const alarm = judgeCluster(evidence).find(({ code }) => code === 'nospace-alarm');
       const context = { etcd: evidence, directory, choices: { isNewCluster: false } } as RemedyContext;
       const remedy = (await findSpaceRemedy(alarm, context)) ?? assert.fail();

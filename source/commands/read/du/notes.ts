@@ -133,14 +133,15 @@ export async function describeRest(
   if (bytes === undefined) {
     return '';
   }
-  const leases = await readFillingLeases(client.lease, { usedBytes, keyBytes: bytes }, signal);
-  if (leases !== undefined) {
+  const leases = await readFillingLeases(client, { usedBytes, keyBytes: bytes }, signal);
+  if (leases !== undefined && !(leases instanceof Error)) {
     return describeLeases(leases, usedBytes, flags);
   }
   const command = commandText(etcdscopeCommand('du', '--by', 'key'), flags);
+  const doubt = leases === undefined ? '' : `, leases (not counted: ${safeText(leases.message)})`;
   return usedBytes < Math.max(notableBytes, 2 * (bytes + errorBytes + keys * keyOverheadBytes))
     ? ''
-    : `Most of the database is old revisions, or large values that a sample misses. See which keys they belong to:\n  ${command}\n`;
+    : `Most of the database is old revisions${doubt}, or large values that a sample misses. See which keys they belong to:\n  ${command}\n`;
 }
 
 function describeLeases(leases: LeaseCount, usedBytes: number, flags: CommandFlags): string {

@@ -23,7 +23,7 @@ const shortMinMs = 5_000;
 const lastingMinMs = 5 * minuteMs;
 
 /** For leases this is the balance since the member's start: etcd has no metric for their number. */
-function readCount(reading: MetricsReading | undefined, counted: Counted): number {
+export function readCount(reading: MetricsReading | undefined, counted: Counted): number {
   const { watchers = 0, grantedLeases = 0, revokedLeases = 0 } = reading ?? {};
   return counted === 'watchers' ? watchers : grantedLeases - revokedLeases;
 }

@@ -34,3 +34,13 @@ test('a pile of leases is a warning only without keys, and needs no growth', () 
   assert.equal(judgeCount(500_000, 0), '');
   assert.equal(judgeLeases({ known: false, why: { reason: 'timeout', message: 'late' } }), 'ok leaks-ok');
 });
+
+test('the metrics show a pile whose list has timed out', () => {
+  const leases = { known: false, why: { reason: 'timeout', message: 'late' } } as const;
+  const judgeKeys = (keys: number) => {
+    const values = { etcd_debugging_lease_granted_total: 900_000, etcd_debugging_mvcc_keys_total: keys };
+    return judge(clusterOf([withMetrics(1, { values })], { leases }));
+  };
+  assert.equal(judgeKeys(20), 'warning leases-growing');
+  assert.equal(judgeKeys(900_000), 'ok leaks-ok');
+});

@@ -1,7 +1,7 @@
 import { formatAge, formatCount, formatNumber, percent } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { etcdscopeCommand } from '../../../../etcd/distributions/typed-command.js';
-import { leaseBytes, revokeUnusedCommand } from '../../../../keyspace/leases/pile.js';
+import { type LeaseCount, leaseBytes, revokeUnusedCommand } from '../../../../keyspace/leases/pile.js';
 import { buildStep, defineRule, joinAdvice, type Verdict } from '../../../finding.js';
 import type { ClusterEvidence } from '../../evidence.js';
 import { describeFillingLeases, measureUsedBytes } from '../../lease-space.js';
@@ -9,7 +9,7 @@ import { findMeasuredMembers, type MeasuredMember } from '../../measured-members
 import { findValue } from '../../probe-result.js';
 import { findRespondingMembers } from '../../responding-members.js';
 import { describeClients } from '../../slowness/culprits.js';
-import { findGrowth, type Growth, manyWatchers } from '../../slowness/growth.js';
+import { findGrowth, type Growth, manyWatchers, readCount } from '../../slowness/growth.js';
 import { measureQuotaUse, quotaWarning } from '../storage.js';
 
 const codes = ['watchers-growing', 'many-watchers', 'leases-growing'] as const;
@@ -88,7 +88,8 @@ const fixClient = joinAdvice(
 );
 
 function judgeLeases(evidence: ClusterEvidence, growth: Growth | undefined): readonly LeakVerdict[] {
-  const { count = growth?.count ?? 0, unused = 0 } = findValue(evidence.leases) ?? {};
+  const counted = findValue(evidence.leases);
+  const { count, unused } = counted ?? estimateLeases(evidence);
   const isSpaceShort = findRespondingMembers(evidence).some(
     (each) => (measureQuotaUse(each)?.ratio ?? 0) >= quotaWarning,
   );
@@ -100,8 +101,11 @@ function judgeLeases(evidence: ClusterEvidence, growth: Growth | undefined): rea
     'etcd does not record which client asked for a lease',
   ];
   if (space !== undefined || unused >= unusedLeases.remark) {
-    const title = `${formatCount(count, 'lease')} have piled up`;
-    const share = space ?? `${percent(unused / count)} of a sample have a long TTL and no keys`;
+    const title = `${counted ? '' : 'at least '}${formatCount(count, 'lease')} have piled up`;
+    const basis = counted
+      ? `${percent(unused / count)} of a sample have a long TTL and no keys`
+      : `their list was not read, but the metrics show ${formatNumber(unused)} more leases than keys`;
+    const share = space ?? basis;
     const advice = joinAdvice(fixClient, buildStep('revoke the leases without keys', revokeUnusedCommand));
     return [{ ...aboutLeases, severity, title, evidence: [share, ...facts].join('; '), ...advice }];
   }
@@ -111,6 +115,16 @@ function judgeLeases(evidence: ClusterEvidence, growth: Growth | undefined): rea
   const title = 'the number of leases only grows';
   const total = `at least ${formatCount(Math.max(count, growth.count), 'lease')}`;
   return [{ ...aboutLeases, severity, title, evidence: [total, ...facts].join('; '), ...fixClient }];
+}
+
+/** Returns lower bounds from the metrics if the list has failed. A key has at most one lease. */
+function estimateLeases(evidence: ClusterEvidence): LeaseCount {
+  const bounds = (evidence.leases === undefined ? [] : findMeasuredMembers(evidence)).map(({ metrics }) => {
+    const reading = metrics.readings.at(-1);
+    const count = readCount(reading, 'leases');
+    return { count, unused: Math.max(0, count - (reading?.keys ?? count)) };
+  });
+  return bounds.toSorted((one, other) => other.count - one.count)[0] ?? { count: 0, unused: 0 };
 }
 
 /** Only a remark, because it shows no harm. Millions of leases make their list time out. */
