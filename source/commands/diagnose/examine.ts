@@ -131,6 +131,7 @@ async function observe(examination: Examination, scale: number): Promise<Omit<Ob
         host,
         readHost: target.readHost,
         report: onProgress,
+        isBrief: depth === 'none',
         ...options,
       }),
     );

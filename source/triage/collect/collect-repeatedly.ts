@@ -19,6 +19,8 @@ export interface RepeatPorts extends WritePorts {
   readonly host?: HostFiles;
   /** True to stop after the first probe, and to measure no rates, unless `needsMoreProbes` is true. */
   readonly mayProbeOnce?: boolean;
+  /** True for the check of a monitor, which may have only 10 s. Refusals are then counted for a shorter time. */
+  readonly isBrief?: boolean;
   /**
    * Receives the result of the first probe, so that the caller can start other checks in parallel with the remaining
    * probes.
@@ -73,7 +75,7 @@ export async function collectEvidenceRepeatedly(ports: RepeatPorts): Promise<Clu
   const later = (input: Probe['input']) => (input === 'metrics' ? measured : checked);
   const comparing = chosen.flatMap((probe) => (probe.windowMs === undefined ? [] : start(probe, later)));
   const compared = addResults(...(await Promise.all([measured, Promise.all(comparing)])));
-  return measureRefusals(ports, metrics, compared);
+  return measureRefusals(ports, metrics, compared, ports.isBrief);
 }
 
 /** True if a single probe is not enough. A lost connection between members, for example, counts only if it is seen twice. */

@@ -6,15 +6,17 @@ import { hasOutage } from '../etcd/rules/refusals.js';
 import type { MetricsReader } from './metrics-reader.js';
 import type { WritePorts } from './recent-writes.js';
 
-const pauseMs = 3_000;
-const readingsMax = 6;
+const usual = { pauseMs: 3_000, readingsMax: 6 };
+const brief = { pauseMs: 2_000, readingsMax: 3 };
 
 /** Reads the metrics until suspected refusals have lasted or stopped. The report of an outage does not wait for that. */
 export async function measureRefusals(
   ports: Pick<WritePorts, 'pause' | 'report' | 'signal'>,
   metrics: MetricsReader,
   first: ClusterEvidence,
+  isBrief = false,
 ): Promise<ClusterEvidence> {
+  const { pauseMs, readingsMax } = isBrief ? brief : usual;
   let evidence = first;
   let isSuspected = !hasOutage(first) && mayBeRefusing(first);
   for (let left = readingsMax; isSuspected && left > 0; left -= 1) {

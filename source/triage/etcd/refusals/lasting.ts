@@ -6,7 +6,7 @@ import { type CallSample, countRefusals, isHarmful, isSameKind, type Refusal } f
 /** One burst of refusals can fall into two steps. */
 const stepCount = 3;
 /** The least durations of a step. Short steps find a busy client early, and long steps find a client that retries rarely. */
-const stepSeconds = [11, 5.5, 2.5];
+const stepSeconds = [11, 5.5, 1.8];
 
 /** Finds the refusals that occurred in each of the last three steps, the most frequent first. */
 export function findLastingRefusals(evidence: ClusterEvidence): readonly Refusal[] {

@@ -106,6 +106,7 @@ async function measure(
   uptimeSeconds: number,
   count: (second: number) => Calls,
   change: Partial<ClusterEvidence> = {},
+  isBrief = false,
 ) {
   let second = 0;
   const startedAtSeconds = probedAtMs / 1000 - uptimeSeconds;
@@ -124,6 +125,7 @@ async function measure(
     { pause, signal: new AbortController().signal },
     reader,
     await reader.addMetrics(first, { isNow: true }),
+    isBrief,
   );
   return { waited: second - 1, severity: judge(evidence)?.severity };
 }
@@ -142,6 +144,14 @@ test('a command waits neither for normal refusals nor for old refusals', async (
     results,
     results.map(() => ({ waited: 0, severity: undefined })),
   );
+});
+
+test('the check of a monitor finds a busy client within its 10 s, and does not wait for a slow client', async () => {
+  const retry = (every: number) => (second: number) => ({
+    'Put InvalidArgument': 20 + Math.floor(second / every),
+  });
+  assert.deepEqual(await measure(60, retry(0.5), {}, true), { waited: 6, severity: 'warning' });
+  assert.ok((await measure(60, retry(3), {}, true)).waited <= 6);
 });
 
 test('a command finds a client that did not retry in its first second, by the totals or by the log', async () => {
