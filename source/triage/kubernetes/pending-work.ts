@@ -13,7 +13,6 @@ import {
 } from './evidence.js';
 import { readConditions, timeAt } from './object-evidence.js';
 import { eventNamespacesMax, type PodEvent, readPodEvents } from './pod-events.js';
-import { Ranking } from './ranking.js';
 import type { ObjectReader } from './read-objects.js';
 import { readWorkloads } from './workloads.js';
 
@@ -54,6 +53,7 @@ export async function readPendingWork(
     items: await mergeAlike(waiting.concat(failed), evidence),
     read: pods.read + deployments.read,
     total: pods.total + deployments.total,
+    undecoded: (pods.undecoded ?? 0) + (deployments.undecoded ?? 0),
     problem: pods.problem ?? deployments.problem,
   };
 }
@@ -135,13 +135,18 @@ const isForDefaultScheduler = (pod: KubeMap): boolean =>
 
 /** A pod may wait for its own image or volume. Only an event shows that the node cannot create its sandbox. */
 async function keepFailedSandboxes(reader: ObjectReader, pods: readonly WaitingObject[], nowMs: number) {
-  const namespaces = new Ranking(eventNamespacesMax, compareTexts);
+  const newestMs = new Map<string, number>();
   await visitInTurns(pods, ({ namespace, sinceMs }) => {
-    if (nowMs - sinceMs > sandbox.waitMs && !namespaces.items.includes(namespace)) {
-      namespaces.add(namespace);
+    if (nowMs - sinceMs > sandbox.waitMs) {
+      newestMs.set(namespace, Math.max(sinceMs, newestMs.get(namespace) ?? 0));
     }
   });
-  const events = Map.groupBy(await readPodEvents(reader, namespaces.items), identify);
+  // Pods that have lacked a volume for months must not hide the pods of today's outage.
+  const namespaces = [...newestMs]
+    .toSorted(([, one], [, other]) => other - one)
+    .slice(0, eventNamespacesMax)
+    .map(([namespace]) => namespace);
+  const events = Map.groupBy(await readPodEvents(reader, namespaces), identify);
   const failed: WaitingObject[] = [];
   await visitInTurns(pods, (pod) => {
     const message = findSandboxFailure(pod, events.get(identify(pod)) ?? [], nowMs);

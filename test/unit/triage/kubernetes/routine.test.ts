@@ -155,6 +155,10 @@ test('a failed sandbox counts only while it is the state of this pod', async () 
     [],
     [creating({ conditions: [{ type: 'PodReadyToStartContainers', status: 'True' }] }), failure(58_000)],
   );
+  const withoutVolume = ['a', 'b', 'c'].map((namespace) =>
+    withMetadata(creating(), { namespace, creationTimestamp: timeBefore(dayMs) }),
+  );
+  await expectCodes(['pods-not-started'], [...withoutVolume, creating(), failure(58_000)]);
 });
 
 test('a drain and a claim in use are no stuck deletions', async () => {
