@@ -45,8 +45,8 @@ interface Owner {
   getWriters(): KubernetesEvidence['writers'];
 }
 
-/** The inspector reads without being asked for it, so it reads fewer system pods than `etcdscope kube triage`. */
-const systemPodsMax = 1_000;
+/** As many as `etcdscope kube triage` reads. Each node has several. */
+const systemPodsMax = 10_000;
 
 /** Kubernetes supports 150,000. */
 const podsMax = 200_000;
