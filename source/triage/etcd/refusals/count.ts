@@ -32,7 +32,7 @@ export interface Refusal {
 }
 
 /** Applications depend on these methods. Others fail routinely, such as the revocation of an expired lease. */
-const methods = ['Range', 'Put', 'DeleteRange', 'Txn', 'LeaseGrant', 'Authenticate'];
+const methods = ['Range', 'Put', 'DeleteRange', 'Txn', 'LeaseGrant', 'Authenticate', 'MemberList'];
 
 const faults: ReadonlyMap<string, ClientFault> = new Map([
   ['Unauthenticated', 'token'],
@@ -51,7 +51,10 @@ function findFault(method: string, code: string): ClientFault | undefined {
 
 /** A client may give up, and a client with a password tries to log in even if authentication is off. */
 const isRoutine = (method: string, code: string): boolean =>
-  code === 'Canceled' || (method === 'Authenticate' && code === 'FailedPrecondition');
+  code === 'Canceled' ||
+  (method === 'Authenticate' && code === 'FailedPrecondition') ||
+  // Newer releases list the members only after a login, which older releases of Patroni omit.
+  (method === 'MemberList' && code !== 'InvalidArgument');
 
 const sumCalls = (
   samples: readonly CallSample[],
@@ -110,6 +113,10 @@ function countNormal(
   if (fault === 'token') {
     // A client that renews its token logs in, and its second attempt is served.
     return Math.min(refusalsPerLogin * countServed(samples, 'Authenticate'), countServed(samples, method));
+  }
+  if (method === 'MemberList') {
+    // A probe without a login may ask each member for the list, and its read is refused too.
+    return (members.length + 1) * sumCalls(samples, 'Range', ({ failures }) => failures);
   }
   if (method !== 'Range' && fault !== 'revision') {
     return 0;

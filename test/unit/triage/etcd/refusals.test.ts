@@ -146,6 +146,16 @@ test('a command waits neither for normal refusals nor for old refusals', async (
   );
 });
 
+test('refused member lists count unless they come from a probe without a login', async () => {
+  const lists = (second: number) => ({ 'MemberList InvalidArgument': 24 + Math.floor(second / 2.5) });
+  assert.equal((await measure(60, lists)).severity, 'warning');
+  const probes = (second: number) => ({
+    ...lists(second),
+    'Range InvalidArgument': 12 + Math.floor(second / 2.5),
+  });
+  assert.deepEqual(await measure(60, probes), { waited: 0, severity: undefined });
+});
+
 test('the check of a monitor finds a busy client within its 10 s, and does not wait for a slow client', async () => {
   const retry = (every: number) => (second: number) => ({
     'Put InvalidArgument': 20 + Math.floor(second / every),
