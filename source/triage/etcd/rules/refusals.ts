@@ -7,6 +7,7 @@ import { findMemberOnHost } from '../host.js';
 import { findValue } from '../probe-result.js';
 import { isHarmful, type Refusal } from '../refusals/count.js';
 import { findLastingRefusals } from '../refusals/lasting.js';
+import { judgeRefusedWatches } from '../refusals/watches.js';
 import { listStatuses, memberLabel } from '../responding-members.js';
 
 export const refusalsRule = defineRule('refusals', 'members', ['requests-refused'], judgeRefusals, {
@@ -32,7 +33,7 @@ function judgeRefusals(evidence: ClusterEvidence): readonly Verdict<'requests-re
   const shown = (harmful.length > 0 ? harmful : all).slice(0, shownMax);
   const [first] = shown;
   if (first === undefined) {
-    return [];
+    return hasOutage(evidence) ? [] : judgeRefusedWatches(evidence);
   }
   const names = buildSubject(first.members);
   const verb = first.members.length === 1 ? 'refuses' : 'refuse';

@@ -6,6 +6,7 @@ import { measureRefusals } from '../../../../source/triage/collect/measure-refus
 import { MetricsReader } from '../../../../source/triage/collect/metrics-reader.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
+import { findMeasuredMembers } from '../../../../source/triage/etcd/measured-members.js';
 import { joinSteps } from '../../../../source/triage/finding.js';
 import { listLoggedRefusals } from '../../../../source/triage/host-probes/logs/refusals.js';
 import { writeExamplePage } from '../../../support/etcd/example-page.js';
@@ -99,6 +100,22 @@ test('the log gives the reason of the same fault, and never the token', () => {
   assert.match(describe({ 'Put Unauthenticated': 1 }), /3 × "invalid auth token"/u);
   assert.doesNotMatch(describe({ 'Put InvalidArgument': 1 }), /token/u);
   assert.doesNotMatch(tokenLines.map(quoteLine).join(), /sEcReT/u);
+});
+
+test('refused watches are a warning only if the log and the streams both show them', () => {
+  const refusals = listLoggedRefusals(Array(20).fill(tokenLines).flat(), probedAtMs);
+  const log = { hostLog: { ...hostLog, ...observed({ ...hostLog.value, refusals }) } };
+  const [served, refused] = [
+    withSteadyCalls({ 'Watch Canceled': 30 }),
+    withSteadyCalls({ 'Watch Canceled': 30 }),
+  ];
+  for (const reading of findMeasuredMembers(refused).flatMap(({ metrics }) => metrics.readings)) {
+    Object.assign(reading, { watchers: 0 });
+  }
+  assert.deepEqual(
+    [served, refused, { ...served, ...log }, { ...refused, ...log }].map((each) => judge(each)?.severity),
+    [undefined, 'ok', 'ok', 'warning'],
+  );
 });
 
 /** Measures as a command does, on a simulated clock. `count` returns the totals at a second of the command. */

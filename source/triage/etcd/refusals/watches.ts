@@ -1,0 +1,48 @@
+/** etcd refuses a watch in a message on its stream, so no counter shows a failure. */
+
+import { formatNumber, perSecond } from '../../../base/text/quantities.js';
+import { measureLoad } from '../../../etcd/metrics/load.js';
+import type { Verdict } from '../../finding.js';
+import type { ClusterEvidence } from '../evidence.js';
+import { findMemberOnHost } from '../host.js';
+import { findMeasuredMembers, type MeasuredMember } from '../measured-members.js';
+import { findValue } from '../probe-result.js';
+
+/** This program opens a few watches too. */
+const requestsMin = { count: 4, perSecond: 2 };
+const loggedMin = 30;
+
+/** A warning needs both signs: invalid tokens in the log, and watch requests that leave no watcher. One sign is a remark. */
+export function judgeRefusedWatches(evidence: ClusterEvidence): readonly Verdict<'requests-refused'>[] {
+  const logged = findValue(evidence.hostLog)?.refusals?.find(
+    ({ fault, isRepeating, count }) => fault === 'token' && isRepeating && count >= loggedMin,
+  );
+  return findMeasuredMembers(evidence).flatMap((measured) => {
+    const { name, member } = measured;
+    const own = member === findMemberOnHost(evidence) ? logged : undefined;
+    const signs = [
+      describeVainRequests(measured),
+      own && `it logged ${formatNumber(own.count)} × "${own.reason}" in a minute`,
+    ].filter((sign) => sign !== undefined);
+    return signs.length === 0
+      ? []
+      : {
+          severity: signs.length > 1 ? 'warning' : 'ok',
+          code: 'requests-refused',
+          subject: name,
+          title: `${name} ${signs.length > 1 ? 'refuses' : 'may be refusing'} a client's watches`,
+          why: 'a client whose watch is refused misses changes',
+          evidence: signs.join('; '),
+          next: "read the client's log. If its token is invalid, make it log in again, or restart it. Otherwise check its permissions and its start revision",
+        };
+  });
+}
+
+function describeVainRequests({ metrics }: MeasuredMember): string | undefined {
+  const [earlier, later] = metrics.readings.slice(-2);
+  const load = earlier?.watchers === 0 && later?.watchers === 0 ? measureLoad(earlier, later) : undefined;
+  const rate = load?.calls?.get('Watch')?.requests ?? 0;
+  return rate >= requestsMin.perSecond && Math.round(rate * (load?.seconds ?? 0)) >= requestsMin.count
+    ? `watch requests arrive at ${perSecond(rate)}, but it has no watcher`
+    : undefined;
+}
