@@ -7,7 +7,7 @@ export type LeaseChange =
   | { readonly kind: 'renew-lease'; readonly id: bigint; readonly isRepeated: boolean }
   /** `bypasses`: the lease may have keys that Kubernetes keeps. */
   | { readonly kind: 'revoke-lease'; readonly id: bigint; readonly bypasses: boolean }
-  /** All leases without keys. */
+  /** The leases that have no keys and a long TTL. */
   | { readonly kind: 'revoke-leases' };
 
 export type UserChange =

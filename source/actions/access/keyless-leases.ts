@@ -1,4 +1,4 @@
-/** Plans and runs the revocation of all leases without keys. */
+/** Plans and runs the revocation of the leases that have no keys and a long TTL. */
 
 import { explainError } from '../../base/errors/explain-error.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
@@ -6,6 +6,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { LeaseApi } from '../../etcd/client/api.js';
 import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
 import { formatSeconds, listLeaseIds, readLease, readLeases } from '../../keyspace/leases/read-lease.js';
+import { longTtlSeconds } from '../../keyspace/leases/survey.js';
 import type { LeasesStep } from '../plans/access-step.js';
 import { noWrites, type WriteVolume } from '../plans/effects/write-volume.js';
 import { cautionCheck } from '../plans/plan-checks.js';
@@ -21,10 +22,10 @@ const namedTtlsMax = 3;
 const measureRevocations = (count: number): WriteVolume => ({ ...noWrites, requestBytes: count * 100 });
 
 export async function draftKeylessRevocation(context: DraftContext): Promise<Drafted> {
-  const { ids, countByTtl, withKeys, unread } = await findKeylessLeases(context);
-  const others = `${formatCount(withKeys, 'lease')} with keys${unread === 0 ? '' : `, and ${formatNumber(unread)} whose keys this user may not read`}`;
+  const { ids, countByTtl, withKeys, short, unread } = await findKeylessLeases(context);
+  const others = `${formatCount(withKeys, 'lease')} with keys, ${formatNumber(short)} with a TTL under ${formatSeconds(longTtlSeconds)}${unread === 0 ? '' : `, and ${formatNumber(unread)} whose keys this user may not read`}`;
   if (ids.length === 0) {
-    return skipPlan(`there is no lease without keys: etcd has ${others}`);
+    return skipPlan(`there is no long lease without keys: etcd has ${others}`);
   }
   const ttls = [...countByTtl]
     .toSorted(([, one], [, other]) => other - one)
@@ -63,21 +64,30 @@ export async function draftKeylessRevocation(context: DraftContext): Promise<Dra
 
 async function findKeylessLeases({ client, signal, onProgress }: DraftContext) {
   const all = await listLeaseIds(client.lease, signal, Math.max(client.commandTimeoutMs, listTimeoutMs));
-  const found = { ids: [] as bigint[], countByTtl: new Map<number, number>(), withKeys: 0, unread: 0 };
+  const found = {
+    ids: [] as bigint[],
+    countByTtl: new Map<number, number>(),
+    withKeys: 0,
+    short: 0,
+    unread: 0,
+  };
   for (let from = 0; from < all.length; from += batchSize) {
     onProgress?.(`read ${formatNumber(from)} of ${formatCount(all.length, 'lease')}`);
     const leases = await readLeases(client.lease, all.slice(from, from + batchSize), 0, signal);
     for (const { id, ttlSeconds, keyCount } of leases) {
-      if (keyCount === 0) {
+      if (keyCount === 0 && ttlSeconds >= longTtlSeconds) {
         found.ids.push(id);
         found.countByTtl.set(ttlSeconds, (found.countByTtl.get(ttlSeconds) ?? 0) + 1);
       } else {
-        found[keyCount === undefined ? 'unread' : 'withKeys'] += 1;
+        found[explainKeeping(keyCount)] += 1;
       }
     }
   }
   return found;
 }
+
+const explainKeeping = (keyCount: number | undefined) =>
+  keyCount === undefined ? 'unread' : keyCount === 0 ? 'short' : 'withKeys';
 
 async function revokeAll(
   api: LeaseApi,

@@ -63,7 +63,7 @@ export const leaseCommand = createActionCommand(
         name: 'without-keys',
         type: 'boolean',
         actions: ['revoke'],
-        description: 'revoke all leases that have no keys, in place of LEASE',
+        description: 'revoke all leases that have no keys and a TTL of 5 minutes or more, in place of LEASE',
       },
       {
         name: 'bypass-kubernetes',

@@ -5,7 +5,7 @@ import { readLeases } from './read-lease.js';
 
 const sampleSize = 48;
 /** A lease with a shorter TTL belongs to a live session, or expires soon. */
-const longTtlSeconds = 300;
+export const longTtlSeconds = 300;
 
 /** etcd sorts all leases before it responds, so the timeout grows with the number that its database can hold. */
 export const chooseListTimeout = (usualMs: number, usedBytes: number): number =>

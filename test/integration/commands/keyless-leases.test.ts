@@ -79,6 +79,11 @@ const cases: Readonly<
     assert.match((await perform()).message, /^revoked 96 of 99 leases; kept 1 .*; 2 had ended already$/u);
     assert.deepEqual(await listIds(), [1, 70, 200]);
   },
+  async 'the short lease of a live session stays'({ client, listIds }) {
+    await client.lease.grant({ id: 200n, ttl: 299 });
+    await (await plan(client))();
+    assert.deepEqual(await listIds(), [1, 200]);
+  },
   async 'a lease with a key that the user may not read stays'({ etcd, listIds }, t) {
     await etcd.etcdctl('del', '/held');
     for (const line of ['user add root:a', 'user add ann:b', 'auth enable']) {
