@@ -23,8 +23,10 @@ export class UntrustedServerError extends ExpectedError {
   readonly code: string;
   readonly certificate: PeerCertificate;
 
-  constructor(code: string, certificate: PeerCertificate) {
-    super(`the server's certificate is not trusted: ${code}`);
+  constructor(code: string, certificate: PeerCertificate, expectedName: string | null) {
+    super(
+      `the server's certificate is not trusted${expectedName === null ? '' : ` for ${expectedName}`}: ${code}`,
+    );
     this.code = code;
     this.certificate = certificate;
   }
@@ -68,7 +70,7 @@ function verifyServer(
   const code =
     findChainError(socket, leaf, { ca, usage: 'serverAuth', nowMs: Date.now() }) ??
     (isNamed ? undefined : 'ERR_TLS_CERT_ALTNAME_INVALID');
-  return code === undefined ? undefined : new UntrustedServerError(code, shown);
+  return code === undefined ? undefined : new UntrustedServerError(code, shown, expectedName);
 }
 
 /**
