@@ -227,8 +227,12 @@ async function readKeys({ run, start, finish, client }: Stage): Promise<void> {
   await run('undelete', 'undelete /registry/secrets/shop/locked --dry-run');
   const top = start('top --interval 1s');
   await top.see('\n');
-  await client.kv.put({ key: bytes('/busy'), value: bytes('1') });
-  await top.see('"name"');
+  // The first table may come before the watch has begun.
+  const counted = top.see('"name"').then(() => true);
+  await eventually('top has counted a write', async () => {
+    await client.kv.put({ key: bytes('/busy'), value: bytes('1') });
+    return Promise.race([counted, false]);
+  });
   top.signal('SIGINT');
   await finish('top', top);
 }
