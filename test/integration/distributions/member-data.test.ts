@@ -165,7 +165,8 @@ test('an etcd whose open database is not the configured file is critical', async
   assert.deepEqual(fault?.commands, ['etcdscope snapshot save before-restart.db']);
   assert.equal((await host.plan('repair')).code, 1);
 
-  await host.run('rm -r /var/lib/live/member');
+  // Without its directories, etcd would exit at its next purge of old files.
+  await host.run('find /var/lib/live/member -type f -delete');
   assert.match((await findFault())?.evidence ?? '', /\(deleted\)/u);
   await etcd.kill();
 });
