@@ -37,7 +37,17 @@ const changes: Readonly<Record<string, readonly string[]>> = {
 /** Records every request that is not known to be a read. */
 function recordWrites(client: FakeClient): readonly string[] {
   const writes: string[] = [];
-  const reads = ['range', 'rangeStream', 'status', 'memberList', 'timeToLive', 'limits', 'hashKv', 'then'];
+  const reads = [
+    'range',
+    'rangeStream',
+    'status',
+    'memberList',
+    'list',
+    'timeToLive',
+    'limits',
+    'hashKv',
+    'then',
+  ];
   const isRead = (
     name: string,
     request: { success?: readonly { requestRange?: unknown }[]; action?: unknown },
