@@ -277,13 +277,16 @@ async function readPast({ run, members }: Stage): Promise<void> {
   await run('top of the past', `top --since 9 ${file}`);
 }
 
-async function copyKeys({ start, finish }: Stage, target: Stage): Promise<void> {
+async function copyKeys({ start, finish, client }: Stage, target: Stage): Promise<void> {
+  const { id } = await client.lease.grant({ ttl: 3_600 });
+  await client.kv.put({ key: bytes('/config/0'), value: bytes('1'), lease: id });
   const copy = start(`copy /config/ --to http://${firstOf(target.members).address} --yes`);
   const key = bytes('/config/a');
   await eventually('the copy', async () => (await target.client.kv.range({ key })).kvs.length > 0);
   await target.client.kv.put({ key, value: bytes('another') });
   copy.signal('SIGINT');
   await finish('copy', copy);
+  await client.lease.revoke(id);
 }
 
 async function changeKeys({ run, client }: Stage): Promise<void> {
