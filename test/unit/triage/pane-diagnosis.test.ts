@@ -166,6 +166,7 @@ test('a verdict without this host neither replaces a whole verdict, nor says tha
     aliveApiServers: read,
     systemLeases: read,
     webhooks: read,
+    conversions: read,
     etcd: onHost,
     isHostPending: true,
   };

@@ -287,8 +287,8 @@ test('a range that follows changes equals a new read of it, and knows its total 
 });
 
 test('objects beyond a limit are read once they fit, but not each time that their count falls to it', async () => {
-  const limit = 1_000;
-  const pods = Array.from({ length: limit + 1 }, (_, at) => pod(`web-${String(at).padStart(4, '0')}`));
+  const limit = 10_000;
+  const pods = Array.from({ length: limit + 1 }, (_, at) => pod(`web-${String(at).padStart(5, '0')}`));
   await withCluster(kubernetesWith(pods), async (cluster) => {
     const count = () => `${cluster.check.evidence.pods.read} of ${cluster.check.evidence.pods.total}`;
     const remove = async (amount: number): Promise<void> => {
@@ -298,16 +298,16 @@ test('objects beyond a limit are read once they fit, but not each time that thei
       await cluster.run(6_000);
     };
     const add = (name: string) => cluster.write(keyOf(pod(name)), pod(name));
-    assert.equal(count(), '1000 of 1003');
+    assert.equal(count(), '10000 of 10003');
     await remove(2);
-    assert.equal(count(), '998 of 1001');
+    assert.equal(count(), '9998 of 10001');
     await remove(1);
-    assert.equal(count(), '1000 of 1000');
+    assert.equal(count(), '10000 of 10000');
     add('late');
     await remove(1);
-    assert.equal(count(), '999 of 1000');
-    await remove(500);
-    assert.equal(count(), '500 of 500');
+    assert.equal(count(), '9999 of 10000');
+    await remove(1_000);
+    assert.equal(count(), '9000 of 9000');
   });
 });
 
