@@ -7,6 +7,7 @@ import { verdictsRow } from '../../../../source/inspector/app/screen/status-verd
 import { EtcdObjects } from '../../../../source/kubernetes/objects/etcd-objects.js';
 import { ObjectReader, rangeOf } from '../../../../source/triage/kubernetes/read-objects.js';
 import { severityOrder } from '../../../../source/triage/severity.js';
+import { eventually } from '../../../support/eventually.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { type Screen, withScreen } from '../../../support/inspector/harness.js';
 import {
@@ -291,6 +292,8 @@ test('objects beyond a limit are read once they fit, but not each time that thei
   const pods = Array.from({ length: limit + 1 }, (_, at) => pod(`web-${String(at).padStart(5, '0')}`));
   await withCluster(kubernetesWith(pods), async (cluster) => {
     const count = () => `${cluster.check.evidence.pods.read} of ${cluster.check.evidence.pods.total}`;
+    // A read yields by the real clock, so a busy machine needs more turns for it.
+    const reach = (wanted: string) => eventually(`${wanted} are read`, () => count() === wanted);
     const remove = async (amount: number): Promise<void> => {
       for (const each of pods.splice(0, amount)) {
         cluster.write(keyOf(each), undefined);
@@ -298,16 +301,16 @@ test('objects beyond a limit are read once they fit, but not each time that thei
       await cluster.run(6_000);
     };
     const add = (name: string) => cluster.write(keyOf(pod(name)), pod(name));
-    assert.equal(count(), '10000 of 10003');
+    await reach('10000 of 10003');
     await remove(2);
-    assert.equal(count(), '9998 of 10001');
+    await reach('9998 of 10001');
     await remove(1);
-    assert.equal(count(), '10000 of 10000');
+    await reach('10000 of 10000');
     add('late');
     await remove(1);
-    assert.equal(count(), '9999 of 10000');
+    await reach('9999 of 10000');
     await remove(1_000);
-    assert.equal(count(), '9000 of 9000');
+    await reach('9000 of 9000');
   });
 });
 
