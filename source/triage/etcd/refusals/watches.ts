@@ -8,7 +8,6 @@ import { findMemberOnHost } from '../host.js';
 import { findMeasuredMembers, type MeasuredMember } from '../measured-members.js';
 import { findValue } from '../probe-result.js';
 
-/** This program opens a few watches too. */
 const requestsMin = { count: 4, perSecond: 2 };
 const loggedMin = 30;
 
@@ -21,7 +20,7 @@ export function judgeRefusedWatches(evidence: ClusterEvidence): readonly Verdict
     const { name, member } = measured;
     const own = member === findMemberOnHost(evidence) ? logged : undefined;
     const signs = [
-      describeVainRequests(measured),
+      own !== undefined || hasSteadyRequests(measured) ? describeVainRequests(measured) : undefined,
       own && `it logged ${formatNumber(own.count)} × "${own.reason}" in a minute`,
     ].filter((sign) => sign !== undefined);
     return signs.length === 0
@@ -36,6 +35,12 @@ export function judgeRefusedWatches(evidence: ClusterEvidence): readonly Verdict
           next: "read the client's log. If its token is invalid, make it log in again, or restart it. Otherwise check its permissions and its start revision",
         };
   });
+}
+
+/** Triage replays recent writes with short watches. Only a client keeps up such a rate since the member's start. */
+function hasSteadyRequests({ metrics: { readings, uptimeMs = Infinity } }: MeasuredMember): boolean {
+  const total = readings.at(-2)?.calls?.get('Watch')?.requests ?? 0;
+  return total >= (requestsMin.perSecond * uptimeMs) / 1000;
 }
 
 function describeVainRequests({ metrics }: MeasuredMember): string | undefined {

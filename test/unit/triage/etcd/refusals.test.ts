@@ -114,8 +114,10 @@ test('refused watches are a warning only if the log and the streams both show th
   }
   assert.deepEqual(
     [served, refused, { ...served, ...log }, { ...refused, ...log }].map((each) => judge(each)?.severity),
-    [undefined, 'ok', 'ok', 'warning'],
+    [undefined, undefined, 'ok', 'warning'],
   );
+  Object.assign(findMeasuredMembers(refused)[0]?.metrics ?? {}, { uptimeMs: 20_000 });
+  assert.equal(judge(refused)?.severity, 'ok', 'the requests have come since its start');
 });
 
 /** Measures as a command does, on a simulated clock. `count` returns the totals at a second of the command. */
