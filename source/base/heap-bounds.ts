@@ -96,7 +96,7 @@ export function collectOnMainThread(): void {
 }
 
 /**
- * After a long read, V8 would allocate the objects of the same code in the old generation for good. Each later change
+ * After a long read, V8 would permanently allocate that code's objects in the old generation. Each later change
  * would then stay in memory, with its response, until a full collection.
  */
 export function allocateYoung(): void {

@@ -1,4 +1,4 @@
-/** The objects that a healthy Kubernetes collects in a year, and those of its daily work. */
+/** The objects that a healthy Kubernetes collects in a year, and the objects of its daily work. */
 
 import { day, hour, minute, type Noise, type Scene, system } from './scene.js';
 
