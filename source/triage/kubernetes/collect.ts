@@ -14,6 +14,7 @@ import { selectEndpoint } from './endpoint/select.js';
 import { readEssentials } from './essentials.js';
 import {
   isComplete,
+  isReadInFull,
   type KubernetesEvidence,
   type ReadObjects,
   type StorageEvidence,
@@ -428,7 +429,12 @@ export async function readWorkEvidence(
   ]);
   const { judgedAtMs } = findClusterTime(objects);
   const podTally = await tallyPods(pods, short.items, judgedAtMs);
-  return { work, podTally, scaledUpAtMs: await readLastScaleUp(reader, podTally, judgedAtMs) };
+  return {
+    work,
+    podTally,
+    ...(!isReadInFull(short) && { unreadWorkloads: short }),
+    scaledUpAtMs: await readLastScaleUp(reader, podTally, judgedAtMs),
+  };
 }
 
 /** The time that a pod may take to start. */

@@ -88,7 +88,9 @@ export interface KubernetesEvidence {
   readonly diskShortage?: DiskShortage | undefined;
   /** This field and the next two are missing in the inspector's first verdict. */
   readonly podTally?: PodTally | undefined;
-  readonly work?: ReadObjects<PendingWork> | undefined;
+  readonly work?: (ReadObjects<PendingWork> & { readonly hasUnreadEvents?: true }) | undefined;
+  /** Set if the workloads of all namespaces were read in part. */
+  readonly unreadWorkloads?: Omit<ReadObjects<unknown>, 'items'>;
   readonly essentials?: EssentialsEvidence | undefined;
   /** The last time that an autoscaler ordered a node. It is read only while new pods find no node. */
   readonly scaledUpAtMs?: number | undefined;
@@ -399,6 +401,10 @@ export interface ReadObjects<T> {
 
 export const isComplete = ({ items, total, problem }: ReadObjects<unknown>): boolean =>
   problem === undefined && items.length === total;
+
+/** As `isComplete`, for a reading in which only some objects give an item. */
+export const isReadInFull = ({ read, total, undecoded = 0, problem }: ReadObjects<unknown>): boolean =>
+  problem === undefined && read - undecoded === total;
 
 export interface LeaseEvidence extends ObjectName {
   /** Empty if the holder has released the lease. */

@@ -29,7 +29,7 @@ export async function readPendingWork(
   pods: ReadObjects<{ readonly work: WaitingObject | undefined }>,
   evidence: ClusterState,
   limit?: number,
-): Promise<ReadObjects<PendingWork>> {
+): Promise<NonNullable<KubernetesEvidence['work']>> {
   const deployments = await readWorkloads(reader, 'Deployment', undefined, limit);
   const waiting = deployments.items
     .filter(({ isUnobserved }) => isUnobserved)
@@ -48,13 +48,18 @@ export async function readPendingWork(
       (work.step === 'sandbox' ? withoutSandbox : waiting).push(work);
     }
   });
-  const failed = await keepFailedSandboxes(reader, withoutSandbox, findClusterTime(evidence).judgedAtMs);
+  const { failed, hasUnreadEvents } = await keepFailedSandboxes(
+    reader,
+    withoutSandbox,
+    findClusterTime(evidence).judgedAtMs,
+  );
   return {
     items: await mergeAlike(waiting.concat(failed), evidence),
     read: pods.read + deployments.read,
     total: pods.total + deployments.total,
     undecoded: (pods.undecoded ?? 0) + (deployments.undecoded ?? 0),
     problem: pods.problem ?? deployments.problem,
+    ...(hasUnreadEvents && { hasUnreadEvents }),
   };
 }
 
@@ -146,7 +151,8 @@ async function keepFailedSandboxes(reader: ObjectReader, pods: readonly WaitingO
     .toSorted(([, one], [, other]) => other - one)
     .slice(0, eventNamespacesMax)
     .map(([namespace]) => namespace);
-  const events = Map.groupBy(await readPodEvents(reader, namespaces), identify);
+  const { events: all, whole } = await readPodEvents(reader, namespaces);
+  const events = Map.groupBy(all, identify);
   const failed: WaitingObject[] = [];
   await visitInTurns(pods, (pod) => {
     const message = findSandboxFailure(pod, events.get(identify(pod)) ?? [], nowMs);
@@ -154,7 +160,7 @@ async function keepFailedSandboxes(reader: ObjectReader, pods: readonly WaitingO
       failed.push({ ...pod, message });
     }
   });
-  return failed;
+  return { failed, hasUnreadEvents: whole.length < newestMs.size };
 }
 
 /** Returns the last error, unless a later attempt has succeeded, or the first retry is still to come. */

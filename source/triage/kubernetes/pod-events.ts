@@ -3,6 +3,7 @@
 import { type KubeMap, textAt } from '../../kubernetes/codec/tree.js';
 import { readEventTimes } from '../../kubernetes/objects/tables/events.js';
 import type { ObjectName } from './evidence.js';
+import { isReadInFull } from './evidence.js';
 import { timeAt } from './object-evidence.js';
 import { type ObjectReader, rangeOf } from './read-objects.js';
 
@@ -53,13 +54,16 @@ function readPodEvent(event: KubeMap, { namespace }: ObjectName): readonly PodEv
   return [{ namespace, name, meaning, message, count, createdAtMs, lastAtMs }];
 }
 
-/** Returns the oldest event first. */
+/** Returns the oldest event first. `whole` has the namespaces whose events were all read. */
 export async function readPodEvents(
   reader: ObjectReader,
   namespaces: readonly string[],
-): Promise<readonly PodEvent[]> {
+): Promise<{ readonly events: readonly PodEvent[]; readonly whole: readonly string[] }> {
   const readings = await Promise.all(
     namespaces.map((namespace) => reader.read(rangeOf('events', fields, eventsMax, namespace), readPodEvent)),
   );
-  return readings.flatMap(({ items }) => items).toSorted((a, b) => a.lastAtMs - b.lastAtMs);
+  return {
+    events: readings.flatMap(({ items }) => items).toSorted((a, b) => a.lastAtMs - b.lastAtMs),
+    whole: namespaces.filter((_, at) => readings[at] !== undefined && isReadInFull(readings[at])),
+  };
 }

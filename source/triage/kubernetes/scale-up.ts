@@ -22,7 +22,7 @@ export async function readLastScaleUp(
   const namespaces = items
     .filter(({ first, oldestMs }) => first.stage === 'pending' && nowMs - oldestMs <= eventLifeMs)
     .map(({ first }) => first.namespace);
-  const events = await readPodEvents(reader, [...new Set(namespaces)].slice(0, eventNamespacesMax));
+  const { events } = await readPodEvents(reader, [...new Set(namespaces)].slice(0, eventNamespacesMax));
   return events.findLast(({ meaning }) => meaning === 'node-ordered')?.lastAtMs;
 }
 

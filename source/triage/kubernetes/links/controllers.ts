@@ -25,6 +25,7 @@ function proveControllers(evidence: KubernetesEvidence): Proof {
       CSRs: certificateRequests,
     }) ??
     explainStale(evidence) ??
+    (work?.hasUnreadEvents && unchecked('the events of some waiting pods were not read')) ??
     (isOnMaster && evidence.components === undefined ? unchecked('their health was not asked') : undefined) ??
     (hasSigns
       ? proven('no lease is overdue, and no Deployment or pod waits for a controller')

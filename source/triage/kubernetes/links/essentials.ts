@@ -24,6 +24,7 @@ function proveEssentials(evidence: KubernetesEvidence): Proof {
       'system workloads': workloads,
       APIServices: apiServices,
       'pods and Deployments': work,
+      ...(evidence.unreadWorkloads && { workloads: evidence.unreadWorkloads }),
       ...(essentials?.unread && { 'installed objects': essentials.unread }),
     }) ??
     explainStale(evidence) ??

@@ -3,8 +3,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { dayMs, hourMs } from '../../../../source/base/text/quantities.js';
+import { controllersLink } from '../../../../source/triage/kubernetes/links/controllers.js';
+import { essentialsLink } from '../../../../source/triage/kubernetes/links/essentials.js';
 import { isProblem } from '../../../../source/triage/severity.js';
-import { type FakeObject, judgeFake } from '../../../support/kubernetes/fake-kubernetes.js';
+import { type FakeObject, judgeFake, lookAtFake } from '../../../support/kubernetes/fake-kubernetes.js';
 import {
   cordonMessage,
   deploymentPod,
@@ -318,4 +320,17 @@ test('a scaling has no time of its own, so the leases before it date it', async 
   };
   await expectCodes([], [lease('kube-system', 'kube-scheduler', 1_000), scaled]);
   await expectCodes(['deployments-not-observed'], [scaled]);
+});
+
+test('unread events of a waiting pod, and unread workloads of a tenant, leave their link unproven', async () => {
+  const waiting = newPod({ nodeName: 'worker-1' }, neverStarted('ContainerCreating', ''));
+  for (const [link, key, detail] of [
+    [controllersLink, '/registry/events/shop/a', /events of some waiting pods/u],
+    [essentialsLink, '/registry/statefulsets/shop/a', /0 of 1 workloads/u],
+  ] as const) {
+    const prove = async (keys = {}) =>
+      link.prove(await lookAtFake(kubernetesWith([waiting], { keys }), nowMs));
+    assert.doesNotMatch((await prove()).detail, /were (?:not )?read/u);
+    assert.match((await prove({ [key]: 'damaged' })).detail, detail);
+  }
 });
