@@ -5,6 +5,7 @@ const orders = {
   source: [
     'base',
     'host',
+    'messages',
     'etcd',
     'kubernetes',
     'keyspace',

@@ -56,3 +56,5 @@ registerHooks({
     return source === undefined ? next(url, context) : { format: 'module', source, shortCircuit: true };
   },
 });
+
+await import('../source/startup/wake-thread-pool.ts');

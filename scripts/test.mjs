@@ -1,5 +1,6 @@
 /**
- * `npm test` checks types, lint, import rules and dead code, and then runs `test/unit/` and `test/e2e/`. The tests in
+ * `npm test` checks types, lint, import rules and dead code, and then runs `test/unit/` and `test/e2e/`, without the
+ * files in `scripts/tests/slow-files.txt`, which `npm run test:slow` runs (`--slow` here). The tests in
  * `test/integration/`, `test/conformance/` and `test/stress/` take long or need other programs. They run with
  * `npm run test:long` (`--long` here). CI runs a share of them from `scripts/tests/queue/`.
  *
@@ -7,11 +8,12 @@
  * CI.
  */
 import { spawn } from 'node:child_process';
+import { randomInt } from 'node:crypto';
 import path from 'node:path';
 import { sourceFlags } from '../test/support/program/source-flags.ts';
 import { listTestFiles, readProjectFile, root } from './tests/files.ts';
 import { runOnIdleCores } from './tests/idle-cores.ts';
-import { runTests } from './tests/process.ts';
+import { runInOneProcess, runTests } from './tests/process.ts';
 import { TestSummary } from './tests/summary.mjs';
 
 const tool = (name) => path.join(root, 'node_modules', '.bin', name);
@@ -45,7 +47,7 @@ async function runAll(...commands) {
  */
 async function runGroups(...groups) {
   const summary = new TestSummary(root, groups.flatMap(({ files }) => files).length);
-  const outcomes = await Promise.all(groups.map(({ runner = runTests, ...group }) => runner(summary, group)));
+  const outcomes = await Promise.all(groups.map(({ runner, ...group }) => runner(summary, group)));
   summary.end();
   if (outcomes.includes(false)) {
     process.exit(1);
@@ -65,35 +67,40 @@ async function runEachAlone(summary, { files }) {
  * Starting a process and loading the program takes longer than most tests. So each process runs many files, one after
  * the other. Neighbours take about as long, and so they are dealt out in turn.
  */
-const inSharedProcesses = (processes, files, options) =>
+const inSharedProcesses = (processes, files, env) =>
   Array.from({ length: processes }, (_, first) => ({
-    flags: ['--test', '--test-isolation=none'],
-    files: [...files.filter((_, index) => index % processes === first), 'test/support/all-loaded.ts'],
-    ...options,
+    runner: runInOneProcess,
+    files: files.filter((_, index) => index % processes === first),
+    env,
   }));
 
 const args = process.argv.slice(2);
-const { usual, long, withTwoVersions } = listTestFiles();
+const { quick, slow, long, withTwoVersions } = listTestFiles();
 const has = (file, pattern) => pattern.test(readProjectFile(file));
 if (args[0] === '--long') {
+  process.env.TEST_SEED ??= String(randomInt(1_000_000_000));
+  process.stdout.write(`TEST_SEED=${process.env.TEST_SEED} repeats the seeds of this run.\n`);
   await runGroups(
     { runner: runEachAlone, files: long },
-    ...inSharedProcesses(1, withTwoVersions, { env: { ETCDSCOPE_TEST_ETCD: '3.7' } }),
+    ...inSharedProcesses(1, withTwoVersions, { ETCDSCOPE_TEST_ETCD: '3.7' }),
   );
   process.exit(0);
 }
-if (args.length > 0) {
+const isSlow = args[0] === '--slow';
+if (args.length > 0 && !isSlow) {
   await runAll(['tests', process.execPath, [...sourceFlags, '--test', ...args]]);
   process.exit(0);
 }
 
-await runAll(
-  ['types', process.execPath, ['node_modules/typescript-native/bin/tsc', '-p', '.']],
-  ['lint', tool('biome'), ['check', '--error-on-warnings', '.']],
-  ['imports', tool('depcruise'), ['--config', '.dependency-cruiser.cjs', 'source', 'node-core', 'proto']],
-  ['dead code', tool('knip'), ['--no-progress', '--cache']],
-  ['coverage', process.execPath, ['scripts/check-coverage.mjs']],
-);
+if (!isSlow) {
+  await runAll(
+    ['types', process.execPath, ['node_modules/typescript-native/bin/tsc', '-p', '.']],
+    ['lint', tool('biome'), ['check', '--error-on-warnings', '.']],
+    ['imports', tool('depcruise'), ['--config', '.dependency-cruiser.cjs', 'source', 'node-core', 'proto']],
+    ['dead code', tool('knip'), ['--no-progress', '--cache']],
+    ['coverage', process.execPath, ['scripts/check-coverage.mjs']],
+  );
+}
 
 function classify(file) {
   if (file.startsWith('test/e2e/') || has(file, /start-etcd|subjects\.js|openTerminal|runProgram/u)) {
@@ -101,11 +108,11 @@ function classify(file) {
   }
   return file.startsWith('test/unit/inspector/') || has(file, /harness\.js/u) ? 'drawing' : 'others';
 }
-const { waiting, drawing, others } = Object.groupBy(usual, classify);
+const { waiting, drawing, others } = Object.groupBy(isSlow ? slow : quick, classify);
 // Tests that start servers or terminals spend most of their time waiting, and the others keep a core busy. Those that
 // draw share a process, so that Ink is compiled once. The three busy processes have about the same work.
 await runGroups(
   ...inSharedProcesses(1, drawing),
   ...inSharedProcesses(2, others),
-  ...inSharedProcesses(5, waiting, { env: { ETCDSCOPE_TEST_ETCD: '3.4' } }),
+  ...inSharedProcesses(3, waiting, { ETCDSCOPE_TEST_ETCD: '3.4' }),
 );

@@ -28,6 +28,9 @@ export const sections: Readonly<Record<string, Readonly<Record<string, string>>>
   'discovery-config': { token: 'discovery-token' },
 };
 
+/** etcd reads both TLS sections into one type, so the clients' section also has these keys of the peers. No flag sets them. */
+export const clientKeysWithoutFlag: readonly string[] = ['allowed-cn', 'skip-client-san-verification'];
+
 /** Keys that etcd spells differently from the flag. */
 export const oddKeys: Readonly<Record<string, string>> = {
   'experimental-snapshot-catch-up-entries': 'experimental-snapshot-catchup-entries',

@@ -97,6 +97,18 @@ export async function runTests(
   return failure === undefined;
 }
 
+/** Runs test files one after the other, and reports the time of each. Returns false if a test failed. */
+export function runInOneProcess(
+  summary: Summary,
+  { files, env }: Pick<Options, 'env'> & { files: readonly string[] },
+): Promise<boolean> {
+  return runTests(summary, {
+    flags: ['--test', '--test-isolation=none'],
+    files: ['scripts/tests/shared-process.ts'],
+    env: { ...env, ETCDSCOPE_TEST_FILES: files.join('\n') },
+  });
+}
+
 /** Runs a command as one test, and shows its output only if it fails. Returns false if it failed. */
 export async function runAsTest(
   summary: Summary,

@@ -1,12 +1,13 @@
 /**
  * Collects the results of several test runs. On a terminal, the last line shows the progress. In a log, a
- * line shows it every half minute. At the end it prints the skipped tests by reason, the failures in full,
+ * line shows it every half minute. At the end it prints the slowest files, the skipped tests by reason, the failures in full,
  * and one line of counts.
  */
 import path from 'node:path';
 
 const logEveryMs = 30_000;
 const redrawEveryMs = 500;
+const slowestCount = Number(process.env.ETCDSCOPE_SLOWEST ?? 10);
 
 /** Formats a duration as `12:05`. */
 export function formatMinutes(ms) {
@@ -23,6 +24,7 @@ export class TestSummary {
   #now = '';
   #passed = 0;
   #failures = [];
+  #times = [];
   /** Names of skipped tests by reason. */
   #skipped = new Map();
   #timer;
@@ -40,7 +42,12 @@ export class TestSummary {
       this.print(event.text.replace('\x1b[?25h', ''));
       return;
     }
-    if (event.file !== undefined) {
+    if (event.type === 'timed') {
+      this.#times.push(event);
+      this.#files.add(path.join(this.#root, event.name));
+    }
+    // A test that a helper defines has the helper's file.
+    if (/\.test\.tsx?$/u.test(event.file ?? '')) {
       this.#files.add(event.file);
       this.#now = path.relative(this.#root, event.file);
     }
@@ -59,8 +66,22 @@ export class TestSummary {
     const skips = Array.from(this.#skipped, ([reason, names]) =>
       names.length === 1 ? `skipped: ${names[0]} (${reason})` : `skipped: ${names.length} tests (${reason})`,
     );
-    const lines = [...skips, ...this.#failures.map(({ title, error }) => `\n${title}\n${error}`), ''];
+    const lines = [
+      ...this.#listSlowest(),
+      ...skips,
+      ...this.#failures.map(({ title, error }) => `\n${title}\n${error}`),
+      '',
+    ];
     this.print(`${lines.join('\n')}\n${this.#counts()}\n`);
+  }
+
+  #listSlowest() {
+    const format = (ms) => `${(ms / 1_000).toFixed(1)} s`.padStart(9);
+    const rows = this.#times
+      .toSorted((one, other) => other.ms - one.ms)
+      .slice(0, slowestCount)
+      .map(({ name, ms, cpuMs }) => `${format(ms)}${format(cpuMs)}  ${name}`);
+    return rows.length === 0 ? [] : ['  elapsed      CPU  slowest files', ...rows];
   }
 
   #count({ name, file, line, skip, error }) {

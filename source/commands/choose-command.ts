@@ -1,16 +1,28 @@
 /** Finds the command in a command line, and parses its arguments. */
 
 import { existsSync } from 'node:fs';
-import { shellWord } from '../../node-core/shared/shell-word.js';
+import { readEnvironment } from '../base/current-run.js';
 import { maskArgument } from '../base/text/mask-password.js';
 import { findNearestWord } from '../base/text/nearest-word.js';
 import { safeText } from '../base/text/safe-text.js';
+import { formatForRoot } from '../messages/command-text.js';
+import type { Text } from '../messages/message.js';
+import { message } from '../messages/message.js';
+import { renderText } from '../messages/render.js';
+import { onExamined, withoutCluster } from '../messages/typed-command.js';
 import { listAcceptedFlags } from './aliases/global-flags.js';
-import { type Guess, guesses } from './aliases/guesses.js';
+import { type Guess, guesses, isAdvice } from './aliases/guesses.js';
 import { inspectFlags } from './inspect-flags.js';
-import { areAllKnown, findFirstOperand, type ParsedArguments, parseArguments } from './parse.js';
+import {
+  areAllKnown,
+  findFirstOperand,
+  type ParsedArguments,
+  parseArguments,
+  readKnownFlags,
+} from './parse.js';
 import { commandEntries, findCommand, loadCommands, loadInspector } from './registry.js';
 import { type Command, type CommandIo, countOperands, type FlagSpec, UsageError } from './shared/command.js';
+import { givenCommandFlags } from './shared/command-flags.js';
 import { connectionFlags } from './shared/connection-flags.js';
 import { informationFlags } from './shared/information-flags.js';
 import { formatFlag } from './shared/output/format.js';
@@ -129,22 +141,43 @@ async function followGuess(
   const wordAt = argv.findIndex((word, index) => index > at && guesses.has(`${name} ${word}`));
   const guess =
     wordAt < 0 ? await findGuess(name, argv.toSpliced(at, 1)) : guesses.get(`${name} ${argv[wordAt]}`);
-  if (guess === undefined || typeof guess === 'string') {
-    throw guess === undefined ? error : new UsageError(`${error.message}; ${guess}`);
+  if (guess === undefined) {
+    throw error;
   }
-  const meant = `etcdscope ${guess.map(shellWord).join(' ')}`;
+  if (isAdvice(guess)) {
+    throw await addAdvice(error, guess, name, argv);
+  }
   // Otherwise `grep -i nginx` would search for the text `-i`.
   if (guess.at(-1) === '--value' && (argv[at + 1] ?? '-').startsWith('-')) {
-    throw new UsageError(`${error.message}; use ${meant} TEXT, which has none of grep's flags`);
+    throw await addAdvice(
+      error,
+      message`use ${onExamined(...guess, 'TEXT')}, which has none of grep's flags`,
+      name,
+      argv,
+    );
   }
   // A flag that has led to the guess stays if the new command has it.
   const word = argv[wordAt] ?? '';
   const isKept = word.startsWith('-') && areAllKnown([word], (await loadCommand(guess[0] ?? '', argv)).flags);
   await write(
     io.stderr,
-    `${safeText(`running ${meant}${argv.length > at + 1 && (wordAt < 0 || isKept) ? ' …' : ''}`)}\n`,
+    `${safeText(`running ${formatForRoot(withoutCluster(...guess))}${argv.length > at + 1 && (wordAt < 0 || isKept) ? ' …' : ''}`)}\n`,
   );
   return { argv: argv.filter((_, index) => isKept || index !== wordAt).toSpliced(at, 1, ...guess), at };
+}
+
+/** The advice keeps the cluster or file of the refused command line. */
+async function addAdvice(
+  error: Error,
+  advice: Text,
+  name: string,
+  argv: readonly string[],
+): Promise<UsageError> {
+  const command = await findCommand(name)?.load();
+  const flags = readKnownFlags(argv, command === undefined ? connectionFlags : listFlags(command));
+  return new UsageError(
+    `${error.message}; ${renderText(advice, givenCommandFlags(name, flags, readEnvironment()))}`,
+  );
 }
 
 async function findGuess(name: string, rest: readonly string[]): Promise<Guess | undefined> {

@@ -62,7 +62,7 @@ async function inspectTarget(target: ConnectionTarget, invocation: Invocation): 
 }
 
 const dumbTerminalText =
-  'The inspector cannot draw on this terminal (TERM=dumb), so here is the status. etcdscope tree, get, watch and triage work here, too.\n';
+  'The inspector cannot draw on this terminal (TERM=dumb), so here is the status. The commands tree, get, watch and triage work here, too.\n';
 
 /**
  * Opens the inspector on a cluster. Into a pipe, and on a terminal that cannot draw, it prints the status of a cluster

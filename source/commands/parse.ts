@@ -53,6 +53,12 @@ export const findFirstOperand = (argv: readonly string[], specs: readonly FlagSp
 export const areAllKnown = (argv: readonly string[], specs: readonly FlagSpec[]): boolean =>
   readTokens(argv, specs).every((token) => token.kind !== 'flag' || token.flag !== undefined);
 
+/** Reads the flags of `specs` from a command line that cannot be parsed as a whole. */
+export function readKnownFlags(argv: readonly string[], specs: readonly FlagSpec[]): FlagValues {
+  const known = readTokens(argv, specs).filter((token) => token.kind === 'flag' && token.flag !== undefined);
+  return parseArguments(spellOut(known, specs), specs).flags;
+}
+
 /** As in etcdctl, the values of this flag are joined if it is given several times. */
 const listFlag: FlagName = 'endpoints';
 

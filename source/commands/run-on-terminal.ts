@@ -1,6 +1,7 @@
 import { lowerV8WorkerPriority } from '../../node-core/shared/thread-priority.js';
 import type { EtcdClient } from '../etcd/client/api.js';
 import { saveSettings } from '../inspector/config/settings-file.js';
+import { setCallerFlags } from '../messages/caller.js';
 import { ScreenRepairs } from './change/repair/on-screen.js';
 import { createClusters, type StartedCluster } from './cluster/clusters.js';
 import type { CommandIo, Invocation } from './shared/command.js';
@@ -25,6 +26,7 @@ export async function runOnTerminal(
   invocation: Invocation,
   target: StartedCluster & { readonly notes: readonly string[] },
 ): Promise<number> {
+  setCallerFlags(target.commandFlags);
   const { flags, io } = invocation;
   const { runInspector } = await loadInspector();
   const kept = await loadCheckedSettings(io);

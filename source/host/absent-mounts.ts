@@ -1,4 +1,6 @@
 import { locateWal } from '../../node-core/shared/wal-location.js';
+import { filterAsync } from '../base/collections.js';
+import { findVolumeDevice } from './containers/volume-device.js';
 import type { HostFiles } from './host-files.js';
 import { readHostView } from './host-view.js';
 import { listMounts, listPlannedMounts, type PlannedMount } from './mount-tables.js';
@@ -9,11 +11,32 @@ export interface MemberDirectories {
   readonly walDirectory?: string | undefined;
 }
 
-/**
- * Finds the volumes that fstab or a mount unit plans for a member's database or WAL, and that are not mounted. The
- * outermost comes first. Empty if this process sees only some files of the host.
- */
+/** Finds the volumes that are planned for a member's database or WAL, and that are not mounted. The outermost comes first. */
 export async function findAbsentMounts(
+  host: HostFiles,
+  member: MemberDirectories,
+): Promise<readonly PlannedMount[]> {
+  const paths = [member.dataDirectory ?? [], member.walDirectory ?? []].flat();
+  return [...(await findAbsentDisks(host, member)), ...(await findAbsentVolumes(host, paths))];
+}
+
+/** Finds the mounts that a container runtime plans for the paths, and has not made. */
+export async function findAbsentVolumes(
+  host: HostFiles,
+  paths: readonly string[],
+): Promise<readonly PlannedMount[]> {
+  const planned = await Promise.all(paths.map((path) => findVolumeDevice(host, path)));
+  return filterAsync(
+    [...new Set(planned)].filter((each) => each !== undefined),
+    async (volume) => {
+      const point = await resolveLinks(host, volume.point);
+      return !(await listMounts(await readHostView(host, point))).some((mount) => mount.point === point);
+    },
+  );
+}
+
+/** Reads the plans of fstab and the mount units. Empty if this process sees only some files of the host. */
+async function findAbsentDisks(
   host: HostFiles,
   { dataDirectory, walDirectory }: MemberDirectories,
 ): Promise<readonly PlannedMount[]> {

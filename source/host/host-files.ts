@@ -2,6 +2,7 @@ import { access, type FileHandle, open, readdir, readlink, stat } from 'node:fs/
 import { join } from 'node:path';
 import { readFlags } from '../../node-core/shared/bounded-read.js';
 import { ExpectedError } from '../../node-core/shared/expected-error.js';
+import { formatOwnCommand } from '../../node-core/shared/own-command.js';
 import { locateWal } from '../../node-core/shared/wal-location.js';
 import { oncePerRun } from '../base/current-run.js';
 import { noteFailedRead, shareRead } from './failed-reads.js';
@@ -64,7 +65,10 @@ export function machineHostFiles(root: string): HostFiles {
     for (const [data, wal] of guarded()) {
       const isData = path === data || [`${data}/member/`, `${wal}/`].some((at) => `${path}/`.startsWith(at));
       if (isData && (await isHung(data))) {
-        throw createFileError(hungDiskCode, `the disk of ${data} does not respond: run etcdscope triage`);
+        throw createFileError(
+          hungDiskCode,
+          `the disk of ${data} does not respond: run ${formatOwnCommand('this-host', 'triage')}`,
+        );
       }
     }
     return locate(path);

@@ -19,10 +19,12 @@ export interface Mount {
 }
 
 export interface PlannedMount extends Pick<Mount, 'point' | 'device'> {
-  /** `FILE:LINE` */
+  /** `FILE:LINE`, or the name of a container's volume. */
   readonly place: string;
   /** The mount unit. Undefined for a line of fstab. */
   readonly unit: string | undefined;
+  /** Set if a container runtime mounts it. `options` is empty if they may hold a secret. */
+  readonly volume?: { readonly type: string; readonly options: string };
 }
 
 /** Both tables write a blank as `\040`. */

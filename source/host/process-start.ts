@@ -6,6 +6,9 @@ import { findProcesses, readKernelFile } from './kernel-files.js';
 /** Linux cuts the name of a process to this length. */
 const nameMax = 15;
 
+/** The start of a process is known to a second or two. */
+export const startSlackMs = 3_000;
+
 /** Returns the wall time at which a program in the host's network has started. Undefined if it does not run. */
 export async function findProcessStart(
   host: HostFiles,

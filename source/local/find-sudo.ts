@@ -28,6 +28,12 @@ export function findSudo(env: Environment): Sudo | undefined {
   };
 }
 
+/** The sudo that a caller without root would use. The commands for a mounted host are typed on that host, and get none. */
+export function findMissingSudo(env: Environment): Sudo | undefined {
+  const [uid = 0, gid = 0] = [process.geteuid?.(), process.getegid?.()];
+  return uid === 0 || env['ETCDSCOPE_ROOT'] ? undefined : { etcdscope: formatOwnProgram(env), uid, gid };
+}
+
 /**
  * sudo has its own PATH and drops variables, so this names the program's files and repeats ETCDSCOPE_ROOT.
  * @param directories the PATH of sudo

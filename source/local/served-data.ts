@@ -1,6 +1,7 @@
 /** Reads data through a server that this program has started. */
 
 import type { FileContents, LogOptions } from '../../node-core/offline/open/file-contents.js';
+import { allKeys } from '../base/bytes/byte-string.js';
 import { formatProgress } from '../base/text/quantities.js';
 import type { Fetching } from '../etcd/backup-store/backup-fetcher.js';
 import type { EtcdClient } from '../etcd/client/api.js';
@@ -79,8 +80,6 @@ export interface Digest {
 export const isSameDigest = (one: Digest, other: Digest): boolean =>
   one.revision === other.revision && one.keys === other.keys && one.hash === other.hash;
 
-export const everyKey = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
-
 /** @param revision 0 for the newest */
 export async function countKeys(
   { kv }: Pick<EtcdClient, 'kv'>,
@@ -88,7 +87,7 @@ export async function countKeys(
   signal: AbortSignal,
 ): Promise<Omit<Digest, 'hash'>> {
   const options = { signal, timeoutMs: wholeReadTimeoutMs };
-  const { count, header } = await kv.range({ ...everyKey, revision, countOnly: true }, options);
+  const { count, header } = await kv.range({ ...allKeys, revision, countOnly: true }, options);
   return { revision: header?.revision ?? 0, keys: count };
 }
 

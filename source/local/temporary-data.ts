@@ -1,12 +1,13 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 
 const prefix = 'etcdscope-local-';
 
-/** Creates a directory for the data of a temporary local cluster. */
-export function makeTemporaryData(): Promise<string> {
-  return mkdtemp(path.join(tmpdir(), prefix));
+/** Creates a directory for the data of a temporary local cluster. @throws WriteError */
+export async function makeTemporaryData(): Promise<string> {
+  // The servers only remove such data, and start faster without this module.
+  return (await import('../etcd/files/temporary-directory.js')).makeTemporaryDirectory(prefix);
 }
 
 /**

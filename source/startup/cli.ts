@@ -1,5 +1,6 @@
 /** Runs a command line, and turns its failure into a message and an exit code. */
 
+import { setCommandRenderer } from '../../node-core/shared/own-command.js';
 import { debugLog } from '../base/debug/debug-log.js';
 import { explainError } from '../base/errors/explain-error.js';
 import { programVersion } from '../base/version.js';
@@ -9,9 +10,11 @@ import { describeCommandLine, startDebugLog } from '../commands/debug-flag.js';
 import { loadCommands } from '../commands/registry.js';
 import { restoreBytes } from '../commands/shared/argument-bytes.js';
 import { type Command, type CommandIo, UsageError } from '../commands/shared/command.js';
-import { setGivenLogin, writeHint } from '../commands/shared/output/hint.js';
+import { givenCommandFlags } from '../commands/shared/command-flags.js';
+import { writeHint } from '../commands/shared/output/hint.js';
 import { write } from '../commands/shared/output/write.js';
 import { exitOnUnhandledErrors, findLostOutput, processIo, Stopped } from '../commands/shared/process-io.js';
+import { renderForCaller, setGivenFlags } from '../messages/caller.js';
 
 /** Exit code for a wrong command line: EX_USAGE of sysexits. It differs from triage's 1, 2 and 3. */
 const usageExitCode = 64;
@@ -38,13 +41,15 @@ export async function runCommandLine(argv: readonly string[], io: CommandIo): Pr
   // This comes first, because the parser overwrites the kernel's copy of the arguments with the title of the process.
   const undecoded = restoreBytes(argv).findIndex((argument) => !argument.isWellFormed());
   const { command, rest, operands, flags, repeated, topic } = await parseCommandLine(argv, io);
+  setGivenFlags(givenCommandFlags(command.name, flags, io.env));
+  setCommandRenderer((target, words) => renderForCaller({ program: 'etcdscope', target, words }));
   if (command.raw === true) {
     debugLog?.event('command', { name: command.name, arguments: rest.length });
     return command.run({ operands, flags, rest, io });
   }
   if (undecoded >= 0) {
     throw new UsageError(
-      `argument ${undecoded + 1} is not UTF-8; give such a key with --hex and such a value with --file, or use etcdscope ctl`,
+      `argument ${undecoded + 1} is not UTF-8; give such a key with --hex and such a value with --file, or see etcdscope ctl --help`,
     );
   }
   debugLog?.event('command', describeCommandLine(command, listFlags(command), { operands, flags }));
@@ -57,7 +62,6 @@ export async function runCommandLine(argv: readonly string[], io: CommandIo): Pr
   if (flags.has('help')) {
     return printInformation(await helpText(command, topic ?? operands[0], io), io);
   }
-  setGivenLogin({ flags, io });
   const runInstead = (meant: readonly string[], own = io) => runCommandLine(meant, own);
   const invocation = { name: command.name, operands, flags, repeated, rest, io, runInstead };
   if ('isTTY' in io.stderr && io.stderr.isTTY === true && etcdctlNames.has(command.name)) {

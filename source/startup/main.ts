@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import './check-node.js';
+import './wake-thread-pool.js';
 import { loadPart } from './parts.js';
 
 // A link named etcdctl or etcdutl runs `etcdscope ctl` or `etcdscope utl`.

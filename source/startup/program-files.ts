@@ -90,10 +90,11 @@ function loadExtracted(file: string): unknown {
     return undefined;
   }
   const problems: string[] = [];
-  for (const place of [tmpdir(), homedir(), '.']) {
+  // `homedir` throws for an unknown uid without HOME.
+  for (const findPlace of [tmpdir, homedir, () => '.']) {
     let folder: string | undefined;
     try {
-      folder = fs.mkdtempSync(`${place}/etcdscope-`);
+      folder = fs.mkdtempSync(`${findPlace()}/etcdscope-`);
       fs.writeFileSync(`${folder}/module.node`, contents, { mode: 0o500 });
       return openNativeModule(`${folder}/module.node`);
     } catch (error) {

@@ -3,9 +3,9 @@
 import { safeText } from '../base/text/safe-text.js';
 import { runsPrograms } from '../etcd/distributions/steps/host-effect.js';
 import type { RemedyStep } from '../etcd/distributions/steps/remedy-step.js';
-import type { HostCommand } from '../etcd/distributions/typed-command.js';
-import { hostCommand, repairCommand } from '../etcd/distributions/typed-command.js';
 import { findKeyPath } from '../host/credentials/kubeadm.js';
+import type { HostCommand } from '../messages/typed-command.js';
+import { hostCommand, repairCommand } from '../messages/typed-command.js';
 
 /** The advice for certificates of this host that `repair` replaces. */
 export const replaceWithRepair = (certificates: string) => ({

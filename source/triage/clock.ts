@@ -1,8 +1,8 @@
 /** A wrong clock makes valid certificates look invalid. Triage then reports the clock, and advises no renewal. */
 
 import { calendarDay } from '../base/text/quantities.js';
-import { hostCommand } from '../etcd/distributions/typed-command.js';
 import { type ClockProblem, judgeClock } from '../host/clock/judge-clock.js';
+import { hostCommand } from '../messages/typed-command.js';
 import type { ClusterEvidence } from './etcd/evidence.js';
 import { findValue } from './etcd/probe-result.js';
 import { hasCauseTrait } from './etcd/start/cause.js';

@@ -5,6 +5,7 @@
 import { posix } from 'node:path';
 import { formatList } from '../base/text/format-list.js';
 import { dropPeriod } from '../base/text/sentence.js';
+import { renderPlain } from '../messages/render.js';
 import { type Finding, type FindingChange, joinSteps, listSteps } from './finding.js';
 
 /** `/etc/kubernetes/manifests/etcd.yaml, line 20` */
@@ -97,7 +98,7 @@ function cutError(message: string, shownText: string): string {
 }
 
 /**
- * In a step, a path is abbreviated only after these words. Elsewhere it may be a value to set or a part of a command.
+ * In a step, a path is abbreviated only after these words. Elsewhere it may be a value to set.
  */
 const placeWords = /\b(?:in|into|from|of|that|line|correct) $/iu;
 
@@ -147,7 +148,7 @@ export function joinAlike(findings: readonly Finding[]): readonly Finding[] {
     const owner = findTitleSubject(finding);
     const canJoin =
       owner !== undefined && change === undefined && (commands.length === 0 || listSteps(next).length === 1);
-    return canJoin ? [code, title.slice(owner.length), joinSteps(next)].join('\n') : finding;
+    return canJoin ? [code, title.slice(owner.length), renderPlain(joinSteps(next))].join('\n') : finding;
   });
   return [...groups.values()].flatMap((group) => {
     const [first, ...others] = group;
@@ -161,7 +162,7 @@ export function joinAlike(findings: readonly Finding[]): readonly Finding[] {
       ...first,
       evidence: [same, ...group.map(({ evidence }) => evidence)].filter(Boolean).join('; '),
       why: [...new Set(group.map(({ why }) => why))].filter(Boolean).join('; '),
-      commands: [...new Map(commands.map((each) => [each.words.join(' '), each])).values()],
+      commands: [...new Map(commands.map((each) => [renderPlain(each), each])).values()],
     };
   });
 }

@@ -2,7 +2,12 @@
 
 import { cellWidth, wrap } from '../base/text/cells.js';
 import { clockTime } from '../base/text/quantities.js';
-import { adaptText, type CommandFlags, commandText } from '../etcd/distributions/typed-command.js';
+import type { CommandFlags } from '../messages/command-flags.js';
+import { commandText } from '../messages/command-text.js';
+import type { Text } from '../messages/message.js';
+import { mapProse } from '../messages/message.js';
+import { renderPlain } from '../messages/render.js';
+import { wrapText } from '../messages/wrap-text.js';
 import { createPathShortener, listNewFacts, splitFacts } from './facts.js';
 import { type Finding, type FindingChange, startSentence } from './finding.js';
 import { type AdviceItem, listCorrectionItems, listRepairItems, type RepairAdvice } from './repair-advice.js';
@@ -33,6 +38,7 @@ interface DetailOptions {
    * shows.
    */
   readonly isBrief?: boolean;
+  /** Set for a pane of the inspector, which has shortcuts and cuts long lines. */
   readonly adaptItem?: (item: AdviceItem) => AdviceItem;
 }
 
@@ -41,23 +47,23 @@ export function listDetailLines(
   finding: Finding,
   width: number | undefined,
   flags: CommandFlags,
-  { advice, isBrief = false, adaptItem = (item) => item }: DetailOptions = {},
+  { advice, isBrief = false, adaptItem }: DetailOptions = {},
 ): readonly DetailLine[] {
   const findRoom = (prefixWidth: number): number => Math.max(widthMin, (width ?? Infinity) - prefixWidth);
   const layOut = (label: string, prefixWidth: number, lines: readonly string[]): readonly DetailLine[] =>
     lines.map((text, index) => ({ prefix: (index === 0 ? label : '').padEnd(prefixWidth), text }));
   const { title, why, change } = finding;
   const facts = isBrief ? listNewFacts(finding) : splitFacts(finding.evidence);
-  const items = listAdviceItems(finding, advice, isBrief).map(adaptItem);
+  const items = listAdviceItems(finding, advice, isBrief).map((item) => adaptItem?.(item) ?? item);
   const file = change?.lines.length ? [change.path] : [];
   const above = [title, ...file];
   const shorten = isBrief
-    ? createPathShortener([...above, ...facts, why, ...items.map(({ text }) => text)])
+    ? createPathShortener([...above, ...facts, why, ...items.map(({ text }) => renderPlain(text))])
     : (text: string) => text;
   // The result is not needed: the call records the paths in the title as mentioned.
   shorten(above.join(' '));
-  const wrapAfter = (prefixWidth: number, text: string) =>
-    text === '' ? [] : wrap(text, findRoom(prefixWidth));
+  const wrapAfter = (prefixWidth: number, text: Text) =>
+    text === '' ? [] : wrapText(text, findRoom(prefixWidth), flags, adaptItem !== undefined);
   return [
     ...(title.includes(`${change?.path} `) ? [] : file.map((text) => ({ prefix: '', text }))),
     ...(change === undefined ? [] : listChangeLines(change, width)),
@@ -74,7 +80,10 @@ export function listDetailLines(
       ...layOut(
         label,
         numberWidth,
-        wrapAfter(numberWidth, adaptText(shorten(startSentence(text), true), flags)),
+        wrapAfter(
+          numberWidth,
+          mapProse(startSentence(text), (prose) => shorten(prose, true)),
+        ),
       ),
       ...pasted.map((line) => ({ prefix: '', text: line, isPasted: true as const })),
       ...shortcuts.map((line) => ({ prefix: commandIndent, text: line, isShortcut: true as const })),
@@ -140,7 +149,9 @@ export function listAdviceItems(
   let place = 0;
   const places = commands.map(({ step }) => {
     // The text of a step may have been extended after its command was attached, so a part of it is enough to match.
-    const own = steps.findIndex((text, index) => index >= place && step !== undefined && text.includes(step));
+    const own = steps.findIndex(
+      (text, index) => index >= place && step !== undefined && renderPlain(text).includes(renderPlain(step)),
+    );
     place = own < 0 ? steps.length - 1 : own;
     return place;
   });

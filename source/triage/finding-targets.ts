@@ -2,9 +2,9 @@
 
 import { type ByteString, fromBytes } from '../base/bytes/byte-string.js';
 import { supervisorOf } from '../etcd/distributions/registry.js';
-import type { TypedCommand } from '../etcd/distributions/typed-command.js';
 import type { HostLog } from '../host/logs/log-source.js';
 import { resources } from '../kubernetes/codec/resources.js';
+import type { ObjectsView, TypedCommand } from '../messages/typed-command.js';
 import { isKubernetesLink } from './chain/links.js';
 import type { ClusterEvidence } from './etcd/evidence.js';
 import { findHostEtcd, findMemberOnHost } from './etcd/host.js';
@@ -14,30 +14,13 @@ import { type Finding, isAbout, type ObjectName, wholeCluster } from './finding.
 import type { KubernetesCheck } from './kubernetes/check.js';
 import { thisHost } from './kubernetes/finding.js';
 
-/** The objects that a command `kube get` prints. */
-export interface ObjectsRequest extends Partial<ObjectName> {
-  readonly kind: string;
-  readonly namespace: string;
-  /** A word that their rows contain, or empty. */
-  readonly filter: string;
-  readonly onlyUnhealthy: boolean;
-}
-
 const findResource = (kind: string) =>
   resources.find(({ name, shortNames }) => name === kind || name === `${kind}s` || shortNames.includes(kind));
 
-export function readObjectsRequest({ program, words }: TypedCommand): ObjectsRequest | undefined {
-  const [command, action, kind = '', operand = '-'] = words;
-  if (program !== 'etcdscope' || command !== 'kube' || action !== 'get') {
-    return undefined;
-  }
-  const selected = words.find((word) => word.startsWith('--field-selector='))?.split('=')[2];
-  return {
-    kind: findResource(kind)?.name ?? kind,
-    namespace: words.includes('-n') ? (words[words.indexOf('-n') + 1] ?? '') : '',
-    onlyUnhealthy: words.includes('--unhealthy'),
-    ...(operand.startsWith('-') ? { filter: selected ?? '' } : { filter: operand, name: operand }),
-  };
+/** Returns the table that a command opens, with the full name of its kind. */
+export function findObjectsView(command: TypedCommand): ObjectsView | undefined {
+  const view = command.program === 'etcdscope' ? command.opens : undefined;
+  return typeof view === 'object' ? { ...view, kind: findResource(view.kind)?.name ?? view.kind } : undefined;
 }
 
 /** Undefined for a list, and for a custom resource, whose directory only its definition has. */
@@ -67,7 +50,7 @@ export function findFindingKey(
   const node = host?.staticPods.some((pod) => pod.program === program) ? host.node?.name : undefined;
   const mirror =
     node === undefined ? undefined : { kind: 'pods', namespace: 'kube-system', name: `${program}-${node}` };
-  return [object, ...commands.map(readObjectsRequest), mirror]
+  return [object, ...commands.map(findObjectsView), mirror]
     .map((each) => findObjectKey(each, check))
     .find((key) => key !== undefined);
 }
@@ -77,7 +60,7 @@ export function findTableCommand(finding: Finding, check: KubernetesCheck): Type
   const key = findFindingKey(finding, check);
   const commands = check.kind === 'judged' && check.root !== undefined ? finding.commands : undefined;
   return commands?.find((command) => {
-    const request = readObjectsRequest(command);
+    const request = findObjectsView(command);
     return request !== undefined && (key === undefined || findObjectKey(request, check) !== key);
   });
 }

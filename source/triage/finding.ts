@@ -2,12 +2,13 @@ import { formatList } from '../base/text/format-list.js';
 import { formatAge } from '../base/text/quantities.js';
 import { capitalize } from '../base/text/sentence.js';
 import { severitySign } from '../base/text/severity-sign.js';
-import {
-  adaptText,
-  type CommandFlags,
-  commandText,
-  type TypedCommand,
-} from '../etcd/distributions/typed-command.js';
+import type { SettingPlace } from '../host/setting-place.js';
+import type { CommandFlags } from '../messages/command-flags.js';
+import { commandText } from '../messages/command-text.js';
+import type { Text } from '../messages/message.js';
+import { editProse, isMessage, joinTexts } from '../messages/message.js';
+import { placeSettings, renderText } from '../messages/render.js';
+import type { TypedCommand } from '../messages/typed-command.js';
 import type { LinkId } from './chain/links.js';
 import type { RuleId } from './rule-id.js';
 import { isProblem, type Severity, sortWorstFirst } from './severity.js';
@@ -87,7 +88,7 @@ export interface ObjectName {
 }
 
 /** `step` is the text of the step that the command carries out. Without it, the command follows the last step. */
-type StepCommand = TypedCommand & { readonly step?: string };
+type StepCommand = TypedCommand & { readonly step?: Text };
 
 export interface FindingChange {
   readonly path: string;
@@ -134,19 +135,19 @@ export function isAbout({ subject, members }: Finding, name: string): boolean {
 }
 
 /**
- * A string is one step, with its explanation or its alternatives. A list is actions to do one after the other, and is
+ * A text is one step, with its explanation or its alternatives. A list is actions to do one after the other, and is
  * printed with numbers. A template string would join a list with commas: use `joinSteps`.
  */
-export type Steps = string | readonly string[];
+export type Steps = Text | readonly Text[];
 
 export type Advice = Pick<Finding, 'next' | 'commands'>;
 
-export const listSteps = (...parts: readonly (Steps | undefined)[]): readonly string[] =>
-  parts.flatMap((part) => part ?? []).filter((step) => step !== '');
+export const listSteps = (...parts: readonly (Steps | undefined)[]): readonly Text[] =>
+  parts.flatMap<Text>((part) => part ?? []).filter((step) => step !== '');
 
 /** Joins advice that is followed in this order. The commands of a part stay with its last step. */
 export function joinAdvice(...parts: readonly (Steps | Partial<Advice> | undefined)[]): Required<Advice> {
-  const all = parts.map((part) => (typeof part === 'string' || isList(part) ? { next: part } : { ...part }));
+  const all = parts.map((part) => (isSteps(part) ? { next: part } : { ...part }));
   return {
     next: listSteps(...all.map(({ next }) => next)),
     commands: all.flatMap(({ next, commands = [] }: Partial<Advice>) => {
@@ -156,25 +157,42 @@ export function joinAdvice(...parts: readonly (Steps | Partial<Advice> | undefin
   };
 }
 
-const isList = (value: unknown): value is readonly string[] => Array.isArray(value);
+const isSteps = (value: unknown): value is Steps =>
+  typeof value === 'string' || isMessage(value) || Array.isArray(value);
 
 export const buildStep = (next: Steps, ...commands: readonly TypedCommand[]): Advice => ({ next, commands });
 
 /** Capitalizes the text, unless it begins with the name of a program or continues a sentence with "and". */
-export const startSentence = (text: string): string =>
-  /^(?:etcd|kube|and )/u.test(text) ? text : capitalize(text);
+export const startSentence = <T extends Text>(text: T) =>
+  editProse(text, 0, (prose) =>
+    /^(?:etcd|kube|and )/u.test(prose) ? prose : capitalize(prose),
+  ) as T extends string ? string : Text;
 
-export const joinSteps = (...parts: readonly (Steps | undefined)[]): string =>
-  listSteps(...parts)
-    .map((step, index) => (index === 0 ? step : startSentence(step)))
-    .join('. ');
+export const joinSteps = (...parts: readonly (Steps | undefined)[]): Text =>
+  joinTexts(
+    listSteps(...parts).map((step, index) => (index === 0 ? step : startSentence(step))),
+    '. ',
+  );
+
+/** Writes the settings in the advice as this host has them. */
+export function placeAdvice<T extends Advice>(advice: T, place: SettingPlace | undefined): T {
+  const { next, commands } = advice;
+  const write = (text: Text) => placeSettings(text, place);
+  return {
+    ...advice,
+    next: typeof next === 'string' || isMessage(next) ? write(next) : next.map(write),
+    ...(commands && {
+      commands: commands.map((each) => (each.step ? { ...each, step: write(each.step) } : each)),
+    }),
+  };
+}
 
 /** Puts a condition before the first step. */
 export const prefixSteps = (prefix: string, steps: Steps): Steps =>
-  listSteps(steps).map((step, index) => (index === 0 ? prefix + step : step));
+  listSteps(steps).map((step, index) => (index === 0 ? joinTexts([prefix, step]) : step));
 
 /** Adds an explanation or an alternative to the last step, so that it gets no number of its own. */
-export function addNote(steps: Steps, note: Steps): readonly string[] {
+export function addNote(steps: Steps, note: Steps): readonly Text[] {
   const listed = listSteps(steps);
   return listSteps(listed.slice(0, -1), joinSteps(listed.at(-1), note));
 }
@@ -182,7 +200,7 @@ export function addNote(steps: Steps, note: Steps): readonly string[] {
 /** Returns the next steps and their commands as one text. */
 export function nextText({ next, commands = [] }: Advice, flags: CommandFlags): string {
   const lines = commands.map((command) => commandText(command, flags));
-  return [adaptText(joinSteps(next), flags), lines.join('; ')].filter((part) => part !== '').join(': ');
+  return [renderText(joinSteps(next), flags), lines.join('; ')].filter((part) => part !== '').join(': ');
 }
 
 /**
@@ -338,7 +356,7 @@ export const findSign = (finding: Finding): ReturnType<typeof severitySign> =>
 export function reportUnknown(
   title: string,
   evidence: string,
-  next = '',
+  next: Text = '',
   subject: string = wholeCluster,
 ): PlainVerdict {
   return { severity: 'unknown', subject, title, why: '', evidence, next };

@@ -3,7 +3,10 @@
 import { dropPeriod } from '../base/text/sentence.js';
 import type { RemedyStep } from '../etcd/distributions/steps/remedy-step.js';
 import { toCommand } from '../etcd/distributions/steps/remedy-step.js';
-import { etcdscopeCommand, type TypedCommand } from '../etcd/distributions/typed-command.js';
+import type { Text } from '../messages/message.js';
+import { editProse, message } from '../messages/message.js';
+import { onExamined, type TypedCommand } from '../messages/typed-command.js';
+import type { ClusterEvidence } from './etcd/evidence.js';
 import { type Correction, type Finding, joinSteps } from './finding.js';
 import type { Examined } from './observations.js';
 import { isProblem } from './severity.js';
@@ -12,7 +15,7 @@ import { isProblem } from './severity.js';
 export interface AdviceItem {
   /** Such as `1.` or `→`. */
   readonly label: string;
-  readonly text: string;
+  readonly text: Text;
   readonly commands: readonly TypedCommand[];
   /** Lines for a file, which are printed with their own indentation and no other. */
   readonly pasted?: readonly string[];
@@ -39,10 +42,10 @@ export type RepairAdvice = { readonly finding: Finding } & (
       readonly title: string;
       readonly steps: readonly RemedyStep[];
       /** The warnings of its plan that the operator must decide on. */
-      readonly doubts: readonly string[];
+      readonly doubts: readonly Text[];
     }
   | {
-      readonly reason: string;
+      readonly reason: Text;
       readonly options: readonly Omit<AdviceItem, 'label'>[];
       readonly isDecided?: boolean;
     }
@@ -57,6 +60,10 @@ export const needsRepairAdvice = ({ headline, observations }: Examined): boolean
   observations.etcd.host?.isSource === true &&
   !observations.etcd.host.etcd?.isChosenByEndpoint;
 
+/** True for a fault of the cluster as a whole, such as NOSPACE, on a host without a member. Its own commands cure it. */
+export const isOfOtherHosts = ({ link }: Finding, { host }: ClusterEvidence): boolean =>
+  link === 'consensus' && host?.etcd === undefined;
+
 /**
  * Returns the flag by which an option discards writes, such as `--new-cluster`. Undefined if the option has no such
  * flag.
@@ -68,8 +75,8 @@ export const findChoiceFlag = ({ commands }: Pick<AdviceItem, 'commands'>): stri
 const typedMax = 4;
 const listedMax = 8;
 
-const listDoubtItems = (doubts: readonly string[]): readonly AdviceItem[] =>
-  doubts.map((text) => ({ label: doubtSign, text: dropPeriod(text), commands: [] }));
+const listDoubtItems = (doubts: readonly Text[]): readonly AdviceItem[] =>
+  doubts.map((text) => ({ label: doubtSign, text: editProse(text, -1, dropPeriod), commands: [] }));
 
 /**
  * If a faulty edit can be fixed in place, that fix comes first, and `repair` is the alternative.
@@ -91,7 +98,7 @@ export function listRepairItems(advice: RepairAdvice, isBrief = false): readonly
   const text = `Or ${advice.title.replace(/^./u, (letter) => letter.toLowerCase())}, without your edit`;
   return [
     ...listCorrectionItems(correction),
-    { label: '→', text, remedy: text, commands: [etcdscopeCommand('repair')] },
+    { label: '→', text, remedy: text, commands: [onExamined('repair')] },
     ...listDoubtItems(advice.doubts),
   ];
 }
@@ -106,7 +113,7 @@ function listRemedyItems(advice: RepairAdvice, isBrief: boolean): readonly Advic
     // the writes that each one loses.
     const choose = {
       text: 'Here: see the choices, and the writes that each gives up',
-      commands: [etcdscopeCommand('recover')],
+      commands: [onExamined('recover')],
     };
     const options = printed.length === advice.options.length || hasRecover ? printed : [...printed, choose];
     return [
@@ -124,7 +131,7 @@ function listRemedyItems(advice: RepairAdvice, isBrief: boolean): readonly Advic
     steps.slice(0, -1).every(({ until }) => !until);
   const numbered = steps.map((step, index) => ({
     label: `${index + 1}.`,
-    text: dropPeriod(step.text),
+    text: editProse(step.text, -1, dropPeriod),
     commands: canBeTyped ? [toCommand(step)] : [],
   }));
   // The kubectl command that bypasses a broken endpoint is still needed if the steps fail.
@@ -138,7 +145,7 @@ function listRemedyItems(advice: RepairAdvice, isBrief: boolean): readonly Advic
       label: '→',
       text: `${title}. This command shows its plan, and asks first`,
       remedy: title,
-      commands: [etcdscopeCommand('repair')],
+      commands: [onExamined('repair')],
     },
   ];
   if (isBrief) {
@@ -147,7 +154,11 @@ function listRemedyItems(advice: RepairAdvice, isBrief: boolean): readonly Advic
   if (canBeTyped) {
     return [
       ...numbered,
-      { label: '→', text: 'Or run these steps with one command: etcdscope repair', commands: [] },
+      {
+        label: '→',
+        text: message`Or run these steps with one command: ${onExamined('repair')}`,
+        commands: [],
+      },
       ...detour,
     ];
   }

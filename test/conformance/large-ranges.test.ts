@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { after, before, test } from 'node:test';
 import { Client, credentials } from '@grpc/grpc-js';
+import { frameMessage } from '../../node-core/api/rpc/transport/frame.js';
 import {
   CompactionRequest,
   DeleteRangeRequest,
@@ -21,18 +23,14 @@ import {
 } from '../../proto/generated/etcdserverpb.js';
 import { Event_EventType } from '../../proto/generated/mvccpb.js';
 import type { MethodDefinition } from '../../proto/wire.js';
+import { eventually } from '../support/eventually.js';
+import { GrpcClient } from '../support/node-core/grpc-client.js';
 import { type NodeCoreProcess, startNodeCore } from '../support/wire/subjects.js';
 
 const keyCount = 100_000;
 const operationsMax = 10_000;
+const grpcHeaderBytes = 5;
 const everything = { key: Buffer.from('/many/'), rangeEnd: Buffer.from('/many0') };
-
-/** The client closes the connection if a ping is not answered within a second. */
-const impatient = {
-  'grpc.keepalive_time_ms': 100,
-  'grpc.keepalive_timeout_ms': 1_000,
-  'grpc.max_receive_message_length': -1,
-};
 
 const wholeRange = RequestOp.create({
   requestRange: RangeRequest.create({ ...everything, keysOnly: true, serializable: true }),
@@ -41,12 +39,15 @@ const wholeRange = RequestOp.create({
 let member: NodeCoreProcess;
 
 before(async () => {
-  member = await startNodeCore([
-    `--max-txn-ops=${operationsMax}`,
-    '--max-request-bytes=10000000',
-    // A request times out after 5 s and two election timeouts. On a busy machine these take longer than 7 s.
-    '--election-timeout=50000',
-  ]);
+  member = await startNodeCore(
+    [
+      `--max-txn-ops=${operationsMax}`,
+      '--max-request-bytes=10000000',
+      // A request times out after 5 s and two election timeouts. On a busy machine these take longer than 7 s.
+      '--election-timeout=50000',
+    ],
+    ['--import', new URL('../support/node-core/turn-meter.mjs', import.meta.url).href],
+  );
   const client = connect();
   for (let from = 0; from < keyCount; from += operationsMax) {
     const success = Array.from({ length: operationsMax }, (_, i) => putOperation(from + i));
@@ -77,13 +78,8 @@ interface Connection {
   close(): void;
 }
 
-/**
- * Does not decode answers: decoding a large one would delay the client so much that it misses the response to
- * its own ping.
- */
-function connect(options: Record<string, number> = {}): Connection {
+function connect(): Connection {
   const client = new Client(member.address, credentials.createInsecure(), {
-    ...options,
     'grpc.use_local_subchannel_pool': 1,
   });
   return {
@@ -139,36 +135,63 @@ async function until<T>(work: Promise<unknown>, call: () => Promise<T>): Promise
   return answers;
 }
 
-test('ranges of everything hold up neither pings nor puts, and are of one moment under a compaction', async () => {
-  const reader = connect(impatient);
+/** Returns the share of the server's CPU time since the last call that it has spent in its longest turn. */
+async function measureLongestTurn(): Promise<number> {
+  const listReports = () => [...member.log().matchAll(/^longest turn: (\d+) of (\d+)\n/gmu)];
+  const known = listReports().length;
+  process.kill(member.pid, 'SIGUSR2');
+  const [, longest, total] = await eventually('the report of the turns', () => listReports()[known]);
+  return Number(longest) / Number(total);
+}
+
+/** The server responds to no ping during a turn, and a client closes a connection whose ping waits too long. */
+async function assertShortTurns(): Promise<void> {
+  const share = await measureLongestTurn();
+  assert.ok(share < 0.25, `one turn did ${share} of the work`);
+}
+
+const ping = ({ session }: GrpcClient): Promise<void> =>
+  new Promise((resolve, reject) => session.ping((error) => (error === null ? resolve() : reject(error))));
+
+test('ranges of everything hold up neither pings nor puts, and are of one moment under a compaction', async (t) => {
+  const reader = new GrpcClient(t, member.url);
+  await once(reader.session, 'connect');
   const writer = connect();
   const request = PutRequest.create({ key: Buffer.from('/other'), value: Buffer.from('later') });
   const put = async () => PutResponse.decode(await writer.call(KVService.put, request)).header?.revision ?? 0;
-  const reading = reader.call(KVService.txn, TxnRequest.create({ success: Array(5).fill(wholeRange) }));
+  await measureLongestTurn();
+  const call = reader.open(KVService.txn.path);
+  const chunks: Buffer[] = [];
+  call.stream.on('data', (chunk: Buffer) => chunks.push(chunk));
+  call.stream.write(frameMessage(TxnRequest.encode({ success: Array(5).fill(wholeRange) })));
+  const reading = call.end();
   const revisions = await until(reading, async () => {
-    const revision = await put();
+    const [revision] = await Promise.all([put(), ping(reader)]);
     await writer.call(KVService.compact, CompactionRequest.create({ revision }));
     return revision;
   });
-  const answer = TxnResponse.decode(await reading);
+  await assertShortTurns();
+  assert.equal((await reading).grpcStatus, 0);
+  const answer = TxnResponse.decode(Buffer.concat(chunks).subarray(grpcHeaderBytes));
+  assert.equal(answer.responses.length, 5);
   for (const { responseRange } of answer.responses) {
     assert.deepEqual([responseRange?.count, responseRange?.kvs.length], [keyCount, keyCount]);
   }
   const newest = revisions.at(-1) ?? 0;
   const seen = answer.header?.revision ?? 0;
   assert.ok(newest - seen >= 3, `asked at ${seen}, ${newest} was compacted meanwhile`);
-  reader.close();
   writer.close();
 });
 
 test('while everything is deleted others read on, and see nothing of it before its end; watchers see all of it', async () => {
-  const [deleter, reader] = [connect(), connect(impatient)];
+  const [deleter, reader] = [connect(), connect()];
   const countNow = async () => {
     const request = RangeRequest.create({ ...everything, countOnly: true, serializable: true });
     return RangeResponse.decode(await reader.call(KVService.range, request)).count;
   };
   const whole = await countNow();
   const watched = (await deleter.watch())(whole);
+  await measureLongestTurn();
   const deleting = deleter.call(KVService.deleteRange, DeleteRangeRequest.create(everything));
   const counts = await until(deleting, countNow);
   assert.equal(DeleteRangeResponse.decode(await deleting).deleted, whole);
@@ -179,6 +202,7 @@ test('while everything is deleted others read on, and see nothing of it before i
   assert.ok(counts.filter((count) => count === whole).length >= 5, `${counts.length} counts meanwhile`);
   assert.equal(await countNow(), 0);
   const events = (await watched).flatMap((message) => message.events);
+  await assertShortTurns();
   assert.equal(events.length, whole);
   assert.ok(
     events.every(

@@ -1,35 +1,13 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
+import { bytes, connect } from '../support/etcd/connect.js';
 import { fileOf, sampleDatabase, withHash } from '../support/etcd/snapshots.js';
 import { temporaryDirectory } from '../support/node-core/temporary-backend.js';
+import { memberPid, openDemo } from '../support/program/demo.js';
 import { runProgram } from '../support/program/run-program.js';
-import {
-  childrenOf,
-  gone,
-  openShell,
-  type Shell,
-  temporaryData,
-  temporaryDataGone,
-} from '../support/program/shell.js';
-
-/** Opens the demo and waits until its tree is loaded. */
-async function openDemo(t: TestContext): Promise<Shell> {
-  const shell = await openShell(t, ['local', '--demo']);
-  await shell.see(/● etcd +▲ .*metrics-server/u);
-  await shell.see('/registry/');
-  return shell;
-}
-
-/** Returns the process of the demo's member, which must be the inspector's only child. */
-async function memberPid(shell: Shell): Promise<number> {
-  const [member = 0, ...others] = childrenOf(await shell.programPid());
-  assert.notEqual(member, 0);
-  assert.deepEqual(others, []);
-  assert.equal(temporaryData(shell.directory).length, 1);
-  return member;
-}
+import { gone, openShell, temporaryDataGone } from '../support/program/shell.js';
 
 test('the demo opens on an overview with one finding, and says what to try', async (t) => {
   const shell = await openShell(t, ['local', '--demo'], { env: { ETCDSCOPE_FIRST_PANE: '' } });
@@ -90,57 +68,39 @@ test('a walk through the demo: a key, the log, the help, a compaction, and out',
   await temporaryDataGone(shell.directory);
 });
 
-for (const [signal, code] of [
-  ['SIGTERM', 143],
-  ['SIGHUP', 129],
-  ['SIGINT', 130],
-] as const) {
-  test(`${signal} ends the demo, its member and its data, and gives the terminal back`, async (t) => {
-    const shell = await openDemo(t);
-    const member = await memberPid(shell);
-    process.kill(await shell.programPid(), signal);
-    assert.equal(await shell.backInShell(), code);
-    assert.match(shell.screen(), new RegExp(`ended because of ${signal}`, 'u'));
-    await gone(member);
-    await temporaryDataGone(shell.directory);
-  });
-}
-
-test('an inspector that is killed leaves no member and no data behind', async (t) => {
+test('Triage explains the finding of the demo, and Actions frees its space', async (t) => {
   const shell = await openDemo(t);
-  const member = await memberPid(shell);
-  process.kill(await shell.programPid(), 'SIGKILL');
-  await gone(member);
-  await temporaryDataGone(shell.directory);
-});
+  shell.type('5');
+  await shell.see(/╭ Triage.*metrics-server.*OOMKilled/su);
 
-test('a closed window ends the demo, its member and its data', async (t) => {
-  const shell = await openDemo(t);
-  const program = await shell.programPid();
-  const member = await memberPid(shell);
-  shell.closeWindow();
-  await gone(program);
-  await gone(member);
-  await temporaryDataGone(shell.directory);
-});
+  shell.type('4');
+  await shell.see(/local +leader/u);
+  shell.type('\r');
+  const clientUrl = /endpoint +(http:\S+\d),/u;
+  const [, url = ''] = clientUrl.exec(await shell.see(clientUrl)) ?? [];
+  shell.type('\x1b');
+  await shell.unsee(clientUrl);
+  const { kv } = connect(t, { endpoints: [url] });
+  await Promise.all(
+    Array.from({ length: 200 }, () => kv.put({ key: bytes('/busy'), value: Buffer.alloc(20_000) })),
+  );
 
-test('if the member of the demo dies, the inspector reports it and removes the data', async (t) => {
-  const shell = await openDemo(t);
-  process.kill(await memberPid(shell), 'SIGKILL');
-  await shell.see(/✖|down|unreachable|refuses/u);
-  shell.type('q');
-  assert.equal(await shell.backInShell(), 1);
-  assert.match(shell.screen(), /the local member local exited \(SIGKILL\)/u);
-  await temporaryDataGone(shell.directory);
-});
-
-test('control-C ends the demo from anywhere', async (t) => {
-  const shell = await openDemo(t);
-  shell.type('/');
-  await shell.see('typing in the text field');
-  shell.type('\x03');
-  assert.equal(await shell.backInShell(), 0);
-  await temporaryDataGone(shell.directory);
+  shell.type('6');
+  await shell.see(/❯ *Free space/u);
+  shell.type('\r');
+  await shell.see(/Snapshot: \S+▏/u);
+  shell.type('\x15');
+  await shell.see('Snapshot: ▏');
+  shell.type(`${shell.directory}/before.db`);
+  await shell.see('before.db▏');
+  shell.type('\r');
+  await shell.see('Type local to confirm:');
+  shell.type('local');
+  await shell.see('local▏');
+  shell.type('\r');
+  await shell.see('─ done');
+  const audit = await readFile(path.join(shell.directory, 'etcdscope', 'audit.log'), 'utf8');
+  assert.match(audit, /"action":"defrag/u);
 });
 
 test('the demo does not write into other data', async (t) => {

@@ -37,7 +37,7 @@ export function seededRandom(seed: number): SeededRandom {
   };
 }
 
-/** Returns the seed in `TEST_SEED`, which repeats a failure, or a new one for each run. */
+/** Returns the seed in `TEST_SEED`, which the long tests and the queue vary. Without it, every run has the same seed. */
 export function testSeed(): number {
-  return Number(process.env['TEST_SEED'] ?? Date.now() % 1_000_000_007);
+  return Number(process.env['TEST_SEED'] ?? 1);
 }

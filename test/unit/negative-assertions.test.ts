@@ -23,6 +23,7 @@ const composedOrForeign = [
   'kubeadm reset',
   'no matches for kind',
   'retain loses its data',
+  'sudo sudo',
 ];
 
 const withoutComments = (code: string): string => code.replace(/^\s*(?:\/\/|\/?\*).*$/gmu, '');

@@ -7,6 +7,7 @@ import { createReadStream } from 'node:fs';
 import { stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { realClock } from '../../ports/real-clock.js';
+import { formatOwnCommand } from '../../shared/own-command.js';
 import { openLmdbEngine } from '../../storage/backend/lmdb-engine.js';
 import { openBackend } from '../../storage/backend/open.js';
 import type { Backend } from '../../storage/backend/types.js';
@@ -62,7 +63,7 @@ async function* readUnchanged(
   }
   if ((await stat(path)).mtimeMs !== mtimeMs) {
     throw new OfflineError(
-      `${path} changes while it is read, so etcdscope node is running on it: take a snapshot of it with etcdscope snapshot save`,
+      `${path} changes while it is read, so etcdscope node is running on it: take a snapshot of it with ${formatOwnCommand('none', 'snapshot', 'save', 'FILE', '--endpoints', 'URL')}`,
     );
   }
 }

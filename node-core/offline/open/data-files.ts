@@ -5,7 +5,7 @@ import { hasWal } from '../../formats/wal/read.js';
 import { realDisk } from '../../ports/real-disk.js';
 import { errorCode } from '../../shared/disk-error.js';
 import { findLockHolder } from '../../shared/file-lock.js';
-import { shellWord } from '../../shared/shell-word.js';
+import { formatOwnCommand } from '../../shared/own-command.js';
 import { OfflineError } from './errors.js';
 import type { LogOptions } from './file-contents.js';
 
@@ -76,7 +76,7 @@ async function findFiles(path: string, options: LogOptions): Promise<DataFiles> 
   requireNoEtcd(database);
   if (!(await hasWal(realDisk, log))) {
     throw new OfflineError(
-      `${path} has no write-ahead log, which may have newer data: copy the directory of etcd's --wal-dir to member/wal, or inspect the database alone with etcdscope open ${shellWord(database)}`,
+      `${path} has no write-ahead log, which may have newer data: copy the directory of etcd's --wal-dir to member/wal, or inspect the database alone with ${formatOwnCommand('none', 'open', database)}`,
     );
   }
   return { format: 'bbolt', database, received: findReceived(join(member, 'snap'), names), log };
@@ -103,7 +103,7 @@ export function requireNoEtcd(path: string): void {
   const holder = findLockHolder(path);
   if (holder !== undefined) {
     throw new OfflineError(
-      `process ${holder} has ${path} open, so an etcd is running on it: take a snapshot of that etcd with etcdscope snapshot save, and open that. If you cannot log in, stop the member first and read its files`,
+      `process ${holder} has ${path} open, so an etcd is running on it: take a snapshot of that etcd with ${formatOwnCommand('none', 'snapshot', 'save', 'FILE', '--endpoints', 'URL')}, and open that. If you cannot log in, stop the member first and read its files`,
     );
   }
 }

@@ -2,6 +2,7 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import type { ReadNow } from '../../formats/bbolt/file-order.js';
 import { SyncDatabase } from '../../formats/bbolt/sync-reader.js';
 import { readFlags } from '../../shared/bounded-read.js';
+import { formatOwnCommand } from '../../shared/own-command.js';
 import { OfflineError } from './errors.js';
 
 /** An open database file. */
@@ -68,7 +69,7 @@ export const createReader =
 
 export const changedError = (path: string): OfflineError =>
   new OfflineError(
-    `${path} changes while it is read, so an etcd is running on it: take a snapshot of that etcd with etcdscope snapshot save`,
+    `${path} changes while it is read, so an etcd is running on it: take a snapshot of that etcd with ${formatOwnCommand('none', 'snapshot', 'save', 'FILE', '--endpoints', 'URL')}`,
   );
 
 export function readBytes(

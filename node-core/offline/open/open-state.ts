@@ -7,7 +7,7 @@ import type { Turns } from '../../ports/turns.js';
 import type { MemberIdentity } from '../../server/member.js';
 import { openState } from '../../server/open-state.js';
 import type { MemberState } from '../../server/state.js';
-import { shellWord } from '../../shared/shell-word.js';
+import { formatOwnCommand } from '../../shared/own-command.js';
 import { noTokens } from '../../storage/auth/no-tokens.js';
 import type { Backend } from '../../storage/backend/types.js';
 import type { PackedIndex } from '../../storage/mvcc/change-table.js';
@@ -130,7 +130,7 @@ async function replayOrExplain(
     );
     if (error instanceof Error && isOfLog) {
       throw new OfflineError(error.message, {
-        advice: `to see the database without the WAL, run etcdscope open ${shellWord(database)}`,
+        advice: `to see the database without the WAL, run ${formatOwnCommand('none', 'open', database)}`,
       });
     }
     throw error;

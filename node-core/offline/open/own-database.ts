@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { hasWal } from '../../formats/wal/read.js';
 import { isDirectoryLocked } from '../../ports/real-lock.js';
 import { readDataFormat } from '../../server/data-format.js';
+import { formatOwnCommand } from '../../shared/own-command.js';
 import { lmdbFileName } from '../../storage/backend/lmdb-engine.js';
 import { type EtcdPlaces, inspectEtcdDatabase } from '../../storage/import/import-database.js';
 import { backendName } from '../../storage/import/new-backend.js';
@@ -24,7 +25,7 @@ export async function findOwnDatabase(
   const directory = dirname(member);
   if (!isLockedByCaller && (await isDirectoryLocked(directory))) {
     throw new OfflineError(
-      `etcdscope node is running on ${directory}: take a snapshot of it with etcdscope snapshot save, and open that`,
+      `etcdscope node is running on ${directory}: take a snapshot of it with ${formatOwnCommand('none', 'snapshot', 'save', 'FILE', '--endpoints', 'URL')}, and open that`,
     );
   }
   const chosen = await findChosen(disk, member, wal);

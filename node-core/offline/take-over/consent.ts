@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import { listOthers } from '../../server/proposals/forced-cluster.js';
+import { formatOwnCommand } from '../../shared/own-command.js';
 import { shellWord } from '../../shared/shell-word.js';
 import type { EtcdPlaces } from '../../storage/import/import-database.js';
 import type { EtcdLog } from '../open/etcd-log.js';
@@ -35,7 +36,7 @@ export async function requireConsent(places: EtcdPlaces, consent: Consent): Prom
       `${directory} has the data of an etcd that may still be running: ${await describeData({ ...places, ...etcd })}. ` +
         `Once that etcd is stopped permanently${isShared ? ', and the other members, too' : ''}, take its data over: ` +
         `etcdscope node ${flags}. ${isOneWay ? 'Copy the directory before, because etcd 3.4 cannot start there afterwards. ' : ''}` +
-        `To only inspect it: etcdscope open ${shellWord(directory)}`,
+        `To only inspect it: ${formatOwnCommand('none', 'open', directory)}`,
     );
   });
 }
@@ -45,7 +46,7 @@ function requireMember({ voters, learners, identity }: EtcdLog, { member }: Etcd
     const directory = dirname(member);
     throw new TakeOverError(
       `the etcd of ${directory} was removed from its cluster, and cannot continue. To bring back what it has: ` +
-        `etcdscope snapshot save rescued.db --file ${shellWord(directory)}, then etcdscope snapshot restore rescued.db`,
+        `${formatOwnCommand('none', 'snapshot', 'save', 'rescued.db', '--file', directory)}, then ${formatOwnCommand('none', 'snapshot', 'restore', 'rescued.db')}`,
     );
   }
 }

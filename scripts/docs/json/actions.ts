@@ -49,6 +49,7 @@ export const actionShapes: readonly Shape[] = [
         'what is planned',
       ],
       ['title', 'prose', 'the plan in one line'],
+      ['clusterId', 'id', 'the cluster that the plan is for', 'the id is known'],
       [
         'diff',
         'prose[]',

@@ -232,8 +232,8 @@ export const keyShapes: readonly Shape[] = [
     fields: [
       [
         'type',
-        oneOf('put', 'delete', 'created', 'progress', 'interrupted', 'hole', 'history'),
-        'a change, or the state of the watch; a `hole` is a range of revisions that was compacted before it was read; `history` precedes the changes from the write-ahead log',
+        oneOf('put', 'delete', 'created', 'progress', 'interrupted', 'hole', 'reset', 'history'),
+        'a change, or the state of the watch; a `hole` is a range of revisions that was compacted before it was read; after a `reset`, earlier lines may no longer be true; `history` precedes the changes from the write-ahead log',
       ],
       ['time', 'time', 'when the event was received', `${ifChange}; every line of an export`],
       ['kv', { shape: 'Key and value' }, 'the new state', '`put`'],
@@ -270,7 +270,14 @@ export const keyShapes: readonly Shape[] = [
         'the field manager that made the change, or `scheduler` for a binding',
         'the values show the writer',
       ],
-      ['revision', 'number', "the cluster's revision", '`created`, `progress`'],
+      ['revision', 'number', "the cluster's revision", '`created`, `progress`, `reset`'],
+      [
+        'continuity',
+        oneOf('broken', 'unknown'),
+        '`broken`: etcd has another history, and the watch continues after `revision`, so revisions can repeat; `unknown`: that could not be checked, and the watch continues where it was',
+        '`reset`',
+      ],
+      ['seenRevision', 'number', 'newest revision before the reconnection', '`reset`'],
       ['endpoint', 'string', 'the member that serves the watch', '`created`'],
       [
         'nextRevision',

@@ -13,7 +13,7 @@ export const tailShape: Shape = {
     [
       'type',
       oneOf('workload', 'gone', 'read', 'reread', 'interrupted', 'resumed'),
-      '`workload`: the state of a workload; `gone`: the workload was deleted. The other types report the state of the watch; `reread` follows when changes were compacted before they arrived',
+      '`workload`: the state of a workload; `gone`: the workload was deleted. The other types report the state of the watch; `reread` follows when changes were compacted before they arrived, or when the history may not continue, as after a restore',
     ],
     ['time', 'time', 'when the state was seen', '`workload`, `gone`'],
     ['replayed', 'boolean', 'true: the state is from the past, and `time` is an estimate', 'with `--since`'],

@@ -66,7 +66,7 @@ async function runChosen(): Promise<boolean> {
   const { ranCount, failed } = await runQueue(chosen, {
     isPastDeadline: () => process.uptime() >= options.count('seconds'),
     build: (name, signal) => logResult(name, runAsTest(summary, { name, command: name.split(' '), signal })),
-    play: (entry, signal) => logResult(entry.name, play(entry, signal)),
+    play: (entry, signal) => logResult(formatCommand(entry), play(entry, signal)),
     signal: stop.signal,
   });
   summary.end();

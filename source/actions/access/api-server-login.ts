@@ -4,6 +4,7 @@ import { endOfKeys } from '../../base/bytes/byte-string.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { joinGrants } from '../../etcd/client/granted-keys.js';
 import { RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
+import { message, setting } from '../../messages/message.js';
 import type { PlanCheck } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
 import type { AccountContext } from './draft.js';
@@ -35,7 +36,7 @@ export async function checkApiServerLogin(context: AccountContext): Promise<read
     : 'there is no such user with these rights';
   return [
     cautionCheck(
-      `Kubernetes' API server is locked out, and the control plane stops, unless etcd runs with --client-cert-auth and the common name of the API server's --etcd-certfile is a user that may read and write every key. kubeadm names it ${kubeadmName}: ${state}`,
+      message`Kubernetes' API server is locked out, and the control plane stops, unless etcd runs with ${setting('client-cert-auth')} and the common name of the API server's --etcd-certfile is a user that may read and write every key. kubeadm names it ${kubeadmName}: ${state}`,
     ),
   ];
 }

@@ -1,7 +1,8 @@
 import { byteSize } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { UserCredentials } from '../../etcd/connect/options.js';
-import { commandText, etcdscopeCommand } from '../../etcd/distributions/typed-command.js';
+import { message, setting } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { createAccessStep } from '../plans/access-step.js';
 import type { PlanCheck } from '../plans/plan.js';
 import { cautionCheck, failCheck, passCheck } from '../plans/plan-checks.js';
@@ -34,7 +35,7 @@ export async function draftAuthChange(change: AuthChange, context: AccountContex
 }
 
 async function draftEnabling(proof: UserCredentials | undefined, context: AccountContext): Promise<Drafted> {
-  const { accounts, client, commandFlags } = context;
+  const { accounts, client } = context;
   const root = await accounts.findUser(rootName);
   const lacksRole = root !== undefined && !root.roles.includes(rootName);
   const addsRole = lacksRole && (await accounts.findRole(rootName)) === undefined;
@@ -51,9 +52,7 @@ async function draftEnabling(proof: UserCredentials | undefined, context: Accoun
         : await checkOperator(proof, context)),
       ...(await checkApiServerLogin(context)),
     ],
-    ...(root === undefined
-      ? { next: [commandText(etcdscopeCommand('user', 'add', rootName), commandFlags)] }
-      : {}),
+    ...(root === undefined ? { next: [onExamined('user', 'add', rootName)] } : {}),
     undo: 'Only a user with the role root can turn it off again: auth disable --user root',
     words: ['auth', 'enable'],
     steps: [
@@ -85,7 +84,7 @@ async function checkOperator(
     return [failCheck(`you would be locked out, because ${why}: give --user root and its password`)];
   }
   if (proof === undefined) {
-    const text = `your certificate names ${safeText(name)}, who has the role root; you are locked out unless etcd runs with --client-cert-auth`;
+    const text = message`your certificate names ${safeText(name)}, who has the role root; you are locked out unless etcd runs with ${setting('client-cert-auth')}`;
     return [cautionCheck(text)];
   }
   const isSession = login !== undefined && (await willBeAdmin(login.name, context));

@@ -1,7 +1,9 @@
 import { maskPassword } from '../../base/text/mask-password.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { type CommandFlags, etcdscopeCommand } from '../../etcd/distributions/typed-command.js';
+import { message } from '../../messages/message.js';
+import type { Script } from '../../messages/script.js';
+import { onExamined } from '../../messages/typed-command.js';
 import type { AccessStep, LeasesStep } from '../plans/access-step.js';
 import { type MaintenancePlan, type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js';
 import type { AccountReader, AuthState } from './accounts.js';
@@ -10,7 +12,7 @@ import type { AccountReader, AuthState } from './accounts.js';
 export interface Draft extends Pick<MaintenancePlan, 'title' | 'happens' | 'undo' | 'undoCommands'> {
   readonly kind: 'draft';
   readonly checks?: MaintenancePlan['checks'];
-  readonly next?: readonly string[];
+  readonly next?: Script;
   /** The arguments of the same change in etcdctl, without a password. Undefined if they cannot be typed. */
   readonly words: readonly string[] | undefined;
   /** The last step is the wanted change. */
@@ -22,7 +24,7 @@ export type Drafted = Draft | Exclude<PlanResult, { kind: 'plan' }>;
 export interface DraftContext {
   readonly client: EtcdClient;
   readonly signal: AbortSignal | undefined;
-  readonly commandFlags: CommandFlags;
+  nowMs(): number;
   /** The roots below which an API server may keep its objects. */
   readonly registryRoots: readonly string[];
   /** Receives the progress of a plan that needs many reads. */
@@ -36,13 +38,21 @@ export interface AccountContext extends DraftContext, AuthState {
 export const skipPlan = (reason: string): Drafted => ({ kind: 'needless', reason });
 
 export const refuseMissing = (what: 'user' | 'role', name: string): RefusedPlan =>
-  refusePlan(`there is no ${what} ${safeText(maskPassword(name))}; etcdscope ${what} list shows all`);
+  refusePlan(
+    message`there is no ${what} ${safeText(maskPassword(name))}; ${onExamined(what, 'list')} shows all`,
+  );
 
-/** @param words the arguments of a command of this program. Undefined if they cannot be typed */
+/**
+ * @param words the arguments of a command of this program. Undefined if they cannot be typed
+ * @param rights the rights that the change leaves, if the undo could overwrite a later change
+ */
 export const describeUndo = (
   action: string,
   words: readonly string[] | undefined,
+  rights?: string,
 ): Pick<Draft, 'undo' | 'undoCommands'> => ({
   undo: `${action}.`,
-  ...(words && { undoCommands: [etcdscopeCommand(...words)] }),
+  ...(words && {
+    undoCommands: [onExamined(...words, ...(rights === undefined ? [] : [`--if-rights=${rights}`]))],
+  }),
 });

@@ -3,7 +3,6 @@
 import { explainError } from '../../base/errors/explain-error.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import type { LeaseApi } from '../../etcd/client/api.js';
 import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
 import { formatSeconds, listLeaseIds, readLease, readLeases } from '../../keyspace/leases/read-lease.js';
 import { longTtlSeconds } from '../../keyspace/leases/survey.js';
@@ -17,14 +16,22 @@ const batchSize = 32;
 /** etcd sorts all leases before it responds, and a pile may have millions. */
 const listTimeoutMs = 120_000;
 const namedTtlsMax = 3;
+/** etcd rounds the remaining time down to whole seconds. The rest allows for drift between the clocks. */
+const roundingMs = 1_100;
+
+interface KeylessLease {
+  readonly id: bigint;
+  /** Without a renewal, the lease expires before this time. */
+  readonly latestEndMs: number;
+}
 
 /** A revocation stores nothing in the database, but it is an entry in the WAL. */
 const measureRevocations = (count: number): WriteVolume => ({ ...noWrites, requestBytes: count * 100 });
 
 export async function draftKeylessRevocation(context: DraftContext): Promise<Drafted> {
-  const { ids, countByTtl, withKeys, short, unread } = await findKeylessLeases(context);
+  const { leases, countByTtl, withKeys, short, unread } = await findKeylessLeases(context);
   const others = `${formatCount(withKeys, 'lease')} with keys, ${formatNumber(short)} with a TTL under ${formatSeconds(longTtlSeconds)}${unread === 0 ? '' : `, and ${formatNumber(unread)} whose keys this user may not read`}`;
-  if (ids.length === 0) {
+  if (leases.length === 0) {
     return skipPlan(`there is no long lease without keys: etcd has ${others}`);
   }
   const ttls = [...countByTtl]
@@ -33,15 +40,16 @@ export async function draftKeylessRevocation(context: DraftContext): Promise<Dra
     .map(([ttl, count]) => `${formatSeconds(ttl)} (${formatCount(count, 'lease')})`);
   return {
     kind: 'draft',
-    title: `Revoke ${formatCount(ids.length, 'lease')} without keys`,
+    title: `Revoke ${formatCount(leases.length, 'lease')} without keys`,
     happens: [
       `Revokes these leases, ${batchSize} at a time. Their most common TTLs: ${ttls.join(', ')}.`,
       `Keeps ${others}.`,
-      'Reads each lease again right before its revocation, and keeps it if it has got a key.',
+      'Reads each lease again right before its revocation, and keeps it if it has got a key or was renewed since this plan.',
+      'A leader change resets all TTLs, so it counts as a renewal.',
     ],
     checks: [
       cautionCheck(
-        'a live client may still hold such a lease: its session ends, and its next put with that lease fails',
+        'a live client may still hold such a lease, and renew it only every third of its TTL: unless you wait that long before you confirm, its session can end',
       ),
       cautionCheck(
         'etcd cannot revoke on a condition: a key that is put between the last read of its lease and the revocation is deleted',
@@ -52,20 +60,20 @@ export async function draftKeylessRevocation(context: DraftContext): Promise<Dra
     steps: [
       {
         kind: 'revoke-leases',
-        count: ids.length,
+        count: leases.length,
         effects: [
-          { kind: 'deletes-keys', volume: measureRevocations(ids.length), leases: [], wayBack: 'none' },
+          { kind: 'deletes-keys', volume: measureRevocations(leases.length), leases: [], wayBack: 'none' },
         ],
-        perform: (run) => revokeAll(context.client.lease, ids, run),
+        perform: (run) => revokeAll(context, leases, run),
       },
     ],
   };
 }
 
-async function findKeylessLeases({ client, signal, onProgress }: DraftContext) {
+async function findKeylessLeases({ client, signal, onProgress, nowMs }: DraftContext) {
   const all = await listLeaseIds(client.lease, signal, Math.max(client.commandTimeoutMs, listTimeoutMs));
   const found = {
-    ids: [] as bigint[],
+    leases: [] as KeylessLease[],
     countByTtl: new Map<number, number>(),
     withKeys: 0,
     short: 0,
@@ -74,9 +82,9 @@ async function findKeylessLeases({ client, signal, onProgress }: DraftContext) {
   for (let from = 0; from < all.length; from += batchSize) {
     onProgress?.(`read ${formatNumber(from)} of ${formatCount(all.length, 'lease')}`);
     const leases = await readLeases(client.lease, all.slice(from, from + batchSize), 0, signal);
-    for (const { id, ttlSeconds, keyCount } of leases) {
+    for (const { id, ttlSeconds, remainingSeconds, keyCount } of leases) {
       if (keyCount === 0 && ttlSeconds >= longTtlSeconds) {
-        found.ids.push(id);
+        found.leases.push({ id, latestEndMs: nowMs() + remainingSeconds * 1_000 + roundingMs });
         found.countByTtl.set(ttlSeconds, (found.countByTtl.get(ttlSeconds) ?? 0) + 1);
       } else {
         found[explainKeeping(keyCount)] += 1;
@@ -90,25 +98,29 @@ const explainKeeping = (keyCount: number | undefined) =>
   keyCount === undefined ? 'unread' : keyCount === 0 ? 'short' : 'withKeys';
 
 async function revokeAll(
-  api: LeaseApi,
-  ids: readonly bigint[],
+  context: DraftContext,
+  leases: readonly KeylessLease[],
   { stop, onProgress, checkBatch }: Parameters<LeasesStep['perform']>[0],
 ): ReturnType<LeasesStep['perform']> {
-  const counts = { revoked: 0, kept: 0, ended: 0 };
+  const counts = { revoked: 0, kept: 0, renewed: 0, ended: 0 };
   const errors: unknown[] = [];
   const describe = (): string =>
     [
-      `revoked ${formatNumber(counts.revoked)} of ${formatCount(ids.length, 'lease')}`,
+      `revoked ${formatNumber(counts.revoked)} of ${formatCount(leases.length, 'lease')}`,
       ...(counts.kept === 0 ? [] : [`kept ${formatNumber(counts.kept)} with new or unreadable keys`]),
+      ...(counts.renewed === 0
+        ? []
+        : [`kept ${formatNumber(counts.renewed)} that a client or a leader change has renewed`]),
       ...(counts.ended === 0 ? [] : [`${formatNumber(counts.ended)} had ended already`]),
     ].join('; ');
   const noteError = (error: unknown) => errors.push(error);
-  const revoke = (id: bigint) => revokeIfKeyless(api, id).then((result) => counts[result]++, noteError);
-  for (let from = 0; from < ids.length; from += batchSize) {
+  const revoke = (lease: KeylessLease) =>
+    revokeIfUnused(context, lease).then((result) => counts[result]++, noteError);
+  for (let from = 0; from < leases.length; from += batchSize) {
     if (stop.aborted) {
       return { outcome: 'failed', message: `stopped as asked: ${describe()}` };
     }
-    const batch = ids.slice(from, from + batchSize);
+    const batch = leases.slice(from, from + batchSize);
     // All requests of a batch end before its first error counts, so that the audit log has their results.
     await checkBatch(measureRevocations(batch.length)).then(() => Promise.all(batch.map(revoke)), noteError);
     if (errors.length > 0) {
@@ -123,10 +135,17 @@ async function revokeAll(
   return { outcome: 'done', message: describe() };
 }
 
-async function revokeIfKeyless(api: LeaseApi, id: bigint): Promise<'revoked' | 'kept' | 'ended'> {
+async function revokeIfUnused(
+  { client: { lease: api }, nowMs }: DraftContext,
+  { id, latestEndMs }: KeylessLease,
+): Promise<'revoked' | 'kept' | 'renewed' | 'ended'> {
+  const askedMs = nowMs();
   const lease = await readLease(api, id, 0, undefined);
   if (lease?.keyCount !== 0) {
     return lease === undefined ? 'ended' : 'kept';
+  }
+  if (lease.remainingSeconds > 0 && askedMs + lease.remainingSeconds * 1_000 > latestEndMs) {
+    return 'renewed';
   }
   return api.revoke(id).then(
     () => 'revoked' as const,

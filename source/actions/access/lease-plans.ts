@@ -5,6 +5,8 @@ import { mayChange } from '../../etcd/client/granted-keys.js';
 import { parseLockKey } from '../../keyspace/leases/locks.js';
 import { formatSeconds, type Lease, readLease } from '../../keyspace/leases/read-lease.js';
 import { type ProbeOptions, RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
+import { message, type Text } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
 import type { AccessStep } from '../plans/access-step.js';
 import { createKeys } from '../plans/effects/effect.js';
 import { measureWrite, noWrites, sumVolumes } from '../plans/effects/write-volume.js';
@@ -30,8 +32,8 @@ export async function draftLeaseChange(change: LeaseChange, context: DraftContex
     : draftRevocation(lease, change.bypasses, context);
 }
 
-export const describeMissingLease = (id: bigint): string =>
-  `lease ${hexLease(id)} has expired, was revoked or never existed; etcdscope lease list shows all`;
+export const describeMissingLease = (id: bigint): Text =>
+  message`lease ${hexLease(id)} has expired, was revoked or never existed; ${onExamined('lease', 'list')} shows all`;
 
 function draftGrant(ttl: number, { client }: DraftContext): Drafted {
   const perform: AccessStep['perform'] = async () => {
@@ -109,7 +111,7 @@ async function draftRevocation(lease: Lease, bypasses: boolean, context: DraftCo
   const kept = await findKubernetesKey(keys, context);
   if (kept !== undefined && !bypasses) {
     return refusePlan(
-      `Kubernetes manages ${keyText(kept)}, which would be deleted with this lease. To revoke it anyway, run etcdscope lease revoke with --bypass-kubernetes`,
+      message`Kubernetes manages ${keyText(kept)}, which would be deleted with this lease. To revoke it anyway, run ${onExamined('lease', 'revoke', name, '--bypass-kubernetes')}`,
     );
   }
   const named = keys.slice(0, namedKeysMax).map(keyText);

@@ -1,3 +1,4 @@
+import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { isDenied } from '../../etcd/client/read-failure.js';
@@ -10,25 +11,43 @@ import { AccountReader } from './accounts.js';
 import { draftAuthChange } from './auth-plans.js';
 import type { AccessChange, LeaseChange } from './change.js';
 import type { DraftContext, Drafted } from './draft.js';
+import { requireRights } from './expected-rights.js';
 import { draftLeaseChange } from './lease-plans.js';
 import { draftRoleChange } from './role-plans.js';
 import { draftUserChange } from './user-plans.js';
 
-type AccessPorts = ObservePorts & Pick<DraftContext, 'commandFlags' | 'registryRoots' | 'onProgress'>;
+type AccessPorts = ObservePorts & Pick<DraftContext, 'registryRoots' | 'onProgress'>;
 
 /** Probes the cluster, reads what the change touches, and plans it. */
 export async function prepareAccessChange(
   ports: AccessPorts,
   change: AccessChange,
   contextName: string,
+  expected: { readonly cluster?: string | undefined; readonly rights?: string | undefined } = {},
 ): Promise<PlanResult> {
   const evidence = await collectPlanEvidence(ports);
   if (evidence.clusterId === undefined) {
     return refusePlan(describeMissingMembers(evidence));
   }
-  const drafted = await draftChange(change, { ...ports, signal: ports.signal }).catch((error: unknown) =>
-    error instanceof EtcdError ? refusePlan(safeText(error.message)) : Promise.reject(error),
-  );
+  const cluster = hexId(evidence.clusterId);
+  if (
+    expected.cluster !== undefined &&
+    expected.cluster.toLowerCase().padStart(cluster.length, '0') !== cluster
+  ) {
+    return refusePlan(
+      `this command is for cluster ${safeText(expected.cluster)}, and cluster ${cluster} responds: check the context, or leave out --if-cluster`,
+    );
+  }
+  const context = { ...ports, signal: ports.signal };
+  const drafted = await draftChange(change, context)
+    .then((draft) =>
+      draft.kind === 'draft' && expected.rights !== undefined
+        ? requireRights(draft, change, expected.rights, context)
+        : draft,
+    )
+    .catch((error: unknown) =>
+      error instanceof EtcdError ? refusePlan(safeText(error.message)) : Promise.reject(error),
+    );
   if (drafted.kind !== 'draft') {
     return drafted;
   }
@@ -38,6 +57,12 @@ export async function prepareAccessChange(
     kind: 'plan',
     plan: {
       ...plan,
+      ...(plan.undoCommands && {
+        undoCommands: plan.undoCommands.map((each) => ({
+          ...each,
+          words: [...each.words, `--if-cluster=${cluster}`],
+        })),
+      }),
       action: change.kind,
       sameAs: isTyped ? [{ program: 'etcdctl', words }] : [],
       checks,

@@ -53,3 +53,8 @@ export function describePermissions({ name, grants }: Role): readonly string[] {
 export function grantsOfUser(user: User, roles: readonly Role[]): readonly Grant[] {
   return roles.filter(({ name }) => user.roles.includes(name)).flatMap(({ grants }) => grants);
 }
+
+type Range = Pick<Grant, 'key' | 'rangeEnd'>;
+
+export const isSameRange = (one: Range, other: Range): boolean =>
+  Buffer.compare(one.key, other.key) === 0 && Buffer.compare(one.rangeEnd, other.rangeEnd) === 0;

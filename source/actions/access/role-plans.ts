@@ -16,7 +16,7 @@ import {
   refuseMissing,
   skipPlan,
 } from './draft.js';
-import { describeGrant, namePermission, type Role, rootName } from './rights.js';
+import { describeGrant, isSameRange, namePermission, type Role, rootName } from './rights.js';
 
 type Range = Pick<Permission, 'key' | 'rangeEnd'>;
 
@@ -59,7 +59,7 @@ function draftAddition(role: string, context: AccountContext): Draft {
         ? 'The role allows everything.'
         : 'The role allows nothing until it has a permission.',
     ],
-    ...describeUndo('Delete the role', ['role', 'delete', role]),
+    ...describeUndo('Delete the role', ['role', 'delete', role], 'none'),
     words: ['role', 'add', role],
     steps: [createRoleAddition(role, context)],
   };
@@ -92,9 +92,6 @@ async function draftDeletion(role: Role, context: AccountContext): Promise<Draft
     ],
   };
 }
-
-const isSameRange = (one: Range, other: Range): boolean =>
-  fromBytes(one.key) === fromBytes(other.key) && fromBytes(one.rangeEnd) === fromBytes(other.rangeEnd);
 
 async function draftGrant(role: Role, permission: Permission, context: AccountContext): Promise<Drafted> {
   const grant = toGrant(permission);
@@ -134,6 +131,7 @@ async function draftGrant(role: Role, permission: Permission, context: AccountCo
     ...describeUndo(
       "Restore the role's permissions",
       replaced === undefined ? revocationWords(role, grant) : grantWords(role, replaced),
+      namePermission(grant),
     ),
     words: grantWords(role, grant),
     steps: [
@@ -161,7 +159,7 @@ async function draftRevocation(role: Role, range: Range, context: AccountContext
     title: `Revoke ${details.permission} from role ${name}`,
     happens: ['Its users lose these keys at once, unless another permission covers them.', holders.text],
     checks: checkApiServerUsers(holders.names, context),
-    ...describeUndo("Restore the role's permissions", grantWords(role, grant)),
+    ...describeUndo("Restore the role's permissions", grantWords(role, grant), 'none'),
     words: revocationWords(role, grant),
     steps: [
       createAccessStep('revoke-permission', details, `role ${name} has lost ${details.permission}`, send),

@@ -1,5 +1,7 @@
 import { maskPassword } from '../../base/text/mask-password.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { message } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { createAccessStep } from '../plans/access-step.js';
 import { type PlanCheck, refusePlan } from '../plans/plan.js';
 import { cautionCheck, failCheck, passCheck } from '../plans/plan-checks.js';
@@ -27,7 +29,9 @@ export async function draftUserChange(change: UserChange, context: AccountContex
   if (change.kind === 'add-user') {
     return user === undefined
       ? draftAddition(change, context)
-      : refusePlan(`user ${safeText(user.name)} exists already; etcdscope user passwd changes the password`);
+      : refusePlan(
+          message`user ${safeText(user.name)} exists already; ${onExamined('user', 'passwd', user.name)} changes the password`,
+        );
   }
   if (user === undefined) {
     return refuseMissing('user', change.user);
@@ -58,7 +62,11 @@ function draftAddition(
     kind: 'draft',
     title: `Add user ${name}`,
     happens: [`The user ${login}, and may use no key until it has a role.`],
-    ...describeUndo('Delete the user', ['user', 'delete', user]),
+    ...describeUndo(
+      'Delete the user, unless it has a role by then. A new password does not prevent that',
+      ['user', 'delete', user],
+      'none',
+    ),
     words: ['user', 'add', user, ...(noPassword ? ['--no-password'] : [])],
     steps: [createAccessStep('add-user', { etcd_user: name }, `user ${name} is added`, send)],
   };

@@ -1,6 +1,7 @@
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { hexId } from '../../base/text/quantities.js';
 import type { SampledPut } from '../../etcd/identity/history-sample.js';
+import { Creations } from './creations.js';
 
 /**
  * The mark of a copy: a key below the target's prefix that says how far the copy is. Each transaction of the copy also
@@ -16,6 +17,16 @@ export interface CopyMark {
   readonly clusterId: bigint;
   /** The source's first keys, which tell it from a twin. Marks of earlier releases have none. */
   readonly sample?: readonly SampledPut[] | undefined;
+  /** The newest put that the copy has read, which a source that went back lacks. Marks of earlier releases have none. */
+  readonly newest?: SampledPut | undefined;
+  /** A revision of the source with its Raft index, which a restore resets. Marks of earlier releases have none. */
+  readonly position?: { readonly revision: number; readonly index: number } | undefined;
+  /** Marks of earlier releases have none. */
+  readonly creations?: Creations | undefined;
+  /** A process of the source that had the copied history. See `readProcessId`. */
+  readonly processId?: string | undefined;
+  /** The target's newest mod revision of a kept key. Later evidence is about a history that may never have had these keys. */
+  readonly keptUpTo?: number | undefined;
   /** The prefix on the source. */
   readonly prefix: ByteString;
   /** The source's revision that the target has. */
@@ -31,18 +42,36 @@ export interface CopyMark {
 
 /** @param write names the transaction, so that a retry can tell whether it was applied */
 export function formatMark(
-  { clusterId, prefix, revision, next, begun, sample }: CopyMark,
+  {
+    clusterId,
+    prefix,
+    revision,
+    next,
+    begun,
+    sample,
+    newest,
+    position,
+    creations,
+    processId,
+    keptUpTo,
+  }: CopyMark,
   write: string,
 ): Uint8Array {
   return Buffer.from(
     JSON.stringify({
-      what: 'how far etcdscope copy is; it removes this key at the end',
+      what: 'the progress of a copy; etcdscope removes this key at the end',
       cluster: hexId(clusterId),
       prefixHex: toHex(prefix),
       revision,
       begun,
       ...(next === undefined ? {} : { nextHex: toHex(next) }),
       sample: sample?.map(formatPut),
+      newest: newest && formatPut(newest),
+      raftIndex: position?.index,
+      raftIndexRevision: position?.revision,
+      creations: creations?.format(),
+      processId,
+      keptUpTo,
       write,
     }),
   );
@@ -56,7 +85,9 @@ export function parseMark(value: Uint8Array): CopyMark | undefined {
   } catch {
     return undefined;
   }
-  const { cluster, prefixHex, revision, nextHex, begun, sample } = fields;
+  const { cluster, prefixHex, revision, nextHex, begun, sample, newest, raftIndex, raftIndexRevision } =
+    fields;
+  const { creations, processId, keptUpTo } = fields;
   if (
     typeof cluster !== 'string' ||
     !/^[0-9a-f]{1,16}$/u.test(cluster) ||
@@ -74,6 +105,14 @@ export function parseMark(value: Uint8Array): CopyMark | undefined {
     next,
     begun,
     ...(Array.isArray(sample) && { sample: sample.flatMap(parsePut) }),
+    ...(newest !== undefined && { newest: parsePut(newest)[0] }),
+    ...(creations !== undefined && { creations: Creations.parse(creations) }),
+    ...(typeof processId === 'string' && { processId }),
+    ...(typeof keptUpTo === 'number' && { keptUpTo }),
+    ...(typeof raftIndex === 'number' &&
+      typeof raftIndexRevision === 'number' && {
+        position: { revision: raftIndexRevision, index: raftIndex },
+      }),
   };
 }
 

@@ -9,6 +9,7 @@ import type { WriteVolume } from '../plans/effects/write-volume.js';
 import { type CopyStep, type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
 import { cautionCheck, failCheck, passCheck } from '../plans/plan-checks.js';
 import { markName } from './copy-mark.js';
+import { describeKeptKeys } from './kept-keys.js';
 import { describeWayBack, type LostSource } from './lost-source.js';
 import type { TargetState } from './target-state.js';
 
@@ -125,14 +126,16 @@ function describeUndo({ target, targetPrefix }: CopyFacts, name: string): string
 
 function describeEffects({ isOnce, target, targetPrefix, operationsMax }: CopyFacts): readonly string[] {
   const { equal, otherValue, onlyOnTarget } = target;
+  const kept = target.earlier?.kept ?? 0;
   return [
     `Missing keys are written as of one revision, up to ${operationsMax - 1} in a transaction.`,
     ...(otherValue > 0
       ? [`REPLACES ${formatCount(otherValue, 'key')} of the target with the value of the source.`]
       : []),
-    ...(onlyOnTarget > 0
-      ? [`DELETES ${formatCount(onlyOnTarget, 'key')} of the target that the source does not have.`]
+    ...(onlyOnTarget > kept
+      ? [`DELETES ${formatCount(onlyOnTarget - kept, 'key')} of the target that the source does not have.`]
       : []),
+    ...(kept > 0 ? [describeKeptKeys(kept, targetPrefix)] : []),
     ...(equal > 0 ? ['Keys that are equal stay as they are.'] : []),
     ...(isOnce ? [] : ['Later changes and deletions of the source follow, until you press control-C.']),
     'At the end both sides are compared, key by key.',
@@ -155,7 +158,12 @@ function checkTarget(facts: CopyFacts): readonly PlanCheck[] {
   } else if (earlier?.foreign !== undefined) {
     obstacles.push(`somebody else has written ${keyText(toBytes(earlier.foreign))} on the target since`);
   }
-  if (example !== undefined) {
+  const kept = earlier?.kept ?? 0;
+  if (replaces && kept > 0) {
+    obstacles.push(
+      `the history of the source does not explain ${formatCount(lost, 'key')} of the target (it was compacted or restored)`,
+    );
+  } else if (example !== undefined) {
     const doubt =
       earlier?.isOfSource === true
         ? ', and the history of the source does not show why (it was compacted or restored)'
@@ -191,8 +199,11 @@ function findAccident({ target, keys, revision, sourcePrefix, targetPrefix }: Co
   if (keys === 0 && lost > 0) {
     return `the source has no keys${formatBelow(sourcePrefix)}, and the copy would only delete ${formatCount(lost, 'key')} of the target: check the source and the prefix`;
   }
-  return earlier?.wasComplete === true && lost > countKeys(target) / 2
-    ? `the source lacks ${formatNumber(lost)} of the ${formatCount(countKeys(target), 'value')} that an earlier copy left, and its history does not show why: ${advice}`
+  if (earlier?.wasComplete === true && lost > countKeys(target) / 2) {
+    return `the source lacks ${formatNumber(lost)} of the ${formatCount(countKeys(target), 'value')} that an earlier copy left, and its history does not show why: ${advice}`;
+  }
+  return earlier?.isSourceBroken === true && lost > 0
+    ? `${formatCount(lost, 'key')} of the target would be lost, because the source has lost data or was restored since the earlier copy, or is another cluster with the same id: ${advice}`
     : undefined;
 }
 

@@ -1,4 +1,4 @@
-import type { Event } from '../../../proto/generated/mvccpb.js';
+import type { Event, KeyValue } from '../../../proto/generated/mvccpb.js';
 import { Event_EventType as EventType } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import type { EtcdClient, WatchMessage, WatchSubscription } from '../../etcd/client/api.js';
@@ -8,6 +8,8 @@ import { type CopySide, rangeOf } from './copy-side.js';
 export interface ChangeGroup {
   /** The last change of each name. Undefined values are deletions. */
   readonly changes: ReadonlyMap<ByteString, Uint8Array | undefined>;
+  /** All puts, in order. */
+  readonly puts: readonly KeyValue[];
   /** The last revision that is complete with this group. Undefined for a part that others follow. */
   readonly revision: number | undefined;
 }
@@ -30,6 +32,7 @@ export class FollowedChanges {
   #bytes = 0;
   #seen: number;
   #subscription: WatchSubscription | undefined;
+  readonly #cut: AbortSignal | undefined;
   #hasHole = false;
   #failure: Error | undefined;
   #wake = (): void => undefined;
@@ -38,7 +41,9 @@ export class FollowedChanges {
   /** How often the watch was created. The source may have been replaced in between. */
   connections = 0;
 
-  constructor(side: WatchedSide, revision: number) {
+  /** @param cut ends the changes as a hole does. It must abort before the watch delivers another history */
+  constructor(side: WatchedSide, revision: number, cut?: AbortSignal) {
+    this.#cut = cut;
     this.#side = side;
     this.#seen = revision;
   }
@@ -52,9 +57,13 @@ export class FollowedChanges {
     return this.#events.length;
   }
 
-  /** True when changes were compacted before they could be read, and all earlier ones were taken. */
+  /** True when changes were compacted before they could be read, or were cut off, and all earlier ones were taken. */
   get isBroken(): boolean {
-    return this.#hasHole && this.#events.length === 0;
+    return this.#hasEnded && this.#events.length === 0;
+  }
+
+  get #hasEnded(): boolean {
+    return this.#hasHole || this.#cut?.aborted === true;
   }
 
   /** Takes changes for one transaction. Undefined when none wait. @throws EtcdError when the watch is refused */
@@ -87,12 +96,13 @@ export class FollowedChanges {
       }
     }
     this.#bytes -= taken.reduce((sum, event) => sum + sizeOf(event), 0);
-    return { changes, revision: isWhole ? taken.at(-1)?.kv?.modRevision : undefined };
+    const puts = taken.flatMap(({ type, kv }) => (type === EventType.DELETE ? [] : (kv ?? [])));
+    return { changes, puts, revision: isWhole ? taken.at(-1)?.kv?.modRevision : undefined };
   }
 
   /** Waits for the next message, at most for this time. */
   async wait(ms: number, signal: AbortSignal): Promise<void> {
-    if (this.#events.length > 0 || this.#hasHole || this.#failure !== undefined || signal.aborted) {
+    if (this.#events.length > 0 || this.#hasEnded || this.#failure !== undefined || signal.aborted) {
       return;
     }
     await new Promise<void>((resolve) => {
@@ -112,7 +122,7 @@ export class FollowedChanges {
   }
 
   #subscribe(): void {
-    if (this.#subscription === undefined && !this.#hasHole) {
+    if (this.#subscription === undefined && !this.#hasEnded) {
       const options = { ...rangeOf(this.#side), startRevision: this.#seen + 1 };
       this.#subscription = this.#side.client.watch(options, (message) => this.#receive(message));
     }
@@ -143,6 +153,11 @@ export class FollowedChanges {
       case 'hole':
         this.#hasHole = true;
         this.end();
+        break;
+      case 'reset':
+        if (this.#hasEnded) {
+          this.end();
+        }
         break;
       case 'refused':
         this.#failure = message.error;

@@ -1,4 +1,5 @@
-import { type ByteString, keyAfter, toBytes } from '../../base/bytes/byte-string.js';
+import { KeyValue } from '../../../proto/generated/mvccpb.js';
+import { type ByteString, fromBytes, keyAfter, toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber, perSecond } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import { EtcdError } from '../../etcd/client/errors.js';
@@ -7,11 +8,16 @@ import { type KeyChange, KeysDiff, type KeyVersion } from '../../keyspace/histor
 import { parseLockKey } from '../../keyspace/leases/locks.js';
 import type { CheckBatch } from '../plans/effects/effect.js';
 import { measureWrite, sumVolumes } from '../plans/effects/write-volume.js';
+import { findDropReason } from '../plans/same-cluster.js';
 import { type CopyMark, markName, parseMark } from './copy-mark.js';
 import { type CopySide, isCopied, NamesAt, rangeOf, readRevision } from './copy-side.js';
+import { Creations } from './creations.js';
 import { type ChangeGroup, FollowedChanges } from './followed-changes.js';
+import { describeKeptKeys, findKeptKeys, type KeptKeys } from './kept-keys.js';
 import { Retrier } from './retrier.js';
-import { canFollow, readPosition, type SourcePosition } from './source-position.js';
+import { createLostSourceFailure, type SourceHistory } from './source-history.js';
+import { keepNewest } from './source-identity.js';
+import { canFollow, readPosition, readProcessId, type SourcePosition } from './source-position.js';
 import { CopyFailure, type KeyWrite, TargetWriter } from './target-writer.js';
 
 export interface KeyCopyOptions {
@@ -22,6 +28,7 @@ export interface KeyCopyOptions {
   readonly sample?: CopyMark['sample'];
   /** The source as the plan saw it. */
   readonly position: SourcePosition;
+  readonly history: SourceHistory;
   /** Operations in a transaction, including the operation for the mark. The target's `--max-txn-ops` limits them. */
   readonly operationsMax: number;
   /** True to end as soon as all is copied, in place of following the source. */
@@ -47,6 +54,8 @@ export interface CopyResult {
   /** Keys that have the same value on both sides. */
   readonly equal: number;
   readonly different: number;
+  /** The different keys that stay on the target, because the source may have lost them. */
+  readonly kept: number;
   /** The first keys that differ, with the source's key. */
   readonly examples: readonly CopyDifference[];
   /** Keys of the target that are locks or candidates on the source. Without their lease, nothing releases them. */
@@ -90,6 +99,13 @@ export class KeyCopy {
   #revision = 0;
   /** See `CopyMark`. */
   #begun = 0;
+  #newest: CopyMark['newest'];
+  #creations = new Creations();
+  #processId: string | undefined;
+  #keptUpTo = 0;
+  #kept: KeptKeys = new Map();
+  /** The mark that the target has. Before the first write, it can belong to another source. */
+  #mark: CopyMark | undefined;
   /** True once the operator has asked for the end. Only a second signal ends the comparison. */
   #isEnding = false;
   #puts = 0;
@@ -111,6 +127,7 @@ export class KeyCopy {
     await this.#requireSameHistory();
     const mark = await this.#readMark();
     this.#begun = mark?.begun ?? (await this.#retrier.call(() => readRevision(target)));
+    this.#creations = mark?.creations ?? new Creations(mark?.revision);
     if (mark === undefined || replaceUpTo > 0) {
       await this.#copyAll();
     } else if (mark.next !== undefined) {
@@ -120,6 +137,8 @@ export class KeyCopy {
       await this.#copyAll();
     } else {
       this.#revision = mark.revision;
+      this.#newest = mark.newest;
+      this.#processId = mark.processId;
       await this.#ports.onPhase(
         `resuming after revision ${formatNumber(mark.revision)} of the source, where the last copy stopped`,
       );
@@ -131,6 +150,9 @@ export class KeyCopy {
     }
     while (!isOnce && !this.#stop.aborted) {
       await this.#follow();
+    }
+    if (findDropReason(this.#stop) !== undefined) {
+      throw this.#stop.reason;
     }
     if (!isOnce && this.#ports.isHungUp()) {
       throw this.#createStop('the switch, because the terminal was closed');
@@ -144,15 +166,18 @@ export class KeyCopy {
   async #requireSameHistory(seen = this.#revision): Promise<void> {
     for (let read = 0; read < positionReadsMax; read += 1) {
       const position = await this.#retrier.call(() => readPosition(this.#options.source));
+      await this.#awaitCheck();
       if (position.revision >= seen && canFollow(this.#position, position)) {
         this.#position = position;
         return;
       }
       await this.#ports.pause(waitMs);
     }
-    throw new CopyFailure(
-      'the source has lost data or was restored while the copy ran; the target stays as it is and may have the only copy, so save a snapshot of it',
-    );
+    throw createLostSourceFailure();
+  }
+
+  #awaitCheck(): Promise<void> {
+    return this.#retrier.call(() => this.#options.history.awaitCheck());
   }
 
   /** True when it is no longer known which keys the source has deleted since the revision. */
@@ -183,32 +208,40 @@ export class KeyCopy {
     const [kv] = kvs;
     this.#writer = this.#createWriter(kv?.modRevision ?? 0);
     const mark = kv && parseMark(kv.value);
+    this.#mark = mark;
     return mark?.clusterId === sourceClusterId && mark.prefix === source.prefix ? mark : undefined;
   }
 
   async #write(writes: readonly KeyWrite[], revision: number, next?: ByteString): Promise<void> {
-    const { source, sourceClusterId: clusterId, sample } = this.#options;
+    const { source, target, sourceClusterId: clusterId, sample } = this.#options;
     await this.#ports.checkBatch(
       sumVolumes(writes.map(({ key, value }) => measureWrite(key, value?.length))),
     );
-    await this.#writer.write(writes, {
+    const { index } = this.#position;
+    const deletions = writes.filter(({ value }) => value === undefined);
+    for (const { key } of deletions) {
+      this.#creations.forget(key.slice(target.prefix.length));
+    }
+    this.#mark = {
       clusterId,
       sample,
+      newest: this.#newest,
+      creations: this.#creations,
+      processId: this.#processId,
+      keptUpTo: this.#keptUpTo,
+      position: index && { revision: this.#position.revision, index: index.before },
       prefix: source.prefix,
       revision,
       next,
       begun: this.#begun,
-    });
-    const puts = writes.filter(({ value }) => value !== undefined).length;
-    this.#puts += puts;
-    this.#deletions += writes.length - puts;
+    };
+    await this.#writer.write(writes, this.#mark);
+    this.#puts += writes.length - deletions.length;
+    this.#deletions += deletions.length;
   }
 
-  /**
-   * Makes the target equal to one revision of the source. Writes only what differs.
-   * @param isPlanned true if the plan has counted what differs
-   */
-  async #copyAll(mark?: CopyMark, isPlanned = true): Promise<void> {
+  /** Makes the target equal to one revision of the source, except for kept keys. Writes only what differs. */
+  async #copyAll(mark?: CopyMark): Promise<void> {
     let from = mark?.next ?? '';
     let revision = mark?.revision;
     // Keys before `from` may be of an earlier revision. Then all are compared again.
@@ -217,13 +250,17 @@ export class KeyCopy {
       const at = revision ?? (await this.#retrier.call(() => readRevision(this.#options.source)));
       const position = { next: from };
       await this.#requireSameHistory(Math.max(at, this.#revision));
-      const canDelete = (isPlanned && round === 0) || this.#position.index !== undefined;
+      this.#options.history.clearDoubt();
+      const processId = await this.#readProcessId();
       try {
-        await this.#copyFrom(at, position, canDelete);
+        await this.#decideKeptKeys(at);
+        this.#processId = processId;
+        await this.#copyFrom(at, position);
         if (!isMixed) {
           this.#revision = at;
           this.#begun = 0;
-          return await this.#write([], at);
+          await this.#write([], at);
+          return await this.#reportKeptKeys();
         }
         from = '';
         isMixed = false;
@@ -244,8 +281,8 @@ export class KeyCopy {
   }
 
   /** @param position is moved behind each key that the target has */
-  async #copyFrom(revision: number, position: { next: ByteString }, canDelete: boolean): Promise<void> {
-    const { target, operationsMax, replaceUpTo } = this.#options;
+  async #copyFrom(revision: number, position: { next: ByteString }): Promise<void> {
+    const { target, operationsMax, replaceUpTo, history } = this.#options;
     const startMs = this.#ports.nowMs();
     const isOwn = ({ modRevision }: KeyVersion): boolean =>
       modRevision <= replaceUpTo || (modRevision > this.#begun && this.#writer.mayReplace(modRevision));
@@ -266,19 +303,31 @@ export class KeyCopy {
         bytes = 0;
       }
     };
-    const diff = await this.#openDiff(revision, position.next);
-    const visit = async (change: KeyChange): Promise<void> => {
-      const { key, before, after } = change;
+    // A pass over all keys also finds the keys below the floor, which are the youngest after many deletions.
+    const creations = position.next === '' ? new Creations() : undefined;
+    let kept = 0;
+    const diff = await this.#openDiff(revision, position.next, (onSource, onTarget) => {
+      const isSame = isCopied(onSource, onTarget);
+      this.#notePut(isSame ? onSource : undefined, creations);
+      return isSame;
+    });
+    const visit = async ({ key, before, after }: KeyChange): Promise<void> => {
       if (after !== undefined && !isOwn(after)) {
         throw new CopyFailure(
           `${keyText(toBytes(target.prefix + key))} on the target is not from this copy, and differs from the source; nothing of it was overwritten. --replace allows that`,
         );
       }
-      if (before === undefined && !canDelete) {
-        throw new CopyFailure(
-          `${keyText(toBytes(target.prefix + key))} is gone from the source, whose history is compacted and whose status cannot be read; run the same command again to see what would be deleted`,
-        );
+      if (before !== undefined && after !== undefined && before.modRevision <= this.#revision) {
+        throw createLostSourceFailure();
       }
+      // After a new doubt, the keys may come from another history than the decision did.
+      if (before === undefined && after !== undefined && (this.#kept.has(key) || history.doubted.aborted)) {
+        this.#kept.set(key, after.modRevision);
+        this.#keptUpTo = Math.max(this.#keptUpTo, after.modRevision);
+        kept += 1;
+        return;
+      }
+      this.#notePut(before, creations);
       const size = key.length + (before?.value?.length ?? 0);
       if (batch.length === operationsMax - 1 || (batch.length > 0 && bytes + size > transactionBytesMax)) {
         await flush(key);
@@ -299,11 +348,56 @@ export class KeyCopy {
       // No other transaction may begin before.
       await writing.catch(() => undefined);
     }
+    this.#creations = creations ?? this.#creations;
     const seconds = Math.max(1, this.#ports.nowMs() - startMs) / 1_000;
     const keys = diff.changed + diff.unchanged;
     await this.#ports.onPhase(
-      `${formatCount(keys, 'key')} as of revision ${formatNumber(revision)}: ${formatNumber(diff.changed)} written, ${formatNumber(diff.unchanged)} already equal (${perSecond(keys / seconds)})`,
+      `${formatCount(keys, 'key')} as of revision ${formatNumber(revision)}: ${formatNumber(diff.changed - kept)} written, ${formatNumber(diff.unchanged)} already equal (${perSecond(keys / seconds)})`,
     );
+  }
+
+  /** Runs before the mark moves, because the mark has the evidence. */
+  async #decideKeptKeys(revision: number): Promise<void> {
+    const mark = this.#mark;
+    if (mark === undefined) {
+      return;
+    }
+    const { markRevision } = this.#writer;
+    const comparison = { ...this.#options, revision, mark, markRevision, signal: this.#stop };
+    this.#kept = await this.#retrier
+      .call(() => findKeptKeys(comparison))
+      .catch((error: unknown) => Promise.reject(this.#stop.aborted ? this.#createStop() : error));
+    await this.#awaitCheck();
+    this.#keptUpTo = [...this.#kept.values()].reduce((one, other) => Math.max(one, other), 0);
+  }
+
+  async #reportKeptKeys(): Promise<void> {
+    const { prefix } = this.#options.target;
+    for (const name of this.#kept.keys()) {
+      await this.#ports.onPhase(
+        `${keyText(toBytes(prefix + name))} is gone from the source, and stays on the target`,
+      );
+    }
+    if (this.#kept.size > 0) {
+      await this.#ports.onPhase(describeKeptKeys(this.#kept.size, prefix));
+    }
+  }
+
+  #readProcessId(): Promise<string | undefined> {
+    return this.#retrier.call(() => readProcessId(this.#options.source));
+  }
+
+  /** Adds a key of the source to the evidence in the mark. */
+  #notePut(put: KeyVersion | undefined, rebuilt?: Creations): void {
+    if (put === undefined) {
+      return;
+    }
+    rebuilt?.note(put.key, put.createRevision);
+    this.#creations.note(put.key, put.createRevision);
+    if (put.modRevision > (this.#newest?.modRevision ?? 0)) {
+      const key = toBytes(this.#options.source.prefix + put.key);
+      this.#newest = keepNewest(this.#newest, KeyValue.create({ ...put, key }));
+    }
   }
 
   #createStop(before = 'all keys were copied'): CopyFailure {
@@ -315,7 +409,7 @@ export class KeyCopy {
   async #openDiff(
     revision: number,
     from: ByteString,
-    isSame = isCopied,
+    isSame: typeof isCopied,
   ): Promise<KeysDiff & { targetRevision: number }> {
     const { source, target } = this.#options;
     const targetRevision = await this.#retrier.call(() => readRevision(target));
@@ -337,6 +431,7 @@ export class KeyCopy {
       const keysMax = diff.changed + diff.unchanged + keysAtOnce;
       for (;;) {
         const change = await this.#retrier.call(() => diff.next(keysMax));
+        await this.#awaitCheck();
         if (change === undefined) {
           break;
         }
@@ -354,24 +449,25 @@ export class KeyCopy {
 
   /** Writes changes as they come, until the copy is stopped or changes were lost and all keys are compared again. */
   async #follow(): Promise<void> {
-    const { source, target, operationsMax } = this.#options;
-    const followed = new FollowedChanges(source, this.#revision);
+    const { source, operationsMax, history } = this.#options;
+    const followed = new FollowedChanges(source, this.#revision, history.doubted);
     let markedMs = this.#ports.nowMs();
     let checkedConnections = 0;
+    let processId = this.#processId;
     try {
       while (!this.#stop.aborted && !followed.isBroken) {
         while (checkedConnections < followed.connections) {
           checkedConnections = followed.connections;
+          processId = await this.#readProcessId();
           await this.#requireSameHistory(followed.seen);
+        }
+        // A new process has the copied history once the watch has caught up with it.
+        if (followed.seen >= this.#position.revision && !history.doubted.aborted) {
+          this.#processId = processId;
         }
         const group = followed.take(operationsMax - 1, transactionBytesMax);
         if (group !== undefined) {
-          this.#refuseLoop(group);
-          const writes = [...group.changes].flatMap(([name, value]) =>
-            name === markName ? [] : [{ key: target.prefix + name, value }],
-          );
-          await this.#write(writes, group.revision ?? this.#revision);
-          this.#revision = group.revision ?? this.#revision;
+          await this.#writeGroup(group);
           markedMs = this.#ports.nowMs();
         } else if (followed.seen > this.#revision && this.#ports.nowMs() - markedMs > idleMarkMs) {
           await this.#write([], followed.seen);
@@ -385,12 +481,29 @@ export class KeyCopy {
     } finally {
       followed.end();
     }
+    history.broken.throwIfAborted();
     if (!this.#stop.aborted) {
       await this.#ports.onPhase(
-        'the source has compacted changes that were not read yet; comparing all keys',
+        history.doubted.aborted
+          ? 'the source may have another history now; comparing all keys'
+          : 'the source has compacted changes that were not read yet; comparing all keys',
       );
-      await this.#copyAll(undefined, false);
+      await this.#copyAll();
     }
+  }
+
+  async #writeGroup(group: ChangeGroup): Promise<void> {
+    const { source, target } = this.#options;
+    this.#refuseLoop(group);
+    this.#newest = keepNewest(this.#newest, group.puts.at(-1));
+    for (const { key, createRevision } of group.puts) {
+      this.#creations.note(fromBytes(key).slice(source.prefix.length), createRevision);
+    }
+    const writes = [...group.changes].flatMap(([name, value]) =>
+      name === markName ? [] : [{ key: target.prefix + name, value }],
+    );
+    await this.#write(writes, group.revision ?? this.#revision);
+    this.#revision = group.revision ?? this.#revision;
   }
 
   /** A copy in the opposite direction writes its checkpoint on our source, and names our target in it. */
@@ -465,7 +578,7 @@ export class KeyCopy {
       return isCopied(onSource, onTarget);
     });
     const examples: CopyDifference[] = [];
-    let [late, different] = [0, 0];
+    let [late, different, kept] = [0, 0, 0];
     let batch: KeyWrite[] = [];
     let bytes = 0;
     const flush = async (): Promise<void> => {
@@ -487,11 +600,13 @@ export class KeyCopy {
             await flush();
           }
           late += 1;
+          this.#notePut(before);
           batch.push({ key: target.prefix + key, value: before?.value, found: after?.modRevision ?? 0 });
           bytes += size;
           return;
         }
         different += 1;
+        kept += Number(this.#kept.has(key));
         if (examples.length < examplesMax) {
           const kind =
             before === undefined ? 'only-on-target' : after === undefined ? 'missing' : 'other-value';
@@ -504,6 +619,7 @@ export class KeyCopy {
     return {
       equal: diff.unchanged,
       different,
+      kept,
       examples,
       locks,
       unleased,

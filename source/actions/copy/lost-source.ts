@@ -3,19 +3,16 @@
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { hexId } from '../../base/text/quantities.js';
 import { chain } from '../../etcd/distributions/procedures/script.js';
-import {
-  type CommandFlags,
-  commandText,
-  etcdscopeCommand,
-  hostCommand,
-} from '../../etcd/distributions/typed-command.js';
+import type { CommandFlags } from '../../messages/command-flags.js';
+import { formatForRoot } from '../../messages/command-text.js';
+import type { Script } from '../../messages/script.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { formatSteps } from '../recovery/steps.js';
 import { markName } from './copy-mark.js';
 
-/** The arguments that the operator types to reach each side, and to repeat the copy. */
+/** The arguments that the operator types to reach the source, and to repeat the copy. */
 export interface CopyCommands {
   readonly source: CommandFlags;
-  readonly target: CommandFlags;
   /** The arguments of this copy, without `--replace` and the source's connection. */
   readonly again: readonly string[];
 }
@@ -30,11 +27,12 @@ export interface LostSource {
 }
 
 /** No step replaces or deletes a key of the operator. The mark guards the target until the source has its keys again. */
-export function describeWayBack(facts: LostSource, targetClusterId: bigint): readonly string[] {
+export function describeWayBack(facts: LostSource, targetClusterId: bigint): Script {
   const { commands, sourcePrefix, targetPrefix, targetRevision } = facts;
-  const onSource = (...words: readonly string[]) => commandText(etcdscopeCommand(...words), commands.source);
+  // The plan is rendered for the target, so these commands bring their own connection.
+  const onSource = (...words: readonly string[]) => formatForRoot(onExamined(...words), commands.source);
   const file = `copy-target-${hexId(targetClusterId)}-${targetRevision}.db`;
-  const save = { text: 'Here: save the target', lines: [formatOnTarget(commands, 'snapshot', 'save', file)] };
+  const save = { text: 'Here: save the target', lines: [onExamined('snapshot', 'save', file)] };
   // `undelete` cannot rename keys.
   if (sourcePrefix !== targetPrefix || facts.hasTargetObjects) {
     return formatSteps([save]);
@@ -53,18 +51,11 @@ export function describeWayBack(facts: LostSource, targetClusterId: bigint): rea
           '--allow-other-cluster',
         ),
         onSource('del', ...mark),
-        formatOnTarget(commands, 'del', ...mark),
+        onExamined('del', ...mark),
         onSource(...commands.again),
       ),
     },
   ]);
-}
-
-/** The shell's ETCDCTL_* variables belong to the source, and may hold its password. sudo drops them. */
-function formatOnTarget({ source, target }: CopyCommands, ...words: readonly string[]): string {
-  const unset = Object.keys(source.exported).flatMap((name) => ['-u', name]);
-  const start = unset.length === 0 || target.sudo !== undefined ? [] : ['env', ...unset];
-  return commandText(hostCommand(...start, 'etcdscope', ...words, ...target.etcdscope), target);
 }
 
 const formatKey = (key: ByteString): readonly string[] =>

@@ -19,6 +19,7 @@ import { type CopySide, rangeOf } from './copy-side.js';
 import { mirrorChanges } from './mirror.js';
 import { type CopyPlanningPorts, type CopyRequest, findWriteLimit, hasObjects } from './prepare-copy.js';
 import { Retrier } from './retrier.js';
+import { SourceHistory } from './source-history.js';
 import { isOneCluster } from './source-identity.js';
 
 type MirrorRequest = CopyRequest & { readonly startRevision: number };
@@ -101,6 +102,7 @@ function hasCompacted(side: CopySide, revision: number, signal: AbortSignal): Pr
 
 function createRun(request: MirrorRequest, ports: CopyPlanningPorts): CopyStep['perform'] {
   const { target, startRevision } = request;
+  const { broken } = new SourceHistory(request.source);
   return async (stop, onProgress, checkBatch) => {
     const onWait = (reason: string) => ports.onPhase(`waiting for a response: ${reason}`);
     const retrier = new Retrier({ ...ports, onWait, stop });
@@ -111,6 +113,7 @@ function createRun(request: MirrorRequest, ports: CopyPlanningPorts): CopyStep['
       const end = await mirrorChanges(
         {
           ...request,
+          broken,
           targetPrefix: target.prefix,
           commit: async (success, following) => {
             const writes = success.map(({ requestPut: put, requestDeleteRange: deletion }) =>

@@ -8,6 +8,8 @@ export interface MirrorOptions {
   /** The first revision of the source that is repeated. */
   readonly startRevision: number;
   readonly operationsMax: number;
+  /** Aborts if the source's history breaks. The mirror then writes the changes that it has, and throws the reason. */
+  readonly broken?: AbortSignal;
   /** Sends one transaction to the target. @param next the revision at which a mirror continues after it */
   readonly commit: (success: RequestOp[], next: number) => Promise<void>;
 }
@@ -19,10 +21,10 @@ const waitMs = 60_000;
  * has too many changes for one. Unlike a copy, it leaves no mark and compares nothing. @throws EtcdError
  */
 export async function mirrorChanges(
-  { source, targetPrefix, startRevision, operationsMax, commit }: MirrorOptions,
+  { source, targetPrefix, startRevision, operationsMax, broken, commit }: MirrorOptions,
   stop: AbortSignal,
 ): Promise<'stopped' | 'compacted'> {
-  const followed = new FollowedChanges(source, startRevision - 1);
+  const followed = new FollowedChanges(source, startRevision - 1, broken);
   let next = startRevision;
   try {
     while (!stop.aborted && !followed.isBroken) {
@@ -40,6 +42,7 @@ export async function mirrorChanges(
   } finally {
     followed.end();
   }
+  broken?.throwIfAborted();
   return stop.aborted ? 'stopped' : 'compacted';
 }
 

@@ -4,6 +4,8 @@ import { dropPeriod } from '../../base/text/sentence.js';
 import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
 import { mayChange } from '../../etcd/client/granted-keys.js';
 import { RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
+import { message } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
 import type { ObservePorts } from '../../triage/collect/probe-cluster.js';
 import { CheckFailure } from '../plans/effects/batch-checks.js';
 import { type PlanResult, refusePlan } from '../plans/plan.js';
@@ -14,6 +16,7 @@ import { type CopySide, rangeOf, readRevision } from './copy-side.js';
 import { describeCopyResult } from './describe-result.js';
 import { type CopyPorts, type CopyResult, KeyCopy } from './key-copy.js';
 import type { CopyCommands } from './lost-source.js';
+import { SourceHistory } from './source-history.js';
 import { isOneCluster, sampleSource } from './source-identity.js';
 import { readPosition } from './source-position.js';
 import { measureSource } from './source-volume.js';
@@ -53,12 +56,13 @@ export async function prepareCopy(request: CopyRequest, ports: CopyPlanningPorts
     { ...rangeOf(source), countOnly: true },
     options,
   );
+  const history = new SourceHistory(source);
   const sourceClusterId = header?.clusterId ?? 0n;
   const isSameCluster =
     sourceClusterId === evidence.clusterId && (await isOneCluster(source, target, signal));
   if (isSameCluster) {
     return refusePlan(
-      'source and target are the same cluster; name another one with --to, and see etcdscope status for the ids. etcdscope cp copies inside a cluster',
+      message`source and target are the same cluster; name another one with --to, and see ${onExamined('status')} for the ids. ${onExamined('cp', 'KEY', 'NEW_KEY')} copies inside a cluster`,
     );
   }
   const targetRevision = await readRevision(target);
@@ -94,6 +98,7 @@ export async function prepareCopy(request: CopyRequest, ports: CopyPlanningPorts
     targetClusterId: evidence.clusterId,
     sample,
     position,
+    history,
     operationsMax,
     isOnce,
     replaceUpTo,

@@ -2,6 +2,7 @@
 
 import { safeText } from '../../base/text/safe-text.js';
 import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
+import { findDropReason } from '../plans/same-cluster.js';
 
 export interface RetrierPorts {
   nowMs(): number;
@@ -45,6 +46,9 @@ export class Retrier {
           await onWait(safeText(error.message));
         }
         await pause(retryDelayMs);
+        if (findDropReason(stop) !== undefined) {
+          throw error;
+        }
       }
     }
   }

@@ -4,6 +4,7 @@
  */
 
 import { EtcdError } from '../../etcd/client/errors.js';
+import { readMetricsPage } from '../../etcd/metrics/reading.js';
 import { type CopySide, readRevision } from './copy-side.js';
 
 export interface SourcePosition {
@@ -34,6 +35,25 @@ async function readStatus({ client }: Pick<CopySide, 'client'>) {
     }
     throw error;
   }
+}
+
+/**
+ * Identifies the etcd process that responds, by its start time. A restore or a rollback of the disk needs a new process.
+ * The Raft term cannot tell, because each start from one disk image reaches the same term. Without metrics, the id
+ * lasts only as long as the connection and the term. @throws EtcdError
+ */
+export async function readProcessId({ client }: CopySide): Promise<string | undefined> {
+  const status = await readStatus({ client });
+  if (client.connection.kind !== 'ready') {
+    return undefined;
+  }
+  const { endpoint } = client.connection;
+  const page = await client
+    .metricsPage(endpoint)
+    .catch((error: unknown) => (error instanceof EtcdError ? '' : Promise.reject(error)));
+  const started = readMetricsPage(page, 0)?.startedAtMs?.toString();
+  const connectedMs = client.connectedSinceMs(endpoint);
+  return started ?? (status && connectedMs !== undefined ? `${connectedMs} ${status.raftTerm}` : undefined);
 }
 
 /** In one history the revision never falls, and each new revision takes at least one Raft entry. */

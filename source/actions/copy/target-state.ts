@@ -1,11 +1,12 @@
 /** Counts the keys that a copy would replace or delete on its target, and looks for the proof that it may. */
 
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
-import { isRevisionGone } from '../../etcd/client/read-failure.js';
-import { KeysDiff, type KeyVersion } from '../../keyspace/history/keys-diff.js';
-import { type CopyMark, markName, parseMark } from './copy-mark.js';
+import { KeysDiff } from '../../keyspace/history/keys-diff.js';
+import { markName, parseMark } from './copy-mark.js';
 import { type CopySide, isCopied, NamesAt, readRevision } from './copy-side.js';
-import { isMarkOfTwin } from './source-identity.js';
+import { findKeptKeys } from './kept-keys.js';
+import { SourceAtMark } from './source-at-mark.js';
+import { hasLeftMark, isMarkOfTwin } from './source-identity.js';
 
 /** The keys that the target has below its prefix, compared with the source as it is now. */
 export interface TargetState {
@@ -23,10 +24,14 @@ export interface TargetState {
 export interface EarlierCopy {
   /** True if it has the cluster id and the prefix of this source, and is not known to be of a twin. */
   readonly isOfSource: boolean;
+  /** True if it has the cluster id and the prefix of this source, whose history does not continue from it. */
+  readonly isSourceBroken: boolean;
   /** The revision of its source that the target has. */
   readonly revision: number;
   /** True if it had copied all keys. */
   readonly wasComplete: boolean;
+  /** The keys that stay even with `--replace`, because the source may have lost them. */
+  readonly kept: number;
   /** A key that somebody else has written since. */
   readonly foreign: ByteString | undefined;
 }
@@ -39,18 +44,32 @@ export async function readTargetState(
 ): Promise<TargetState> {
   const [kv] = (await target.client.kv.range({ key: toBytes(target.prefix + markName) }, { signal })).kvs;
   const mark = kv && parseMark(kv.value);
+  const hasSameId = mark?.clusterId === source.clusterId && mark.prefix === source.prefix;
   // A source below the mark's revision may be the re-initialized source. The plan refuses that even with --replace.
   const isOfSource =
-    mark?.clusterId === source.clusterId &&
-    mark.prefix === source.prefix &&
+    hasSameId &&
     ((await readRevision(source)) < mark.revision || !(await isMarkOfTwin(mark, source, signal)));
   const history = isOfSource ? new SourceAtMark(source, mark, signal) : undefined;
   const revision = await readRevision(target);
   const counts = await compareSides(source, target, revision, history, signal);
+  const kept =
+    kv && mark && counts.lost > 0
+      ? await findKeptKeys({
+          source,
+          target,
+          sourceClusterId: source.clusterId,
+          revision: await readRevision(source),
+          mark,
+          markRevision: kv.modRevision,
+          signal,
+        })
+      : undefined;
   const earlier = kv && {
     isOfSource,
+    isSourceBroken: hasSameId && (await hasLeftMark(mark, source)),
     revision: mark?.revision ?? 0,
     wasComplete: mark?.begun === 0,
+    kept: kept?.size ?? 0,
     foreign: await findWrittenAfter(kv.modRevision, target, revision, signal),
   };
   return { ...counts, earlier };
@@ -81,48 +100,6 @@ async function compareSides(
     }
   }
   return { equal: diff.unchanged, otherValue, onlyOnTarget, lost, example };
-}
-
-/** The source's keys at the revision of the mark. */
-class SourceAtMark {
-  readonly #revision: number;
-  readonly #signal: AbortSignal;
-  /** Undefined once it is known that the source does not have that revision. */
-  #names: NamesAt | undefined;
-
-  constructor(source: CopySide, { revision }: CopyMark, signal: AbortSignal) {
-    this.#revision = revision;
-    this.#signal = signal;
-    this.#names = new NamesAt(source, revision, '');
-  }
-
-  /**
-   * True if the source had the target's value at the mark. After a compaction only a later write is a proof: a missing
-   * key may have been deleted, or lost in a restore. The caller passes keys in order.
-   */
-  async hasSuperseded(onTarget: KeyVersion, onSource: KeyVersion | undefined): Promise<boolean> {
-    const then = await this.#find(onTarget.key);
-    return this.#names === undefined
-      ? (onSource?.modRevision ?? 0) > this.#revision
-      : then !== undefined && isCopied(then, onTarget);
-  }
-
-  async #find(name: ByteString): Promise<KeyVersion | undefined> {
-    try {
-      let next = await this.#names?.peek(this.#signal);
-      while (next !== undefined && next.key < name) {
-        this.#names?.advance();
-        next = await this.#names?.peek(this.#signal);
-      }
-      return next?.key === name ? next : undefined;
-    } catch (error) {
-      if (!isRevisionGone(error)) {
-        throw error;
-      }
-      this.#names = undefined;
-      return undefined;
-    }
-  }
 }
 
 /** Looks for a key that was written after the last transaction of a copy. Reads no values. */

@@ -66,6 +66,10 @@ export class TargetWriter {
     this.#retrier = retrier;
   }
 
+  get markRevision(): number {
+    return this.#markRevision;
+  }
+
   /** False for a key that another client has written while the copy ran. */
   mayReplace(modRevision: number): boolean {
     return modRevision <= this.#trustedRevision || this.#ownRevisions.has(modRevision);

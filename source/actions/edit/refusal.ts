@@ -6,6 +6,8 @@ import { recognizeValue } from '../../kubernetes/codec/formats/recognize.js';
 import { type KubectlVerb, kubectlLine, type ObjectType } from '../../kubernetes/codec/kubectl.js';
 import { isApiServerKey, registryKey } from '../../kubernetes/codec/registry-key.js';
 import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
+import { message, type Text } from '../../messages/message.js';
+import { onExamined, shellCommand } from '../../messages/typed-command.js';
 
 /** Decides which changes of a key are refused, and names a better way. */
 
@@ -64,12 +66,12 @@ function suggestKubectl(change: Change, { key, value }: Subject): string | undef
 
 export interface Refusal {
   /** The reason, and what to do instead. Not yet safe text. */
-  readonly reason: string;
+  readonly reason: Text;
   /** True when the operator can insist on the change. */
   readonly mayBypass: boolean;
 }
 
-const buildRefusal = (reason: string, mayBypass = false): Refusal => ({ reason, mayBypass });
+const buildRefusal = (reason: Text, mayBypass = false): Refusal => ({ reason, mayBypass });
 
 /**
  * Returns the reason to refuse a change, or undefined when it may be planned. Kubernetes' own keys are left
@@ -78,26 +80,27 @@ const buildRefusal = (reason: string, mayBypass = false): Refusal => ({ reason, 
 export function findRefusal(change: Change, subject: Subject, bypasses: boolean): Refusal | undefined {
   if (isKubernetes(subject)) {
     const way = suggestKubectl(change, subject);
-    const instead = way === undefined ? 'leave it to the API server' : `use ${way}`;
+    const instead =
+      way === undefined ? 'leave it to the API server' : message`in this cluster, use ${shellCommand(way)}`;
     if (change === 'edit' && isProtobuf(subject.value)) {
       return buildRefusal(
-        `Kubernetes stores this key as protobuf, which cannot be written from text: ${instead}.`,
+        message`Kubernetes stores this key as protobuf, which cannot be written from text: ${instead}.`,
       );
     }
     if (change === 'edit' && subject.value !== undefined && isEncrypted(subject.value)) {
       return buildRefusal(
-        `Kubernetes stores this key encrypted, and etcdscope does not encrypt: ${instead}.`,
+        message`Kubernetes stores this key encrypted, and etcdscope does not encrypt: ${instead}.`,
       );
     }
     if (!bypasses) {
-      return buildRefusal(`Kubernetes manages this key: ${instead}.`, true);
+      return buildRefusal(message`Kubernetes manages this key: ${instead}.`, true);
     }
   }
   if (change === 'edit' && subject.value !== undefined && plainText(subject.value) === undefined) {
     const format = recognizeValue(subject.value)?.format;
     const reason = format === undefined ? 'not plain text' : `stored as ${format}`;
     return buildRefusal(
-      `An editor would damage this value, because it is ${reason}. Write it from a file: etcdscope put KEY --file FILE.`,
+      message`An editor would damage this value, because it is ${reason}. Write it from a file: ${onExamined('put', 'KEY', '--file', 'FILE')}.`,
     );
   }
   return undefined;

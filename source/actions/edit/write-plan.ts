@@ -1,9 +1,11 @@
 import { TxnRequest } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
+import { fromBytes } from '../../base/bytes/byte-string.js';
 import { suggestHex } from '../../base/text/escape-hint.js';
 import { byteSize, duration, formatNumber, hexLease } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
-import type { TypedCommand } from '../../etcd/distributions/typed-command.js';
+import { mapProse, message, type Text } from '../../messages/message.js';
+import { createKeysCommand, onExamined, type TypedCommand } from '../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import {
   describeMissingMembers,
@@ -19,6 +21,7 @@ import { cautionCheck } from '../plans/plan-checks.js';
 import { buildTransaction } from '../plans/write-step.js';
 import { previewLines } from './preview.js';
 import { type Change, findRefusal, isKubernetes, isSecretSubject } from './refusal.js';
+import { describeSelection, listBypassFlag, selectKey } from './selection.js';
 
 /** A wanted change of one key. */
 export interface WriteRequest {
@@ -62,14 +65,14 @@ export type WritePlanResult =
   | Extract<PlanResult, { kind: 'plan' }>
   | {
       readonly kind: 'refused';
-      readonly reason: string;
+      readonly reason: Text;
       readonly mayBypass: boolean;
       readonly isNeedless?: true;
     }
   | { readonly kind: 'conflict'; readonly found: KeyValue | undefined };
 
 /** Refuses a write that no flag can force. */
-export function refuseWrite(reason: string): WritePlanResult {
+export function refuseWrite(reason: Text): WritePlanResult {
   return { kind: 'refused', reason, mayBypass: false };
 }
 
@@ -78,7 +81,7 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
   const { key, value, expected } = request;
   const refusal = findRefusal(request.change, { key, value: current?.value, isKept }, request.bypasses);
   if (refusal !== undefined) {
-    return { ...refusal, kind: 'refused', reason: safeText(refusal.reason) };
+    return { ...refusal, kind: 'refused', reason: mapProse(refusal.reason, safeText) };
   }
   if (evidence.clusterId === undefined) {
     return refuseWrite(describeMissingMembers(evidence));
@@ -98,6 +101,11 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
     };
   }
   const step = buildWriteStep(request, facts);
+  const { words } = createKeysCommand(
+    value === undefined ? 'del' : 'put',
+    [fromBytes(key)],
+    ...listBypassFlag(request.bypasses),
+  );
   return {
     kind: 'plan',
     plan: {
@@ -106,7 +114,8 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
       happens: describeEffects(request, current),
       sameAs: equivalentCommands(step, findRespondingLeader(evidence) ?? findRespondingMembers(evidence)[0]),
       checks: [...checkKey(request, facts), ...checkLaterWrites(request, current)],
-      undo: undoText(current, hasAlarm(evidence, 'NOSPACE')),
+      undo: undoText(facts),
+      undoCommands: [onExamined('undo', String(facts.revision), ...words)],
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
       evidence,
@@ -150,7 +159,12 @@ function buildWriteStep(
     leases: kept === 'keep' ? [] : [kept],
     wayBack: current === undefined ? 'none' : { revision, isOnlyCopy: true },
   };
-  return { ...step, effect };
+  const details = {
+    change: value === undefined ? 'delete' : 'put',
+    selection: describeSelection(selectKey(fromBytes(key))),
+    planned_revision: revision,
+  };
+  return { ...step, effect, details };
 }
 
 function titleWord({ change, value }: WriteRequest, current: KeyValue | undefined): string {
@@ -223,7 +237,7 @@ function checkLaterWrites({ restored }: WriteRequest, current: KeyValue | undefi
   const written =
     restored.version === 0 ? 'perhaps written more than once' : `written ${formatNumber(writes)} times`;
   const change = isRecreated ? 'deleted and created again' : written;
-  const text = `the key was ${change} since that revision, so this may overwrite another client's change; see etcdscope history`;
+  const text = message`the key was ${change} since that revision, so this may overwrite another client's change; see ${createKeysCommand('history', [fromBytes(current.key)])}`;
   return isRecreated || writes > 1 ? [cautionCheck(text)] : [];
 }
 
@@ -277,12 +291,10 @@ function equivalentCommands(
 }
 
 /** Says how to undo the change. A full cluster accepts a deletion, but not the put that undoes it. */
-function undoText(current: KeyValue | undefined, whileFull: boolean): string {
-  if (current === undefined) {
-    return 'Delete the key again.';
-  }
-  const when = whileFull
-    ? 'Cannot be undone while the NOSPACE alarm is active, and afterwards only'
-    : 'Can be undone';
-  return `${when} until rev ${formatNumber(current.modRevision)} is compacted.`;
+function undoText({ current, revision, evidence }: WriteFacts): string {
+  const when =
+    current !== undefined && hasAlarm(evidence, 'NOSPACE')
+      ? 'Cannot be undone while the NOSPACE alarm is active, and afterwards only'
+      : 'Can be undone';
+  return `${when} until rev ${formatNumber(revision)} is compacted.`;
 }

@@ -8,9 +8,11 @@ import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import type { CallOptions } from '../../etcd/client/api.js';
 import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
 import { isCompacted } from '../../etcd/client/read-failure.js';
 import { Retrier } from '../copy/retrier.js';
+import { nameKey } from '../edit/selection.js';
 import { CheckFailure } from '../plans/effects/batch-checks.js';
 import type { CheckBatch, KeysEffect } from '../plans/effects/effect.js';
 import { sumVolumes } from '../plans/effects/write-volume.js';
@@ -19,7 +21,7 @@ import type { StepReport } from '../plans/step-report.js';
 import type { ChangeIdentity } from './earlier-runs.js';
 import { buildBatch, isApplied, type KeyChange, measureChange } from './key-change.js';
 import type { KeysPorts } from './read-keys.js';
-import { nameKey } from './selection.js';
+import { RunWitnesses, type Witness } from './run-witnesses.js';
 
 export interface ChangeWork extends Pick<KeysEffect, 'volume' | 'leases' | 'wayBack'> {
   readonly identity: ChangeIdentity;
@@ -29,6 +31,8 @@ export interface ChangeWork extends Pick<KeysEffect, 'volume' | 'leases' | 'wayB
   readonly count: number;
   /** For an undo, the revision of the plan that it takes back. */
   readonly undoneRevision?: number;
+  /** Keys at the revision of the plan that the run changes last. */
+  readonly witnesses?: readonly Witness[];
   /** Lists the changes. The signal of the ports stops the run. */
   readonly list: (ports: KeysPorts) => AsyncIterable<readonly KeyChange[]>;
   /** Counts the keys that are left although all changes were made. */
@@ -84,6 +88,7 @@ class ChangeRun {
   readonly #onProgress: (progress: StepReport) => void;
   readonly #checkBatch: CheckBatch;
   readonly #retrier: Retrier;
+  readonly #witnesses: RunWitnesses;
   readonly #deleted: KeyValue[] = [];
   /** The most keys that this server has not refused in one request. */
   #keysAccepted = batchKeysMax;
@@ -106,6 +111,7 @@ class ChangeRun {
     this.#checkBatch = checkBatch;
     this.#work = work;
     this.#stop = stop;
+    this.#witnesses = new RunWitnesses(ports.client.kv, work.revision, work.witnesses);
     this.#lastRevision = work.revision;
     this.#onProgress = onProgress;
     const onWait = (waitsFor: string) =>
@@ -203,13 +209,16 @@ class ChangeRun {
   async #commit(batch: readonly KeyChange[]): Promise<void> {
     const { revision, keepsDeleted = false } = this.#work;
     const request = buildBatch(batch, revision, keepsDeleted);
+    const options: CallOptions = { checkUnknownHistory: (found) => this.#witnesses.check(found, batch) };
     const { responses, header } = await this.#retrier.call(() =>
-      this.#ports.client.kv.txn(request).catch((error: unknown) => {
+      this.#ports.client.kv.txn(request, options).catch((error: unknown) => {
         this.#unanswered += Number(error instanceof UnknownOutcomeError);
         throw error;
       }),
     );
     this.#lastRevision = header?.revision ?? 0;
+    const applied = batch.filter((_, index) => responses[index]?.responseTxn?.succeeded);
+    this.#witnesses.notePuts(applied, this.#lastRevision);
     for (const [index, change] of batch.entries()) {
       const response = responses[index]?.responseTxn;
       const deletion = response?.responses.at(-1)?.responseDeleteRange;

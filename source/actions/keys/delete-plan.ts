@@ -1,16 +1,21 @@
 import { type ByteString, endOfKeys } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import {
-  type CommandFlags,
-  commandText,
-  createKeysCommand,
-  type EtcdscopeCommand,
-  etcdscopeCommand,
-} from '../../etcd/distributions/typed-command.js';
+import { joinTexts, message } from '../../messages/message.js';
+import { comment } from '../../messages/script.js';
+import { createKeysCommand, type EtcdscopeCommand, onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
 import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
+import {
+  describeMissing,
+  describeSelection,
+  findSharedPrefix,
+  type KeySelection,
+  listBypassFlag,
+  listPrefixFlag,
+  nameKey,
+} from '../edit/selection.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import { addVolumes, noWrites, type WriteVolume } from '../plans/effects/write-volume.js';
 import {
@@ -34,15 +39,7 @@ import { describeUndo } from './describe-undo.js';
 import { measureChange } from './key-change.js';
 import { KeyGuard } from './key-guard.js';
 import { countSelected, type KeysPorts, scanSelected } from './read-keys.js';
-import {
-  describeMissing,
-  describeSelection,
-  findSharedPrefix,
-  type KeySelection,
-  listBypassFlag,
-  listPrefixFlag,
-  nameKey,
-} from './selection.js';
+import { type Witness, witnessesMax } from './run-witnesses.js';
 import type { PlannedChange } from './undo-plan.js';
 
 /** The keys that a deletion finds. */
@@ -53,6 +50,8 @@ export interface CountedDeletion {
   readonly count: number;
   /** The last revision at which one of them was written. */
   readonly lastWritten: number;
+  /** The last keys. */
+  readonly witnesses: readonly Witness[];
   readonly volume: WriteVolume;
   readonly isKubernetes: boolean;
   /** The first keys and directories, with their numbers of keys. */
@@ -78,6 +77,7 @@ export async function countDeletion(
   const entries = new Map<ByteString, number>();
   const nameStart = findSharedPrefix(selection).length + 1;
   let [listed, lastWritten, volume] = [0, 0, noWrites];
+  let witnesses: readonly Witness[] = [];
   for await (const page of scanSelected(ports, selection, { revision, total: count, withValues: false })) {
     for (const { key, modRevision } of page) {
       guard.add(key);
@@ -93,13 +93,14 @@ export async function countDeletion(
     if (early !== undefined && 'reason' in early) {
       return early;
     }
+    witnesses = [...witnesses, ...page].slice(-witnessesMax);
     listed += page.length;
     ports.onProgress?.(`listed ${formatNumber(listed)} of ${formatCount(count, 'key')}`);
   }
   const verdict = await guard.judge(ports, bypasses);
   return 'reason' in verdict
     ? verdict
-    : { kind: 'counted', selection, revision, count, lastWritten, volume, ...verdict, entries };
+    : { kind: 'counted', selection, revision, count, lastWritten, witnesses, volume, ...verdict, entries };
 }
 
 export interface DeletionOptions {
@@ -108,13 +109,12 @@ export interface DeletionOptions {
   /** True to return the deleted keys with their values. */
   readonly keepsDeleted?: boolean;
   readonly contextName: string;
-  readonly commandFlags: CommandFlags;
 }
 
 export async function planDeletion(
   ports: KeysPorts,
   counted: CountedDeletion,
-  { snapshotPath, keepsDeleted = false, contextName, commandFlags }: DeletionOptions,
+  { snapshotPath, keepsDeleted = false, contextName }: DeletionOptions,
 ): Promise<PlanResult> {
   const evidence = await collectHostEvidence(ports);
   if (evidence.clusterId === undefined) {
@@ -132,7 +132,7 @@ export async function planDeletion(
   const limits = snapshot.kind === 'save' ? await ports.client.auth.limits() : undefined;
   if (limits !== undefined) {
     return refusePlan(
-      `only root may save a snapshot: log in as root, or delete without a snapshot (--no-snapshot). etcdscope export can save these keys first`,
+      message`only root may save a snapshot: log in as root, or delete without a snapshot (--no-snapshot). ${onExamined('export', 'PREFIX', 'FILE')} can save these keys first`,
     );
   }
   const { selection, count, revision } = counted;
@@ -142,7 +142,7 @@ export async function planDeletion(
   const needsSpace = count >= manyKeys || hasAlarm(evidence, 'NOSPACE');
   const checks = [...checkKeys(counted), ...checkWayBack(counted, snapshot)];
   // The deletion may be the newest revision. Keeping the revision before it would keep the deleted values.
-  const reclaim = etcdscopeCommand('reclaim', '--keep', '0', '--snapshot', `after-${revision}.db`);
+  const reclaim = onExamined('reclaim', '--keep', '0', '--snapshot', `after-${revision}.db`);
   return {
     kind: 'plan',
     plan: {
@@ -162,10 +162,7 @@ export async function planDeletion(
       steps: [...save, createKeysStep(work, ports)],
       ...(needsSpace &&
         failedChecks(checks).length === 0 && {
-          next: [
-            '# Free the space. This drops all history, and the undo with it:',
-            commandText(reclaim, commandFlags),
-          ],
+          next: [comment('Free the space. This drops all history, and the undo with it:'), reclaim],
         }),
       preview: { lines: listEntries(counted), isSecret: false },
     },
@@ -190,7 +187,7 @@ export const recallDeletion = (selection: KeySelection, revision: number, total?
   }) satisfies PlannedChange;
 
 function describeWork(
-  { selection, revision, count, volume, lastWritten }: CountedDeletion,
+  { selection, revision, count, volume, lastWritten, witnesses }: CountedDeletion,
   choice: SnapshotChoice,
 ): ChangeWork {
   const snapshot = choice.kind === 'none' ? undefined : { path: choice.path, revision: lastWritten };
@@ -198,6 +195,7 @@ function describeWork(
     ...recallDeletion(selection, revision, count),
     revision,
     count,
+    witnesses,
     volume,
     leases: [],
     wayBack: { revision, isOnlyCopy: snapshot === undefined, snapshot },
@@ -248,13 +246,13 @@ function addSnapshotUndo(
 ): Pick<MaintenancePlan, 'undo' | 'undoCommands'> {
   const alarm = hasAlarm(evidence, 'NOSPACE') ? ' It needs room: the NOSPACE alarm must be gone.' : '';
   if (snapshot.kind === 'none') {
-    return { undo: undo + alarm, undoCommands };
+    return { undo: joinTexts([undo, alarm]), undoCommands };
   }
   const prefix = findSharedPrefix(selection);
   // Otherwise undelete prints YAML, and leaves out events and all else that Kubernetes recreates.
   const flags = [...listPrefixFlag(selection), ...(isKubernetes ? ['--keys', '--all'] : [])];
   return {
-    undo: `${undo}${alarm} After the compaction, undelete restores each key that the snapshot has there and the cluster lacks.`,
+    undo: message`${undo}${alarm} After the compaction, undelete restores each key that the snapshot has there and the cluster lacks.`,
     undoCommands: [
       ...undoCommands,
       createKeysCommand('undelete', [prefix], ...flags, '--file', snapshot.path),

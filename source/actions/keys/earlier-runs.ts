@@ -5,8 +5,11 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { KeysStep } from '../plans/plan.js';
 
 /** The audit details that all runs of one change share. */
-export type ChangeIdentity = Pick<KeysStep, 'change'> &
-  Partial<Record<'selection' | 'target' | 'file', string>>;
+export type ChangeIdentity<Change = KeysStep['change']> = { readonly change: Change } & Partial<
+  Record<'selection' | 'target' | 'file', string>
+>;
+
+export type LoggedIdentity = ChangeIdentity<KeysStep['change'] | 'put'>;
 
 export interface LoggedRun {
   /** The revision of its plan. */
@@ -31,7 +34,7 @@ const isFinished = ({ outcome, count, planned, left_out: leftOut }: Entry): bool
 export function findLoggedRuns(
   log: string,
   clusterId: bigint,
-  identity: ChangeIdentity,
+  identity: LoggedIdentity,
 ): readonly LoggedRun[] {
   const runs = new Map<number, LoggedRun>();
   const lines = new Map<number, readonly Entry[]>();
@@ -85,7 +88,7 @@ function joinRuns(revision: number, lines: readonly Entry[]): LoggedRun {
 export function findClusterOfRun(
   log: string,
   revision: number,
-  identity: ChangeIdentity,
+  identity: LoggedIdentity,
 ): string | undefined {
   const run = log
     .split('\n')

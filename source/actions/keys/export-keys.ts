@@ -5,9 +5,9 @@ import { safeText } from '../../base/text/safe-text.js';
 import { isCompacted } from '../../etcd/client/read-failure.js';
 import { writeUserFile } from '../../etcd/files/user-file.js';
 import { guardPath } from '../../etcd/files/write-guard.js';
+import { describeMissing, type KeySelection } from '../edit/selection.js';
 import { formatFileEnd, formatFileKey, formatFileStart, keyFileBytesMax } from './key-file.js';
 import { countSelected, type KeysPorts, scanSelected } from './read-keys.js';
-import { describeMissing, type KeySelection } from './selection.js';
 
 export interface ExportRequest {
   readonly selection: KeySelection;
@@ -38,7 +38,7 @@ export async function exportKeys(ports: KeysPorts, request: ExportRequest): Prom
   const existing = await lstat(path).catch(() => undefined);
   if (existing !== undefined && !(overwrites && existing.isFile())) {
     throw new ExpectedError(
-      `${name} exists already${existing.isFile() ? '; name a new file, or replace it with etcdscope export --overwrite' : ', and is no regular file; name a new file'}`,
+      `${name} exists already${existing.isFile() ? '; name a new file, or replace it with the flag --overwrite of export' : ', and is no regular file; name a new file'}`,
     );
   }
   const { count, revision } = await countSelected(ports.client, selection, ports.signal, request.revision);

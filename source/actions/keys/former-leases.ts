@@ -4,11 +4,12 @@ import { toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount } from '../../base/text/quantities.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { parseLockKey } from '../../keyspace/leases/locks.js';
+import { message, type Part, type Text } from '../../messages/message.js';
+import { nameKey } from '../edit/selection.js';
 import type { PlanCheck } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
 import type { KeyPut } from './key-change.js';
 import type { KeysPorts } from './read-keys.js';
-import { nameKey } from './selection.js';
 
 interface Ports {
   readonly client: Pick<EtcdClient, 'kv' | 'lease'>;
@@ -20,7 +21,7 @@ interface Ports {
 export interface ChosenKeys<Put> {
   readonly puts: readonly Put[];
   /** Names the keys that are left out, and the flag that writes them. Safe text. */
-  readonly leftOut: string | undefined;
+  readonly leftOut: Text | undefined;
   readonly checks: readonly PlanCheck[];
 }
 
@@ -36,7 +37,7 @@ const isLock = ({ key, lease }: KeyPut): boolean => parseLockKey(key) === lease;
 export async function chooseByLease<Put extends KeyPut>(
   ports: Ports,
   all: readonly Put[],
-  { override, dropsLeases }: { readonly override: string; readonly dropsLeases: boolean },
+  { override, dropsLeases }: { readonly override: Part; readonly dropsLeases: boolean },
 ): Promise<ChosenKeys<Put>> {
   if (dropsLeases) {
     const checks = all
@@ -66,7 +67,7 @@ export async function chooseByLease<Put extends KeyPut>(
   if (reasons.length === 0) {
     return { puts, leftOut: undefined, checks: [] };
   }
-  const leftOut = `${reasons.join('; ')}; ${override} writes such keys permanently`;
+  const leftOut = message`${reasons.join('; ')}; ${override} writes such keys permanently`;
   return { puts, leftOut, checks: [cautionCheck(leftOut)] };
 }
 

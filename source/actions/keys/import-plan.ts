@@ -1,9 +1,12 @@
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { etcdscopeCommand } from '../../etcd/distributions/typed-command.js';
 import { isEncrypted } from '../../kubernetes/codec/envelope.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { message } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
+import { listBypassFlag, nameKey } from '../edit/selection.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import { type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
@@ -15,7 +18,6 @@ import type { KeyFile } from './key-file.js';
 import { KeyGuard } from './key-guard.js';
 import { compareWithTargets, listNeededPuts, PutTally } from './put-tally.js';
 import type { KeysPorts } from './read-keys.js';
-import { listBypassFlag, nameKey } from './selection.js';
 import type { PlannedChange } from './undo-plan.js';
 
 export interface ImportRequest {
@@ -35,8 +37,9 @@ export async function prepareImport(
 ): Promise<PlanResult> {
   const { file, dropsLeases, bypasses } = request;
   const name = nameFile(request.name);
+  const operand = /^-./u.test(request.name) ? `./${request.name}` : request.name;
   const { puts, leftOut, checks } = await chooseByLease(ports, file.puts, {
-    override: 'etcdscope import --drop-leases',
+    override: onExamined('import', operand, '--drop-leases'),
     dropsLeases,
   });
   const [first] = puts;
@@ -74,13 +77,12 @@ export async function prepareImport(
     identity: recallImport(file, request.name).identity,
     revision,
     count,
-    shortfall: leftOut,
+    shortfall: leftOut && renderForCaller(leftOut),
     volume: tally.volume,
     leases: [...tally.leases],
     wayBack: { revision, isOnlyCopy: tally.replaced > 0 },
   };
-  const operand = /^-./u.test(request.name) ? `./${request.name}` : request.name;
-  const command = etcdscopeCommand('import', operand, ...listBypassFlag(verdict.isKubernetes));
+  const command = onExamined('import', operand, ...listBypassFlag(verdict.isKubernetes));
   const { undo, undoCommands } = await describeUndo(ports, evidence.clusterId, work, command);
   return {
     kind: 'plan',
@@ -96,7 +98,7 @@ export async function prepareImport(
       ],
       sameAs: [],
       checks: [...checks, ...tally.checkChangedLeases(), ...checkFile(file, verdict.isKubernetes)],
-      undo: `${undo} It needs the same ${operand === '-' ? 'input' : 'file'} again.`,
+      undo: message`${undo} It needs the same ${operand === '-' ? 'input' : 'file'} again.`,
       undoCommands,
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,

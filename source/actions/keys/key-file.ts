@@ -6,8 +6,11 @@ import { bufferOf } from '../../base/bytes/buffer-of.js';
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { JsonReader, type JsonScalar, nameField } from '../../base/text/json-reader.js';
 import type { ScannedKey } from '../../keyspace/search/key-scan.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { message } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
+import { nameKey } from '../edit/selection.js';
 import type { KeyPut } from './key-change.js';
-import { nameKey } from './selection.js';
 
 /** An import holds its file in memory. */
 export const keyFileBytesMax = 500_000_000;
@@ -50,7 +53,7 @@ const getFields = [
   'version',
 ];
 
-const expected = 'import reads the output of etcdscope export, and of get -w json by etcdctl or etcdscope';
+const expected = 'import reads the output of export, and of get -w json by etcdctl or etcdscope';
 
 const findField = ({ fields }: Entry, name: string) => fields.find((field) => field.name === name);
 const hasValue = ({ fields }: Entry): boolean => fields.some(({ name }) => name.startsWith('value'));
@@ -77,7 +80,9 @@ export function parseKeyFile(bytes: Uint8Array, allowsEmpty = false): KeyFile {
   // etcdctl leaves out empty values, so only their absence everywhere shows --keys-only.
   if (bare !== undefined && !entries.some(hasValue)) {
     throw new ExpectedError(
-      'it has keys without any value, as --keys-only prints them; save it again with values, or if all are empty, use etcdscope import --empty-values',
+      renderForCaller(
+        message`it has keys without any value, as --keys-only prints them; save it again with values, or if all are empty, use ${onExamined('import', 'FILE', '--empty-values')}`,
+      ),
     );
   }
   if (bare !== undefined && !isBase64) {
@@ -116,7 +121,7 @@ function readRoot(reader: JsonReader) {
 
 function parseEntry(entry: Entry, isBase64: boolean, reader: JsonReader): KeyPut {
   if (findField(entry, 'masked')?.value === true) {
-    reader.refuse('the entry is a masked secret; save the file again with etcdscope export', entry.offset);
+    reader.refuse('the entry is a masked secret; save the file again with export', entry.offset);
   }
   const known = isBase64 ? etcdctlFields : getFields;
   const unknown = entry.fields.find(({ name }) => !known.includes(name));

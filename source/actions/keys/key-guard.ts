@@ -3,9 +3,9 @@ import type { Limits } from '../../etcd/client/errors.js';
 import { mayChange } from '../../etcd/client/granted-keys.js';
 import { isApiServerKey, likelyRegistryKey } from '../../kubernetes/codec/registry-key.js';
 import { type ProbeOptions, RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
+import { nameKey } from '../edit/selection.js';
 import { type RefusedPlan, refusePlan } from '../plans/plan.js';
 import type { KeysPorts } from './read-keys.js';
-import { nameKey } from './selection.js';
 
 /** The most groups of each sort that are probed. Each costs a few requests. */
 const groupsMax = 100;

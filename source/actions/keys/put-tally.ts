@@ -3,6 +3,7 @@ import type { ByteString } from '../../base/bytes/byte-string.js';
 import { byteSize, formatCount, formatNumber, hexLease } from '../../base/text/quantities.js';
 import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
 import { previewLines } from '../edit/preview.js';
+import { nameKey } from '../edit/selection.js';
 import { addVolumes, noWrites } from '../plans/effects/write-volume.js';
 import type { PlanCheck, PlanPreview } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
@@ -10,7 +11,6 @@ import type { KeyChange, KeyPut } from './key-change.js';
 import { isSameContent, measureChange } from './key-change.js';
 import { KeyReader } from './key-reader.js';
 import type { KeysPorts } from './read-keys.js';
-import { nameKey } from './selection.js';
 
 export type PutChange = KeyChange & { readonly put: KeyPut };
 

@@ -3,7 +3,7 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { KeyScan, type ScannedKey, type ScanStart } from '../../keyspace/search/key-scan.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import type { ObservePorts } from '../../triage/collect/probe-cluster.js';
-import { findSharedPrefix, type KeySelection } from './selection.js';
+import { findSharedPrefix, type KeySelection } from '../edit/selection.js';
 
 /** The I/O of an action on many keys. The client delivers stored bytes. */
 export interface KeysPorts extends ObservePorts {

@@ -1,8 +1,19 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
-import { createKeysCommand } from '../../etcd/distributions/typed-command.js';
 import { isEncrypted } from '../../kubernetes/codec/envelope.js';
+import { message } from '../../messages/message.js';
+import { createKeysCommand, onExamined } from '../../messages/typed-command.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
+import {
+  describeMissing,
+  describeSelection,
+  isSelected,
+  type KeySelection,
+  listBypassFlag,
+  listPrefixFlag,
+  nameKey,
+  selectPrefix,
+} from '../edit/selection.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import { type PlanCheck, type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
@@ -13,16 +24,6 @@ import type { ChangeIdentity } from './earlier-runs.js';
 import { KeyGuard } from './key-guard.js';
 import { compareWithTargets, listNeededPuts, type PutChange, PutTally } from './put-tally.js';
 import { countSelected, type KeysPorts, scanSelected } from './read-keys.js';
-import {
-  describeMissing,
-  describeSelection,
-  isSelected,
-  type KeySelection,
-  listBypassFlag,
-  listPrefixFlag,
-  nameKey,
-  selectPrefix,
-} from './selection.js';
 import type { PlannedChange } from './undo-plan.js';
 
 export interface TransferRequest {
@@ -185,7 +186,7 @@ async function surveyTransfer(
       }
       if (isEncrypted(value)) {
         return refusePlan(
-          `Kubernetes has encrypted ${nameKey(from)}, and may not decrypt it under another key; use kubectl, or etcdscope export to keep a copy`,
+          message`Kubernetes has encrypted ${nameKey(from)}, and may not decrypt it under another key; use kubectl, or ${onExamined('export', 'PREFIX', 'FILE')} to keep a copy`,
         );
       }
       if (change === 'move') {

@@ -12,6 +12,9 @@ import { endOfKeys, fromBytes } from '../../base/bytes/byte-string.js';
 import { byteSize, formatCount, formatNumber, hexLease } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import { spanOf } from '../../etcd/client/granted-keys.js';
+import { message, type Text } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
+import { describeSelection, type KeySelection, selectKey } from '../edit/selection.js';
 import { measureWrite, noWrites, type WriteVolume } from '../plans/effects/write-volume.js';
 import type { RefusedPlan } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
@@ -19,7 +22,6 @@ import type { RequestDraft } from '../prepare/prepare-request.js';
 import { countDeletion, manyKeys } from './delete-plan.js';
 import { KeyGuard } from './key-guard.js';
 import type { KeysPorts } from './read-keys.js';
-import { describeSelection, type KeySelection, selectKey } from './selection.js';
 import { areAllTrue, compareWithPresent, listTxnEffects, requireReadPermissions } from './txn-checks.js';
 
 export const hasWrites = ({ success, failure }: TxnRequest): boolean =>
@@ -42,7 +44,7 @@ export async function draftTxn(
   const guard = new KeyGuard(undefined);
   const texts = new Map<RequestOp, string>();
   let deletesKubernetes = false;
-  const risks: string[] = [];
+  const risks: Text[] = [];
   for (const request of [...success, ...failure]) {
     const { requestPut: put, requestDeleteRange: deletion, requestRange: range } = request;
     if (put !== undefined) {
@@ -84,7 +86,7 @@ export async function draftTxn(
             `then ${list(success)};`,
             `else ${list(failure)}.`,
           ],
-    undo: 'Until the next compaction: etcdscope undelete, and etcdscope put --from-revision.',
+    undo: message`Until the next compaction, ${onExamined('undelete')} restores deleted keys, and ${onExamined('put', 'KEY', '--from-revision', 'REVISION')} restores a value.`,
     checks: Array.from(new Set(risks), cautionCheck),
     effects: listTxnEffects(txn, volumes),
     perform: async () => {
@@ -103,11 +105,13 @@ export async function draftTxn(
 const describeRange = (range: RangeRequest): string =>
   `get keys ${describeSelection(toSelection(range))}${range.revision === 0 ? '' : ` as of rev ${formatNumber(range.revision)}`}`;
 
-function listRisks({ from, to }: KeySelection, count: number): readonly string[] {
+function listRisks({ from, to }: KeySelection, count: number): readonly Text[] {
   return [
     ...(from === '' && to === endOfKeys ? ['this deletes every key of the cluster'] : []),
     ...(count >= manyKeys
-      ? ['no snapshot is saved first; etcdscope del can save a snapshot, and deletes in batches']
+      ? [
+          message`no snapshot is saved first; ${onExamined('del', 'PREFIX', '--prefix')} can save a snapshot, and deletes in batches`,
+        ]
       : []),
   ];
 }

@@ -3,45 +3,80 @@ import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js'
 import type { GapTally } from '../../keyspace/history/log/gap-tally.js';
 import type { Past } from '../../keyspace/history/log/past.js';
 import { BeyondReachError, UnknownPastError } from '../../keyspace/history/log/past-errors.js';
+import { message, type Text } from '../../messages/message.js';
+import { createKeysCommand, onExamined } from '../../messages/typed-command.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
+import { nameKey, selectKey } from '../edit/selection.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import { type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { type ChangeWork, createKeysStep, describeBatches } from './apply-changes.js';
-import { type ChangeIdentity, findClusterOfRun, findLoggedRuns, type LoggedRun } from './earlier-runs.js';
+import {
+  type ChangeIdentity,
+  findClusterOfRun,
+  findLoggedRuns,
+  type LoggedIdentity,
+  type LoggedRun,
+} from './earlier-runs.js';
 import { isLeaseAlive } from './former-leases.js';
 import { type Inversion, invertChanges, type Moments, toChanges } from './invert-changes.js';
 import type { KeyChange } from './key-change.js';
 import { KeyGuard } from './key-guard.js';
 import { PutTally } from './put-tally.js';
 import { countSelected, type KeysPorts } from './read-keys.js';
-import { nameKey, selectKey } from './selection.js';
 
-/** A change as it was planned at a revision. */
-export interface PlannedChange {
-  readonly identity: ChangeIdentity;
-  /** A key that the user may read, to ask for the cluster's revision. */
-  readonly firstKey: ByteString;
-  readonly list: (ports: KeysPorts) => AsyncIterable<readonly KeyChange[]> | Iterable<readonly KeyChange[]>;
+interface RunEnd {
+  readonly revision: number;
+  /** True if the audit log has both the revision of the plan and this revision. */
+  readonly isExact: boolean;
 }
 
-export interface UndoRequest extends PlannedChange {
+/** A change as it was planned at a revision. */
+export interface PlannedChange<Identity = ChangeIdentity> {
+  readonly identity: Identity;
+  /** A key that the user may read, to ask for the cluster's revision. */
+  readonly firstKey: ByteString;
+  /** True for a put or del of one key. Its revision may come from a dry run before the logged run. */
+  readonly isSingle?: boolean;
+  readonly list: (
+    ports: KeysPorts,
+    end?: RunEnd,
+  ) => AsyncIterable<readonly KeyChange[]> | Iterable<readonly KeyChange[]>;
+}
+
+export interface UndoRequest extends PlannedChange<LoggedIdentity> {
   /** The revision of the run's plan. */
   readonly revision: number;
   readonly bypasses: boolean;
   readonly allowsOtherCluster?: boolean;
 }
 
-const nouns = { delete: 'deletion', copy: 'copy', move: 'move', import: 'import', restore: 'undo' } as const;
+const nouns = {
+  put: 'put',
+  delete: 'deletion',
+  copy: 'copy',
+  move: 'move',
+  import: 'import',
+  restore: 'undo',
+} as const;
 
-const advice: Readonly<Record<ChangeIdentity['change'], string>> = {
-  delete: 'etcdscope undelete restores the keys whose values are known, also from a snapshot',
-  move: 'etcdscope mv moves the keys back, but not the values that they replaced',
-  copy: 'etcdscope diff lists what changed, also from a snapshot',
-  import: 'etcdscope diff lists what changed, also from a snapshot',
-  restore: 'run the change again',
-};
+function advise({ identity, firstKey, revision }: UndoRequest): Text {
+  const onKey = (name: string, ...rest: readonly string[]) => createKeysCommand(name, [firstKey], ...rest);
+  switch (identity.change) {
+    case 'put':
+      return message`${onKey('history')} shows its changes. Regardless of later changes, ${onKey('put', '--from-revision', String(revision))} restores an old value, and del removes a new key`;
+    case 'delete':
+      return message`${onExamined('undelete')} restores the keys whose values are known, also from a snapshot`;
+    case 'move':
+      return message`${onExamined('mv', 'NEW_KEY', 'KEY')} moves the keys back, but not the values that they replaced`;
+    case 'copy':
+    case 'import':
+      return message`${onExamined('diff', '--prefix', 'PREFIX', '--from', String(revision))} lists what changed, also from a snapshot`;
+    case 'restore':
+      return 'run the change again';
+  }
+}
 
 /** The client and the reads continue in the WAL where etcd has compacted a revision. */
 interface UndoPorts extends KeysPorts {
@@ -71,21 +106,28 @@ export async function prepareUndo(
   }
   const log = await ports.readAuditLog();
   const runs = findLoggedRuns(log, evidence.clusterId, identity);
-  const run = runs.find((each) => each.revision === revision);
-  const other = run === undefined ? findClusterOfRun(log, revision, identity) : undefined;
+  const exact = runs.find((each) => each.revision === revision);
+  const other = exact === undefined ? findClusterOfRun(log, revision, identity) : undefined;
   if (other !== undefined && other !== hexId(evidence.clusterId) && request.allowsOtherCluster !== true) {
     return refusePlan(
       `the audit log has this ${nouns[identity.change]} on cluster ${other}, and cluster ${hexId(evidence.clusterId)} responds: check the context, or add --allow-other-cluster`,
     );
   }
-  const next = runs.find((each) => each.revision > revision);
+  const run =
+    exact ?? runs.find((each) => request.isSingle && each.revision > revision && each.applied !== 0);
+  if (identity.change === 'put' && run === undefined && other === undefined) {
+    return refusePlan(
+      message`your audit log on this host lacks this put, so it cannot be told from another client's write; ${advise(request)}`,
+    );
+  }
+  const next = runs.find((each) => each.revision > (run?.revision ?? revision));
   const after = Math.min(run?.lastRevision ?? next?.revision ?? now, now);
-  const undo = new Undo(request, { before: revision, after, now });
+  const undo = new Undo(request, { before: revision, after, now }, after === exact?.lastRevision);
   const guard = new KeyGuard(await ports.client.auth.limits());
   const lack = await surveyPast(undo, ports, guard);
   if (lack !== undefined) {
     return refusePlan(
-      `the undo cannot read all keys as they were at ${rev}; ${advice[identity.change]}. ${lack}`,
+      message`the undo cannot read all keys as they were at ${rev}; ${advise(request)}. ${lack}`,
     );
   }
   const { puts, count } = undo;
@@ -191,17 +233,19 @@ class Undo {
   count = 0;
   readonly #request: UndoRequest;
   readonly #revisions: Moments<number>;
+  readonly #end: RunEnd;
   readonly #leases = new Map([[0n, true]]);
   readonly #leftOut = new Map<string, LeftOut>();
 
-  constructor(request: UndoRequest, revisions: Moments<number>) {
+  constructor(request: UndoRequest, revisions: Moments<number>, isEndExact: boolean) {
+    this.#end = { revision: revisions.after, isExact: isEndExact };
     this.#request = request;
     this.#revisions = revisions;
   }
 
   async survey(ports: KeysPorts, guard: KeyGuard): Promise<void> {
     let compared = 0;
-    for await (const page of invertChanges(ports, this.#request.list(ports), this.#revisions)) {
+    for await (const page of invertChanges(ports, this.#request.list(ports, this.#end), this.#revisions)) {
       for (const inversion of page) {
         this.applied += Number(inversion.wasApplied);
         const expired = await this.#findExpired(ports, inversion);
@@ -219,7 +263,7 @@ class Undo {
   }
 
   async *list(ports: KeysPorts): AsyncGenerator<readonly KeyChange[]> {
-    for await (const page of invertChanges(ports, this.#request.list(ports), this.#revisions)) {
+    for await (const page of invertChanges(ports, this.#request.list(ports, this.#end), this.#revisions)) {
       yield page
         .filter(({ reverted }) => reverted.every(({ before }) => this.#leases.get(before?.lease ?? 0n)))
         .flatMap(({ reverted }) => toChanges(reverted));

@@ -1,4 +1,5 @@
 import type { ResponseHeader } from '../../../proto/generated/etcdserverpb.js';
+import type { Text } from '../../messages/message.js';
 import type { CheckBatch, Effects } from './effects/effect.js';
 
 export type AccessAction =
@@ -38,7 +39,7 @@ export interface AccessStep {
   /** @throws EtcdError */
   readonly perform: () => Promise<{
     readonly outcome: 'done' | 'failed';
-    readonly message: string;
+    readonly message: Text;
     readonly response?: AccessResponse;
   }>;
 }
@@ -56,7 +57,7 @@ export interface LeasesStep {
   }) => Promise<{
     readonly outcome: 'done' | 'failed';
     readonly mayBeApplied?: boolean;
-    readonly message: string;
+    readonly message: Text;
   }>;
 }
 
@@ -64,7 +65,7 @@ export interface LeasesStep {
 export function createAccessStep(
   action: AccessAction,
   details: AccessStep['details'],
-  message: string,
+  message: Text,
   send: () => Promise<AccessResponse>,
 ): AccessStep {
   return {

@@ -11,6 +11,8 @@ interface WaitingPorts {
 }
 
 const pollMs = 1_000;
+/** The peer connection of a member that has just started takes some seconds to show. */
+const unreachedPollsMax = 15;
 
 /**
  * Waits until a new member runs and has caught up. It waits without a limit, because somebody may have to set
@@ -23,6 +25,7 @@ export async function awaitMember(
   onProgress: (progress: { readonly waitsFor: string; readonly ratio: number | undefined }) => void,
 ): Promise<{ readonly outcome: 'done' | 'failed'; readonly message: string }> {
   let hasLackedData = false;
+  let unreachedPolls = 0;
   for (;;) {
     const state = judgeJoining(await collect(), member, isAdded);
     switch (state.kind) {
@@ -33,6 +36,12 @@ export async function awaitMember(
       case 'lacks-data':
         // etcd reads the revision and the index of a status one after the other, so a second probe must agree.
         if (hasLackedData) {
+          return { outcome: 'failed', message: state.text };
+        }
+        break;
+      case 'out-of-reach':
+        unreachedPolls += 1;
+        if (unreachedPolls > unreachedPollsMax || stop.aborted) {
           return { outcome: 'failed', message: state.text };
         }
         break;

@@ -1,7 +1,7 @@
 import { formatList } from '../../base/text/format-list.js';
 import { byteSize, duration, formatCount, hexId } from '../../base/text/quantities.js';
 import type { Limits } from '../../etcd/client/errors.js';
-import type { TypedCommand } from '../../etcd/distributions/typed-command.js';
+import type { TypedCommand } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberStatus } from '../../triage/etcd/evidence.js';
 import {
   describeMissingMembers,

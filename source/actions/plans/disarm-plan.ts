@@ -1,5 +1,6 @@
 import { formatList } from '../../base/text/format-list.js';
 import { duration, formatCount, percent } from '../../base/text/quantities.js';
+import { message } from '../../messages/message.js';
 import type { AlarmEvidence, ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
 import {
   describeMissingMembers,
@@ -114,7 +115,7 @@ function checkCorruptFirst(evidence: ClusterEvidence): PlanCheck {
   const check = checkCorruptAlarm(evidence);
   return check.result === 'passed'
     ? check
-    : failCheck(`${check.text}; once NOSPACE is disarmed, etcd 3.4 and 3.5 accept writes anyway`);
+    : failCheck(message`${check.text}; once NOSPACE is disarmed, etcd 3.4 and 3.5 accept writes anyway`);
 }
 
 const nearlyFullRatio = 0.8;

@@ -3,17 +3,21 @@
 import { formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { addsMembersItself, describeNewHost } from '../../etcd/distributions/new-member.js';
+import { message } from '../../messages/message.js';
+import { comment, type Script } from '../../messages/script.js';
+import { onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
 import { findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
 import { findFailure } from '../../triage/etcd/probe-result.js';
 import {
+  describeRefusal,
   findRespondingMembers,
   findVoters,
   isRunning,
   isUnstarted,
   memberLabel,
 } from '../../triage/etcd/responding-members.js';
-import { explainDataGap, learnerProgress } from '../../triage/etcd/rules/learner-progress.js';
+import { explainDataGap, learnerProgress, listUnreached } from '../../triage/etcd/rules/learner-progress.js';
 import { findNewMember, findQuotaFlag, hostOf, sharePeerUrl } from './new-member.js';
 import type { NewMember, PlanStep } from './plan.js';
 import { describeTolerance } from './tolerance.js';
@@ -25,7 +29,7 @@ export const manualStartText =
 export interface Joining {
   readonly steps: readonly PlanStep[];
   readonly happens: readonly string[];
-  readonly start: readonly string[];
+  readonly start: Script;
 }
 
 /**
@@ -70,11 +74,13 @@ export function describeStart(
   member: NewMember,
   clientUrls: readonly string[],
   without?: bigint,
-): readonly string[] {
+): Script {
   const found = findNewMember(evidence, member);
   if (found !== undefined && found.id !== without && hasDataOnHost(evidence, found)) {
     return [
-      `# ${safeText(member.name)} has its data directory on this host. If it does not start, see why: etcdscope triage`,
+      comment(
+        message`${safeText(member.name)} has its data directory on this host. If it does not start, see why: ${onExamined('triage')}`,
+      ),
     ];
   }
   const others = evidence.members.filter((each) => each.id !== without && !sharePeerUrl(each, member));
@@ -104,7 +110,7 @@ export type JoiningState =
   | { readonly kind: 'ready'; readonly text: string }
   /** `ratio` is the part of the log that it has. Undefined before it responds. */
   | { readonly kind: 'waiting'; readonly text: string; readonly ratio: number | undefined }
-  | { readonly kind: 'lacks-data'; readonly text: string }
+  | { readonly kind: 'lacks-data' | 'out-of-reach'; readonly text: string }
   /** Somebody has removed it. */
   | { readonly kind: 'removed'; readonly text: string };
 
@@ -122,6 +128,14 @@ export function judgeJoining(evidence: ClusterEvidence, member: NewMember, isAdd
   }
   if (isUnstarted(found)) {
     return wait(`${name} has not started yet`);
+  }
+  const refusal = describeRefusal(listUnreached(evidence, found));
+  if (isAdded && found.isLearner && refusal !== undefined) {
+    // etcd would promote it, but does not check that it has all keys.
+    return {
+      kind: 'out-of-reach',
+      text: `${memberLabel(found)} stays a learner, because ${refusal}. Then repeat this command`,
+    };
   }
   if (!found.status.known && isRunning(found)) {
     // Its progress cannot be read from this host. k0s promotes its learners itself.

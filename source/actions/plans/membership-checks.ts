@@ -3,6 +3,8 @@
 import { formatList } from '../../base/text/format-list.js';
 import { formatCount, hexId } from '../../base/text/quantities.js';
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
+import { message } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
 import { findMembersInContact } from '../../triage/etcd/measured-members.js';
 import { findFailure } from '../../triage/etcd/probe-result.js';
@@ -10,7 +12,6 @@ import {
   describeRefusal,
   findCutOffVoters,
   findRespondingLeader,
-  findRole,
   findVoters,
   isOutOfReach,
   isRunning,
@@ -19,8 +20,9 @@ import {
   memberLabel,
   quorumSize,
 } from '../../triage/etcd/responding-members.js';
+import { promotionCommand } from '../../triage/etcd/rules/advised-commands.js';
 import { raftLag, raftLagWarning } from '../../triage/etcd/rules/lag.js';
-import { explainDataGap, learnerProgress } from '../../triage/etcd/rules/learner-progress.js';
+import { explainDataGap, learnerProgress, listUnreached } from '../../triage/etcd/rules/learner-progress.js';
 import {
   isReadyForRemoval,
   listLeftOverMembers,
@@ -177,10 +179,9 @@ function checkPromotion(evidence: ClusterEvidence, planned: PlanMember | NewMemb
   }
   const progress = learner === undefined ? undefined : learnerProgress(evidence, learner);
   if (progress === undefined) {
-    const needed = evidence.members.filter(
-      (each) => each === learner || findRole(evidence, each) === 'leader',
+    return (
+      checkInReach(listUnreached(evidence, learner))[0] ?? failCheck(`the progress of ${name} is not known`)
     );
-    return checkInReach(needed)[0] ?? failCheck(`the progress of ${name} is not known`);
   }
   if (progress.dataGap !== undefined) {
     return failCheck(explainDataGap(name, progress.dataGap));
@@ -210,7 +211,9 @@ export function checkOtherNewMembers(evidence: ClusterEvidence, planned: NewMemb
   }
   const name = memberLabel(waiting);
   return failCheck(
-    `${name} is being added: ${isUnstarted(waiting) ? 'start' : 'promote'} or remove it first`,
+    isUnstarted(waiting)
+      ? `${name} is being added: start or remove it first`
+      : message`${name} is being added: promote or remove it first. To promote it, run ${promotionCommand(waiting.id ?? 0n)}`,
   );
 }
 
@@ -230,7 +233,7 @@ function checkLoopbackPeers({ members }: ClusterEvidence, planned: NewMember): r
     peerUrls.length > 0 && peerUrls.every(isLoopbackUrl);
   return (hasOnlyLoopback(planned) ? [] : members.filter(hasOnlyLoopback)).map((member) =>
     cautionCheck(
-      `${memberLabel(member)} has a loopback peer URL, which a member on another host cannot reach: first run "etcdscope member update ${hexId(member.id ?? 0n)} --peer-urls=URL"`,
+      message`${memberLabel(member)} has a loopback peer URL, which a member on another host cannot reach: first run "${onExamined('member', 'update', hexId(member.id ?? 0n), '--peer-urls=URL')}"`,
     ),
   );
 }

@@ -3,8 +3,9 @@
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { addsMembersItself } from '../../etcd/distributions/new-member.js';
-import { adaptSettings } from '../../etcd/distributions/setting-forms.js';
-import type { TypedCommand } from '../../etcd/distributions/typed-command.js';
+import { message, setting } from '../../messages/message.js';
+import { placeSettings } from '../../messages/render.js';
+import { onExamined, type TypedCommand } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
 import { findHostEtcd } from '../../triage/etcd/host.js';
 import {
@@ -159,9 +160,11 @@ export function planAddition(facts: MembershipFacts, member: NewMember, waits = 
   }
   if (taken !== undefined) {
     const isWaiting = taken.isLearner && taken.id !== undefined;
-    const next = isWaiting ? `continue with "etcdscope member promote ${hexId(taken.id)} --wait", or ` : '';
+    const next = isWaiting
+      ? message`continue with "${onExamined('member', 'promote', hexId(taken.id), '--wait')}", or `
+      : '';
     return refusePlan(
-      `${memberLabel(taken)} has the peer URL ${safeText(taken.peerUrls.join())}: ${next}remove it first`,
+      message`${memberLabel(taken)} has the peer URL ${safeText(taken.peerUrls.join())}: ${next}remove it first`,
     );
   }
   const sameName = evidence.members.find((each) => each.name === name);
@@ -213,9 +216,9 @@ export function planUpdate(
     title: `Change the peer URL of ${name}`,
     happens: [
       `The other members reach ${name} at ${safeText(peerUrls.join())} from now on, instead of ${before}.`,
-      adaptSettings(
-        `Then restart ${name} with --initial-advertise-peer-urls and --listen-peer-urls for the new URL.`,
-        findHostEtcd(evidence),
+      placeSettings(
+        message`Then restart ${name} with ${setting('initial-advertise-peer-urls')} and ${setting('listen-peer-urls')} for the new URL.`,
+        findHostEtcd(evidence)?.settingPlace,
       ),
     ],
     sameAs: [

@@ -3,6 +3,7 @@
 import { formatList } from '../../base/text/format-list.js';
 import { byteSize } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import type { Text } from '../../messages/message.js';
 import { findDefects, findFixedVersion } from '../../triage/etcd/defects.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
 import { measureMargin } from '../../triage/etcd/margin.js';
@@ -22,10 +23,10 @@ import { judgeApplyLag, judgeRaftLag } from '../../triage/etcd/rules/lag.js';
 import { reclaimableBytes } from '../../triage/etcd/rules/storage.js';
 import type { PlanCheck } from './plan.js';
 
-export const passCheck = (text: string): PlanCheck => ({ result: 'passed', text });
-export const cautionCheck = (text: string): PlanCheck => ({ result: 'caution', text });
-export const doubtCheck = (doubt: string, text: string): PlanCheck => ({ result: 'caution', text, doubt });
-export const failCheck = (text: string): PlanCheck => ({ result: 'failed', text });
+export const passCheck = (text: Text): PlanCheck => ({ result: 'passed', text });
+export const cautionCheck = (text: Text): PlanCheck => ({ result: 'caution', text });
+export const doubtCheck = (doubt: string, text: Text): PlanCheck => ({ result: 'caution', text, doubt });
+export const failCheck = (text: Text): PlanCheck => ({ result: 'failed', text });
 
 /**
  * Checks for a change that goes through the Raft log: it needs a leader and a quorum, but not every member.

@@ -1,5 +1,8 @@
-import { byteSize } from '../../base/text/quantities.js';
-import { type CommandFlags, commandText, pinCluster } from '../../etcd/distributions/typed-command.js';
+import { byteSize, hexId } from '../../base/text/quantities.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { type CommandFlags, pinCluster } from '../../messages/command-flags.js';
+import { commandText } from '../../messages/command-text.js';
+import { message, type Text } from '../../messages/message.js';
 import { doubtSign } from '../../triage/repair-advice.js';
 import { formatEdit, labelEdit } from './file-edit.js';
 import type { MaintenancePlan, PlanCheck, PlanPreview } from './plan.js';
@@ -8,7 +11,7 @@ import type { SizeChange } from './steps.js';
 export type PlanSection = { readonly label: string } & (
   | {
       readonly kind: 'text';
-      readonly texts: readonly string[];
+      readonly texts: readonly Text[];
       readonly commands: readonly string[];
       /** True for the etcdctl commands that do the same as the plan. */
       readonly isEquivalent?: boolean;
@@ -30,6 +33,16 @@ export const describeUndo = (
   commands: undoCommands.map((command) => commandText(command, pinCluster(flags))),
 });
 
+/** Names the cluster of a plan. The id is 0 for a host whose cluster is not known. */
+export function nameCluster({ confirmation, clusterId }: MaintenancePlan): string {
+  const name = safeText(confirmation);
+  if (clusterId === 0n) {
+    return name;
+  }
+  const id = hexId(clusterId);
+  return name.startsWith(id) ? `cluster ${name}` : `${name}, cluster ${id}`;
+}
+
 /** @param editLinesMax the rows for the lines of each edited file */
 export function listPlanSections(
   plan: MaintenancePlan,
@@ -37,7 +50,7 @@ export function listPlanSections(
   editLinesMax = Infinity,
 ): readonly PlanSection[] {
   const { found, happens, sameAs, preview, backup } = plan;
-  const section = (label: string, texts: readonly string[], commands: typeof sameAs = []) => ({
+  const section = (label: string, texts: readonly Text[], commands: typeof sameAs = []) => ({
     kind: 'text' as const,
     label,
     texts,
@@ -45,7 +58,7 @@ export function listPlanSections(
   });
   const checks = plan.checks.map((check) => ({
     ...check,
-    text: `${check.doubt === undefined ? checkSigns[check.result] : `${doubtSign} --yes is not enough:`} ${check.text}`,
+    text: message`${check.doubt === undefined ? checkSigns[check.result] : `${doubtSign} --yes is not enough:`} ${check.text}`,
   }));
   return [
     ...(found === undefined || found.length === 0 ? [] : [section('Now', found)]),

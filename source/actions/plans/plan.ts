@@ -1,9 +1,11 @@
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { Json } from '../../base/text/json-output.js';
 import type { HostEffect } from '../../etcd/distributions/steps/host-effect.js';
-import type { TypedCommand } from '../../etcd/distributions/typed-command.js';
 import type { ClusterIdentity } from '../../etcd/identity/compare-clusters.js';
 import type { SalvageSection } from '../../local/salvage/text.js';
+import { message, type Text } from '../../messages/message.js';
+import type { Script } from '../../messages/script.js';
+import type { TypedCommand } from '../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { AccessAction, AccessStep, LeasesStep } from './access-step.js';
 import type { CheckBatch, Effects, KeysEffect, PromisedSnapshot } from './effects/effect.js';
@@ -46,10 +48,10 @@ export interface MaintenancePlan {
   /** A short text such as `Defragment 3 members`. */
   readonly title: string;
   /** The facts about the cluster that make the action useful. */
-  readonly found?: readonly string[];
+  readonly found?: readonly Text[];
   readonly edits?: readonly FileEdit[] | undefined;
   /** A better way than the plan, which only the operator can take. */
-  readonly instead?: string | undefined;
+  readonly instead?: Text | undefined;
   /** The damage of the data that is rescued, and what comes back. Missing for sound data. */
   readonly salvage?: {
     readonly sections: readonly SalvageSection[];
@@ -60,13 +62,13 @@ export interface MaintenancePlan {
   /** The sentence of `found` that takes the place of a salvage. The result repeats it in JSON. */
   readonly noDamage?: string;
   /** The effects, one sentence each: the order, the pause, the cost. */
-  readonly happens: readonly string[];
+  readonly happens: readonly Text[];
   /** Commands that do the same by hand. Empty when there are none. */
   readonly sameAs: readonly TypedCommand[];
   /** The checks of this action alone. `checkPlan` adds the checks that follow from the effects of the steps. */
   readonly checks: readonly PlanCheck[];
-  /** Says whether the action can be undone, or what is lost. It names no command and no shortcut. */
-  readonly undo: string;
+  /** Says whether the action can be undone, or what is lost. It names no shortcut. */
+  readonly undo: Text;
   readonly undoCommands?: readonly TypedCommand[];
   /**
    * The age of the last backup, and the command that saves a new backup first. Missing when no directory of
@@ -88,9 +90,9 @@ export interface MaintenancePlan {
    * The commands for other hosts, such as the start of a new member, to be copied unchanged. The operator types
    * them while the plan waits, or after it. Missing when nothing has to be started.
    */
-  readonly start?: readonly string[];
+  readonly start?: Script;
   /** The commands to type after the plan is done, or instead of the plan if a check fails. */
-  readonly next?: readonly string[];
+  readonly next?: Script;
   /** The member that is replaced. The audit log keeps it, so that an interrupted replacement can continue. */
   readonly replacement?: Replacement;
   /** The change of a value. Missing when no value changes. */
@@ -110,7 +112,7 @@ export interface PlanPreview {
  */
 export interface PlanCheck {
   readonly result: 'passed' | 'caution' | 'failed';
-  readonly text: string;
+  readonly text: Text;
   /** Names a caution that `--yes` does not pass: the operator has to type the confirmation, or give it with `--confirm`. */
   readonly doubt?: string;
   /** True for a failure that waiting does not fix. Only the checks between the steps of a run set it. */
@@ -208,7 +210,7 @@ export interface CopyStep {
   ) => Promise<{
     readonly outcome: 'done' | 'failed';
     readonly mayBeApplied?: boolean;
-    readonly message: string;
+    readonly message: Text;
   }>;
 }
 
@@ -268,7 +270,7 @@ export interface KeysStep {
 export interface KeysOutcome {
   readonly outcome: 'done' | 'failed';
   readonly mayBeApplied?: boolean;
-  readonly message: string;
+  readonly message: Text;
   readonly keys: {
     readonly changed: number;
     /** Keys that were left as they are, because somebody wrote them after the plan. */
@@ -293,7 +295,7 @@ export interface RequestStep {
   readonly perform: () => Promise<{
     readonly outcome: 'done' | 'failed';
     /** Safe text, for the audit log, too. */
-    readonly message: string;
+    readonly message: Text;
   }>;
 }
 
@@ -343,6 +345,8 @@ export interface Replacement {
 /** Writes or deletes one key, unless it has changed since the plan was made. */
 export interface WriteStep {
   readonly kind: 'write';
+  /** The fields by which `undo` finds the write in the audit log. Safe text. */
+  readonly details?: KeysStep['details'];
   readonly effect: KeysEffect;
   readonly key: Uint8Array;
   /** The new value. Undefined to delete the key. */
@@ -376,10 +380,10 @@ export interface PlanMember {
 export type PlanResult =
   | { readonly kind: 'plan'; readonly plan: MaintenancePlan }
   /** The cluster is already in the wanted state. */
-  | { readonly kind: 'needless'; readonly reason: string }
+  | { readonly kind: 'needless'; readonly reason: Text }
   | {
       readonly kind: 'refused';
-      readonly reason: string;
+      readonly reason: Text;
       /** True when it helps to name another file for the snapshot. */
       readonly needsOtherFile?: boolean;
       /** True when the operator can insist on changing keys of Kubernetes. */
@@ -388,13 +392,13 @@ export type PlanResult =
 
 export type RefusedPlan = Extract<PlanResult, { readonly kind: 'refused' }>;
 
-export function refusePlan(reason: string): RefusedPlan {
+export function refusePlan(reason: Text): RefusedPlan {
   return { kind: 'refused', reason };
 }
 
 /** @param reason says what is wrong with the file of the snapshot */
-export function refuseFile(reason: string): RefusedPlan {
-  return { kind: 'refused', reason: `${reason}: name a new file`, needsOtherFile: true };
+export function refuseFile(reason: Text): RefusedPlan {
+  return { kind: 'refused', reason: message`${reason}: name a new file`, needsOtherFile: true };
 }
 
 export function failedChecks(checks: readonly PlanCheck[]): readonly PlanCheck[] {

@@ -7,6 +7,8 @@
 import { formatList } from '../../base/text/format-list.js';
 import { byteSize, duration, formatCount, formatNumber, percent } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { message, type Text } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';
 import {
   describeMissingMembers,
@@ -44,7 +46,7 @@ export interface ReclaimFacts extends DefragmentFacts {
   /** The oldest revision that can still be read. */
   readonly oldestRevision: ProbeResult<number>;
   /** The keys that take most of the space, one sentence each. Safe text. Empty when not known. */
-  readonly usage: readonly string[];
+  readonly usage: readonly Text[];
   /** The estimated size of the current values. */
   readonly liveBytes?: number | undefined;
   readonly snapshot: SnapshotChoice;
@@ -205,7 +207,7 @@ function checkLiveValues({ evidence, liveBytes = 0 }: ReclaimFacts): readonly Pl
     .map(measureQuotaUse)
     .map((use) => (use === undefined || use.assumed ? 0 : liveBytes / use.bytes));
   const share = Math.max(...shares);
-  const text = `current values alone take about ${percent(share)} of the quota, so this may not end the alarm: first delete what is not needed. etcdscope del PREFIX --prefix works during the alarm; it takes --bypass-kubernetes for objects that kubectl cannot delete`;
+  const text = message`current values alone take about ${percent(share)} of the quota, so this may not end the alarm: first delete what is not needed. ${onExamined('del', 'PREFIX', '--prefix')} works during the alarm; it takes --bypass-kubernetes for objects that kubectl cannot delete`;
   return share < mostlyLivePart ? [] : [cautionCheck(text)];
 }
 

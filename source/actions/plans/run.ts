@@ -5,12 +5,16 @@ import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { UnknownOutcomeError } from '../../etcd/client/errors.js';
-import { commandText, noCommandFlags } from '../../etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../messages/command-flags.js';
+import { commandText } from '../../messages/command-text.js';
+import type { Text } from '../../messages/message.js';
+import { renderText } from '../../messages/render.js';
 import { type Actor, type AuditEntry, AuditError, type AuditLog, auditLine } from './audit.js';
 import { canResume, restartAdvice } from './interruption.js';
 import { joinSizes } from './join-sizes.js';
 import { replacementDetails } from './new-member-log.js';
 import { canRun, changesCluster, type MaintenancePlan, type PlanStep } from './plan.js';
+import { findDropReason } from './same-cluster.js';
 import { type GatePorts, StepGate, type StepObstacle } from './step-gate.js';
 import { kindOf } from './step-kinds.js';
 import type { StepReport } from './step-report.js';
@@ -61,10 +65,15 @@ export async function runPlan(
   report: (event: RunEvent) => void,
 ): Promise<RunResult> {
   const steps: StepResult[] = [];
+  const isDropped = (): boolean => findDropReason(stop) !== undefined;
+  const isStopAsked = (): boolean => stop.aborted && !isDropped();
   const endRun = (outcome: RunResult['outcome'], message: string, obstacle?: StepObstacle): RunResult => ({
     outcome,
     message:
-      outcome === 'done' || obstacle?.kind === 'obsolete' || steps.at(-1)?.keys?.isComplete === true
+      outcome === 'done' ||
+      isDropped() ||
+      obstacle?.kind === 'obsolete' ||
+      steps.at(-1)?.keys?.isComplete === true
         ? message
         : addRestartAdvice(message, plan),
     steps,
@@ -87,16 +96,21 @@ export async function runPlan(
   try {
     await ports.audit.append(auditLine(ports.actor, confirmationEntry(plan, ports.nowMs())));
     for (const [index, step] of plan.steps.entries()) {
-      const reportObstacle = (obstacle?: string) => report({ type: 'step-checking', step: index, obstacle });
-      const obstacle = stop.aborted ? undefined : await gate.waitUntilClear(step, reportObstacle);
-      if (stop.aborted) {
+      const reportObstacle = (obstacle?: Text) =>
+        report({
+          type: 'step-checking',
+          step: index,
+          obstacle: obstacle && renderText(obstacle, ports.commandFlags),
+        });
+      const obstacle = await gate.waitUntilClear(step, reportObstacle);
+      if (isStopAsked()) {
         return await endBefore(step, 'stopped', stoppedText(index, plan));
       }
       if (obstacle !== undefined) {
         return await endBefore(
           step,
           'failed',
-          `stopped before step ${index + 1}: ${obstacle.text}`,
+          `stopped before step ${index + 1}: ${renderText(obstacle.text, ports.commandFlags)}`,
           obstacle,
         );
       }
@@ -109,7 +123,7 @@ export async function runPlan(
       steps.push(result);
       report({ type: 'step-ended', step: index, result });
       const { stops } = kindOf(step);
-      if (result.outcome === 'failed' && stops !== 'after' && stop.aborted) {
+      if (result.outcome === 'failed' && stops !== 'after' && isStopAsked()) {
         return endRun('stopped', stops === 'in-part' ? result.message : stoppedText(index, plan));
       }
       if (result.outcome === 'failed') {
@@ -185,7 +199,7 @@ function confirmationEntry(plan: MaintenancePlan, atMs: number): AuditEntry {
       plan: plan.title,
       steps: plan.steps.length,
       // A run that is killed leaves only this line, and its undo needs the revision.
-      ...plan.steps.find((step) => step.kind === 'change-keys')?.details,
+      ...plan.steps.find((step) => step.kind === 'change-keys' || step.kind === 'write')?.details,
       ...undoField(plan),
       ...(plan.replacement === undefined ? {} : replacementDetails(plan.replacement)),
     },
@@ -204,8 +218,13 @@ async function performAndRecord(
 ): Promise<StepResult> {
   const { ports } = run;
   const startedMs = ports.nowMs();
-  const performed = await attemptStep(step, run);
-  const outcome = { sizes: [], durationMs: ports.nowMs() - startedMs, ...performed };
+  const performed = explainDrop(await attemptStep(step, run), step, run.stop);
+  const outcome = {
+    sizes: [],
+    durationMs: ports.nowMs() - startedMs,
+    ...performed,
+    message: renderText(performed.message, ports.commandFlags),
+  };
   try {
     await ports.audit.append(auditLine(ports.actor, stepEntry(plan, step, outcome, startedMs)));
     return outcome;
@@ -216,6 +235,16 @@ async function performAndRecord(
     const message = `${outcome.message}, but ${safeText(error.message)}`;
     return { ...outcome, outcome: 'failed', message };
   }
+}
+
+/** A step takes every stop for the operator's request, and its advice to resume does not fit another history. */
+function explainDrop(performed: PerformedStep, step: PlanStep, stop: AbortSignal): PerformedStep {
+  const reason = findDropReason(stop);
+  if (reason === undefined || (performed.outcome === 'done' && kindOf(step).stops === 'after')) {
+    return performed;
+  }
+  const progress = performed.keys === undefined ? '' : ` after ${formatCount(performed.keys.changed, 'key')}`;
+  return { ...performed, outcome: 'failed', message: `stopped${progress}: ${reason}` };
 }
 
 async function attemptStep(step: PlanStep, run: StepRun): Promise<PerformedStep> {

@@ -1,45 +1,84 @@
-/** Detects a clone or a restored cluster that replaces the planned cluster while the operator reads the plan. */
+/** Detects a clone or a restored cluster that replaces the planned cluster while a plan waits or runs. */
 
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { toBytes } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { type Discontinuity, describeDiscontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import { readLiveIdentity } from '../../etcd/client/live-identity.js';
 import { type ClusterIdentity, compareClusters } from '../../etcd/identity/compare-clusters.js';
 import { captureResult } from '../../triage/collect/requests.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findRespondingLeader, findRespondingMembers } from '../../triage/etcd/responding-members.js';
-import type { MaintenancePlan } from './plan.js';
+import type { MaintenancePlan, PlanStep } from './plan.js';
 
 interface Ports {
   readonly client: Pick<EtcdClient, 'kv' | 'cluster' | 'watch'>;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Adds a sample of the cluster's history to a plan that is about to wait for its confirmation. */
-export async function addIdentity(plan: MaintenancePlan, ports: Ports): Promise<MaintenancePlan> {
-  return { ...plan, identity: plan.evidence && (await readIdentity(plan.evidence, ports)) };
+const describeReplacement = (reason: string): string =>
+  `the cluster that responds now is not the cluster of the plan (${reason}): check the connection, and plan again`;
+
+const describeDoubt = (reason: string): string =>
+  `the plan was made before a reconnection, and ${reason}. Check the connection, and plan again`;
+
+/** As the reason of a run's `stop` signal, it makes the run fail with this message. */
+export class PlanDroppedError extends ExpectedError {
+  override readonly name = 'PlanDroppedError';
+
+  constructor(found: Discontinuity) {
+    const reason = describeDiscontinuity(found);
+    super(found.kind === 'broken' ? describeReplacement(reason) : describeDoubt(reason));
+  }
 }
 
-/** Returns the reason why the cluster that responds is not the planned cluster, although it has its id. */
+export const findDropReason = ({ reason }: AbortSignal): string | undefined =>
+  reason instanceof PlanDroppedError ? reason.message : undefined;
+
+/** Adds a sample of the cluster's history to a plan that is about to wait for its confirmation. */
+export async function addIdentity(plan: MaintenancePlan, ports: Ports): Promise<MaintenancePlan> {
+  const identity = plan.evidence && (await readIdentity(plan.evidence, ports));
+  const [newest] = identity?.history?.puts.toSorted((a, b) => b.modRevision - a.modRevision) ?? [];
+  if (newest !== undefined) {
+    // The sample may come from another connection. The client's own connection needs a write to prove a harmless outage.
+    const request = { key: toBytes(newest.key), serializable: true };
+    await captureResult(ports.client.kv.range(request, { signal: ports.signal }));
+  }
+  return { ...plan, identity };
+}
+
+/**
+ * Returns the reason why the cluster that responds is not the planned cluster, although it has its id. Before the first
+ * step, a doubt is enough, because a new plan costs little.
+ */
 export async function findReplacedCluster(
-  { identity, evidence: planned }: MaintenancePlan,
+  { identity, evidence: planned, steps }: MaintenancePlan,
+  step: PlanStep,
   evidence: ClusterEvidence,
   ports: Ports,
 ): Promise<string | undefined> {
-  if (identity === undefined || planned === undefined || hasSameConnections(planned, evidence)) {
+  const connections = planned === undefined ? [] : listNewConnections(planned, evidence);
+  if (identity === undefined || connections.length === 0) {
     return undefined;
   }
   const now = await readIdentity(evidence, ports, identity);
-  const { relation, reason } = compareClusters(identity, now ?? {}, []);
+  const { relation, reason, mayBeTwin } = compareClusters(identity, now ?? {}, []);
   const wentBack = (now?.revision ?? Infinity) < (identity.revision ?? 0);
-  return relation === 'diverged' || relation === 'unrelated' || wentBack
-    ? `the cluster that responds now is not the cluster of the plan (${reason}): check the connection, and plan again`
+  if (relation === 'diverged' || relation === 'unrelated' || wentBack) {
+    return describeReplacement(reason);
+  }
+  const hasSample = (identity.history?.puts.length ?? 0) > 0;
+  const hasReconnected = connections.some((sinceMs) => sinceMs !== undefined);
+  return step === steps[0] && hasReconnected && hasSample && (relation === 'unknown' || mayBeTwin === true)
+    ? describeDoubt('none of the writes that it has read was found again')
     : undefined;
 }
 
-/** Another cluster needs a new connection. */
-function hasSameConnections(before: ClusterEvidence, now: ClusterEvidence): boolean {
+/** Another cluster needs a new connection. Returns the start of each, or undefined for a connection of unknown age. */
+function listNewConnections(before: ClusterEvidence, now: ClusterEvidence): readonly (number | undefined)[] {
   const list = (evidence: ClusterEvidence) =>
     findRespondingMembers(evidence).map(({ status }) => status.connectedSinceMs);
-  return list(now).every((sinceMs) => sinceMs !== undefined && list(before).includes(sinceMs));
+  return list(now).filter((sinceMs) => sinceMs === undefined || !list(before).includes(sinceMs));
 }
 
 /** Asks the leader if it responds, because a follower may lag. */

@@ -1,4 +1,6 @@
 import { InvariantError } from '../../base/errors/invariant-error.js';
+import type { CommandFlags } from '../../messages/command-flags.js';
+import type { Text } from '../../messages/message.js';
 import { MetricsReader } from '../../triage/collect/metrics-reader.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
@@ -7,10 +9,12 @@ import { addQuotas, type CheckPorts, deriveChecks, needsCluster } from './effect
 import type { CheckBatch } from './effects/effect.js';
 import { isBack } from './membership-checks.js';
 import { failedChecks, type MaintenancePlan, type PlanStep } from './plan.js';
-import { findReplacedCluster } from './same-cluster.js';
+import { findDropReason, findReplacedCluster } from './same-cluster.js';
 import { listEffects, type StepEffect } from './step-kinds.js';
 
 export interface GatePorts extends CheckPorts {
+  /** The connection to the cluster that the plan changes. Results and audit lines are rendered with it. */
+  readonly commandFlags: CommandFlags;
   /** Probes the cluster again. */
   collect(): Promise<ClusterEvidence>;
   pause(ms: number): Promise<void>;
@@ -19,7 +23,7 @@ export interface GatePorts extends CheckPorts {
 export interface StepObstacle {
   /** The run waits only for a `transient` obstacle. After `obsolete`, the plan has no purpose any more. */
   readonly kind: 'transient' | 'final' | 'obsolete';
-  readonly text: string;
+  readonly text: Text;
 }
 
 /** The time in which the cluster has to recover before the next step. */
@@ -28,7 +32,7 @@ const settlePauseMs = 1_000;
 /** A member that restarts is silent, too. The kubelet waits 10 s before it starts a failed container again. */
 const absenceMinMs = 15_000;
 
-const transient = (text: string): StepObstacle => ({ kind: 'transient', text });
+const transient = (text: Text): StepObstacle => ({ kind: 'transient', text });
 
 /** Makes the checks of a confirmed plan: before each step, and between its batches. */
 export class StepGate {
@@ -51,8 +55,19 @@ export class StepGate {
    */
   async waitUntilClear(
     step: PlanStep,
-    reportObstacle: (obstacle?: string) => void,
+    reportObstacle: (obstacle?: Text) => void,
   ): Promise<StepObstacle | undefined> {
+    const stop = this.#stop;
+    const obstacle = stop.aborted
+      ? undefined
+      : await this.#wait(step, reportObstacle).catch((error: unknown) =>
+          findDropReason(stop) === undefined ? Promise.reject(error) : undefined,
+        );
+    const text = findDropReason(stop);
+    return text === undefined ? obstacle : { kind: 'obsolete', text };
+  }
+
+  async #wait(step: PlanStep, reportObstacle: (obstacle?: Text) => void): Promise<StepObstacle | undefined> {
     const [{ action }, ports] = [this.#plan, this.#ports];
     const effects = listEffects(step, this.#plan);
     if (!needsCluster(effects)) {
@@ -70,7 +85,7 @@ export class StepGate {
       const waitedMs = ports.nowMs() - startMs;
       const mayReturn = lost !== undefined && action === 'replace-member' && waitedMs < absenceMinMs;
       const obstacle =
-        (await this.#findObstacle(effects, evidence)) ??
+        (await this.#findObstacle(step, effects, evidence)) ??
         (mayReturn
           ? transient(`${lost.name} may only be restarting, and has ${absenceMinMs / 1_000} s to come back`)
           : undefined);
@@ -91,6 +106,7 @@ export class StepGate {
   }
 
   async #findObstacle(
+    step: PlanStep,
     effects: readonly StepEffect[],
     evidence: ClusterEvidence,
   ): Promise<StepObstacle | undefined> {
@@ -105,7 +121,7 @@ export class StepGate {
     if (failed !== undefined) {
       return { kind: failed.isFinal === true ? 'final' : 'transient', text: failed.text };
     }
-    const replaced = await findReplacedCluster(this.#plan, evidence, context);
+    const replaced = await findReplacedCluster(this.#plan, step, evidence, context);
     return replaced === undefined ? undefined : { kind: 'obsolete', text: replaced };
   }
 }

@@ -182,7 +182,12 @@ const stepKinds: { readonly [Kind in PlanStep['kind']]: StepKind<StepOf<Kind>> }
     effects: ({ effect }) => [effect],
     perform: async (step, { ports }) => (await loadSteps()).writeKey(step, ports),
     auditAction: ({ value }) => (value === undefined ? 'delete' : 'put'),
-    auditDetails: (step, { write }) => writeDetails(step, write),
+    auditDetails: (step, { write, mayBeApplied }) => ({
+      ...writeDetails(step, write),
+      ...step.details,
+      ...(mayBeApplied !== true && { applied: Number(write?.kind === 'written') }),
+      ...(write?.kind === 'written' && { last_revision: write.revision }),
+    }),
   },
   'restore-keys': {
     ...oneRequest,

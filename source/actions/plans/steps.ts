@@ -4,6 +4,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { saveSnapshot } from '../../etcd/snapshots/save-snapshot.js';
+import type { Text } from '../../messages/message.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { AccessResponse } from './access-step.js';
 import { defragmentTimeoutMs } from './defragment-plan.js';
@@ -54,7 +55,8 @@ interface StepPorts {
 }
 
 /** The runner measures the duration, unless the step does. */
-export type PerformedStep = Pick<StepOutcome, 'outcome' | 'message'> & Partial<StepOutcome>;
+export type PerformedStep = Pick<StepOutcome, 'outcome'> &
+  Partial<Omit<StepOutcome, 'message'>> & { readonly message: Text };
 
 export interface StepRun {
   readonly ports: StepPorts;

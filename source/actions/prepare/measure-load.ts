@@ -1,4 +1,4 @@
-import { adaptSettings } from '../../etcd/distributions/setting-forms.js';
+import { placeSettings } from '../../messages/render.js';
 import { MetricsReader } from '../../triage/collect/metrics-reader.js';
 import type { ObservePorts } from '../../triage/collect/probe-cluster.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
@@ -42,8 +42,13 @@ export class LoadMeter {
     const checks = judgeFigures(figures, step);
     const isPassed = failedChecks(checks).length === 0;
     const speeds = measureSpeeds(...probes);
-    const limit = findLimit({ figures, members: speeds, path: measureWritePath(...probes), isPassed });
-    const help = limit.help.map((text) => adaptSettings(text, findHostEtcd(after)));
+    const limit = findLimit({
+      figures,
+      members: speeds,
+      path: measureWritePath(...probes),
+      isPassed,
+    });
+    const help = limit.help.map((text) => placeSettings(text, findHostEtcd(after)?.settingPlace));
     return { step, figures, checks, isPassed, limit: { ...limit, help }, speeds };
   }
 

@@ -7,6 +7,8 @@ import type { RevisionClock } from '../../keyspace/history/revision-clock.js';
 import { describeLargestKinds } from '../../keyspace/largest-kinds.js';
 import { describeLeaseSpace, isMostlyUnused } from '../../keyspace/leases/pile.js';
 import { readFillingLeases } from '../../keyspace/leases/survey.js';
+import { message, type Text } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { MetricsReader } from '../../triage/collect/metrics-reader.js';
 import { type ObservePorts, probeCluster } from '../../triage/collect/probe-cluster.js';
 import { buildProbeFailure, captureResult } from '../../triage/collect/requests.js';
@@ -100,23 +102,33 @@ export async function prepareReclaim(
     return snapshot;
   }
   const usage = [...largest.usage, ...(await describeLeases(ports, evidence, largest.liveBytes))];
-  const facts = { evidence, contextName, limits, oldestRevision, ...largest, usage, snapshot };
+  const facts = {
+    evidence,
+    contextName,
+    limits,
+    oldestRevision,
+    ...largest,
+    usage,
+    snapshot,
+  };
   // Nothing older than that time is left, so all history is kept.
   return planReclaim(facts, dated?.kind === 'needless' ? { kind: 'revision', revision: 0 } : dated);
 }
 
 async function describeLeases(
-  { client, signal }: ObservePorts,
+  { client, signal }: HistoryPorts,
   evidence: ClusterEvidence,
   keyBytes = 0,
-): Promise<readonly string[]> {
+): Promise<readonly Text[]> {
   const usedBytes = measureUsedBytes(evidence);
   const leases = await readFillingLeases(client, { usedBytes, keyBytes }, signal);
   if (leases === undefined || leases instanceof Error) {
     return [];
   }
-  const advice = isMostlyUnused(leases) ? ': etcdscope lease revoke --without-keys does' : '';
-  return [`${describeLeaseSpace(leases, usedBytes)}${advice}.`];
+  const advice = isMostlyUnused(leases)
+    ? message`: ${onExamined('lease', 'revoke', '--without-keys')} does`
+    : '';
+  return [message`${describeLeaseSpace(leases, usedBytes)}${advice}.`];
 }
 
 export async function chooseSnapshot(

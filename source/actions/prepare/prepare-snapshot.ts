@@ -1,5 +1,5 @@
 import { safeText } from '../../base/text/safe-text.js';
-import { etcdscopeCommand } from '../../etcd/distributions/typed-command.js';
+import { onExamined } from '../../messages/typed-command.js';
 import type { ObservePorts } from '../../triage/collect/probe-cluster.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
 import { confirmationFor } from '../plans/confirmation.js';
@@ -31,7 +31,7 @@ export async function prepareSnapshot(
       action: 'snapshot',
       title: 'Save a snapshot',
       happens: describeSnapshot(snapshot, steps),
-      sameAs: [{ ...etcdscopeCommand('snapshot', 'save', path), endpoints: [source.endpoint] }],
+      sameAs: [{ ...onExamined('snapshot', 'save', path), endpoints: [source.endpoint] }],
       checks: source.doubt === undefined ? [] : [cautionCheck(source.doubt)],
       undo: 'Not needed: a snapshot does not change the cluster.',
       confirmation: confirmationFor(contextName, evidence),

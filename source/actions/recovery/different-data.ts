@@ -6,7 +6,9 @@
 import { formatList } from '../../base/text/format-list.js';
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import type { ProcedureStep } from '../../etcd/distributions/procedures/script.js';
-import { type CommandFlags, commandText, etcdscopeCommand } from '../../etcd/distributions/typed-command.js';
+import { message } from '../../messages/message.js';
+import { comment } from '../../messages/script.js';
+import { onExamined, onOtherHost, withoutCluster } from '../../messages/typed-command.js';
 import { describeData, findDownMember } from '../../triage/etcd/down-member.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
 import { findMemberOnHost } from '../../triage/etcd/host.js';
@@ -27,7 +29,6 @@ import {
   listRemovalSteps,
   type SideMembers,
 } from './split-brain.js';
-import { commandElsewhere } from './steps.js';
 
 /** The number of keys by member id, for the members that were counted. */
 export type KeyCounts = ReadonlyMap<bigint, number>;
@@ -45,7 +46,6 @@ function findMemberAhead(evidence: ClusterEvidence) {
 /** Returns undefined unless the data is proven to differ. */
 export function describeDifferentData(
   evidence: ClusterEvidence,
-  flags: CommandFlags,
   keyCounts: KeyCounts,
 ): RecoveryGuide | undefined {
   const groups = findDataGroups(evidence);
@@ -58,22 +58,21 @@ export function describeDifferentData(
       ? groups
       : [{ ids: findRespondingMembers(evidence).map(({ status }) => status.memberId) }];
   const sides = [...running, ...(ahead === undefined ? [] : [{ ids: [ahead.member?.id] }])];
-  const format = (...words: readonly string[]): string => commandText(etcdscopeCommand(...words), flags);
   const save = {
     text: 'Here: save each side, unless you have these files already',
     lines: [
-      ...running.map((group) => commandText(saveGroupCommand(evidence, group), flags)),
+      ...running.map((group) => saveGroupCommand(evidence, group)),
       ...(ahead === undefined
         ? []
-        : ['# This host’s member is stopped: copy its data directory to a safe place.']),
+        : [comment('This host’s member is stopped: copy its data directory to a safe place.')]),
     ],
   };
   const disarm = hasAlarm(evidence, 'CORRUPT')
-    ? [{ text: 'Here: disarm the alarm', lines: [format('disarm', 'CORRUPT')] }]
+    ? [{ text: 'Here: disarm the alarm', lines: [onExamined('disarm', 'CORRUPT')] }]
     : [];
   const check = {
     text: 'Here: check that all members hold the same data. Then start the clients',
-    lines: [format('triage', '--data')],
+    lines: [onExamined('triage', '--data')],
   };
   return {
     quorum: evidence.quorumRead.known ? 'held' : 'unknown',
@@ -88,7 +87,7 @@ export function describeDifferentData(
       ...beforeChoice,
       'If clients were writing, run this again: members are read at different times.',
       'Restart no member before it is saved: the leader may overwrite its data.',
-      'To see the keys of a side, open its snapshot: etcdscope open FILE',
+      message`To see the keys of a side, open its snapshot: ${withoutCluster('open', 'FILE')}`,
     ],
     ways: sides.map(({ ids }) => {
       const kept = evidence.members.filter(({ id = 0n }) => ids.includes(id));
@@ -105,16 +104,18 @@ export function describeDifferentData(
  * Returns a warning for a cluster with a quorum whose data is not proven to differ: the comparison failed, or the
  * CORRUPT alarm is set.
  */
-export function describeDataDoubt(evidence: ClusterEvidence, flags: CommandFlags) {
-  const format = (...words: readonly string[]): string => commandText(etcdscopeCommand(...words), flags);
+export function describeDataDoubt(evidence: ClusterEvidence) {
   const [compared] = judgeData(evidence);
   if (compared !== undefined && compared.severity !== 'ok') {
-    return { title: 'the data could not be compared', advice: `See why: ${format('triage', '--data')}` };
+    return {
+      title: 'the data could not be compared',
+      advice: message`See why: ${onExamined('triage', '--data')}`,
+    };
   }
   const advice =
     compared === undefined
-      ? `Compare the data of the members: ${format('recover', '--data')}`
-      : `The members that respond hold the same data: ${format('disarm', 'CORRUPT')}`;
+      ? message`Compare the data of the members: ${onExamined('recover', '--data')}`
+      : message`The members that respond hold the same data: ${onExamined('disarm', 'CORRUPT')}`;
   return hasAlarm(evidence, 'CORRUPT') ? { title: 'the CORRUPT alarm stops all writes', advice } : undefined;
 }
 
@@ -174,9 +175,9 @@ function describeRescue(name: string, evidence: ClusterEvidence): ProcedureStep 
     lines:
       distribution === undefined
         ? [
-            commandElsewhere('rescue'),
-            `# Start only ${name}, as it says. Then continue with the steps below.`,
+            onOtherHost('rescue'),
+            comment(`Start only ${name}, as it says. Then continue with the steps below.`),
           ]
-        : [`# Reset the cluster to this member as the manual of ${distribution} says.`],
+        : [comment(`Reset the cluster to this member as the manual of ${distribution} says.`)],
   };
 }

@@ -5,16 +5,11 @@ import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { capitalize } from '../../base/text/sentence.js';
 import { listStopCommands } from '../../etcd/distributions/printed-steps.js';
 import { distributionOf } from '../../etcd/distributions/registry.js';
-import { adaptSettings } from '../../etcd/distributions/setting-forms.js';
+import { chooseMember } from '../../etcd/identity/choose-side.js';
+import { editProse, message, setting, type Text } from '../../messages/message.js';
+import { placeSettings } from '../../messages/render.js';
+import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import {
-  adaptScript,
-  adaptText,
-  type CommandFlags,
-  commandText,
-  etcdscopeCommand,
-} from '../../etcd/distributions/typed-command.js';
-import {
-  describeWrongClusterRisk,
   findDownMember,
   isDamaged,
   isListComplete,
@@ -24,25 +19,33 @@ import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { commandsOf, findHostEtcd, findMemberOnHost, isManagedCluster } from '../../triage/etcd/host.js';
 import { measureMargin } from '../../triage/etcd/margin.js';
 import { findMountFault } from '../../triage/etcd/mount-fault.js';
+import { describeWrongClusterRisk, hasNoWrites, keepOwnDataSteps } from '../../triage/etcd/own-data.js';
 import { findFailure, findValue } from '../../triage/etcd/probe-result.js';
 import {
   findRespondingMembers,
   findVoters,
+  isOutOfReach,
   isUnstarted,
   mayBeHealthy,
   memberLabel,
   type RespondingMember,
 } from '../../triage/etcd/responding-members.js';
 import { judgePeerPaths } from '../../triage/etcd/rules/peer-paths.js';
-import { isLoginImpossible, isQuorumLost } from '../../triage/etcd/rules/quorum.js';
-import { findSplitBrain } from '../../triage/etcd/split-brain.js';
+import { describeTunnelView, isLoginImpossible, isQuorumLost } from '../../triage/etcd/rules/quorum.js';
+import {
+  describeRunning,
+  describeSide,
+  findRivalOfData,
+  findSplitBrain,
+} from '../../triage/etcd/split-brain.js';
 import { isMisdirected, isPending } from '../../triage/etcd/start/cause.js';
 import { explainAbsentMounts } from '../../triage/etcd/start/mount-cause.js';
 import { joinSteps, type Verdict } from '../../triage/finding.js';
 import type { RepairAdvice } from '../../triage/repair-advice.js';
 import { describeDataDoubt, describeDifferentData, type KeyCounts } from './different-data.js';
+import { hasForeignMember, protectForeignMember } from './foreign-member.js';
 import { describeLeftCluster, describeManagedRejoin } from './left-cluster.js';
-import { nameProcedure, type RecoveryGuide, type RecoveryProcedure } from './outline.js';
+import type { RecoveryGuide, RecoveryProcedure } from './outline.js';
 import { offersChoice, preferRepair } from './prefer-repair.js';
 import {
   describeDistributionRestore,
@@ -51,33 +54,30 @@ import {
   listProceduresAfterRescue,
 } from './procedures.js';
 import { describeReplacedCluster } from './replaced-cluster.js';
+import { describeKnownData } from './restore-source.js';
 import { describeSplitBrain } from './split-brain.js';
-import { formatSteps } from './steps.js';
 
 /** @param advice what `repair` would do. Without it, the guide has the steps to type by hand */
 export function describeRecovery(
   evidence: ClusterEvidence,
-  flags: CommandFlags,
   advice?: RepairAdvice,
   keyCounts: KeyCounts = new Map(),
 ): RecoveryGuide {
   const split = findSplitBrain(evidence);
   const guide =
     split === undefined
-      ? (describeDifferentData(evidence, flags, keyCounts) ?? describeQuorum(evidence, flags))
-      : describeSplitBrain(split, evidence, flags, offersChoice(advice, '--join'));
-  return preferRepair(
-    adaptGuide(
-      {
-        ...addAbsentMounts(addEndpointNote(guide, evidence), evidence, flags),
-        ...describeWrongDirectory(evidence, flags),
-      },
-      flags,
-    ),
-    advice,
-    evidence,
-    flags,
-  );
+      ? (describeDifferentData(evidence, keyCounts) ?? describeQuorum(evidence))
+      : describeSplitBrain(split, evidence, offersChoice(advice, '--join'));
+  if (hasForeignMember(evidence)) {
+    return protectForeignMember(guide);
+  }
+  const whole = {
+    ...addAbsentMounts(addEndpointNote(guide, evidence), evidence),
+    ...describeWrongDirectory(evidence),
+  };
+  const restore = whole.ways.length === 0 ? whole.restore : undefined;
+  const known = whole.quorum === 'held' && restore === undefined ? [] : describeKnownData(evidence);
+  return preferRepair({ ...whole, first: [...whole.first, ...known], restore }, advice, evidence);
 }
 
 /** A command for another member has no connection flags, and alone would find another etcd or none. */
@@ -89,55 +89,38 @@ function addEndpointNote(guide: RecoveryGuide, evidence: ClusterEvidence): Recov
     : guide;
 }
 
-/** The guides write their commands for a root shell, and without a login. */
-const adaptGuide = (guide: RecoveryGuide, flags: CommandFlags): RecoveryGuide => ({
-  ...guide,
-  first: guide.first.map((text) => adaptText(text, flags)),
-  ways: guide.ways.map((procedure) => adaptProcedure(procedure, flags)),
-  restore: guide.ways.length === 0 && guide.restore ? adaptProcedure(guide.restore, flags) : undefined,
-});
-
-const adaptProcedure = ({ title, steps }: RecoveryProcedure, flags: CommandFlags): RecoveryProcedure => ({
-  title,
-  steps: steps.map(({ text, lines }) => ({ text: adaptText(text, flags), lines: adaptScript(lines, flags) })),
-});
-
 /** `rescue` and `rejoin` refuse while a volume is not mounted. */
-function addAbsentMounts(
-  guide: RecoveryGuide,
-  evidence: ClusterEvidence,
-  flags: CommandFlags,
-): RecoveryGuide {
+function addAbsentMounts(guide: RecoveryGuide, evidence: ClusterEvidence): RecoveryGuide {
   const [etcd, fault] = [findHostEtcd(evidence), findMountFault(evidence)];
   if (etcd === undefined || fault === undefined) {
     const absent = guide.ways.length === 0 ? [] : (findValue(evidence.host?.absentMounts) ?? []);
     return absent.length === 0
       ? guide
-      : { ...guide, first: [`${explainAbsentMounts(absent)}.`, ...guide.first] };
+      : { ...guide, first: [message`${explainAbsentMounts(absent)}.`, ...guide.first] };
   }
-  const commands = [...listStopCommands(etcd), ...(fault.commands ?? []), etcdscopeCommand('triage')];
+  const commands = [...listStopCommands(etcd), ...(fault.commands ?? []), onExamined('triage')];
   const text = 'Here: stop etcd, mount the disk, and see how to start the member';
   return {
     ...guide,
     title: fault.title,
-    first: [`Do not recover anything yet: ${fault.evidence}.`, `${capitalize(joinSteps(fault.next))}.`],
+    first: [
+      `Do not recover anything yet: ${fault.evidence}.`,
+      message`${editProse(joinSteps(fault.next), 0, capitalize)}.`,
+    ],
     ways: [
       {
         title: 'Mount the disk first',
-        steps: [{ text, lines: commands.map((each) => commandText(each, flags)) }],
+        steps: [{ text, lines: commands }],
       },
     ],
   };
 }
 
 /** A member that looks for its data in the wrong directory needs no recovery. */
-function describeWrongDirectory(
-  evidence: ClusterEvidence,
-  flags: CommandFlags,
-): Partial<RecoveryGuide> | undefined {
+function describeWrongDirectory(evidence: ClusterEvidence): Partial<RecoveryGuide> | undefined {
   const cause = (findDownMember(evidence) ?? evidence.hostChecks?.setup)?.causes.find(isMisdirected);
   const text = 'Here: see how to correct the setting and start the member';
-  const lines = [commandText(etcdscopeCommand('triage'), flags)];
+  const lines = [onExamined('triage')];
   return (
     cause && {
       title: cause.title,
@@ -150,19 +133,19 @@ function describeWrongDirectory(
 const describeSilence = (evidence: ClusterEvidence): string =>
   isLoginImpossible(evidence) ? 'the members that respond see no leader' : 'no member responds';
 
-function describeQuorum(evidence: ClusterEvidence, flags: CommandFlags): RecoveryGuide {
+function describeQuorum(evidence: ClusterEvidence): RecoveryGuide {
   const margin = measureMargin(evidence);
   const counts = `${margin.responding} of ${formatCount(margin.voters, 'voting member')} ${margin.responding === 1 ? 'responds' : 'respond'}, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
   const best = findNewestMember(evidence);
   const common = { members: describeMembers(evidence, best), best: best && memberLabel(best.member) };
   const joinable = findClusterWithoutHost(evidence) ?? findClusterForDamaged(evidence);
-  const rejoin = joinable === undefined ? [] : [describeRejoinProcedure(joinable, evidence, flags)];
+  const rejoin = joinable === undefined ? [] : [describeRejoinProcedure(joinable, evidence)];
   if (evidence.quorumRead.known) {
     const managed = describeManagedRejoin(evidence);
     return {
       ...common,
       quorum: 'held',
-      ...describeWorkingCluster(evidence, flags, counts, managed ? [managed] : rejoin),
+      ...describeWorkingCluster(evidence, counts, managed ? [managed] : rejoin),
     };
   }
   const doubt = explainPossibleQuorum(evidence, best, counts);
@@ -173,15 +156,17 @@ function describeQuorum(evidence: ClusterEvidence, flags: CommandFlags): Recover
   return {
     ...common,
     quorum: best === undefined ? 'unknown' : 'lost',
-    title: best === undefined ? describeSilence(evidence) : `the quorum is lost: ${counts}`,
+    title:
+      best === undefined
+        ? describeSilence(evidence)
+        : `${describeTunnelView(evidence) ?? 'the quorum is lost'}: ${counts}`,
     first: [...describeOwnCauses(evidence), ...describeFirstSteps(evidence)],
-    ways: listLostQuorumProcedures(evidence, best?.member, flags),
+    ways: listLostQuorumProcedures(evidence, best?.member),
   };
 }
 
 function describeWorkingCluster(
   evidence: ClusterEvidence,
-  flags: CommandFlags,
   counts: string,
   rejoin: readonly RecoveryProcedure[],
 ): Omit<RecoveryGuide, 'quorum' | 'members' | 'best'> {
@@ -190,13 +175,13 @@ function describeWorkingCluster(
     return { hasLostData: true, ...left };
   }
   const margin = measureMargin(evidence);
-  const dataDoubt = describeDataDoubt(evidence, flags);
+  const dataDoubt = describeDataDoubt(evidence);
   const need = rejoin.length === 0 ? 'nothing has to be recovered:' : 'without this host’s member,';
   const state = dataDoubt === undefined ? need : `${dataDoubt.title}, although`;
   const title = `${state} a quorum works together (${counts})`;
   const needsTriage =
     rejoin.length === 0 && (margin.responding < margin.voters || (evidence.split?.rivals ?? []).length > 0);
-  const triage = `Not every member is part of it: ${commandText(etcdscopeCommand('triage'), flags)}`;
+  const triage = message`Not every member is part of it: ${onExamined('triage')}`;
   const first = [
     dataDoubt?.advice ?? [],
     describeWrongClusterRisk(evidence) ?? [],
@@ -204,10 +189,10 @@ function describeWorkingCluster(
   ].flat();
   const ways = rejoin.length > 0 ? rejoin : listProceduresAfterRescue(evidence);
   const replaced =
-    ways.length === 0 && dataDoubt === undefined ? describeReplacedCluster(evidence, flags) : undefined;
+    ways.length === 0 && dataDoubt === undefined ? describeReplacedCluster(evidence) : undefined;
   return replaced === undefined
     ? { title, first, ways, restore: describeDistributionRestore(evidence) }
-    : { hasLostData: true, ...replaced, first: [...first, ...replaced.first] };
+    : { ...replaced, first: [...first, ...replaced.first] };
 }
 
 /** Returns the members of a responding cluster to which this host's data does not belong. */
@@ -216,6 +201,7 @@ function findClusterWithoutHost(evidence: ClusterEvidence): readonly string[] | 
   if (
     host?.etcd === undefined ||
     host.stored?.known !== true ||
+    hasForeignMember(evidence) ||
     distributionOf(host.etcd.installation).isManaged
   ) {
     return undefined;
@@ -228,7 +214,8 @@ function findClusterWithoutHost(evidence: ClusterEvidence): readonly string[] | 
   }
   return evidence.quorumRead.known
     ? undefined
-    : otherClusters.find((other) => other.clusterId !== stored?.clusterId)?.memberNames;
+    : (otherClusters.find((other) => other.clusterId !== stored?.clusterId)?.memberNames ??
+        findRivalOfData(evidence)?.running.map(({ name }) => name));
 }
 
 /** Returns the members of a quorum that can give this host's damaged member their data. */
@@ -257,7 +244,17 @@ function explainPossibleQuorum(
     return {
       title: 'some members run another cluster than the others',
       first: [
-        `${wait} After a rescue, the others join the new cluster. If it was bootstrapped by accident, stop its members.`,
+        `${wait} After a rescue, the others join the new cluster. Otherwise compare their keys, and stop only the cluster that lacks your data.`,
+      ],
+    };
+  }
+  const rival = findRivalOfData(evidence);
+  if (rival !== undefined) {
+    return {
+      title: `${describeRunning(rival)} in another cluster`,
+      first: [
+        message`Do not start this host’s member while that cluster runs. To see its data, run ${onOtherHost('triage')} on a host of ${describeSide(rival)}.`,
+        ...(hasNoWrites(evidence) ? [] : [`To keep the data of this host instead, ${keepOwnDataSteps}.`]),
       ],
     };
   }
@@ -283,7 +280,7 @@ function explainPossibleQuorum(
     return {
       title: `${memberLabel(led.member)} has a leader, but no read was served (${counts})`,
       first: [
-        `${wait} Run this again in a few seconds. If that stays so, the cluster works: run etcdscope triage on another host.`,
+        message`${wait} Run this again in a few seconds. If that stays so, the cluster works: run ${onOtherHost('triage')} on another host.`,
       ],
     };
   }
@@ -296,14 +293,16 @@ function explainPossibleQuorum(
   if (unprobed.length > 0 && spare + unprobed.length >= 0) {
     return {
       title: `${formatList(unprobed.map(memberLabel))} could not be probed, and may have a quorum`,
-      first: [`${wait} Run etcdscope triage: here it says why, and on their hosts it shows their health.`],
+      first: [
+        message`${wait} Run ${onExamined('triage')} to see why. On their hosts, ${onOtherHost('triage')} shows their health.`,
+      ],
     };
   }
   if (best !== undefined && !isQuorumLost(evidence)) {
     return {
       title: `enough members respond (${counts}), but they do not agree on a leader`,
       first: [
-        `${wait} Read the log on their hosts: ${commandsOf(evidence).log}`,
+        message`${wait} Read the log on their hosts: ${commandsOf(evidence).log}`,
         'Check that the members reach each other on the peer port, usually 2380.',
       ],
     };
@@ -319,15 +318,17 @@ function describeBrokenPath(
   // Names and routes can disappear together with the hosts.
   const mayBeLost = path.code === 'peer-name-unresolved' || path.code === 'peer-without-route';
   const lastResort = isManagedCluster(evidence)
-    ? 'save this member’s data with etcdscope snapshot save, and restore it with the steps below'
-    : 'etcdscope rescue --dry-run';
+    ? message`save this member’s data with ${onExamined('snapshot', 'save', 'FILE')}, and restore it with the steps below`
+    : findMemberOnHost(evidence) === undefined
+      ? message`on the host of a member that is left, ${onOtherHost('rescue', '--dry-run')}`
+      : onExamined('rescue', '--dry-run');
   return {
     title: path.title,
     first: [
       `${wait} The other members may run, and have all data: ${path.evidence}.`,
-      `${capitalize(joinSteps(path.next))}.`,
+      message`${editProse(joinSteps(path.next), 0, capitalize)}.`,
       ...(mayBeLost
-        ? [`Only if you have seen that the other hosts are lost permanently: ${lastResort}`]
+        ? [message`Only if you have seen that the other hosts are lost permanently: ${lastResort}`]
         : []),
     ],
     restore: mayBeLost ? describeDistributionRestore(evidence) : undefined,
@@ -339,17 +340,17 @@ function describeUnknownMembers(
 ): Pick<RecoveryGuide, 'title' | 'first' | 'restore'> {
   const unreadable = findFailure(evidence.host?.stored);
   const backup = isManagedCluster(evidence)
-    ? 'restore a backup with the steps below'
+    ? 'restore the cluster with the steps below'
     : isDamaged(findDownMember(evidence))
-      ? 'save what is left of the damaged files here: etcdscope rescue'
-      : 'continue from a backup on one host: etcdscope rescue BACKUP';
+      ? message`save what is left of the damaged files here: ${onExamined('rescue')}`
+      : message`continue from a backup on one host: ${onOtherHost('rescue', 'BACKUP')}`;
   return {
     title: 'no member responds, and this host has no data that names the members',
     restore: describeDistributionRestore(evidence),
     first: [
       ...(unreadable === undefined ? [] : [`On this host, ${unreadable}`]),
-      'Other members may have a quorum. Run etcdscope triage as root on each other host of the cluster, or name them with --endpoints.',
-      `Only if no host has data, ${backup}`,
+      message`Other members may have a quorum. Run ${onOtherHost('triage')} as root on each other host of the cluster, or name them with --endpoints.`,
+      message`Only if no host has data, ${backup}`,
     ],
   };
 }
@@ -359,13 +360,10 @@ function describeUnknownMembers(
  * member has. The term does not count: a member that was cut off raises it without any new data.
  */
 function findNewestMember(evidence: ClusterEvidence): RespondingMember | undefined {
-  return findRespondingMembers(evidence).toSorted(
-    (a, b) =>
-      // A learner may be far behind, and cannot continue alone.
-      Number(a.member.isLearner) - Number(b.member.isLearner) ||
-      b.status.revision - a.status.revision ||
-      b.status.raftIndex - a.status.raftIndex,
-  )[0];
+  const all = findRespondingMembers(evidence).toSorted((a, b) => b.status.raftIndex - a.status.raftIndex);
+  // A learner may be far behind, and cannot continue alone.
+  const voters = all.filter(({ member }) => !member.isLearner);
+  return chooseMember(voters.length > 0 ? voters : all, ({ status }) => status.revision);
 }
 
 function describeMembers(evidence: ClusterEvidence, best: RespondingMember | undefined): readonly string[] {
@@ -384,15 +382,17 @@ function describeMembers(evidence: ClusterEvidence, best: RespondingMember | und
   });
 }
 
-function describeOwnCauses(evidence: ClusterEvidence): readonly string[] {
+function describeOwnCauses(evidence: ClusterEvidence): readonly Text[] {
   return (findDownMember(evidence)?.causes ?? []).map((cause) => {
     const isCorrectable = 'next' in cause && cause.concerns !== 'unknown';
-    const advice = isCorrectable ? ' That needs no recovery: etcdscope triage shows the correction.' : '';
-    return `This host’s member is down: ${cause.title}.${advice}`;
+    const advice = isCorrectable
+      ? message` That needs no recovery: ${onExamined('triage')} shows the correction.`
+      : '';
+    return message`This host’s member is down: ${cause.title}.${advice}`;
   });
 }
 
-function describeFirstSteps(evidence: ClusterEvidence): readonly string[] {
+function describeFirstSteps(evidence: ClusterEvidence): readonly Text[] {
   const down = findDownMember(evidence);
   const explained = (down?.causes.length ?? 0) > 0 ? down?.member : undefined;
   if (explained !== undefined && evidence.members.length === 1) {
@@ -402,15 +402,16 @@ function describeFirstSteps(evidence: ClusterEvidence): readonly string[] {
     (member) =>
       !member.status.known &&
       member.status.why.reason !== 'not-permitted' &&
+      !isOutOfReach(member) &&
       !isUnstarted(member) &&
       member !== explained,
   );
   const names = formatList(silent.map(memberLabel));
   const startAdded = findVoters(evidence).some(isUnstarted)
     ? [
-        adaptSettings(
-          'If the member that was added can be started, with --initial-cluster-state=existing, do that: nothing is lost then.',
-          findHostEtcd(evidence),
+        placeSettings(
+          message`If the member that was added can be started, with ${setting('initial-cluster-state', 'existing')}, do that: nothing is lost then.`,
+          findHostEtcd(evidence)?.settingPlace,
         ),
       ]
     : [];
@@ -418,35 +419,13 @@ function describeFirstSteps(evidence: ClusterEvidence): readonly string[] {
     silent.length === 0
       ? startAdded
       : [
-          `If ${names} can be started on the old data, do that: nothing is lost then. To see why a member is down: ${commandsOf(evidence).log}`,
+          message`If ${names} can be started on the old data, do that: nothing is lost then. To see why a member is down: ${commandsOf(evidence).log}`,
         ];
   return evidence.members.length === 1
     ? start
     : [
-        'This host may be partitioned from the others. Run etcdscope triage on the other hosts before you make a new cluster.',
+        message`This host may be partitioned from the others. Run ${onOtherHost('triage')} on the other hosts before you make a new cluster.`,
         ...start,
         'A new cluster is for members whose hosts or disks are lost permanently. Make it on the host with the highest revision. Writes of the last moment before the failure may be missing.',
       ];
-}
-
-/** The whole guide as lines. Commands are not indented, so that they can be copied as they are. */
-export function recoveryLines({ title, members, first, ways, restore }: RecoveryGuide): readonly string[] {
-  const section = (heading: string, lines: readonly string[]): readonly string[] =>
-    lines.length === 0 ? [] : ['', `# ${heading}`, ...lines.map((line) => `#   ${line}`)];
-  return [
-    `# ${title}`,
-    ...members.map((line) => `#   ${line}`),
-    ...section('First', first),
-    ...ways.flatMap((procedure) => [
-      '',
-      `# ${nameProcedure(procedure, ways)}`,
-      '',
-      ...formatSteps(procedure.steps),
-    ]),
-    // These steps are comments, so that a pasted guide gives up no write.
-    ...section(
-      'Only to go back to a backup, and to give up all later writes. BACKUP is its path or URL',
-      restore === undefined ? [] : [`# ${restore.title}`, ...formatSteps(restore.steps).filter(Boolean)],
-    ),
-  ];
 }

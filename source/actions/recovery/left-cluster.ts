@@ -3,6 +3,7 @@
 import { hexId } from '../../base/text/quantities.js';
 import { describeNewHost } from '../../etcd/distributions/new-member.js';
 import { type ProcedureStep, peerHostOf } from '../../etcd/distributions/procedures/script.js';
+import { onOtherHost, onThisHost } from '../../messages/typed-command.js';
 import { findDownMember } from '../../triage/etcd/down-member.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import {
@@ -15,7 +16,6 @@ import {
 import { findRespondingMembers, namesOf } from '../../triage/etcd/responding-members.js';
 import { describeSide, findSurvivingSide, listNames, nameSide } from '../../triage/etcd/split-brain.js';
 import type { RecoveryGuide, RecoveryProcedure } from './outline.js';
-import { commandElsewhere } from './steps.js';
 
 /** The guide for a member that has started empty, while the other members still have the data. */
 export function describeLeftCluster(
@@ -28,7 +28,7 @@ export function describeLeftCluster(
   const there = `On the host of ${listNames(surviving)[0]}`;
   const regainQuorum = {
     text: `${there}: bring back the quorum of that cluster first`,
-    lines: [commandElsewhere('recover')],
+    lines: [onOtherHost('recover')],
   };
   const ownUrls = own.running.map(({ peerUrl }) => peerUrl);
   // `rejoin` removes the old entry itself.
@@ -36,7 +36,7 @@ export function describeLeftCluster(
     .filter(({ peerUrls }) => isManagedCluster(evidence) && sharesUrl(peerUrls, ownUrls))
     .map(({ id }) => ({
       text: `${there}: remove the member that has lost its data`,
-      lines: [commandElsewhere('member', 'remove', hexId(id))],
+      lines: [onOtherHost('member', 'remove', hexId(id))],
     }));
   const join = describeJoin(evidence, surviving.running[0]?.peerUrl);
   return {
@@ -73,7 +73,7 @@ export function describeJoin(evidence: ClusterEvidence, peerUrl = 'PEER_URL'): P
   if (etcd === undefined || !isManagedCluster(evidence)) {
     return {
       text: `${etcd === undefined ? `On the host of ${namesOf(evidence.members)}` : 'Here'}: join that cluster. This compares the data of both sides, and says how to stop etcd first`,
-      lines: [commandElsewhere('rejoin', peerUrl)],
+      lines: [(etcd === undefined ? onOtherHost : onThisHost)('rejoin', peerUrl)],
     };
   }
   const { name = 'NAME', peerUrls } = findMemberOnHost(evidence) ?? {

@@ -1,6 +1,7 @@
 /** The types of a recovery guide. They are apart from `guide.ts`, which the inspector loads only on demand. */
 
 import type { ProcedureStep } from '../../etcd/distributions/procedures/script.js';
+import type { Text } from '../../messages/message.js';
 
 /** The steps that bring the cluster back. The output calls alternative procedures "Way 1", "Way 2". */
 export interface RecoveryProcedure {
@@ -18,7 +19,7 @@ export interface RecoveryGuide {
   /** The responding member with the newest data. Undefined when none responds. */
   readonly best: string | undefined;
   /** Advice to follow before a procedure that can lose data, one sentence each. Empty when nothing is lost. */
-  readonly first: readonly string[];
+  readonly first: readonly Text[];
   /** At most one procedure, unless members hold different data. The operator then chooses between them. */
   readonly ways: readonly RecoveryProcedure[];
   /** True if a quorum works, but without the data that the cluster had. */

@@ -1,6 +1,7 @@
 /** Where `repair` can do the work, a recovery guide prints its remedy or its choices, and no steps of its own. */
 
-import { type CommandFlags, commandText, etcdscopeCommand } from '../../etcd/distributions/typed-command.js';
+import { comment, fileLine } from '../../messages/script.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { isKubernetesLink } from '../../triage/chain/links.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findMemberOnHost } from '../../triage/etcd/host.js';
@@ -17,9 +18,8 @@ export function preferRepair(
   guide: RecoveryGuide,
   advice: RepairAdvice | undefined,
   evidence: ClusterEvidence,
-  flags: CommandFlags,
 ): RecoveryGuide {
-  const preferred = preferRemedy(guide, advice, evidence, flags);
+  const preferred = preferRemedy(guide, advice, evidence);
   const correction = advice?.finding.change?.correction;
   const [procedure, ...others] = preferred.ways;
   if (advice === undefined || correction === undefined || others.length > 0) {
@@ -27,14 +27,14 @@ export function preferRepair(
   }
   // The lines are comments, so that a pasted guide does not run them.
   const lines = correction.pastes.flatMap(({ place, lines: pasted }) => [
-    `# ${place}, without the #:`,
-    ...pasted.map((line) => `#${line}`),
+    comment(`${place}, without the #:`),
+    ...pasted.map((line) => fileLine(`#${line}`)),
   ]);
   const steps = [{ text: `Here: ${correction.text}`, lines }];
   const second = procedure?.steps ?? [
     {
       text: 'Here: this shows how to take the whole edit out',
-      lines: [commandText(etcdscopeCommand('repair'), flags)],
+      lines: [onExamined('repair')],
     },
   ];
   const title = 'Keep the edit with step 1. Continue only if that does not help';
@@ -49,7 +49,6 @@ function preferRemedy(
   guide: RecoveryGuide,
   advice: RepairAdvice | undefined,
   evidence: ClusterEvidence,
-  flags: CommandFlags,
 ): RecoveryGuide {
   if (
     advice?.finding.link === undefined ||
@@ -59,10 +58,7 @@ function preferRemedy(
     return guide;
   }
   if ('steps' in advice) {
-    const lines = [
-      ...advice.steps.map(({ text }) => `# - ${text}`),
-      commandText(etcdscopeCommand('repair'), flags),
-    ];
+    const lines = [...advice.steps.map(({ text }) => comment(`- ${text}`)), onExamined('repair')];
     const text = 'Here: this shows its plan, asks first, and says what is left to do on other hosts';
     return { ...guide, ways: [{ title: advice.title, steps: [{ text, lines }] }] };
   }
@@ -74,9 +70,7 @@ function preferRemedy(
   // The choices are comments, so that a pasted guide gives up no write.
   const steps = advice.options.map((option) => ({
     text: option.text,
-    lines: option.commands.map(
-      (each) => `${findChoiceFlag(option) === undefined ? '' : '# '}${commandText(each, flags)}`,
-    ),
+    lines: option.commands.map((each) => (findChoiceFlag(option) === undefined ? each : comment(each))),
   }));
   return { ...guide, ways: [{ title: 'Take the first of these choices that is possible', steps }] };
 }

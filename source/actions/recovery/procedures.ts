@@ -6,10 +6,12 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { MemberAddress } from '../../etcd/distributions/etcd-settings.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import { createRescueCommand } from '../../etcd/distributions/printed-steps.js';
-import type { ProcedureStep } from '../../etcd/distributions/procedures/script.js';
+import { beginWith, type ProcedureStep } from '../../etcd/distributions/procedures/script.js';
 import { unknownBackup } from '../../etcd/distributions/procedures/source.js';
 import { findRecoveryProcedure } from '../../etcd/distributions/registry.js';
-import { type CommandFlags, commandText, etcdscopeCommand } from '../../etcd/distributions/typed-command.js';
+import { message } from '../../messages/message.js';
+import { comment } from '../../messages/script.js';
+import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import {
   findDownMember,
   isAlone,
@@ -21,12 +23,13 @@ import {
 import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
 import { findHostEtcd, findMemberOnHost, listAbsentMembers } from '../../triage/etcd/host.js';
 import { findVoters, memberLabel } from '../../triage/etcd/responding-members.js';
-import { findLastBackup } from '../../triage/etcd/rules/backups.js';
+import { findRivalOfData } from '../../triage/etcd/split-brain.js';
 import { listStartDoubts } from '../../triage/etcd/start-doubt.js';
 import { joinSteps } from '../../triage/finding.js';
 import { findQuotaFlag, guessClientUrls } from '../plans/new-member.js';
 import type { RecoveryProcedure } from './outline.js';
-import { commandElsewhere, describeRejoining, runWhileStopped } from './steps.js';
+import { chooseRestoreSource, findDamagedDirectory } from './restore-source.js';
+import { describeRejoining, runWhileStopped } from './steps.js';
 
 /** False when this host's member is known to have no data. */
 function mayHaveData({ host }: ClusterEvidence): boolean {
@@ -37,15 +40,13 @@ function mayHaveData({ host }: ClusterEvidence): boolean {
 export function listLostQuorumProcedures(
   evidence: ClusterEvidence,
   best: MemberEvidence | undefined,
-  flags: CommandFlags,
 ): readonly RecoveryProcedure[] {
-  return listWalProcedures(evidence, flags) ?? listRescueProcedures(evidence, best, flags);
+  return listWalProcedures(evidence) ?? listRescueProcedures(evidence, best);
 }
 
 function listRescueProcedures(
   evidence: ClusterEvidence,
   best: MemberEvidence | undefined,
-  flags: CommandFlags,
 ): readonly RecoveryProcedure[] {
   const etcd = findHostEtcd(evidence);
   const own = findMemberOnHost(evidence);
@@ -61,25 +62,22 @@ function listRescueProcedures(
   }
   // A rescue would build the new cluster at the lost address.
   if (down?.causes.some(({ id }) => id === 'address-missing') === true) {
-    return listAddressProcedures(etcd, flags);
+    return listAddressProcedures(etcd);
   }
   // A learner does not count for a quorum, but it may have the only undamaged data.
   const checks = (isDamaged(down) ? evidence.members : findVoters(evidence))
     .filter((member) => member !== own && !member.status.known && member.peerUrls.length > 0)
     .map((member) => ({
       text: `On the host of ${memberLabel(member)}, if it still exists: see whether it can be started. If a quorum works then, stop here`,
-      lines: [commandElsewhere('triage')],
+      lines: [onOtherHost('triage')],
     }));
-  const starting =
-    down === undefined || down.isRunning
-      ? []
-      : listSafeStartCommands(down).map((each) => commandText(each, flags));
+  const starting = down === undefined || down.isRunning ? [] : listSafeStartCommands(down);
   const start = [
     ...(starting.length === 0
       ? []
       : [
           {
-            text: `Here: ${joinSteps(listStartDoubts(evidence, down), 'start the member of this host on its data')}`,
+            text: message`Here: ${joinSteps(listStartDoubts(evidence, down), 'start the member of this host on its data')}`,
             lines: starting,
           },
         ]),
@@ -87,21 +85,19 @@ function listRescueProcedures(
       ? [
           {
             text: 'Here: correct the cause, and start the member. If a quorum works then, stop here',
-            lines: [commandText(etcdscopeCommand('triage'), flags)],
+            lines: [onExamined('triage')],
           },
         ]
       : []),
   ];
-  const rescueHere = commandText(createRescueCommand(etcd), flags);
+  const rescueHere = createRescueCommand(etcd);
   if (down !== undefined && isDamaged(down) && isAlone(evidence, down)) {
     const text = 'Here: save what is left of the damaged files. This shows what comes back, and asks first';
     const lines = runWhileStopped(etcd, { command: rescueHere, isGuarded: false });
     return [{ title: 'Rescue the data', steps: [{ text, lines }] }];
   }
   if (survivor === undefined || findVoters(evidence).every((voter) => voter === survivor)) {
-    return [
-      { title: 'Start what is left', steps: [...start, ...checks, describeLastResort(evidence, flags)] },
-    ];
+    return [{ title: 'Start what is left', steps: [...start, ...checks, describeLastResort(evidence)] }];
   }
   const name = memberLabel(survivor);
   const others = evidence.members.filter((member) => member !== survivor && member.peerUrls.length > 0);
@@ -116,7 +112,7 @@ function listRescueProcedures(
         }
       : {
           text: `On the host of ${name}: make it a new cluster of one. This says how to stop it first`,
-          lines: [commandElsewhere('rescue')],
+          lines: [onOtherHost('rescue')],
         };
   // A rescue takes the peer URL from the flags, which differ from the member list after a move.
   const rescuedUrls = survivor === own && etcd?.peerUrls.length ? etcd.peerUrls : survivor.peerUrls;
@@ -131,14 +127,11 @@ function listRescueProcedures(
   ];
 }
 
-function listAddressProcedures(
-  etcd: HostEtcd | undefined,
-  flags: CommandFlags,
-): readonly RecoveryProcedure[] {
+function listAddressProcedures(etcd: HostEtcd | undefined): readonly RecoveryProcedure[] {
   const words = etcd?.isChosenByEndpoint ? ['triage'] : ['repair', '--dry-run'];
   const text =
     'Here: give the host its old address again, or move the member. This shows the choices if no quorum is left';
-  const lines = [commandText(etcdscopeCommand(...words), flags)];
+  const lines = [onExamined(...words)];
   return [{ title: 'Correct the address first', steps: [{ text, lines }] }];
 }
 
@@ -146,17 +139,17 @@ function listAddressProcedures(
  * The commands are commented out, because the operator must first choose the backup, and check that no host has newer
  * data.
  */
-function describeLastResort(evidence: ClusterEvidence, flags: CommandFlags): ProcedureStep {
-  const format = (...words: readonly string[]): string =>
-    `# ${commandText(createRescueCommand(findHostEtcd(evidence), ...words), flags)}`;
-  return evidence.host?.etcd !== undefined && mayHaveData(evidence)
+function describeLastResort(evidence: ClusterEvidence): ProcedureStep {
+  const suggest = (...words: readonly string[]) =>
+    comment(createRescueCommand(findHostEtcd(evidence), ...words));
+  return findHostEtcd(evidence) !== undefined && mayHaveData(evidence)
     ? {
         text: 'Here: only if etcd does not start on its data, build a new directory from that data, or from a backup',
-        lines: [format(), format('BACKUP')],
+        lines: [suggest(), suggest('BACKUP')],
       }
     : {
         text: 'On one host of the cluster: only if no host has data, continue from a backup',
-        lines: [`# ${commandElsewhere('rescue', 'BACKUP')}`],
+        lines: [comment(onOtherHost('rescue', 'BACKUP'))],
       };
 }
 
@@ -177,26 +170,33 @@ function describeDistributionProcedure(
     quotaBytes: findQuotaFlag(evidence),
   });
   const isSurvivorHere = survivor === findMemberOnHost(evidence);
-  const needsBackup =
+  const isUnusable =
     isSurvivorHere &&
     survivor?.status.known !== true &&
     (isDamaged(findDownMember(evidence)) || !mayHaveData(evidence));
+  const { notes, ...data } =
+    source === undefined && isUnusable ? chooseRestoreSource(evidence, etcd) : { source, notes: [] };
   const procedure = findRecoveryProcedure(etcd, {
     nowMs: evidence.probedAtMs,
     dataDirectory: etcd.dataDirectory,
     hasQuorum: evidence.quorumRead.known,
     survivor: toAddress(survivor ?? { ...etcd, name: etcd.name ?? '' }),
     isSurvivorHere,
-    source: source ?? (needsBackup ? (findLastBackup(evidence)?.path ?? unknownBackup) : undefined),
+    ...data,
     others: evidence.members.filter((each) => each !== survivor && each.peerUrls.length > 0).map(toAddress),
   });
-  return procedure && { title: `${procedure.title} (${safeText(procedure.manual)})`, steps: procedure.steps };
+  return (
+    procedure && {
+      title: `${procedure.title} (${safeText(procedure.manual)})`,
+      steps: beginWith(notes, procedure.steps),
+    }
+  );
 }
 
 /** Returns how this host's distribution goes back to a backup or a data directory. Undefined if it does not manage etcd. */
 export function describeDistributionRestore(
   evidence: ClusterEvidence,
-  source = unknownBackup,
+  source = findDamagedDirectory(evidence) === undefined ? unknownBackup : undefined,
 ): RecoveryProcedure | undefined {
   const etcd = findHostEtcd(evidence);
   return etcd && describeDistributionProcedure(evidence, etcd, findMemberOnHost(evidence), source);
@@ -206,16 +206,23 @@ export function describeDistributionRestore(
 export const describeRejoinProcedure = (
   memberNames: readonly string[],
   evidence: ClusterEvidence,
-  flags: CommandFlags,
 ): RecoveryProcedure => ({
   title: `Join the cluster of ${formatList(memberNames.map(safeText))}`,
   steps: [
     {
       text: 'Here: this compares the data of both sides, and says how to stop etcd first',
-      lines: [commandText(etcdscopeCommand('rejoin', ...listRejoinFlags(findDownMember(evidence))), flags)],
+      lines: [onExamined('rejoin', ...listRejoinArguments(evidence))],
     },
   ],
 });
+
+/** A cluster that was seen only at its peer ports gets the password only if the operator names it. */
+const listRejoinArguments = (evidence: ClusterEvidence): readonly string[] => [
+  ...(findRivalOfData(evidence)
+    ?.running.slice(0, 1)
+    .map(({ peerUrl }) => peerUrl) ?? []),
+  ...listRejoinFlags(findDownMember(evidence)),
+];
 
 /** Returns the steps that are left after a rescue on this host. */
 export function listProceduresAfterRescue(evidence: ClusterEvidence): readonly RecoveryProcedure[] {
@@ -234,12 +241,9 @@ export function listProceduresAfterRescue(evidence: ClusterEvidence): readonly R
 }
 
 /** Undefined unless the WAL of this host's member is only in the wrong directory, so that nothing needs a rescue. */
-function listWalProcedures(
-  evidence: ClusterEvidence,
-  flags: CommandFlags,
-): readonly RecoveryProcedure[] | undefined {
+function listWalProcedures(evidence: ClusterEvidence): readonly RecoveryProcedure[] | undefined {
   const commands = listWalMoveCommands(findDownMember(evidence));
   const text = 'Here: stop etcd, move the WAL, and see how to start the member';
-  const lines = [...commands, etcdscopeCommand('triage')].map((each) => commandText(each, flags));
+  const lines = [...commands, onExamined('triage')];
   return commands.length === 0 ? undefined : [{ title: 'Move the WAL first', steps: [{ text, lines }] }];
 }

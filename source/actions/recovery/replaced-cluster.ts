@@ -2,26 +2,34 @@
 
 import { formatList } from '../../base/text/format-list.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { toWord } from '../../etcd/distributions/procedures/script.js';
+import { capitalize } from '../../base/text/sentence.js';
 import { unknownBackup } from '../../etcd/distributions/procedures/source.js';
-import { type CommandFlags, commandText, etcdscopeCommand } from '../../etcd/distributions/typed-command.js';
-import { findEarlierData } from '../../triage/etcd/earlier-data.js';
+import { message } from '../../messages/message.js';
+import { comment } from '../../messages/script.js';
+import { onExamined, onOtherHost, onThisHost, withoutCluster } from '../../messages/typed-command.js';
+import { findEarlierData, isRestored } from '../../triage/etcd/earlier-data.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findHostEtcd } from '../../triage/etcd/host.js';
-import { describeEarlierBackup, judgeSameCluster } from '../../triage/etcd/rules/same-cluster.js';
+import {
+  describeEarlierBackup,
+  explainWipe,
+  judgeSameCluster,
+} from '../../triage/etcd/rules/same-cluster.js';
 import { describeDirectory } from '../../triage/etcd/start-doubt.js';
 import { describeJoin } from './left-cluster.js';
 import type { RecoveryGuide, RecoveryProcedure } from './outline.js';
 import { describeDistributionRestore } from './procedures.js';
-import { commandElsewhere } from './steps.js';
 
 export function describeReplacedCluster(
   evidence: ClusterEvidence,
-  flags: CommandFlags,
-): Pick<RecoveryGuide, 'title' | 'first' | 'ways'> | undefined {
+): Pick<RecoveryGuide, 'title' | 'first' | 'ways' | 'restore' | 'hasLostData'> | undefined {
   const { seenBefore, probedAtMs } = evidence;
   const [verdict] = judgeSameCluster(evidence);
-  if (seenBefore === undefined || verdict?.severity !== 'critical') {
+  if (
+    seenBefore === undefined ||
+    verdict === undefined ||
+    (verdict.severity !== 'critical' && !seenBefore.restoredData)
+  ) {
     return undefined;
   }
   const data = findEarlierData(evidence, seenBefore);
@@ -29,18 +37,19 @@ export function describeReplacedCluster(
   const others = seenBefore.olderData
     .filter((each) => each !== data.directory)
     .map((each) => describeDirectory(each, probedAtMs));
-  const accept = commandText(etcdscopeCommand('triage', '--accept-cluster'), flags);
-  const { title, steps } =
+  const accept = onExamined('triage', '--accept-cluster');
+  const restore =
     describeDistributionRestore(evidence, source) ??
     describeOwnRestore(evidence, source, data.directory !== undefined);
-  const last = {
-    text: 'Here, only after you have seen that the data is back: accept the restored cluster, if triage still reports the loss',
-    lines: [`# ${accept}`],
-  };
+  const wasRestored = isRestored(evidence, seenBefore);
+  const condition = wasRestored
+    ? 'The cluster runs on restored data. If it has the data that you want'
+    : 'If you have just restored or rebuilt the cluster';
   return {
     title: verdict.title,
+    ...(verdict.severity === 'critical' && { hasLostData: true }),
     first: [
-      `If you have just restored or rebuilt the cluster, restore nothing, and accept it: ${accept}`,
+      message`${condition}, restore nothing, and accept it on each host that reports this: ${accept}`,
       ...(data.directory === undefined
         ? []
         : [`The newest earlier data on this host is in ${describeDirectory(data.directory, probedAtMs)}.`]),
@@ -48,11 +57,12 @@ export function describeReplacedCluster(
       ...(others.length === 0
         ? []
         : [
-            `This host also has earlier data in ${others.join(', ')}. If the cluster was emptied more than once, the data that you want may be there: check with etcdscope open DIRECTORY before you restore.`,
+            message`This host also has earlier data in ${others.join(', ')}. If the cluster was emptied more than once, the data that you want may be there: check with ${withoutCluster('open', 'DIRECTORY')} before you restore.`,
           ]),
-      'Run etcdscope triage on the host of each member: it may find the cause, or newer data. If other members still serve the earlier cluster, restore nothing, and join this host to them. A restore gives up all later writes.',
+      ...explainWipe(evidence, seenBefore).map((step) => `${capitalize(step)}.`),
+      message`Run ${onOtherHost('triage')} on the host of each member: it may find the cause, or newer data. If other members still serve the earlier cluster, restore nothing, and join this host to them. A restore gives up all later writes.`,
     ],
-    ways: listWays(evidence, { title, steps: [...steps, last] }),
+    ...(wasRestored ? { ways: [], restore } : { ways: listWays(evidence, restore) }),
   };
 }
 
@@ -64,7 +74,7 @@ function listWays(evidence: ClusterEvidence, restore: RecoveryProcedure): readon
   }
   const check = (condition: string) => ({
     text: `On the host of each other earlier member, at ${formatList(peers.map(safeText))}: see whether the earlier cluster still runs, or can be started. Continue only ${condition}`,
-    lines: [commandElsewhere('triage')],
+    lines: [onOtherHost('triage')],
   });
   return [
     {
@@ -90,14 +100,15 @@ function describeOwnRestore(
   const file = isDirectory ? `/root/etcd-earlier-${Math.floor(evidence.probedAtMs / 1_000)}.db` : source;
   const save = {
     text: 'Here: save the earlier data as a snapshot',
-    lines: [`etcdscope snapshot save ${file} --file ${toWord(source)}`],
+    lines: [withoutCluster('snapshot', 'save', file, '--file', source)],
   };
+  const onHost = findHostEtcd(evidence) === undefined ? onOtherHost : onThisHost;
   const restore = {
     text: `${findHostEtcd(evidence) === undefined ? 'On the host of a member' : 'Here'}: restore the snapshot. This shows its plan, asks first, and keeps the present data`,
     lines: [
-      `# ${commandElsewhere('repair', '--from', file)}`,
-      `# Where repair cannot run, stop all members, and use: ${commandElsewhere('rescue', file)}`,
-      '# Both ask for --allow-other-cluster if the present cluster has an unrelated history.',
+      comment(onHost('repair', '--from', file)),
+      comment(message`Where repair cannot run, stop all members, and use: ${onHost('rescue', file)}`),
+      comment('Both ask for --allow-other-cluster if the present cluster has an unrelated history.'),
     ],
   };
   return { title: 'Go back to the earlier data', steps: isDirectory ? [save, restore] : [restore] };

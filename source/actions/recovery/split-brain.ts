@@ -6,12 +6,8 @@ import { safeText } from '../../base/text/safe-text.js';
 import { listStopCommands } from '../../etcd/distributions/printed-steps.js';
 import type { ProcedureStep } from '../../etcd/distributions/procedures/script.js';
 import { distributionOf } from '../../etcd/distributions/registry.js';
-import {
-  type CommandFlags,
-  commandText,
-  etcdscopeCommand,
-  formatForRoot,
-} from '../../etcd/distributions/typed-command.js';
+import { comment } from '../../messages/script.js';
+import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findHostEtcd, isManagedCluster } from '../../triage/etcd/host.js';
 import {
@@ -23,7 +19,6 @@ import {
   saveSideCommand,
 } from '../../triage/etcd/split-brain.js';
 import type { ClusterSide } from '../../triage/etcd/split-evidence.js';
-import { commandElsewhere } from './steps.js';
 
 export const beforeChoice = [
   'Stop the clients, such as API servers, on all hosts until one side is left.',
@@ -32,12 +27,7 @@ export const beforeChoice = [
 ] as const;
 
 /** @param hasRepair true if `repair` offers to join here. The other hosts are assumed to be alike */
-export function describeSplitBrain(
-  split: SplitBrain,
-  evidence: ClusterEvidence,
-  flags: CommandFlags,
-  hasRepair: boolean,
-) {
+export function describeSplitBrain(split: SplitBrain, evidence: ClusterEvidence, hasRepair: boolean) {
   // Every host prints the procedures in the same order.
   const sides = [split.own, ...split.rivals].sort((a, b) => nameSide(a).localeCompare(nameSide(b)));
   // A wiped member or a cluster without a quorum cannot be chosen, but must also join.
@@ -53,7 +43,7 @@ export function describeSplitBrain(
       return {
         title: `Keep ${nameSide(kept)}; give up the writes of ${formatList(others.flatMap(listNames))}`,
         steps: [
-          ...listSaveSteps(all, flags),
+          ...listSaveSteps(all),
           // All other sides stop first. While another side responds, a host that has joined may not know which cluster
           // is its own.
           ...others.flatMap(listNames).map((name) => describeStop(name, evidence)),
@@ -62,7 +52,7 @@ export function describeSplitBrain(
           ...listJoinSteps(kept, others, evidence, hasRepair),
           {
             text: 'Here: check that one cluster is left. Then start the clients',
-            lines: [commandText(etcdscopeCommand('triage'), flags)],
+            lines: [onExamined('triage')],
           },
         ],
       };
@@ -70,15 +60,15 @@ export function describeSplitBrain(
   } as const;
 }
 
-function listSaveSteps(sides: readonly ClusterSide[], flags: CommandFlags): readonly ProcedureStep[] {
-  const lines = sides.flatMap((side) => saveSideCommand(side) ?? []).map((each) => commandText(each, flags));
+function listSaveSteps(sides: readonly ClusterSide[]): readonly ProcedureStep[] {
+  const lines = sides.flatMap((side) => saveSideCommand(side) ?? []);
   return [
     { text: 'Here: save each side, unless you have these files already', lines },
     ...sides
       .filter((side) => saveSideCommand(side) === undefined)
       .map((side) => ({
         text: `On the host of ${listNames(side)[0]}: save its side, which this host cannot reach`,
-        lines: [commandElsewhere('snapshot', 'save', nameSnapshot(side))],
+        lines: [onOtherHost('snapshot', 'save', nameSnapshot(side))],
       })),
   ];
 }
@@ -89,7 +79,7 @@ const listAddressSteps = ({ running }: ClusterSide): readonly ProcedureStep[] =>
       ? []
       : {
           text: `On the host of ${safeText(name)}: give it a peer URL that the others can reach`,
-          lines: [commandElsewhere('member', 'update', hexId(id), `--peer-urls=${peerUrl}`)],
+          lines: [onOtherHost('member', 'update', hexId(id), `--peer-urls=${peerUrl}`)],
         },
   );
 
@@ -105,8 +95,8 @@ export function describeStop(host: string, evidence: ClusterEvidence): Procedure
     text: `On the host of ${host}: stop etcd`,
     lines:
       stop.length > 0
-        ? stop.map((command) => formatForRoot(command))
-        : ['# Stop its service or container, or move the manifest of its static pod away.'],
+        ? stop
+        : [comment('Stop its service or container, or move the manifest of its static pod away.')],
   };
 }
 
@@ -125,7 +115,7 @@ export const listRemovalSteps = (
     .filter(({ peerUrls }) => isManagedCluster(evidence) || !peerUrls.includes(firstUrl))
     .map(({ id, name, isSilent }) => ({
       text: `On the host of ${listNames(kept)[0]}: remove ${safeText(name)}${isSilent ? ', unless it runs or you can start it' : ''}. etcd adds no member while another member is missing`,
-      lines: [commandElsewhere('member', 'remove', hexId(id))],
+      lines: [onOtherHost('member', 'remove', hexId(id))],
     }));
 
 export function listJoinSteps(
@@ -148,10 +138,10 @@ export function listJoinSteps(
   const hosts = [...others.flatMap(listNames), ...new Set(silent.map(({ name }) => safeText(name) + ifLeft))];
   const peerUrl = kept.running[0]?.peerUrl ?? '';
   const join = hasRepair
-    ? [commandElsewhere('repair', '--join', peerUrl)]
+    ? [onOtherHost('repair', '--join', peerUrl)]
     : [
-        commandElsewhere('rejoin', peerUrl, '--accept-loss'),
-        '# Follow the steps that it prints, until the member is promoted.',
+        onOtherHost('rejoin', peerUrl, '--accept-loss'),
+        comment('Follow the steps that it prints, until the member is promoted.'),
       ];
   return hosts.map((host) => ({
     text: `On the host of ${host}: join ${nameSide(kept)}`,
@@ -167,7 +157,7 @@ const describeManagedJoin = (
   condition = '',
 ): ProcedureStep => ({
   text: `On the host of ${listNames(kept)[0]}: add ${safeText(name)}${condition}. This shows what to do on its host, and waits for it`,
-  lines: [commandElsewhere('member', 'add', name || 'NAME', peerUrl || 'PEER_URL', '--wait')],
+  lines: [onOtherHost('member', 'add', name || 'NAME', peerUrl || 'PEER_URL', '--wait')],
 });
 
 /** Returns the name of the distribution that manages etcd's members itself, if there is one. */

@@ -1,76 +1,68 @@
 /** The commands that `recover`, `rescue` and `rejoin` print. They only run etcdscope, and stop and start a service. */
 
-import { safeText } from '../../base/text/safe-text.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import { listStartCommands, listStopCommands } from '../../etcd/distributions/printed-steps.js';
-import type { ProcedureStep } from '../../etcd/distributions/procedures/script.js';
-import { chain } from '../../etcd/distributions/procedures/script.js';
+import { chain, type ProcedureStep } from '../../etcd/distributions/procedures/script.js';
 import { supervisorOf } from '../../etcd/distributions/registry.js';
-import {
-  etcdscopeCommand,
-  formatForRoot,
-  type TypedCommand,
-} from '../../etcd/distributions/typed-command.js';
+import { message } from '../../messages/message.js';
+import { comment, type Script, type ShellCode } from '../../messages/script.js';
+import { onExamined, onOtherHost, type TypedCommand } from '../../messages/typed-command.js';
 
 /** Commands are not indented, so that they can be copied as they are. */
-export const formatSteps = (steps: readonly ProcedureStep[]): readonly string[] =>
-  steps.flatMap(({ text, lines }, at) => [...(at === 0 ? [] : ['']), `# ${at + 1}. ${text}:`, ...lines]);
+export const formatSteps = (steps: readonly ProcedureStep[]): Script =>
+  steps.flatMap(({ text, lines }, at) => [
+    ...(at === 0 ? [] : ['']),
+    comment(message`${at + 1}. ${text}:`),
+    ...lines,
+  ]);
 
 /**
  * Joins the commands with `&&`. The shell then reads all of them before the first prompts, so a pasted line cannot
  * answer a confirmation.
  */
-const chainCommands = (commands: readonly (string | TypedCommand | undefined)[]): readonly string[] =>
-  chain(
-    ...commands.flatMap((command) =>
-      typeof command === 'object' ? formatChainedCommand(command) : (command ?? []),
-    ),
-  );
+const chainCommands = (commands: readonly (ShellCode | undefined)[]): Script =>
+  chain(...commands.filter((command) => command !== undefined));
 
 /** Without the parentheses, `|| true` would hide the failure of an earlier command. */
-const formatChainedCommand = (command: TypedCommand): string =>
-  command.program === 'shell' ? `(${formatForRoot(command)})` : formatForRoot(command);
+const groupCommand = (command: TypedCommand): ShellCode =>
+  command.program === 'shell' ? message`(${command})` : command;
 
 export interface StoppedRun {
   /** The etcdscope command that needs the member stopped. */
-  readonly command: string;
+  readonly command: TypedCommand;
   /**
    * True to begin with a dry run. If the operator pastes the lines again later, the dry run fails before a member of a
    * working cluster is stopped.
    */
   readonly isGuarded: boolean;
   /** A command to run after the member has started again. */
-  readonly afterStart?: string;
+  readonly afterStart?: TypedCommand;
 }
 
 /** Returns the lines that stop this host's member, run a command, and start the member again. */
 export function runWhileStopped(
   etcd: HostEtcd | undefined,
   { command, isGuarded, afterStart }: StoppedRun,
-): readonly string[] {
+): Script {
   const start = etcd === undefined ? [] : listStartCommands(etcd, 'stopped');
   if (etcd === undefined || start.length === 0) {
-    return ['# Stop etcd first, and start it as before afterwards.', command];
+    return [comment('Stop etcd first, and start it as before afterwards.'), command];
   }
   const stop = listStopCommands(etcd);
-  const guard = isGuarded && stop.length > 0 ? `${command} --dry-run` : undefined;
-  return chainCommands([guard, ...stop, command, ...start, afterStart]);
+  const guard = isGuarded && stop.length > 0 ? message`${command} --dry-run` : undefined;
+  return chainCommands([guard, ...stop.map(groupCommand), command, ...start.map(groupCommand), afterStart]);
 }
 
 /** Returns the lines that start this host's member, which does not run. */
-export function startLines(etcd: HostEtcd | undefined, afterStart?: string): readonly string[] {
+export function startLines(etcd: HostEtcd | undefined, afterStart?: TypedCommand): Script {
   const start = etcd === undefined ? [] : listStartCommands(etcd, 'down');
-  const hint = start.length === 0 ? ['# Start etcd with the flags that it had.'] : [];
-  return [...hint, ...chainCommands([...start, afterStart])];
+  const hint = start.length === 0 ? [comment('Start etcd with the flags that it had.')] : [];
+  return [...hint, ...chainCommands([...start.map(groupCommand), afterStart])];
 }
 
 /** True for a static pod whose manifest is in its place. */
 export const isStartedByKubelet = (etcd: HostEtcd | undefined): boolean =>
   supervisorOf(etcd).manifest !== undefined && etcd?.parkedManifest === undefined;
-
-/** A command for another host finds its cluster there, so it gets only the session's login. */
-export const commandElsewhere = (...words: readonly string[]): string =>
-  formatForRoot(etcdscopeCommand(...words));
 
 export interface FormerMember {
   /** Safe text. */
@@ -89,16 +81,15 @@ export function describeRejoining(
   rescuedUrls: readonly string[],
   flags: readonly string[] = [],
 ): ProcedureStep {
-  const addition = commandElsewhere('member', 'add', name || 'NAME', peerUrls.join() || 'PEER_URL', '--wait');
+  const addition = onOtherHost('member', 'add', name || 'NAME', peerUrls.join() || 'PEER_URL', '--wait');
   return {
     text: `On the host of ${label}, if it still exists: have it join the new cluster`,
     lines: [
-      commandElsewhere('rejoin', ...rescuedUrls.slice(0, 1), ...flags),
-      safeText(`# For a new host in its place, on a member that runs: ${addition}`),
+      onOtherHost('rejoin', ...rescuedUrls.slice(0, 1), ...flags),
+      comment(message`For a new host in its place, on a member that runs: ${addition}`),
     ],
   };
 }
 
 /** Ends a refusal on a host whose distribution manages etcd. */
-export const distributionAdvice =
-  'etcdscope recover prints its procedure for a backup or a lost quorum, etcdscope member replace NAME for one lost member, and etcdscope member add NAME PEER_URL --wait for a removed member';
+export const distributionAdvice = message`${onExamined('recover')} prints its procedure for a backup or a lost quorum, ${onExamined('member', 'replace', 'NAME')} for one lost member, and ${onExamined('member', 'add', 'NAME', 'PEER_URL', '--wait')} for a removed member`;

@@ -4,7 +4,7 @@ import { listStepEffects } from '../../etcd/distributions/steps/remedy-step.js';
 import { observe } from '../../triage/collect/observe.js';
 import { findValue } from '../../triage/etcd/probe-result.js';
 import type { Examined } from '../../triage/observations.js';
-import type { RepairAdvice } from '../../triage/repair-advice.js';
+import { isOfOtherHosts, type RepairAdvice } from '../../triage/repair-advice.js';
 import { hasTrait } from '../../triage/traits.js';
 import { deriveHostChecks } from '../plans/effects/derive-checks.js';
 import { failedChecks, listDoubts } from '../plans/plan.js';
@@ -17,6 +17,10 @@ import { describeDiagnosedHost } from './repair-plan.js';
 
 /** This is enough for a host that is short of CPU. The limit keeps a hung disk from blocking the output of the findings. */
 const timeoutMs = 15_000;
+
+/** Undefined without root, because `repair` would refuse. The findings then keep their own advice. */
+export const adviseCaller: typeof findRepairAdvice = async (examined, given, nowMs) =>
+  process.geteuid?.() === 0 ? findRepairAdvice(examined, given, nowMs) : undefined;
 
 /** Undefined if `repair` has nothing to offer, or its plan would be refused. Never rejects. */
 export function findRepairAdvice(
@@ -39,7 +43,7 @@ async function advise(context: RepairContext, nowMs: number): Promise<RepairAdvi
     return undefined;
   }
   const { finding, proposal } = await chooseRemedy(context);
-  if (finding === undefined || proposal === undefined) {
+  if (finding === undefined || proposal === undefined || isOfOtherHosts(finding, context.etcd)) {
     return undefined;
   }
   const effects = 'steps' in proposal ? proposal.steps.flatMap(listStepEffects) : [];

@@ -1,8 +1,8 @@
 /** Keeps a repair from acting on evidence that has gaps, unless the operator confirms them. */
 
 import { shellWord } from '../../../node-core/shared/shell-word.js';
-import { etcdscopeCommand, hostCommand } from '../../etcd/distributions/typed-command.js';
 import { describeGaps, type Gap } from '../../host/probe-budget.js';
+import { hostCommand, onExamined } from '../../messages/typed-command.js';
 import { listGaps } from '../../triage/gaps.js';
 import type { Examined } from '../../triage/observations.js';
 import type { PlanCheck } from '../plans/plan.js';
@@ -47,7 +47,5 @@ export function refuseGaps(context: Evidence, confirmation?: string): Refusal | 
     confirmation === undefined
       ? ''
       : `. To repair anyway, read the plan with --dry-run, then add --confirm ${shellWord(confirmation)}`;
-  return reason === undefined
-    ? undefined
-    : refuse(reason + anyway, text, [command, etcdscopeCommand('triage')]);
+  return reason === undefined ? undefined : refuse(reason + anyway, text, [command, onExamined('triage')]);
 }

@@ -9,6 +9,7 @@ import { stateDirectory } from '../../base/files/state-directory.js';
 import { userHome } from '../../base/files/user-home.js';
 import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { noteFailedRead, tryRead } from '../../host/failed-reads.js';
+import { onOtherHost, type TypedCommand } from '../../messages/typed-command.js';
 import type { Finding } from '../../triage/finding.js';
 import type { KeptData } from '../plans/plan.js';
 import type { Choices, Remedy, RemedyContext } from './remedy.js';
@@ -55,6 +56,14 @@ function addMissingTraits(journal: Journal): Journal {
     : journal;
 }
 
+/** Before 0.4.0, a command had no target, and a command for another host was stored like any other program. */
+function addMissingTarget(_name: string, value: Partial<TypedCommand> | null): unknown {
+  if (value?.program === 'host' && value.words?.[0] === 'etcdscope') {
+    return onOtherHost(...value.words.slice(1));
+  }
+  return value?.program === 'etcdscope' ? { target: 'examined', ...value } : value;
+}
+
 /** Root runs the commands in a journal, so a file that another user can write counts as no journal. Never rejects. */
 export async function readJournal(environment: Environment): Promise<Journal | undefined> {
   const path = findJournal(environment);
@@ -64,7 +73,7 @@ export async function readJournal(environment: Environment): Promise<Journal | u
     if (file === undefined || stats === undefined || !isOwnFile(stats) || stats.size > smallFileBytesMax) {
       return undefined;
     }
-    const stored = JSON.parse(await noteFailedRead(path, file.readFile('utf8'))) as {
+    const stored = JSON.parse(await noteFailedRead(path, file.readFile('utf8')), addMissingTarget) as {
       format: unknown;
       journal: Journal;
     };

@@ -1,8 +1,9 @@
 import type { Condition, RemedyStep } from '../../etcd/distributions/steps/remedy-step.js';
-import { etcdscopeCommand, type TypedCommand } from '../../etcd/distributions/typed-command.js';
 import type { Rescue } from '../../etcd/identity/compare-clusters.js';
 import type { HostFiles } from '../../host/host-files.js';
 import type { Gap } from '../../host/probe-budget.js';
+import type { Text } from '../../messages/message.js';
+import { onExamined, type TypedCommand } from '../../messages/typed-command.js';
 import type { Change } from '../../triage/changes/evidence.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { Finding } from '../../triage/finding.js';
@@ -79,8 +80,8 @@ export interface Refusal {
 /** Builds a refusal with a single option. The default command runs `repair` on this host again. */
 export const refuse = (
   reason: string,
-  text: string,
-  commands: readonly TypedCommand[] = [etcdscopeCommand('repair')],
+  text: Text,
+  commands: readonly TypedCommand[] = [onExamined('repair')],
 ): Refusal => ({ reason, options: [{ text, commands }] });
 
 /**

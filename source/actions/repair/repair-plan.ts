@@ -4,7 +4,10 @@ import { hostname } from 'node:os';
 import { safeText } from '../../base/text/safe-text.js';
 import { capitalize, dropPeriod } from '../../base/text/sentence.js';
 import { listStepEffects, toCommand } from '../../etcd/distributions/steps/remedy-step.js';
-import { formatForRoot, hostCommand, shellCommand } from '../../etcd/distributions/typed-command.js';
+import { formatForRoot } from '../../messages/command-text.js';
+import { editProse, joinTexts, message, type Text } from '../../messages/message.js';
+import { comment } from '../../messages/script.js';
+import { hostCommand, onExamined, shellCommand } from '../../messages/typed-command.js';
 import { findHostEtcd } from '../../triage/etcd/host.js';
 import type { PlanHost } from '../plans/effects/host/context.js';
 import {
@@ -65,14 +68,14 @@ export function addKeptData(journal: Journal, preview: Repair['preview']): Journ
 export function explainUnconfirmed(
   plan: MaintenancePlan,
   previewed: PlanResult | undefined,
-): string | undefined {
+): Text | undefined {
   const confirmed = previewed?.kind === 'plan' ? previewed.plan : undefined;
   if ((plan.salvage?.keysAtRisk ?? -1) > (confirmed?.salvage?.keysAtRisk ?? -1)) {
     return 'the data has more damage than the confirmed plan has shown, and writes would be lost';
   }
   const [unconfirmed] = listNewDoubts(plan, confirmed);
   if (unconfirmed !== undefined) {
-    return `the confirmed plan did not show this: ${unconfirmed.text}`;
+    return message`the confirmed plan did not show this: ${unconfirmed.text}`;
   }
   return confirmed?.clusterId && confirmed.clusterId !== plan.clusterId
     ? 'the cluster is not the cluster of the confirmed plan'
@@ -132,7 +135,7 @@ export function planRepair(
         : []),
       ...steps.flatMap((step, index) => [
         `${index + 1}. ${dropPeriod(step.text)}.`,
-        ...(step === preview?.step ? (nested?.happens ?? []).map((text) => `- ${text}`) : []),
+        ...(step === preview?.step ? (nested?.happens ?? []).map((text) => message`- ${text}`) : []),
       ]),
       'Then triage runs again, and checks the result.',
     ],
@@ -146,8 +149,8 @@ export function planRepair(
     ],
     ...(remedy.afterwards?.length && {
       start: remedy.afterwards.flatMap(({ text, commands }) => [
-        `# Afterwards. ${dropPeriod(text)}`,
-        ...commands.map((command) => formatForRoot(command)),
+        comment(message`Afterwards. ${editProse(text, -1, dropPeriod)}`),
+        ...commands,
       ]),
     }),
     checks: [...checks, ...checkPreview(repair), ...(remedy.cautions ?? []).map(cautionCheck)],
@@ -160,10 +163,12 @@ export function planRepair(
   };
 }
 
-function describeCorrection({ journal: { remedy, finding }, isResumed }: Repair): string | undefined {
+function describeCorrection({ journal: { remedy, finding }, isResumed }: Repair): Text | undefined {
   const correction = isResumed ? undefined : remedy.edits && finding?.change?.correction;
-  const where = correction?.pastes.length ? '. For the lines to paste, run etcdscope triage' : '';
-  return correction && `To keep your edit, ${correction.text}${where}`;
+  const where = correction?.pastes.length
+    ? message`. For the lines to paste, run ${onExamined('triage')}`
+    : '';
+  return correction && message`To keep your edit, ${correction.text}${where}`;
 }
 
 function describeUndo(
@@ -177,7 +182,11 @@ function describeUndo(
     text && `${text}${commands.length > 0 ? ':' : '.'}`,
   ];
   return {
-    undo: sentences.filter(Boolean).join(' ') || 'No file is edited, moved or removed.',
+    undo:
+      joinTexts(
+        sentences.flatMap((sentence) => sentence || []),
+        ' ',
+      ) || 'No file is edited, moved or removed.',
     undoCommands: commands,
   };
 }

@@ -1,9 +1,6 @@
 /** Decides whether an unfinished repair continues, and with which steps. */
 
 import { hourMs } from '../../base/text/quantities.js';
-import { findDownMember } from '../../triage/etcd/down-member.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { hasQuorum } from '../../triage/etcd/rules/quorum.js';
 import { formatChoices, hasChoice } from './choices.js';
 import type { Journal } from './journal.js';
 import type { Choices, RemedyStep } from './remedy.js';
@@ -12,7 +9,8 @@ import type { RepairPorts } from './run-step.js';
 export const replacesData = ({ command: { program, words } }: RemedyStep): boolean =>
   program === 'etcdscope' && ['rescue', 'rejoin'].includes(words[0] ?? '');
 
-const changesState = (step: RemedyStep): boolean => replacesData(step) || (step.changes ?? []).length > 0;
+export const changesState = (step: RemedyStep): boolean =>
+  replacesData(step) || (step.changes ?? []).length > 0;
 
 /**
  * Returns the steps from the first step that is not done. If they need a stopped etcd that runs again, its stop comes
@@ -59,13 +57,6 @@ export interface CurrentState {
   /** True if a quorum works that this host's data does not belong to. */
   readonly hasRival: boolean;
   readonly nowMs: number;
-}
-
-export function hasRivalQuorum(evidence: ClusterEvidence): boolean {
-  const data = findDownMember(evidence)?.data;
-  return hasQuorum(evidence)
-    ? data === 'other-cluster' || data === 'ahead'
-    : evidence.split?.rivals.some((rival) => rival.hasQuorum) === true;
 }
 
 /** Says why the remaining steps must not run any more. A new diagnosis then decides. */

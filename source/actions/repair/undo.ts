@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { safeText } from '../../base/text/safe-text.js';
 import { toCommand } from '../../etcd/distributions/steps/remedy-step.js';
-import { hostCommand, type TypedCommand } from '../../etcd/distributions/typed-command.js';
+import { hostCommand, type TypedCommand } from '../../messages/typed-command.js';
 import type { KeptData } from '../plans/plan.js';
 import type { Journal } from './journal.js';
 import { listChanged, locateCopy } from './kept-files.js';

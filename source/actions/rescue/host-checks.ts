@@ -14,6 +14,7 @@ import type { LocalMember } from './local-member.js';
 import { canGiveOwnership } from './ownership.js';
 import { isRunning } from './probe-members.js';
 import type { Situation } from './situation.js';
+import { listVolumeCautions } from './volume-checks.js';
 
 /** @param isDryRun a dry run only warns, so that it can decide whether etcd is stopped at all */
 export function checkStopped({ own, isInUse, member }: Situation, isDryRun: boolean): PlanCheck {
@@ -47,9 +48,10 @@ export async function checkDisk(
           [wal, walSegmentBytes],
         ] as const);
   const room = await Promise.all(needs.map(([directory, bytes]) => checkRoom(directory, bytes)));
+  const checks = [...room, ...(await listVolumeCautions({ data, wal }))];
   return canGiveOwnership(ownership)
-    ? room
-    : [...room, failCheck(`the data belongs to ${ownership.user}: run etcdscope as root, or as that user`)];
+    ? checks
+    : [...checks, failCheck(`the data belongs to ${ownership.user}: run etcdscope as root, or as that user`)];
 }
 
 async function checkRoom(directory: string, bytes: number): Promise<PlanCheck> {

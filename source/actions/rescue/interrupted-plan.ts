@@ -1,4 +1,5 @@
 import { safeText } from '../../base/text/safe-text.js';
+import { message, type Text } from '../../messages/message.js';
 import { type MaintenancePlan, type PlanResult, refusePlan } from '../plans/plan.js';
 import { passCheck } from '../plans/plan-checks.js';
 import { formatSteps, startLines } from '../recovery/steps.js';
@@ -9,12 +10,12 @@ import { createFinishingStep } from './replace-data.js';
 export function planInterruptedSwap(
   action: Extract<MaintenancePlan['action'], 'rescue' | 'rejoin'>,
   member: LocalMember,
-  obstacle: string | undefined,
+  obstacle: Text | undefined,
 ): PlanResult {
   const { name, directories, etcd } = member;
   const data = safeText(directories.data);
   if (obstacle !== undefined) {
-    return refusePlan(`the swap of ${data} was interrupted, and cannot be finished: ${obstacle}`);
+    return refusePlan(message`the swap of ${data} was interrupted, and cannot be finished: ${obstacle}`);
   }
   return {
     kind: 'plan',

@@ -4,6 +4,8 @@ import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { capitalize, dropPeriod } from '../../base/text/sentence.js';
 import { describeSalvage } from '../../local/salvage/text.js';
+import { message, type Text } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
 
 interface Circumstances {
   readonly revision: number;
@@ -25,16 +27,16 @@ const presentLacks = {
 export function explainLack(
   lack: LackingMoment,
   { revision, noLog, isDamaged, salvage }: Circumstances,
-): string {
+): Text {
   const gone = isDamaged ? "the member's files are damaged" : 'etcd has compacted it';
   const stored = lack.present === undefined ? gone : presentLacks[lack.present];
   const logged = noLog ?? explainBases(lack);
   const sentences = [
     safeText(`revision ${formatNumber(revision)} cannot be rebuilt exactly: ${stored}, and ${logged}`),
     ...(salvage === undefined ? [] : describeSalvage(salvage, namedDamagesMax).damage),
-    ...(noLog === undefined ? [safeText(advise(lack, revision, isDamaged))] : []),
   ];
-  return sentences.map((sentence) => `${dropPeriod(sentence)}.`).join(' ');
+  const facts = sentences.map((sentence) => `${dropPeriod(sentence)}.`).join(' ');
+  return noLog === undefined ? message`${facts} ${advise(lack, revision, isDamaged)}.` : facts;
 }
 
 /** The first base that was tried is the named or the newest backup. The clauses about older bases repeat its clause. */
@@ -51,7 +53,7 @@ function explainBases({ unfit: [first, ...others], later }: LackingMoment): stri
     : `all ${later.length} known backups are newer than that moment`;
 }
 
-function advise({ related }: LackingMoment, revision: number, isDamaged: boolean): string {
+function advise({ related }: LackingMoment, revision: number, isDamaged: boolean): Text {
   const sorted = related.toSorted((one, other) => one.revision - other.revision);
   const nearest = sorted.findLast((backup) => backup.revision <= revision) ?? sorted[0];
   const sources = [
@@ -63,7 +65,7 @@ function advise({ related }: LackingMoment, revision: number, isDamaged: boolean
     ...(isDamaged ? sources.toReversed() : sources),
     ...(nearest === undefined ? [] : [describeNearest(nearest)]),
   ];
-  return `${capitalize(ways.join(', '))}, or bring back only deleted keys with etcdscope undelete`;
+  return message`${safeText(capitalize(ways.join(', ')))}, or bring back only deleted keys with ${onExamined('undelete')}`;
 }
 
 const describeNearest = ({ path, revision }: KnownBackup): string =>

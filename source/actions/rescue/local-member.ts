@@ -10,6 +10,8 @@ import { distributionOf } from '../../etcd/distributions/registry.js';
 import { expandPlace } from '../../host/expand-place.js';
 import type { HostFiles } from '../../host/host-files.js';
 import { readStoredCluster, type StoredCluster } from '../../host/member-data/stored-cluster.js';
+import { message } from '../../messages/message.js';
+import { withoutCluster } from '../../messages/typed-command.js';
 import { RescueError } from './errors.js';
 import { findOwnership, type Ownership } from './ownership.js';
 import { type DataDirectories, isSwapInterrupted } from './swap.js';
@@ -73,7 +75,7 @@ export async function isManagedData(
   etcd: HostEtcd,
   dataDirectory: string | undefined,
 ): Promise<boolean> {
-  const { isManaged = false, dataPlaces = [] } = distributionOf(etcd.installation);
+  const { isManaged, dataPlaces = [] } = distributionOf(etcd.installation);
   if (!isManaged || dataDirectory === undefined) {
     return isManaged;
   }
@@ -142,14 +144,12 @@ async function chooseDirectories(
   const wal = given === locateWal(data) ? undefined : given;
   if (wal !== undefined && (wal === data || `${wal}/`.startsWith(`${member}/`))) {
     throw new RescueError(
-      safeText(`--wal-dir ${wal} cannot be replaced apart from ${member}: use etcdscope snapshot restore`),
+      message`--wal-dir ${safeText(wal)} cannot be replaced apart from ${safeText(member)}: use ${withoutCluster('snapshot', 'restore', 'SNAPSHOT')}`,
     );
   }
   if (await isApart(data, member)) {
     throw new RescueError(
-      safeText(
-        `${member} is a symlink or a mount point, which cannot be renamed with its data: use etcdscope snapshot restore`,
-      ),
+      message`${safeText(member)} is a symlink or a mount point, which cannot be renamed with its data: use ${withoutCluster('snapshot', 'restore', 'SNAPSHOT')}`,
     );
   }
   return { data, wal };

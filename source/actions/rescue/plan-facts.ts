@@ -1,4 +1,3 @@
-import type { CommandFlags } from '../../etcd/distributions/typed-command.js';
 import type { PlanCheck } from '../plans/plan.js';
 import type { BackupOrigin } from './backup-origin.js';
 import type { FoundBackups } from './find-backups.js';
@@ -17,7 +16,6 @@ export interface PlanFacts {
   readonly isDryRun: boolean;
   /** The arguments that run the same command again. */
   readonly again: readonly string[];
-  readonly commandFlags: CommandFlags;
 }
 
 export interface RescueFacts extends PlanFacts {

@@ -11,6 +11,8 @@ import { readLiveIdentity } from '../../etcd/client/live-identity.js';
 import type { ClusterIdentity } from '../../etcd/identity/compare-clusters.js';
 import { readRescues } from '../../etcd/identity/rescue-record.js';
 import { countKeys } from '../../local/served-data.js';
+import { message } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { probeCluster } from '../../triage/collect/probe-cluster.js';
 import { sharesUrl } from '../../triage/etcd/host.js';
 import { isUnstarted, newestRevision } from '../../triage/etcd/responding-members.js';
@@ -71,14 +73,14 @@ export async function findClusterToJoin(
   if (led.length === 0) {
     throw new RescueError(
       unprobed.length === 0
-        ? 'no other member has a leader, so there is no cluster to join: start the rescued member first, name a member of it (etcdscope rejoin PEER_URL), or run etcdscope recover'
-        : `${namesOf(unprobed)}: etcd runs there, but does not serve this client: ${unprobed.some(({ needsLogin }) => needsLogin) ? 'it requires a login, so check --user and the password, or ' : ''}run etcdscope triage`,
+        ? message`no other member has a leader, so there is no cluster to join: start the rescued member first, name a member of it (${onExamined('rejoin', 'PEER_URL')}), or run ${onExamined('recover')}`
+        : message`${namesOf(unprobed)}: etcd runs there, but does not serve this client: ${unprobed.some(({ needsLogin }) => needsLogin) ? 'it requires a login, so check --user and the password, or ' : ''}run ${onExamined('triage')}`,
     );
   }
   if (new Set(led.map(({ clusterId }) => clusterId)).size > 1) {
     const clusters = led.map(({ label, clusterId }) => `${label} in ${hexId(clusterId ?? 0n)}`).join(', ');
     throw new RescueError(
-      `the other members run several clusters (${clusters}): name a member of the cluster to join (etcdscope rejoin PEER_URL)`,
+      message`the other members run several clusters (${clusters}): name a member of the cluster to join (${onExamined('rejoin', 'PEER_URL')})`,
     );
   }
   return { situation, endpoints: led.flatMap(({ endpoint }) => endpoint ?? []) };
@@ -167,7 +169,6 @@ export async function prepareRejoin(
     clusterData: counted ?? { revision: newestRevision(evidence) },
     keptName: nameKeptDirectory('rejoin', ports.plannedAtMs ?? nowMs()),
     diskChecks: await checkDisk(member, 0),
-    commandFlags: ports.commandFlags,
   };
   const plan = planRejoin(facts, createRejoinStep(facts, data.fingerprint, client, ports));
   return { kind: 'plan', plan: { ...plan, host: describeHost(member, ports) } };

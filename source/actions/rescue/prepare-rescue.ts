@@ -2,7 +2,6 @@
 
 import { join } from 'node:path';
 import { openDatabase } from '../../../node-core/formats/bbolt/reader.js';
-import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { InvariantError } from '../../base/errors/invariant-error.js';
 import { formatProgress, hexId } from '../../base/text/quantities.js';
@@ -20,6 +19,8 @@ import { openHost } from '../../host/host-files.js';
 import { readAuthEnabled } from '../../host/member-data/membership.js';
 import { serveData, withServedData } from '../../local/served-data.js';
 import { findLackOfSpace } from '../../local/trial-restore.js';
+import { joinTexts, message, type Text } from '../../messages/message.js';
+import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import { explainAbsentMounts } from '../../triage/etcd/start/mount-cause.js';
 import { type DataStep, type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
 import { failCheck } from '../plans/plan-checks.js';
@@ -162,7 +163,7 @@ async function collectAndPlan(
   if (isPossible && source === undefined) {
     await requireMounts(member, ports);
     const reason = explainNoSource(member, own, backups, ports);
-    throw new RescueError([reason, ...(await describeUploadedBackup(member, ports))].join('. '));
+    throw new RescueError(joinTexts([reason, ...(await describeUploadedBackup(member, ports))], '. '));
   }
   const seenRevisions = [factsOf(own), member.stored, await recallCluster(member.peerUrls, ports)];
   const seenRevision = Math.max(...seenRevisions.map((seen) => seen?.revision ?? 0));
@@ -191,7 +192,6 @@ async function collectAndPlan(
     diskChecks: await checkSpace(member, source?.bytes || measureDatabase(member.directories), request),
     isDryRun: request.isDryRun === true,
     again: request.again,
-    commandFlags: ports.commandFlags,
     nowMs: ports.nowMs(),
   };
   return {
@@ -243,7 +243,7 @@ async function planFinishing(member: LocalMember, ports: RescuePorts): Promise<P
     'rescue',
     member,
     rival === undefined
-      ? running && `${running.label} runs meanwhile; stop it, or use etcdscope rejoin`
+      ? running && message`${running.label} runs meanwhile; stop it, or use ${onExamined('rejoin')}`
       : describeRival(rival.label),
   );
 }
@@ -260,17 +260,17 @@ function explainNoSource(
   own: OwnData,
   { named, newest }: FoundBackups,
   { fetcher }: RescuePorts,
-): string {
+): Text {
   const identity = fetcher?.ports.identity;
   const path = named ?? newest;
   const backup =
     path === undefined
-      ? 'name a backup: etcdscope rescue SNAPSHOT'
-      : `go back to ${named === undefined ? 'the newest' : 'that'} backup: etcdscope rescue ${shellWord(path)}${identity === undefined ? '' : ` --identity ${shellWord(identity)}`}`;
+      ? message`name a backup: ${onExamined('rescue', 'SNAPSHOT')}`
+      : message`go back to ${named === undefined ? 'the newest' : 'that'} backup: ${onExamined('rescue', path, ...(identity === undefined ? [] : ['--identity', identity]))}`;
   if (own.kind !== 'unreadable') {
-    return `${directories.data} has no data: check that its disk is mounted, run etcdscope recover on a host that has data, or ${backup}`;
+    return message`${directories.data} has no data: check that its disk is mounted, run ${onOtherHost('recover')} on a host that has data, or ${backup}`;
   }
-  return `${dropPeriod(own.reason)}. Use the data of another member, or ${backup}`;
+  return message`${dropPeriod(own.reason)}. Use the data of another member, or ${backup}`;
 }
 
 /** A trial of `etcd` gets a copy in the temporary directory. */
@@ -390,14 +390,16 @@ function createRescueStep(
       }
       result = built;
       const alarm =
-        built.alarms === 0 ? '' : '; an alarm is still raised, see etcdscope triage once etcd runs';
+        built.alarms === 0
+          ? ''
+          : message`; an alarm is still raised, see ${onExamined('triage')} once etcd runs`;
       const hidden = claim.isHidden
         ? '; its peer port could not be opened, so make sure that no other host was rescued meanwhile'
         : '';
       const silence = listSilences(now)
         .map((text) => `; ${text}`)
         .join('');
-      return `${safeText(member.name)} has ${describeData(built)} as cluster ${hexId(built.clusterId)}, verified by ${built.server}${alarm}${hidden}${silence}`;
+      return message`${safeText(member.name)} has ${describeData(built)} as cluster ${hexId(built.clusterId)}, verified by ${built.server}${alarm}${hidden}${silence}`;
     },
     afterSwap: async () => {
       if (ports.repairEnd !== undefined) {

@@ -7,7 +7,10 @@ import { formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import type { ProcedureStep } from '../../etcd/distributions/procedures/script.js';
-import { commandText, etcdscopeCommand } from '../../etcd/distributions/typed-command.js';
+import { isAhead } from '../../etcd/identity/choose-side.js';
+import { message, setting } from '../../messages/message.js';
+import { placeSettings } from '../../messages/render.js';
+import { onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
 import { sharesUrl } from '../../triage/etcd/host.js';
 import { findVoters, isUnstarted, memberLabel } from '../../triage/etcd/responding-members.js';
@@ -24,6 +27,7 @@ import { formatSteps, runWhileStopped, startLines } from '../recovery/steps.js';
 import { checkStopped, forcesNewCluster } from './host-checks.js';
 import type { LocalMember } from './local-member.js';
 import type { PlanFacts } from './plan-facts.js';
+import { isRunning } from './probe-members.js';
 import type { RejoinRelation } from './rejoin-relation.js';
 import { namesOf } from './rescue-checks.js';
 import { describeKept, describeSettings } from './rescue-plan.js';
@@ -63,7 +67,7 @@ export function planRejoin(facts: RejoinFacts, step: DataStep): MaintenancePlan 
   const isMember = isListedWithItsData(facts);
   const changes = isMember ? [] : listChanges(listed, member);
   const checks = isMember
-    ? [failCheck(`${own.label} is a member of this cluster with the data that it has, so it needs no rejoin`)]
+    ? [failCheck(explainNeedless(facts, listed))]
     : [
         checkStopped(situation, facts.isDryRun),
         ...checkCluster(facts, changes),
@@ -89,7 +93,7 @@ export function planRejoin(facts: RejoinFacts, step: DataStep): MaintenancePlan 
           ? `Removes ${own.label} (${hexId(listed?.id ?? 0n)}), which cannot continue without its data.`
           : `Adds ${own.label} as a learner, which has no vote yet.`,
       ),
-      `Writes an empty data directory ${describeSettings(member)}. etcd joins with it, whatever its --initial-cluster says.`,
+      message`Writes an empty data directory ${describeSettings(member)}. etcd joins with it, whatever its ${placeSettings(message`${setting('initial-cluster')}`, member.etcd?.settingPlace)} says.`,
       ...(hasData(facts)
         ? [
             `The old data stays in ${describeKept(member, keptName)}. Writes that only it has are not in the cluster.`,
@@ -98,7 +102,7 @@ export function planRejoin(facts: RejoinFacts, step: DataStep): MaintenancePlan 
     ],
     sameAs: [],
     checks,
-    undo: 'Stop etcd here, and remove the learner with etcdscope member remove.',
+    undo: message`Stop etcd here, and remove the learner with ${onExamined('member', 'remove', 'MEMBER')}`,
     confirmation: own.label,
     clusterId: evidence.clusterId ?? 0n,
     evidence,
@@ -136,12 +140,20 @@ function isListedWithItsData(facts: RejoinFacts): boolean {
     stored?.clusterId === evidence.clusterId &&
     listed !== undefined &&
     (isUnstarted(listed) || stored?.members.length !== 0);
-  const isAhead = !situation.isInUse && (ownData?.revision ?? 0) > clusterData.revision;
+  const hasLaterWrites = !situation.isInUse && isAhead(ownData?.revision, clusterData.revision);
+  // The data of a member in a restart loop cannot be read until the member is stopped, so it may be damaged.
+  const isRestarting = situation.isInUse && !isRunning(situation.own);
+  const isIntact = damage === undefined && !isRestarting;
   return (
     (otherCluster === undefined && findListed(evidence, situation.member)?.status.known === true) ||
-    (isSame && damage === undefined && !isAhead && !acceptsLoss && !allowsIntactData)
+    (isSame && isIntact && !hasLaterWrites && !acceptsLoss && !allowsIntactData)
   );
 }
+
+const explainNeedless = ({ situation }: RejoinFacts, listed: MemberEvidence | undefined): string =>
+  situation.isInUse && listed?.status.known !== true
+    ? `${situation.own.label} is a member of this cluster and runs, so its data was not checked: if it keeps crashing, stop it first`
+    : `${situation.own.label} is a member of this cluster with the data that it has, so it needs no rejoin`;
 
 type Change = Extract<PlanStep, { readonly kind: 'remove-member' | 'add-member' }>;
 
@@ -274,7 +286,7 @@ function describeLoss(
   }
   const accident = 'so that cluster may have been bootstrapped by accident';
   if (
-    own.revision > clusterData.revision ||
+    isAhead(own.revision, clusterData.revision) ||
     (own.keys ?? 0) > 2 * (clusterData.keys ?? Number.POSITIVE_INFINITY)
   ) {
     return `this member has ${describeAmount(own)}, more than the cluster, ${accident}`;
@@ -285,20 +297,18 @@ function describeLoss(
 }
 
 function describeNext(facts: RejoinFacts, isMember: boolean, failures: number): readonly ProcedureStep[] {
-  const { situation, again, commandFlags, isDryRun } = facts;
+  const { situation, again, isDryRun } = facts;
   const { etcd, peerUrls } = situation.member;
-  const format = (...words: readonly string[]): string =>
-    commandText(etcdscopeCommand(...words), commandFlags);
-  const promotion = format('member', 'promote', peerUrls[0] ?? '', '--wait');
+  const promotion = onExamined('member', 'promote', peerUrls[0] ?? '', '--wait');
   if (isMember) {
-    return [{ text: 'Here: see what it needs', lines: [format('triage')] }];
+    return [{ text: 'Here: see what it needs', lines: [onExamined('triage')] }];
   }
   if (failures === 0) {
     return [
       { text: 'Here: start etcd, and promote it once it has caught up', lines: startLines(etcd, promotion) },
     ];
   }
-  const run = { command: format(...again), isGuarded: true, afterStart: promotion };
+  const run = { command: onExamined(...again), isGuarded: true, afterStart: promotion };
   return situation.isInUse && !isDryRun && failures === 1
     ? [{ text: 'Here: stop etcd, rejoin, start it, and promote it', lines: runWhileStopped(etcd, run) }]
     : [];

@@ -8,9 +8,9 @@ import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { listStopCommands } from '../../etcd/distributions/printed-steps.js';
 import type { HostEffect } from '../../etcd/distributions/steps/host-effect.js';
-import { formatForRoot } from '../../etcd/distributions/typed-command.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import { parking } from '../../host/manifests/directory.js';
+import { joinTexts, message, type Text } from '../../messages/message.js';
 import type { DataStep } from '../plans/plan.js';
 import { fingerprintData, isDatabaseLocked } from './data-in-use.js';
 import { RescueError } from './errors.js';
@@ -34,7 +34,7 @@ export interface Replacement {
   readonly details: DataStep['details'];
   readonly effects: readonly HostEffect[];
   /** Builds and verifies the new data, and checks the other members. @returns a sentence about the result */
-  build(staged: DataDirectories, task: Task): Promise<string>;
+  build(staged: DataDirectories, task: Task): Promise<Text>;
   /** Called once the new data is in its place. A failure is ignored. @returns a clause for the result */
   afterSwap(): Promise<string | undefined>;
 }
@@ -48,7 +48,7 @@ export function createDataStep(replacement: Replacement): DataStep {
   const { directories, ownership } = member;
   const requireUnused = (): void => {
     if (fingerprintData(directories) !== fingerprint) {
-      throw new RescueError(`etcd has run on the data since the plan was made: ${adviseStop(member)}`);
+      throw new RescueError(message`etcd has run on the data since the plan was made: ${adviseStop(member)}`);
     }
   };
   const hasData = member.stored !== undefined || member.damage !== undefined;
@@ -61,7 +61,7 @@ export function createDataStep(replacement: Replacement): DataStep {
       requireUnused();
       await removeWork(directories);
       const staged = stagedDirectories(directories);
-      const message = await replacement.build(staged, task);
+      const built = await replacement.build(staged, task);
       for (const directory of listDirectories(staged)) {
         await applyOwnership(directory, ownership);
       }
@@ -72,7 +72,7 @@ export function createDataStep(replacement: Replacement): DataStep {
       task.signal.throwIfAborted();
       await swapData(directories, keptName, requireUnused);
       const note = await replacement.afterSwap().catch(() => undefined);
-      return note === undefined ? message : `${message}; ${safeText(note)}`;
+      return note === undefined ? built : message`${built}; ${safeText(note)}`;
     },
   );
 }
@@ -98,23 +98,23 @@ export const createFinishingStep = (member: LocalMember): DataStep =>
   );
 
 /** systemd and the kubelet start a failing etcd again and again, so it may look stopped to the operator. */
-function adviseStop({ etcd }: LocalMember): string {
-  const stop = (etcd === undefined ? [] : listStopCommands(etcd)).map((command) => formatForRoot(command));
-  return `stop it${stop.length === 0 ? '' : ` (${stop.join('; ')})`}, and run the command again`;
+function adviseStop({ etcd }: LocalMember): Text {
+  const stop = etcd === undefined ? [] : listStopCommands(etcd);
+  return message`stop it${stop.length === 0 ? '' : message` (${joinTexts(stop, '; ')})`}, and run the command again`;
 }
 
 async function requireStopped(member: LocalMember): Promise<void> {
   if (await isDatabaseLocked(member.directories)) {
-    throw new RescueError(`etcd was started meanwhile: ${adviseStop(member)}`);
+    throw new RescueError(message`etcd was started meanwhile: ${adviseStop(member)}`);
   }
 }
 
 function createStep(
   directories: DataDirectories,
   { details, effects, kept }: Pick<Replacement, 'details' | 'effects'> & Pick<DataStep, 'kept'>,
-  work: (task: Task) => Promise<string>,
+  work: (task: Task) => Promise<Text>,
 ): DataStep {
-  const workAlone = async (task: Task): Promise<string> => {
+  const workAlone = async (task: Task): Promise<Text> => {
     for (const directory of listDirectories(directories)) {
       await makeDirectory(directory);
     }
@@ -134,7 +134,7 @@ function createStep(
     details,
     perform: (signal, onProgress) =>
       workAlone({ signal, onProgress }).then(
-        (message) => ({ outcome: 'done', message }),
+        (text) => ({ outcome: 'done', message: text }),
         (error: unknown) => ({ outcome: 'failed', message: describeFailure(error, directories) }),
       ),
   };

@@ -2,6 +2,7 @@
 
 import { formatList } from '../../base/text/format-list.js';
 import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
+import { chooseMember, hasNoKeys, isAhead } from '../../etcd/identity/choose-side.js';
 import { quorumSize } from '../../triage/etcd/responding-members.js';
 import type { PlanCheck } from '../plans/plan.js';
 import { cautionCheck, passCheck } from '../plans/plan-checks.js';
@@ -94,7 +95,7 @@ function findBlockedMembers(others: readonly ProbedMember[]): Obstacle | undefin
 }
 
 const findNewest = (members: readonly ProbedMember[]): ProbedMember | undefined =>
-  members.toSorted((one, other) => (other.revision ?? 0) - (one.revision ?? 0))[0];
+  chooseMember(members, ({ revision }) => revision);
 
 const atRevision = ({ revision }: ProbedMember): string =>
   revision === undefined ? '' : ` at revision ${formatNumber(revision)}`;
@@ -107,7 +108,11 @@ function describeWorking(
   const newest = findNewest(led);
   const ownRevision = member.stored?.revision ?? 0;
   const works = `the cluster works: ${namesOf(led)} ${led.length === 1 ? 'has' : 'have'} a leader${newest === undefined ? '' : atRevision(newest)}`;
-  if (!isSnapshot && (newest?.revision ?? 0) < ownRevision) {
+  if (
+    !isSnapshot &&
+    !hasNoKeys({ revision: ownRevision }) &&
+    isAhead(member.stored?.revision, newest?.revision)
+  ) {
     return {
       text: `${works}, but this member has revision ${formatNumber(ownRevision)}. If they have lost their data and were re-initialized, stop etcd there first`,
       command: 'triage',
@@ -149,7 +154,7 @@ function findNewerMember(
   revision: number | undefined,
 ): Obstacle | undefined {
   const newest = findNewest(running);
-  return newest !== undefined && revision !== undefined && (newest.revision ?? 0) > revision
+  return newest !== undefined && revision !== undefined && isAhead(newest.revision, revision)
     ? {
         text: `${newest.label} has newer data${atRevision(newest)}, and this member ends at ${formatNumber(revision)}: rescue that member`,
         command: 'recover',
@@ -166,10 +171,10 @@ function findSoundMember(
   running: readonly ProbedMember[],
   { revision, isPartial }: RescueSource,
 ): Obstacle | undefined {
-  const sound = findNewest(running.filter((each) => each.revision !== 1));
+  const sound = findNewest(running.filter((each) => !hasNoKeys(each)));
   if (
     sound === undefined ||
-    (isPartial !== true && (revision ?? 0) > (sound.revision ?? Number.POSITIVE_INFINITY))
+    (isPartial !== true && sound.revision !== undefined && isAhead(revision, sound.revision))
   ) {
     return undefined;
   }

@@ -3,17 +3,12 @@ import { formatAge, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import type { ProcedureStep } from '../../etcd/distributions/procedures/script.js';
-import { commandText, etcdscopeCommand } from '../../etcd/distributions/typed-command.js';
+import { message } from '../../messages/message.js';
+import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import { quorumSize } from '../../triage/etcd/responding-members.js';
 import { type DataStep, failedChecks, type MaintenancePlan, type PlanCheck } from '../plans/plan.js';
 import { cautionCheck, failCheck } from '../plans/plan-checks.js';
-import {
-  commandElsewhere,
-  describeRejoining,
-  formatSteps,
-  runWhileStopped,
-  startLines,
-} from '../recovery/steps.js';
+import { describeRejoining, formatSteps, runWhileStopped, startLines } from '../recovery/steps.js';
 import { checkStopped, forcesNewCluster } from './host-checks.js';
 import type { LocalMember } from './local-member.js';
 import { factsOf, isDamaged } from './own-data.js';
@@ -182,7 +177,7 @@ function checkSource({
           cautionCheck(
             rebuilt === undefined
               ? `this host has newer data than the snapshot, up to revision ${formatNumber(soundRevision)}: without a snapshot, rescue continues with that`
-              : `all keys go back: to bring back only deleted keys, start etcd and use etcdscope undelete`,
+              : message`all keys go back: to bring back only deleted keys, start etcd and use ${onExamined('undelete')}`,
           ),
         ]
       : []),
@@ -230,13 +225,7 @@ function describeAfterwards({
   ];
 }
 
-function describeInstead({
-  situation,
-  obstacle,
-  origin,
-  again,
-  commandFlags,
-}: RescueFacts): readonly ProcedureStep[] {
+function describeInstead({ situation, obstacle, origin, again }: RescueFacts): readonly ProcedureStep[] {
   if (origin?.check.result === 'failed') {
     return [];
   }
@@ -244,7 +233,7 @@ function describeInstead({
     return [
       {
         text: `On the host of ${obstacle.on.label}: continue there`,
-        lines: [commandElsewhere(obstacle.command)],
+        lines: [onOtherHost(obstacle.command)],
       },
     ];
   }
@@ -252,11 +241,11 @@ function describeInstead({
     return [
       {
         text: 'Here: in place of a rescue',
-        lines: [commandText(etcdscopeCommand(obstacle.command), commandFlags)],
+        lines: [onExamined(obstacle.command)],
       },
     ];
   }
-  const command = commandText(etcdscopeCommand(...again), commandFlags);
+  const command = onExamined(...again);
   return situation.isInUse
     ? [
         {

@@ -1,7 +1,8 @@
 import type { Salvage } from '../../../node-core/offline/open/salvage.js';
-import { commandText, etcdscopeCommand } from '../../etcd/distributions/typed-command.js';
 import { salvageJson } from '../../local/salvage/json.js';
 import { listSalvage, outlineSalvage, summarizeSalvage } from '../../local/salvage/text.js';
+import { message } from '../../messages/message.js';
+import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import type { MaintenancePlan, PlanCheck } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
 import { factsOf } from './own-data.js';
@@ -44,7 +45,7 @@ export function checkSalvage(facts: RescueFacts): readonly PlanCheck[] {
     ...(others.length === 0
       ? []
       : [
-          `${namesOf(others)} may have sound data: run etcdscope rescue --dry-run on each host that you can reach, and compare`,
+          message`${namesOf(others)} may have sound data: run ${onOtherHost('rescue', '--dry-run')} on each host that you can reach, and compare`,
         ]),
     ...backups.problems,
     ...(source.salvage.sources.some(({ kind }) => kind === 'log') && backups.paths.length === 0
@@ -55,13 +56,7 @@ export function checkSalvage(facts: RescueFacts): readonly PlanCheck[] {
   ].map(cautionCheck);
 }
 
-function checkSnapshotAlone({
-  snapshot,
-  source,
-  ownData,
-  again,
-  commandFlags,
-}: RescueFacts): readonly PlanCheck[] {
+function checkSnapshotAlone({ snapshot, source, ownData, again }: RescueFacts): readonly PlanCheck[] {
   const own = factsOf(ownData);
   if (source === undefined || own?.salvage === undefined || own.revision <= source.revision) {
     return [];
@@ -72,12 +67,12 @@ function checkSnapshotAlone({
   }
   const base = sources.find(({ kind }) => kind === 'backup')?.path;
   const flags = again.filter((word) => /^--(?!backups=|skip-hash-check)/u.test(word));
-  const command = etcdscopeCommand('rescue', ...flags, ...(base === undefined ? [] : [`--backups=${base}`]));
+  const command = onExamined('rescue', ...flags, ...(base === undefined ? [] : [`--backups=${base}`]));
   const from = base === undefined ? "this host's damaged files give" : "a backup with this host's WAL gives";
   const quality = isComplete ? '' : ` (${summarizeSalvage(own.salvage)})`;
   return [
     cautionCheck(
-      `the snapshot alone has ${describeData(source)}, but ${from} ${describeData(own)}${quality}. For that, run: ${commandText(command, commandFlags)}`,
+      message`the snapshot alone has ${describeData(source)}, but ${from} ${describeData(own)}${quality}. For that, run: ${command}`,
     ),
   ];
 }

@@ -18,6 +18,7 @@ import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import { receiveChunks } from '../../etcd/snapshots/save-snapshot.js';
 import { unpackPrivately } from '../../etcd/snapshots/unpack.js';
 import { makeTemporaryData, removeTemporaryData } from '../../local/temporary-data.js';
+import { renderForCaller } from '../../messages/caller.js';
 import { explainLack } from './lacking-moment.js';
 
 export interface MomentRequest extends Fetching {
@@ -84,7 +85,7 @@ async function fillSnapshot(request: MomentRequest, places: Places, task: Task):
     const noLog = 'reason' in opened ? opened.reason : undefined;
     const { revision, client, salvage } = request;
     throw new ArchiveError(
-      explainLack(result, { revision, noLog, isDamaged: client === undefined, salvage }),
+      renderForCaller(explainLack(result, { revision, noLog, isDamaged: client === undefined, salvage })),
     );
   } finally {
     log?.close();

@@ -8,12 +8,12 @@ import { findMember } from '../../etcd/connect/discovery/discover.js';
 import { listContainerMembers } from '../../etcd/connect/discovery/running/list-instances.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import { distributionOf } from '../../etcd/distributions/registry.js';
-import type { CommandFlags } from '../../etcd/distributions/typed-command.js';
 import { compareClusters } from '../../etcd/identity/compare-clusters.js';
 import type { MemberIdentity } from '../../etcd/identity/compare-members.js';
 import { readRescues } from '../../etcd/identity/rescue-record.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import { type HostFiles, openHost } from '../../host/host-files.js';
+import { message } from '../../messages/message.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
 import { probeCluster } from '../../triage/collect/probe-cluster.js';
 import { sharesUrl } from '../../triage/etcd/host.js';
@@ -42,12 +42,12 @@ import {
   type ProbedMember,
   probeMember,
 } from './probe-members.js';
+import { requireMountedVolumes } from './volume-checks.js';
 
 export interface RescuePorts extends Task, Fetching {
   readonly client: EtcdClient;
   readonly readHost: ReadHost | undefined;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  readonly commandFlags: CommandFlags;
   /** Wall time in milliseconds. */
   nowMs(): number;
   /** The time that names the kept data, if a repair has shown that name already. */
@@ -86,7 +86,7 @@ export async function locateMember(
 }
 
 /** A container counts only if it has the named data directory, or if discovery chose it for the connection. */
-async function findContainer(
+export async function findContainer(
   host: HostFiles,
   readHost: ReadHost | undefined,
   { dataDirectory }: MemberOptions,
@@ -114,7 +114,7 @@ export async function locateStoppedMember(ports: RescuePorts, options: MemberOpt
   const etcd = await findMember(host);
   if (etcd !== undefined && (await isManagedData(host, etcd, options.dataDirectory))) {
     throw new RescueError(
-      `${etcd.installation.kind} manages the data of etcd on this host, so nothing was done: ${distributionAdvice}`,
+      message`${etcd.installation.kind} manages the data of etcd on this host, so nothing was done: ${distributionAdvice}`,
     );
   }
   const member = await findLocalMember(
@@ -122,6 +122,7 @@ export async function locateStoppedMember(ports: RescuePorts, options: MemberOpt
     etcd ?? (await findContainer(host, ports.readHost, options)),
     options,
   );
+  await requireMountedVolumes(member.directories);
   if (member.etcd?.parkedManifest === undefined) {
     return member;
   }

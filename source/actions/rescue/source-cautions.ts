@@ -7,6 +7,8 @@ import { machineHostFiles } from '../../host/host-files.js';
 import { readAuthEnabled } from '../../host/member-data/membership.js';
 import { findSecondWal } from '../../host/member-data/second-wal.js';
 import { withFile } from '../../host/read-file.js';
+import { message } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
 import type { PlanCheck } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
 import type { LocalMember } from './local-member.js';
@@ -18,19 +20,25 @@ export async function listSourceCautions(
 ): Promise<readonly PlanCheck[]> {
   if (snapshot === undefined) {
     const second = await findSecondWal(machineHostFiles('/'), data, wal);
-    const text = `${second} has a second WAL, which is not used. If the database belongs to it, ${wal} may bring back discarded writes: see etcdscope triage first`;
-    return second === undefined ? [] : [cautionCheck(safeText(text))];
+    if (second === undefined || wal === undefined) {
+      return [];
+    }
+    const text = message`${safeText(second)} has a second WAL, which is not used. If the database belongs to it, ${safeText(wal)} may bring back discarded writes: see ${onExamined('triage')} first`;
+    return [cautionCheck(text)];
   }
   if (snapshot.isAuthEnabled === true) {
     return [];
   }
   const present = await describeAuthentication(join(data, 'member/snap/db'));
+  if (present === undefined) {
+    return [];
+  }
   const restored =
     snapshot.isAuthEnabled === false
       ? 'off in the restored data:'
       : 'unknown in the restored data: if it is off,';
-  const text = `authentication is ${present}, and ${restored} every client that can connect gets full access. To require a login afterwards, check the users and roles, and run etcdscope auth enable`;
-  return present === undefined ? [] : [cautionCheck(text)];
+  const text = message`authentication is ${present}, and ${restored} every client that can connect gets full access. To require a login afterwards, check the users and roles, and run ${onExamined('auth', 'enable')}`;
+  return [cautionCheck(text)];
 }
 
 /** Returns undefined if authentication is off, or if there is no database to replace. */

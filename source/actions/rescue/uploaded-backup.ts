@@ -2,6 +2,8 @@ import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { formatAge, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { isS3Url } from '../../etcd/s3/location.js';
+import { message, type Text } from '../../messages/message.js';
+import { withoutCluster } from '../../messages/typed-command.js';
 import { findNewestStored } from '../../triage/etcd/store-evidence.js';
 import { type KnownStore, listKnownStores } from '../../triage/host-probes/backups/stores/known-stores.js';
 import { StoreMemory } from '../../triage/host-probes/backups/stores/store-memory.js';
@@ -13,7 +15,7 @@ import type { RescuePorts } from './situation.js';
 export async function describeUploadedBackup(
   { etcd, peerUrls }: Pick<LocalMember, 'etcd' | 'peerUrls'>,
   { environment, nowMs }: Pick<RescuePorts, 'environment' | 'nowMs'>,
-): Promise<readonly string[]> {
+): Promise<readonly Text[]> {
   const known = await recallCluster(peerUrls, { environment });
   const clusterId = known && hexId(known.clusterId);
   const stores = await listKnownStores({ environment, etcd, urls: [known?.store], clusterId });
@@ -28,12 +30,12 @@ export async function describeUploadedBackup(
   const variables =
     secret === undefined ? '' : `, with the key and endpoint of Secret ${secret} in AWS_* variables`;
   return [
-    newest && `The newest backup that is known off this host is ${newest.path}, ${age} old`,
-    ofRancher && describeRestore(ofRancher),
+    newest && `The newest backup that is known off this host is ${safeText(newest.path)}, ${age} old`,
+    ofRancher && safeText(describeRestore(ofRancher)),
     isS3Url(url)
-      ? `To list the backups in the store${variables}: etcdscope snapshot list ${shellWord(url)}`
+      ? message`To list the backups in the store${safeText(variables)}: ${withoutCluster('snapshot', 'list', url)}`
       : undefined,
-  ].flatMap((sentence) => (sentence === undefined ? [] : safeText(sentence)));
+  ].filter((sentence) => sentence !== undefined);
 }
 
 /** k3s and RKE2 download a backup by its name, with the settings of the upload. */

@@ -7,6 +7,8 @@ import { formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { IncidentList } from '../../keyspace/history/timeline/incidents/read-incidents.js';
 import { formatBounds } from '../../keyspace/history/timeline/time-bounds.js';
+import { message, type Text } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { labelSources } from './describe-sources.js';
 import type { DeletionTime, FoundDeletion } from './search-result.js';
 import type { UndeleteTarget } from './target.js';
@@ -70,7 +72,7 @@ export function labelObjects(deletion: FoundDeletion): (key: ByteString) => read
 const incidentsMax = 10;
 
 /** Warns if the objects are from several incidents. */
-export function describeIncidents(deletion: FoundDeletion): readonly string[] {
+export function describeIncidents(deletion: FoundDeletion): readonly Text[] {
   const { restoration, times, noTimes } = deletion;
   if (noTimes !== undefined) {
     return [`The times of the deletions are unknown, and some deletions may have been intended. ${noTimes}`];
@@ -94,6 +96,6 @@ export function describeIncidents(deletion: FoundDeletion): readonly string[] {
     ...(known.length > incidentsMax
       ? [`  and ${formatNumber(known.length - incidentsMax)} older incidents`]
       : []),
-    'To restore only one incident, run etcdscope undelete with its --incident.',
+    message`To restore only one incident, run ${onExamined('undelete', '--incident', 'REVISION')}.`,
   ];
 }

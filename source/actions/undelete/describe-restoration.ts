@@ -1,4 +1,3 @@
-import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { listSome } from '../../base/text/list-some.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
@@ -6,6 +5,8 @@ import { keyText, safeText } from '../../base/text/safe-text.js';
 import { definitionsDirectory } from '../../kubernetes/codec/owners.js';
 import { isCustomKind, qualifiedPlural } from '../../kubernetes/objects/kind.js';
 import type { NeedlessReason } from '../../kubernetes/objects/recreated.js';
+import { message, type Text } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { countKinds, describeFurtherSteps, describeHelmFields, listDefinitionNames } from './apply-file.js';
 import type { FoundKeys } from './find-lost.js';
 import type { Restoration } from './restore-objects.js';
@@ -69,11 +70,11 @@ export function describeGap({ isComplete, since }: Extract<FoundKeys, { kind: 'f
 export function describeRemarks(
   { root, objects, terminating, pending = [] }: Restoration,
   hasCommand = false,
-): readonly string[] {
+): readonly Text[] {
   return [
     ...terminating.map(
       (name) =>
-        `namespace ${safeText(name)} is still being deleted, and kubectl can create nothing in it: apply when it is gone. All that is left in it is deleted too, so save it before you remove any finalizer: etcdscope undelete -n ${safeText(shellWord(name))} --save FILE. If it stays, etcdscope kube triage says why`,
+        message`namespace ${safeText(name)} is still being deleted, and kubectl can create nothing in it: apply when it is gone. All that is left in it is deleted too, so save it before you remove any finalizer: ${onExamined('undelete', '-n', name, '--save', 'FILE')}. If it stays, ${onExamined('kube', 'triage')} says why`,
     ),
     ...describeDefinitions(root, objects),
     ...describeHelmFields(objects),
@@ -86,7 +87,7 @@ export function describeRemarks(
 }
 
 /** Deleting a CRD also deletes its objects, and kubectl creates no object without its CRD. */
-function describeDefinitions(root: ByteString, objects: Restoration['objects']): readonly string[] {
+function describeDefinitions(root: ByteString, objects: Restoration['objects']): readonly Text[] {
   const kinds = new Map(objects.map(({ kind }) => [qualifiedPlural(kind), kind]));
   const returning = listDefinitionNames(objects);
   const lacking = [...kinds]
@@ -95,13 +96,13 @@ function describeDefinitions(root: ByteString, objects: Restoration['objects']):
     )
     .map(
       ([name]) =>
-        `the CRD ${name} was not found, and kubectl creates no such object without it: first install it, or take it from a backup by adding --file SNAPSHOT to etcdscope undelete ${shellWord(root + definitionsDirectory + name)}`,
+        message`the CRD ${safeText(name)} was not found, and kubectl creates no such object without it: first install it, or take it from a backup: ${onExamined('undelete', root + definitionsDirectory + name, '--file', 'SNAPSHOT')}`,
     );
   const empty = returning
     .filter((name) => !kinds.has(name))
     .map(
       (name) =>
-        `the CRD ${name} comes back without objects. If it had any, run etcdscope undelete without arguments, and restore its incident`,
+        message`the CRD ${safeText(name)} comes back without objects. If it had any, run ${onExamined('undelete')}, and restore its incident`,
     );
-  return [...lacking, ...empty].map((text) => safeText(text));
+  return [...lacking, ...empty];
 }

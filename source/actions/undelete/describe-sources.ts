@@ -1,12 +1,13 @@
 /** Says where restored values come from, and what no source has. All texts are safe for a terminal. */
 
-import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
+import { message, type Text } from '../../messages/message.js';
 import type { Freshness } from './log/backup-values.js';
 import type { ExpiringKeys } from './log/expiring.js';
 import type { LogFindings, ValueSource } from './log/value-sources.js';
+import { repeatAtMoment, repeatSearch } from './repeat-search.js';
 import type { FoundDeletion } from './search-result.js';
 
 function describeSource(source: ValueSource, revision: number | undefined): string {
@@ -55,7 +56,7 @@ export function describeSources(deletion: FoundDeletion): readonly string[] {
 /** Longer lists are cut. `--dry-run -w json` has all keys. */
 const namesMax = 50;
 
-function listKeys(title: string, keys: readonly ByteString[]): readonly string[] {
+function listKeys(title: Text, keys: readonly ByteString[]): readonly Text[] {
   const names = keys.slice(0, namesMax).map((key) => `  ${keyText(toBytes(key))}`);
   const more = keys.length - names.length;
   return keys.length === 0
@@ -67,7 +68,13 @@ export const isDoubtful = (source: ValueSource | undefined): boolean =>
   source?.kind === 'backup' && source.freshness !== 'current';
 
 /** Returns warnings about values that are missing or may be outdated. */
-export function describeLacks({ found, restoration, log }: FoundDeletion): readonly string[] {
+export function describeLacks({
+  found,
+  restoration,
+  log,
+  target,
+  fileFlags = [],
+}: FoundDeletion): readonly Text[] {
   if (log === undefined) {
     return [];
   }
@@ -75,38 +82,39 @@ export function describeLacks({ found, restoration, log }: FoundDeletion): reado
   const doubtful = [...restoration.objects, ...restoration.plain]
     .map(({ key }) => key)
     .filter((key) => isDoubtful(sources.get(key)));
-  // Once the namespace is back, its deletion no longer decides the moment.
-  const again = found.revision === undefined ? '' : `--rev ${found.revision} `;
   const none = problems.length === 0 ? 'no backup is known' : 'no backup could be used';
   const inBackup = backups.length === 0 ? none : 'no known backup has them';
   return [
     ...problems,
     ...listKeys('Check these keys, because their backup may lack their last change:', doubtful),
     ...listKeys(
-      `Missing: ${formatCount(missing.length, 'deleted key')} whose value the WAL lacks; ${inBackup}. Run etcdscope undelete with ${again}--backups PATH, or apply them again from your manifests:`,
+      message`Missing: ${formatCount(missing.length, 'deleted key')} whose value the WAL lacks; ${inBackup}. Run ${repeatAtMoment(target, found.revision, '--backups', 'PATH', ...fileFlags)}, or apply them again from your manifests:`,
       missing,
     ),
     ...listKeys('Missing, if they existed: the WAL does not prove the state of these keys:', undecided),
     ...(isCut
       ? [
-          `The deletion of the namespace began before the WAL does, so objects are missing: ${adviseBackup(log)}.`,
+          message`The deletion of the namespace began before the WAL does, so objects are missing: ${adviseBackup(log, target)}.`,
         ]
       : []),
     ...(unproven === 0
       ? []
       : [
-          `More may be missing: ${formatCount(unproven, 'revision')} since rev ${formatNumber(found.since)} may have deleted keys that the WAL never names, or does not prove; ${adviseBackup(log)}.`,
+          message`More may be missing: ${formatCount(unproven, 'revision')} since rev ${formatNumber(found.since)} may have deleted keys that the WAL never names, or does not prove; ${adviseBackup(log, target)}.`,
         ]),
     ...(unplaced === 0
       ? []
       : [
-          `More may be missing: the WAL has ${formatCount(unplaced, 'deletion')} up to rev ${formatNumber(found.since)} whose outcome or revision it does not prove; ${adviseBackup(log)}.`,
+          message`More may be missing: the WAL has ${formatCount(unplaced, 'deletion')} up to rev ${formatNumber(found.since)} whose outcome or revision it does not prove; ${adviseBackup(log, target)}.`,
         ]),
   ];
 }
 
-const adviseBackup = ({ backups: [newest], identity }: LogFindings): string =>
-  `to compare an earlier backup with the cluster, run etcdscope undelete with --file ${newest === undefined ? 'SNAPSHOT' : safeText(shellWord(newest))}${identity === undefined ? '' : ` --identity ${safeText(shellWord(identity))}`}`;
+const adviseBackup = (
+  { backups: [newest = 'SNAPSHOT'], identity }: LogFindings,
+  target: FoundDeletion['target'],
+): Text =>
+  message`to compare an earlier backup with the cluster, run ${repeatSearch(target, '--file', newest, ...(identity === undefined ? [] : ['--identity', identity]))}`;
 
 /** False if deleted keys may be missing from the result. */
 export const isWhole = ({ found, log, noLog }: FoundDeletion): boolean =>

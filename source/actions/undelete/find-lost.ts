@@ -5,6 +5,8 @@ import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
 import { findProbeKey } from '../../etcd/client/probe-key.js';
 import type { KeyRanges } from '../../keyspace/history/replay-revisions.js';
 import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
+import { message, type Text } from '../../messages/message.js';
+import { createKeysCommand, onExamined } from '../../messages/typed-command.js';
 import { compareMoments } from './deletions.js';
 import { findLastDeletion } from './last-deletion.js';
 import {
@@ -72,16 +74,16 @@ export type FoundKeys =
   /** The search loads etcd so much that the operator should agree first. `cost` is a sentence. */
   | { readonly kind: 'costly'; readonly cost: string }
   /** `reason` is a safe sentence. `isCompacted` is true if an older history might help. */
-  | { readonly kind: 'refused'; readonly reason: string; readonly isCompacted: boolean };
+  | { readonly kind: 'refused'; readonly reason: Text; readonly isCompacted: boolean };
 
 /** The limit for the values that are held in memory. */
 const valuesBytesMax = 256_000_000;
 /** At most this many re-created keys are compared with their deleted values. */
 const comparedAgainMax = 500;
 
-const refuse = (reason: string, isCompacted = false): FoundKeys => ({ kind: 'refused', reason, isCompacted });
+const refuse = (reason: Text, isCompacted = false): FoundKeys => ({ kind: 'refused', reason, isCompacted });
 
-const snapshotAdvice = 'a snapshot may still have it: etcdscope undelete --file SNAPSHOT';
+const snapshotAdvice = message`a snapshot may still have it: ${onExamined('undelete', '--file', 'SNAPSHOT')}`;
 
 /** Rejects with an EtcdError, also when the history is compacted. */
 export function findLostKeys(request: LostRequest, ports: UndeletePorts): Promise<FoundKeys> {
@@ -100,7 +102,7 @@ export async function refuseCompacted(
   const oldest = await findOldestReadableRevision(ports.client, newest, ports.signal);
   const what = revision === undefined ? 'the history' : `revision ${formatNumber(revision)}`;
   return refuse(
-    `${what} is compacted: the oldest revision that can still be read is ${formatNumber(oldest)}; for what was deleted before, ${snapshotAdvice}`,
+    message`${what} is compacted: the oldest revision that can still be read is ${formatNumber(oldest)}; for what was deleted before, ${snapshotAdvice}`,
     true,
   );
 }
@@ -110,7 +112,7 @@ async function findLastLife(key: ByteString, isAgreed: boolean, ports: UndeleteP
   const name = keyText(toBytes(key));
   if (last.kind === 'exists') {
     return refuse(
-      `${name} exists; for an earlier value: etcdscope history, then etcdscope put --from-revision`,
+      message`${name} exists; for an earlier value: ${createKeysCommand('history', [key])}, then ${onExamined('put', '--from-revision', 'REVISION', 'KEY')}`,
     );
   }
   if (last.kind === 'costly') {
@@ -122,7 +124,7 @@ async function findLastLife(key: ByteString, isAgreed: boolean, ports: UndeleteP
       ? `is left in the history, which is kept since rev ${formatNumber(since)}`
       : 'was found, but etcd did not confirm that it has sent every deletion; if you know a revision at which it existed, add --rev N';
     const below = key.endsWith('/') ? '; for the keys below it, add --prefix' : '';
-    return refuse(`no earlier value of ${name} ${verdict}${below}; ${snapshotAdvice}`, since > 1);
+    return refuse(message`no earlier value of ${name} ${verdict}${below}; ${snapshotAdvice}`, since > 1);
   }
   const lost = (await collectKeys(readLastValues([{ key, revision: revision - 1 }], since, ports))) ?? [];
   const none = { leaving: [], again: [], withoutValue: [] };
@@ -152,7 +154,7 @@ async function compareRanges(request: LostRequest, ports: UndeletePorts): Promis
   }
   const { deleted, readPast, revisionOf, deletedAt, since, isComplete } = searched;
   if (request.scope.kind === 'key' && deleted.length === 0) {
-    return explainNoDeletion(request.scope.key, request.past, since, signal);
+    return explainNoDeletion(request.scope.key, request.past, since, ports);
   }
   const existing = await findExisting(deleted, newest, ports);
   const stays = (key: ByteString): boolean => !isLeaving && existing.has(key);
@@ -193,18 +195,19 @@ async function explainNoDeletion(
   key: ByteString,
   past: PastKeys | undefined,
   since: number,
-  signal: AbortSignal,
+  ports: UndeletePorts,
 ): Promise<FoundKeys> {
   const name = keyText(toBytes(key));
   if (past === undefined) {
     return refuse(
-      `no deletion of ${name} was found in the WAL, which proves nothing before rev ${formatNumber(since)}; ${snapshotAdvice}`,
+      message`no deletion of ${name} was found in the WAL, which proves nothing before rev ${formatNumber(since)}; ${snapshotAdvice}`,
     );
   }
-  const existed = ((await collectKeys(past.readKeys([key], signal, { keysOnly: true }))) ?? []).length > 0;
+  const existed =
+    ((await collectKeys(past.readKeys([key], ports.signal, { keysOnly: true }))) ?? []).length > 0;
   return refuse(
     existed
-      ? `${name} exists; if it was overwritten, etcdscope get with --rev ${since} shows its earlier value`
+      ? message`${name} exists; if it was overwritten, ${createKeysCommand('get', [key], '--rev', String(since))} shows its earlier value`
       : `${name} did not exist at rev ${formatNumber(since)}`,
   );
 }

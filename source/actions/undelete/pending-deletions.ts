@@ -15,6 +15,8 @@ import { type ObjectKind, qualifiedPlural } from '../../kubernetes/objects/kind.
 import type { ObjectRange } from '../../kubernetes/objects/object-source.js';
 import { readCatalog } from '../../kubernetes/objects/read-catalog.js';
 import { isMostlyRecreated } from '../../kubernetes/objects/recreated.js';
+import { joinTexts, mapProse, message, type Text } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
 import type { UndeletePorts } from './ports.js';
 import { readNow, readTree } from './present-objects.js';
 import { findKeeper, type Restoration } from './restore-objects.js';
@@ -37,7 +39,7 @@ export async function describePending(
   target: UndeleteTarget,
   { root, objects }: Restoration,
   ports: UndeletePorts,
-): Promise<readonly string[]> {
+): Promise<readonly Text[]> {
   const kinds = objects.map(({ kind }) => kind);
   // What is left in a Terminating namespace is among the restored objects.
   if (
@@ -58,7 +60,7 @@ export async function describePending(
 }
 
 /** Says what to do instead of undeleting an object that exists. Undefined for any other key. Safe text. */
-export async function explainExisting(key: ByteString, ports: UndeletePorts): Promise<string | undefined> {
+export async function explainExisting(key: ByteString, ports: UndeletePorts): Promise<Text | undefined> {
   const [stored] = await readNow([key], ports);
   const place = stored && findKeeper(stored) === 'object' ? registryKey(key, stored.content) : undefined;
   if (stored === undefined || place === undefined) {
@@ -73,12 +75,11 @@ export async function explainExisting(key: ByteString, ports: UndeletePorts): Pr
     const kind = kinds.find(({ directory }) => key.startsWith(root + directory));
     if (kind !== undefined) {
       const marked = definedKinds.length === 0 ? [{ kind, tree }] : [];
-      return (await describeAll(root, definedKinds, marked, ports)).join('\n');
+      return joinTexts(await describeAll(root, definedKinds, marked, ports), '\n');
     }
   }
   const words = [`${resource}/${name}`, ...(namespace === undefined ? [] : ['-n', namespace])];
-  const history = safeText(`etcdscope kube history ${words.map((word) => shellWord(word)).join(' ')}`);
-  return `${keyText(toBytes(key))} exists; for an earlier state, run: ${history}`;
+  return message`${keyText(toBytes(key))} exists; for an earlier state, run: ${onExamined('kube', 'history', ...words)}`;
 }
 
 const readFields = selectFields([
@@ -99,8 +100,8 @@ async function describeAll(
   kinds: readonly ObjectKind[],
   marked: readonly LivingObject[],
   ports: UndeletePorts,
-): Promise<readonly string[]> {
-  const lines: string[] = [];
+): Promise<readonly Text[]> {
+  const lines: Text[] = [];
   const ending = [...kinds, ...marked.map(({ kind }) => kind)].filter(hasEndingDefinition);
   for (const kind of new Map(ending.map((each) => [each.directory, each])).values()) {
     lines.push(...describeEndingDefinition(kind, await readLiving(root, { kind }, ports)));
@@ -111,7 +112,7 @@ async function describeAll(
     const [volume] = await readNow(name === '' ? [] : [`${root}persistentvolumes/${name}`], ports);
     lines.push(...describeMarked(object, volume ? readTree(volume.content) : object.tree));
   }
-  return lines.map((line) => safeText(line));
+  return lines.map((line) => mapProse(line, safeText));
 }
 
 const listFinalizers = (tree: KubeMap): readonly string[] => textsAt(tree, 'metadata', 'finalizers');
@@ -128,14 +129,14 @@ const finalizerEnds: ReadonlyMap<string, string> = new Map([
  * Not safe text.
  * @param volume the volume of a claim, or else the object itself
  */
-function describeMarked(object: LivingObject, volume: KubeMap): readonly string[] {
+function describeMarked(object: LivingObject, volume: KubeMap): readonly Text[] {
   const holders = listFinalizers(object.tree).map((name) => `${name}${finalizerEnds.get(name) ?? ''}`);
   const held = holders.length === 0 ? '' : `, and is held by ${holders.join(', ')}`;
   return [
-    `${object.kind.singular} ${formatName(object)} is being deleted${held}. That cannot be cancelled, and all objects that it owns are deleted with it. When it is gone, run etcdscope undelete.`,
+    message`${object.kind.singular} ${formatName(object)} is being deleted${held}. That cannot be cancelled, and all objects that it owns are deleted with it. When it is gone, run ${onExamined('undelete')}.`,
     ...(isDeletedWithClaim(volume)
       ? [
-          'Its data is deleted too, unless you run now:',
+          'Its data is deleted too, unless you run now, with the kubeconfig of this cluster:',
           `  ${formatRetainCommand(textAt(volume, 'metadata', 'name'))}`,
         ]
       : []),
@@ -143,12 +144,12 @@ function describeMarked(object: LivingObject, volume: KubeMap): readonly string[
 }
 
 /** Not safe text. */
-function describeEndingDefinition(kind: ObjectKind, remaining: readonly LivingObject[]): readonly string[] {
+function describeEndingDefinition(kind: ObjectKind, remaining: readonly LivingObject[]): readonly Text[] {
   const name = qualifiedPlural(kind);
   const start = `the CRD ${name} is still being deleted, and kubectl creates no such object.`;
-  const again = 'When the CRD is gone, run etcdscope undelete again, and save to a new file.';
+  const again = message`When the CRD is gone, run ${onExamined('undelete')} again, and save to a new file.`;
   if (remaining.length === 0) {
-    return [`${start} ${again}`];
+    return [message`${start} ${again}`];
   }
   const named = remaining.slice(0, namedMax);
   const more =
@@ -157,13 +158,13 @@ function describeEndingDefinition(kind: ObjectKind, remaining: readonly LivingOb
       : '';
   return [
     `${start} It waits for ${formatCount(remaining.length, 'object')}: ${named.map(formatName).join(', ')}.${more}`,
-    'Removing their finalizers deletes them, and all objects that they own. To keep what they own:',
+    'Removing their finalizers deletes them, and all objects that they own. To keep what they own, with the kubeconfig of this cluster:',
     '1. Stop their operator, because it may destroy what they manage.',
     '2. Save them:',
     `  kubectl get ${shellWord(name)} -A -o yaml > ${shellWord(`remaining-${kind.plural}.yaml`)}`,
     '3. Orphan their dependents, and only then remove their finalizers:',
     ...named.flatMap(formatOrphaning),
-    `4. ${again} Then start the operator.`,
+    message`4. ${again} Then start the operator.`,
   ];
 }
 

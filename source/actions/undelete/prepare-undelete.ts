@@ -11,6 +11,7 @@ import { planUndelete, type UndeleteFacts } from '../plans/undelete-plan.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { isDoubtful } from './describe-sources.js';
 import type { StoredKey } from './past-keys.js';
+import { repeatAtMoment } from './repeat-search.js';
 import { chooseKeys, type RestoreOptions } from './restore-objects.js';
 import type { FoundDeletion } from './search-result.js';
 import { isMarkedObject } from './terminating.js';
@@ -20,8 +21,8 @@ type KeyWritingPorts = ObservePorts & { readonly openKeyring?: OpenKeyring | und
 /** Probes the cluster, and plans to write the keys back. Rejects with an EtcdError. */
 export async function prepareUndelete(
   ports: KeyWritingPorts,
-  { found, restoration, log }: FoundDeletion,
-  options: RestoreOptions & { readonly dropsLeases?: boolean },
+  { found, restoration, log, target }: FoundDeletion,
+  options: RestoreOptions & { readonly dropsLeases?: boolean; readonly isFromFile?: boolean },
   contextName: string,
 ): Promise<PlanResult> {
   const { client } = ports;
@@ -30,7 +31,7 @@ export async function prepareUndelete(
     leftOut,
     checks,
   } = await chooseByLease(ports, chooseKeys(found.lost, restoration, options), {
-    override: 'etcdscope undelete --drop-leases',
+    override: options.isFromFile ? '--drop-leases' : repeatAtMoment(target, found.revision, '--drop-leases'),
     dropsLeases: options.dropsLeases === true,
   });
   if (lost.length === 0 && leftOut !== undefined) {

@@ -25,6 +25,7 @@ import { findHelmFields } from '../../kubernetes/objects/helm-uninstall.js';
 import type { ObjectKind } from '../../kubernetes/objects/kind.js';
 import { readCatalog } from '../../kubernetes/objects/read-catalog.js';
 import { findNeedlessReason, type NeedlessReason } from '../../kubernetes/objects/recreated.js';
+import type { Text } from '../../messages/message.js';
 import type { FoundKeys, RecreatedKey } from './find-lost.js';
 import type { StoredKey } from './past-keys.js';
 import type { UndeletePorts } from './ports.js';
@@ -69,7 +70,7 @@ export interface Restoration {
   /** Namespaces of the objects that are still being deleted. Not safe text. */
   readonly terminating: readonly string[];
   /** Lines of safe text about CRDs and other objects that are still being deleted. */
-  readonly pending?: readonly string[];
+  readonly pending?: readonly Text[];
 }
 
 export interface RestoreOptions {

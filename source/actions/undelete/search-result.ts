@@ -33,6 +33,10 @@ export interface SearchPorts {
 export interface FoundDeletion {
   readonly found: Extract<FoundKeys, { kind: 'found' }>;
   readonly restoration: Restoration;
+  /** The subject of the search, for the commands that repeat it. */
+  readonly target?: UndeleteTarget;
+  /** The flags that name the searched file, for those commands. */
+  readonly fileFlags?: readonly string[];
   /** Set if the search went past etcd's compaction. */
   readonly log?: LogFindings;
   /** The deletions that belong to an incident. */

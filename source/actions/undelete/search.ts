@@ -8,6 +8,7 @@ import { findProbeKey } from '../../etcd/client/probe-key.js';
 import { isCompacted } from '../../etcd/client/read-failure.js';
 import { NoLogError } from '../../keyspace/history/log/past.js';
 import { BeyondReachError } from '../../keyspace/history/log/past-errors.js';
+import { message } from '../../messages/message.js';
 import { type FoundKeys, findLostKeys, refuseCompacted } from './find-lost.js';
 import { findExpiring } from './log/expiring.js';
 import { LoggedPast } from './log/logged-past.js';
@@ -35,7 +36,7 @@ export async function searchDeleted(search: DeletionSearch, ports: SearchPorts):
   }
   const related = await addRelated(result, search, ports, searchTarget);
   const pending = await describePending(target, related.restoration, cluster);
-  const whole = { ...result, ...related, restoration: { ...related.restoration, pending } };
+  const whole = { ...result, ...related, target, restoration: { ...related.restoration, pending } };
   return search.findsExpiring === true
     ? { ...whole, expiring: await findExpiring(whole.found, await openLog(ports)) }
     : whole;
@@ -74,7 +75,7 @@ async function searchBoth(search: DeletionSearch, ports: SearchPorts): Promise<S
     const noLog = safeText(error instanceof NoLogError ? error.message : error.reason);
     const found = first ?? (await searchStored(search, ports));
     return found.kind === 'refused'
-      ? { found: { ...found, reason: `${found.reason}. ${noLog}` } }
+      ? { found: { ...found, reason: message`${found.reason}. ${noLog}` } }
       : { found, noLog };
   }
 }

@@ -60,6 +60,8 @@ export function rangeEnd(to: ByteString): Uint8Array {
   return toBytes(to === endOfKeys ? '\0' : to);
 }
 
+export const allKeys = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) } as const;
+
 /** Follows etcd's rules: a range without an end is a single key, and the end `\0` means all keys from the start on. */
 export function isInRange(
   key: Uint8Array,

@@ -15,6 +15,7 @@ import {
   readLease,
   readLeases,
 } from '../../keyspace/leases/read-lease.js';
+import { renderForCaller } from '../../messages/caller.js';
 import { writeOutput } from '../etcdctl/printers/output.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
@@ -164,7 +165,7 @@ function show(invocation: Invocation): Promise<number> {
   const read = async (client: EtcdClient) => {
     const lease = await readLease(client.lease, id, keys ? Number.POSITIVE_INFINITY : 1, signal);
     if (lease === undefined) {
-      throw new ExpectedError(describeMissingLease(id));
+      throw new ExpectedError(renderForCaller(describeMissingLease(id)));
     }
     const count =
       lease.keyCount === undefined ? 'this user may not read its keys' : formatCount(lease.keyCount, 'key');
@@ -240,7 +241,7 @@ async function renewUntilStopped(
   for (let response: AccessResponse | undefined = first; ; ) {
     const ttlSeconds = response?.ttl ?? 1;
     if (ttlSeconds <= 0) {
-      throw new ExpectedError(describeMissingLease(id));
+      throw new ExpectedError(renderForCaller(describeMissingLease(id)));
     }
     if (response !== undefined) {
       const record = {

@@ -5,6 +5,7 @@ import { refuseMissing } from '../../actions/access/draft.js';
 import { describePermissions, permissionTypes } from '../../actions/access/rights.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { renderForCaller } from '../../messages/caller.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { fromKeyRange, prefixRange } from '../shared/key-range.js';
 import { parseCountFlag } from '../shared/numbers.js';
@@ -14,6 +15,7 @@ import {
   createActionCommand,
   describeAuthOff,
   describeLimit,
+  ifClusterFlag,
   parseName,
   runChange,
   showResult,
@@ -44,6 +46,16 @@ export const roleCommand = createActionCommand(
         placeholder: 'N',
         actions: ['list'],
         description: `read at most N roles (default ${accountsMax})`,
+      },
+      { ...ifClusterFlag, actions: ['delete', ...permissionActions] },
+      {
+        name: 'if-rights',
+        type: 'string',
+        placeholder: 'RIGHTS',
+        choices: ['none', ...permissionTypes.keys()],
+        actions: ['delete', ...permissionActions],
+        description:
+          'refuse unless the role has this permission for the range; for delete, none means no permissions and no users',
       },
     ],
     examples: {
@@ -119,7 +131,7 @@ function show(invocation: Invocation): Promise<number> {
     const accounts = new AccountReader(auth, signal);
     const role = await accounts.findRole(name);
     if (role === undefined) {
-      throw new ExpectedError(refuseMissing('role', name).reason);
+      throw new ExpectedError(renderForCaller(refuseMissing('role', name).reason));
     }
     return {
       json: () => roleJson(role),

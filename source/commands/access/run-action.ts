@@ -28,6 +28,13 @@ export interface Action {
   readonly run: (invocation: Invocation) => Promise<number>;
 }
 
+export const ifClusterFlag: FlagSpec = {
+  name: 'if-cluster',
+  type: 'string',
+  placeholder: 'ID',
+  description: 'refuse unless the cluster has this id (hexadecimal)',
+};
+
 /** Creates a command whose first operand names one of these actions. */
 export function createActionCommand(
   own: Pick<Command, 'name' | 'summary' | 'description' | 'flags' | 'examples'>,
@@ -102,7 +109,7 @@ export async function planAndRunChange(
   invocation: Invocation,
   showResponse?: (response: AccessResponse) => Promise<void>,
 ): Promise<number> {
-  const { io } = invocation;
+  const { io, flags } = invocation;
   const { commandFlags, contextName, registryRoot } = target;
   const ports = {
     client,
@@ -111,7 +118,10 @@ export async function planAndRunChange(
     registryRoots: likelyRoots(registryRoot),
   };
   const planned = await withProgress(io, (task) =>
-    prepareAccessChange({ ...ports, ...task }, change, contextName),
+    prepareAccessChange({ ...ports, ...task }, change, contextName, {
+      cluster: flags.get('if-cluster')?.toString(),
+      rights: flags.get('if-rights')?.toString(),
+    }),
   );
   const printer = await loadEtcdctlPrinter(invocation);
   const show =

@@ -4,6 +4,7 @@ import { refuseMissing } from '../../actions/access/draft.js';
 import { describePermissions, describeRights, grantsOfUser } from '../../actions/access/rights.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { renderForCaller } from '../../messages/caller.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { linesText } from '../shared/output/write.js';
@@ -13,6 +14,7 @@ import {
   createActionCommand,
   describeAuthOff,
   describeLimit,
+  ifClusterFlag,
   parseName,
   runChange,
   showResult,
@@ -56,6 +58,15 @@ export const userCommand = createActionCommand(
         actions: ['add'],
         description:
           "create a user who can log in only with a client certificate whose common name is the user's name",
+      },
+      { ...ifClusterFlag, actions: ['delete', 'grant-role', 'revoke-role'] },
+      {
+        name: 'if-rights',
+        type: 'string',
+        placeholder: 'RIGHTS',
+        choices: ['none'],
+        actions: ['delete'],
+        description: 'with none, refuse if the user has a role',
       },
     ],
     examples: {
@@ -137,7 +148,7 @@ function show(invocation: Invocation): Promise<number> {
     const accounts = new AccountReader(auth, signal);
     const user = await accounts.findUser(name);
     if (user === undefined) {
-      throw new ExpectedError(refuseMissing('user', name).reason);
+      throw new ExpectedError(renderForCaller(refuseMissing('user', name).reason));
     }
     const roles = await accounts.readRoles(user.roles);
     const details = roles.flatMap((role) => [

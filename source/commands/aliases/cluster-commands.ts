@@ -6,6 +6,8 @@ import {
 } from '../../../proto/generated/etcdserverpb.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { programVersion } from '../../base/version.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { disarmAlarm } from '../change/disarm.js';
 import { gateFlags } from '../change/run-maintenance.js';
 import { etcdutlTable } from '../etcdutl/table.js';
@@ -96,7 +98,7 @@ export const downgradeCommand: Command = {
             'The cluster version is lowered, and each member converts its storage. Newer features stop working.',
             'Save a snapshot first. Afterwards, restart the members one by one with the older etcd.',
           ],
-          undo: 'etcdscope downgrade cancel, as long as one member runs the newer etcd.',
+          undo: `${renderForCaller(onExamined('downgrade', 'cancel'))}, as long as one member runs the newer etcd.`,
           effects: [{ kind: 'involves-all-members' }],
         };
       },

@@ -64,7 +64,7 @@ export async function noteDifferences(command: string, invocation: Invocation): 
     if (directory !== false && !existsSync(join(directory, id))) {
       await write(
         stderr,
-        `note: unlike in etcdctl, ${text}. etcdscope ctl ${command} does as etcdctl does.\n`,
+        `note: unlike in etcdctl, ${text}. The drop-in does as etcdctl does: see etcdscope ctl ${command} --help\n`,
       );
       await makeDirectory(directory)
         .then(() => writeFile(join(directory, id), ''))

@@ -1,21 +1,25 @@
 /** What newcomers type first. The table is consulted only for a command line that would otherwise be refused. */
 
+import { message, type Text } from '../../messages/message.js';
+import { onExamined, withoutCluster } from '../../messages/typed-command.js';
+
 /** Either the arguments to run instead, which must never change anything, or advice to add to the error. */
-export type Guess = readonly string[] | string;
+export type Guess = readonly string[] | Text;
 
-const restoreChoices = `choose by what was lost:
-  all data, and you have a backup      etcdscope repair --from FILE
-  etcd, its quorum or the API server   etcdscope repair
-  deleted keys or Kubernetes objects   etcdscope undelete
-  a changed Kubernetes object          etcdscope kube rollback KIND/NAME
-  a change made with etcdscope         etcdscope undo
-  all data, if repair cannot help      etcdscope rescue FILE --dry-run
-  the quorum, if repair cannot help    etcdscope recover
-  the host of one member               etcdscope member replace MEMBER
-  free space in the database           etcdscope reclaim`;
+export const isAdvice = (guess: Guess): guess is Text => !Array.isArray(guess);
 
-const rollbackAdvice =
-  'etcdscope kube history KIND/NAME -n NAMESPACE lists the changes of an object, and the command that rolls it back';
+const restoreChoices = message`choose by what was lost:
+  all data, and you have a backup      ${onExamined('repair', '--from', 'FILE')}
+  etcd, its quorum or the API server   ${onExamined('repair')}
+  deleted keys or Kubernetes objects   ${onExamined('undelete')}
+  a changed Kubernetes object          ${onExamined('kube', 'rollback', 'KIND/NAME')}
+  a change made with etcdscope         ${onExamined('undo')}
+  all data, if repair cannot help      ${onExamined('rescue', 'FILE', '--dry-run')}
+  the quorum, if repair cannot help    ${onExamined('recover')}
+  the host of one member               ${onExamined('member', 'replace', 'MEMBER')}
+  free space in the database           ${onExamined('reclaim')}`;
+
+const rollbackAdvice = message`${onExamined('kube', 'history', 'KIND/NAME', '-n', 'NAMESPACE')} lists the changes of an object, and the command that rolls it back`;
 
 /**
  * `NAME` matches an unknown command, or a command without operands. `NAME WORD` matches a command with that argument,
@@ -39,7 +43,10 @@ export const guesses: ReadonlyMap<string, Guess> = new Map<string, Guess>([
   ['tail -A', ['kube', 'watch']],
   ['tail -l', ['kube', 'watch']],
   ['tail --exclude', ['kube', 'watch']],
-  ['tail --exclude-pod', 'to leave out pods, use etcdscope kube watch pods --exclude TEXT'],
+  [
+    'tail --exclude-pod',
+    message`to leave out pods, use ${onExamined('kube', 'watch', 'pods', '--exclude', 'TEXT')}`,
+  ],
   ['get -A', ['kube', 'get']],
   ['get -n', ['kube', 'get']],
   ['get -o wide', ['kube', 'get']],
@@ -52,25 +59,34 @@ export const guesses: ReadonlyMap<string, Guess> = new Map<string, Guess>([
   ['alarm', ['alarm', 'list']],
   ['restore', restoreChoices],
   ['demo', 'for a throwaway demo cluster, use etcdscope local --demo'],
-  ['backup', 'to save a backup, use etcdscope snapshot save FILE'],
-  ['report', 'to write a report, use etcdscope triage --report FILE'],
-  ['certs', 'etcdscope triage checks the certificates and shows when they expire'],
-  ['deleted', 'etcdscope undelete lists the recent deletions'],
-  ['check', 'to check the health of the cluster, use etcdscope triage'],
-  ['copy …', 'to copy keys inside one cluster, use etcdscope cp KEY NEW_KEY'],
-  ['members …', 'to add, remove or replace a member, use etcdscope member'],
-  ['history -n', 'for a Kubernetes object, use etcdscope kube history KIND/NAME -n NAMESPACE'],
-  ['diff -n', 'for a Kubernetes object, use etcdscope kube diff KIND/NAME -n NAMESPACE'],
+  ['backup', message`to save a backup, use ${onExamined('snapshot', 'save', 'FILE')}`],
+  ['report', message`to write a report, use ${onExamined('triage', '--report', 'FILE')}`],
+  ['certs', message`${onExamined('triage')} checks the certificates and shows when they expire`],
+  ['deleted', message`${onExamined('undelete')} lists the recent deletions`],
+  ['check', message`to check the health of the cluster, use ${onExamined('triage')}`],
+  ['copy …', message`to copy keys inside one cluster, use ${onExamined('cp', 'KEY', 'NEW_KEY')}`],
+  ['members …', 'to add, remove or replace a member, see etcdscope member --help'],
+  [
+    'history -n',
+    message`for a Kubernetes object, use ${onExamined('kube', 'history', 'KIND/NAME', '-n', 'NAMESPACE')}`,
+  ],
+  [
+    'diff -n',
+    message`for a Kubernetes object, use ${onExamined('kube', 'diff', 'KIND/NAME', '-n', 'NAMESPACE')}`,
+  ],
   ['undo -n', rollbackAdvice],
   ['rollback', rollbackAdvice],
   ['rollout', rollbackAdvice],
   ['revert', rollbackAdvice],
-  ['get --snapshot', 'to read a key in a snapshot, use etcdscope get KEY --file FILE'],
+  [
+    'get --snapshot',
+    message`to read a key in a snapshot, use ${withoutCluster('get', 'KEY', '--file', 'FILE')}`,
+  ],
   ['edit', 'to edit a value, open the inspector and press e in the Value pane'],
-  ['set', 'use etcdscope put KEY VALUE'],
-  ['update', 'use etcdscope put KEY VALUE'],
-  ['mk', 'use etcdscope put KEY VALUE --if-revision 0'],
-  ['rm', 'use etcdscope del KEY'],
-  ['delete', 'use etcdscope del KEY'],
-  ['rmdir', 'use etcdscope del PREFIX --prefix'],
+  ['set', message`use ${onExamined('put', 'KEY', 'VALUE')}`],
+  ['update', message`use ${onExamined('put', 'KEY', 'VALUE')}`],
+  ['mk', message`use ${onExamined('put', 'KEY', 'VALUE', '--if-revision', '0')}`],
+  ['rm', message`use ${onExamined('del', 'KEY')}`],
+  ['delete', message`use ${onExamined('del', 'KEY')}`],
+  ['rmdir', message`use ${onExamined('del', 'PREFIX', '--prefix')}`],
 ]);

@@ -2,15 +2,13 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { prepareWrite } from '../../actions/edit/prepare-write.js';
 import type { WriteRequest } from '../../actions/edit/write-plan.js';
 import { chooseByLease } from '../../actions/keys/former-leases.js';
-import { listBypassFlag } from '../../actions/keys/selection.js';
-import type { MaintenancePlan } from '../../actions/plans/plan.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';
-import { formatNumber, hexLease } from '../../base/text/quantities.js';
+import { formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { createKeysCommand } from '../../etcd/distributions/typed-command.js';
 import { UnknownPastError } from '../../keyspace/history/log/past-errors.js';
-import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { createKeysCommand } from '../../messages/typed-command.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { parseKeyOperand } from '../shared/key-range.js';
@@ -78,7 +76,7 @@ async function readKeyAt(
   if (past === undefined) {
     throw gaps.isEmpty
       ? new ExpectedError(
-          `${keyText(key)} did not exist at revision ${formatNumber(revision)}; etcdscope history shows when it did`,
+          `${keyText(key)} did not exist at revision ${formatNumber(revision)}; ${renderForCaller(createKeysCommand('history', [fromBytes(key)]))} shows when it did`,
         )
       : new UnknownPastError(key, revision, false);
   }
@@ -89,37 +87,9 @@ async function readKeyAt(
   const override = { override: '--lease 0', dropsLeases: false };
   const { leftOut } = await chooseByLease({ client, signal }, [{ ...past, key: fromBytes(key) }], override);
   if (leftOut !== undefined) {
-    throw new ExpectedError(leftOut);
+    throw new ExpectedError(renderForCaller(leftOut));
   }
   return { value: past.value, lease: past.lease };
-}
-
-/** The plan's own undo names a key of the inspector. */
-function addUndoCommand(plan: MaintenancePlan, { bypasses }: WriteRequest): MaintenancePlan {
-  const [step] = plan.steps;
-  if (step?.kind !== 'write') {
-    return plan;
-  }
-  const { wayBack } = step.effect;
-  const create = (name: string, ...flags: readonly string[]) => [
-    createKeysCommand(name, [fromBytes(step.key)], ...flags, ...listBypassFlag(bypasses)),
-  ];
-  if (wayBack === 'none') {
-    return { ...plan, undoCommands: create('del') };
-  }
-  const isFull = plan.evidence !== undefined && hasAlarm(plan.evidence, 'NOSPACE');
-  const lease = step.before?.lease ?? 0n;
-  const isLeaseless = lease === 0n && step.lease === 'keep' && step.ttlSeconds === undefined;
-  return {
-    ...plan,
-    undo: `Until rev ${formatNumber(wayBack.revision)} is compacted.${isFull ? ' It needs room: the NOSPACE alarm must be gone.' : ''}`,
-    undoCommands: create(
-      'put',
-      '--from-revision',
-      String(wayBack.revision),
-      ...(isLeaseless ? [] : ['--lease', lease === 0n ? '0' : hexLease(lease)]),
-    ),
-  };
 }
 
 async function planAndRunWrite(
@@ -133,18 +103,13 @@ async function planAndRunWrite(
   const planned = await prepareWrite(ports, request, target.contextName);
   switch (planned.kind) {
     case 'plan':
-      return confirmAndRunPlan(
-        client,
-        { ...planned, plan: addUndoCommand(planned.plan, request) },
-        target,
-        invocation,
-      );
+      return confirmAndRunPlan(client, planned, target, invocation);
     case 'refused': {
       if (planned.isNeedless) {
         return confirmAndRunPlan(client, { kind: 'needless', reason: planned.reason }, target, invocation);
       }
       const override = planned.mayBypass ? ' To change it anyway, add --bypass-kubernetes.' : '';
-      throw new ExpectedError(`${planned.reason}${override}`);
+      throw new ExpectedError(`${renderForCaller(planned.reason)}${override}`);
     }
     case 'conflict': {
       const now =

@@ -6,6 +6,8 @@ import {
 } from '../../actions/plans/load/load-size.js';
 import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { runWithPlan } from '../aliases/run-with-plan.js';
 import type { Invocation } from '../shared/command.js';
 import { parseTextFlag } from '../shared/text-flag.js';
@@ -27,7 +29,7 @@ export function runDatascale(load: LoadName, invocation: Invocation): Promise<nu
         `Writes ${formatCount(datascaleKeys[load], 'key')} of 1 kB below ${safeText(prefix)}, reads the memory of the first endpoint, then removes them.`,
         `Other clients wait longer meanwhile. Each database keeps about ${byteSize(bytes)} of history until the next compaction.`,
       ],
-      undo: 'These keys are removed, and no others. If etcdscope is killed, remove them with etcdscope del --prefix.',
+      undo: `These keys are removed, and no others. If etcdscope is killed, remove them with ${renderForCaller(onExamined('del', '--prefix', prefix))}`,
       effects: describeLoadEffects(datascaleKeys[load]),
     }),
     { ...invocation, flags },

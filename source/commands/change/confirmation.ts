@@ -2,6 +2,7 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { listDoubts, type MaintenancePlan } from '../../actions/plans/plan.js';
 import { dropPeriod } from '../../base/text/sentence.js';
+import { renderForCaller } from '../../messages/caller.js';
 import { doubtSign } from '../../triage/repair-advice.js';
 import { askLine } from '../shared/ask-line.js';
 import { type CommandIo, type Invocation, UsageError } from '../shared/command.js';
@@ -13,7 +14,7 @@ export function isConfirmedByFlags(plan: MaintenancePlan, flags: Invocation['fla
   if (given !== undefined && given !== name) {
     throw new ExpectedError(`not confirmed: --confirm is not ${name}; nothing was done`);
   }
-  const doubts = listDoubts(plan).map(({ text }) => dropPeriod(text));
+  const doubts = listDoubts(plan).map(({ text }) => dropPeriod(renderForCaller(text)));
   if (given === undefined && flags.has('yes') && doubts.length > 0) {
     throw new ExpectedError(
       `nothing was done, because --yes is not enough for this plan: ${doubts.join('; ')} (${doubtSign} above). If the plan is right, run the command without --yes, or add --confirm ${shellWord(name)}`,

@@ -2,18 +2,20 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { markName } from '../../actions/copy/copy-mark.js';
 import { describeCopyResult, describeLostLeases } from '../../actions/copy/describe-result.js';
+import { describeKeptKeys } from '../../actions/copy/kept-keys.js';
 import type { CopyDifference, CopyResult } from '../../actions/copy/key-copy.js';
 import { prepareMirror } from '../../actions/copy/mirror-plan.js';
 import { type NamedSide, prepareCopy } from '../../actions/copy/prepare-copy.js';
-import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { bytesField, type Json } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
-import type { ConnectionFlagName } from '../../etcd/connect/flags.js';
-import { connectionFlags } from '../../etcd/connect/flags.js';
+import { describeDiscontinuity } from '../../etcd/client/continuity/discontinuity.js';
+import { type ConnectionFlagName, connectionFlags } from '../../etcd/connect/flags.js';
 import { createPacedReads } from '../../keyspace/paced-reads.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
+import { setCallerFlags } from '../../messages/caller.js';
 import { type Command, type FlagSpec, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { parseKeyOperand } from '../shared/key-range.js';
@@ -145,6 +147,9 @@ async function runCopy(invocation: Invocation): Promise<number> {
     return await withClient(invocation, (sourceClient, source) =>
       withClient(toTarget, async (targetClient, target) => {
         await explainWrongPath(sourceClient, source, { key: prefix }, invocation);
+        const commandFlags = { ...target.commandFlags, unset: Object.keys(source.commandFlags.exported) };
+        // From here on, the checks and the failed writes are about the target.
+        setCallerFlags(commandFlags);
         const sides = {
           source: {
             client: sourceClient,
@@ -159,7 +164,7 @@ async function runCopy(invocation: Invocation): Promise<number> {
             name: target.contextName,
           },
         };
-        return copy(sides, source, target, operationsMax, invocation);
+        return copy(sides, source, { ...target, commandFlags }, operationsMax, invocation);
       }),
     );
   } catch (error) {
@@ -200,7 +205,6 @@ async function copy(
     ...sides,
     commands: {
       source: source.commandFlags,
-      target: target.commandFlags,
       again: repeatArguments('copy', repeatedFlags, invocation),
     },
     operationsMax,
@@ -208,13 +212,25 @@ async function copy(
     replaces: flags.has('replace'),
     registryRoots: likelyRoots(source.registryRoot),
   };
+  // A break ends the copy, with a message of its own.
+  const warnOfDoubts = (side: keyof typeof sides) =>
+    sides[side].client.onDiscontinuity((found) => {
+      if (found.kind === 'unknown') {
+        line.erase();
+        void writeHint(io, `warning: on the ${side}, ${describeDiscontinuity(found)}\n`).catch(
+          () => undefined,
+        );
+      }
+    });
+  warnOfDoubts('source');
   // Only `make-mirror` has this flag. As in etcdctl, 1 copies all keys.
   const startRevision = parseCountFlag(flags, 'rev', 0);
   if (startRevision > 1) {
+    // A mirror has no progress key, which would show that the target went back.
+    warnOfDoubts('target');
     const planned = await prepareMirror({ ...request, startRevision }, ports);
     return confirmAndRunPlan(sides.target.client, planned, target, invocation);
   }
-  const markKey = keyText(toBytes(sides.target.prefix + markName));
   const frame: RunFrame = {
     begin: async () => undefined,
     end: async ({ message, auditPath }) => {
@@ -224,7 +240,7 @@ async function copy(
       }
       await printer.print({
         json: () => resultJson(compared, auditPath),
-        text: () => resultText(compared, markKey, auditPath),
+        text: () => resultText(compared, sides.target.prefix, auditPath),
       });
       await writeHint(invocation.io, linesText(describeLostLeases(compared)));
       return compared.different === 0 ? allEqual : different;
@@ -272,18 +288,19 @@ const differenceTexts: Readonly<Record<CopyDifference['kind'], string>> = {
   'only-on-target': 'is only on the target',
 };
 
-function resultText(result: CopyResult, markKey: string, auditPath: string): string {
+function resultText(result: CopyResult, targetPrefix: ByteString, auditPath: string): string {
   const { examples, puts, deletions, sourceRevision, newestRevision } = result;
   const more = result.different - examples.length;
   const lines = [
     `${result.different === 0 ? '✔' : '✖'} ${describeCopyResult(result)}`,
     ...examples.map(({ key, kind }) => `    ${keyText(toBytes(key))} ${differenceTexts[kind]}`),
     ...(more > 0 ? [`    … ${formatCount(more, 'more key')}`] : []),
-    ...(result.different === 0
+    ...(result.kept > 0 ? [`  ${describeKeptKeys(result.kept, targetPrefix)}`] : []),
+    ...(result.different === result.kept
       ? []
       : [
           '  Another client has changed the target. To make it equal again: the same command with --replace',
-          `  If the target is in use now, delete its key ${markKey}`,
+          `  If the target is in use now, delete its key ${keyText(toBytes(targetPrefix + markName))}`,
         ]),
     ...(newestRevision > sourceRevision
       ? [

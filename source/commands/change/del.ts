@@ -1,14 +1,16 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { describeSelection, type KeySelection, selectPrefix } from '../../actions/edit/selection.js';
 import {
   type CountedDeletion,
   countDeletion,
   manyKeys,
   planDeletion,
 } from '../../actions/keys/delete-plan.js';
-import { describeSelection, type KeySelection, selectPrefix } from '../../actions/keys/selection.js';
 import { endOfKeys, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { askLine } from '../shared/ask-line.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
@@ -120,7 +122,7 @@ function deleteSelection(selection: KeySelection, invocation: Invocation): Promi
     const keepsDeleted = flags.has('prev-kv');
     if (keepsDeleted && counted.count > prevKeysMax) {
       throw new ExpectedError(
-        `--prev-kv prints ${formatNumber(prevKeysMax)} keys at most, not ${formatNumber(counted.count)}; save them with etcdscope export, then delete without it`,
+        `--prev-kv prints ${formatNumber(prevKeysMax)} keys at most, not ${formatNumber(counted.count)}; save them with ${renderForCaller(onExamined('export', 'PREFIX', 'FILE'))}, then delete without it`,
       );
     }
     const options = {

@@ -1,6 +1,8 @@
+import { selectPrefix } from '../../actions/edit/selection.js';
 import { exportKeys } from '../../actions/keys/export-keys.js';
-import { selectPrefix } from '../../actions/keys/selection.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { type Command, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
@@ -46,7 +48,7 @@ export const exportCommand: Command = {
     const [prefix = '', path = ''] = operands;
     if (path === '' || path === '-') {
       throw new UsageError(
-        'export writes a file; for standard output: etcdscope get PREFIX --prefix -w json',
+        `export writes a file; for standard output: ${renderForCaller(onExamined('get', 'PREFIX', '--prefix', '-w', 'json'))}`,
       );
     }
     const request = {

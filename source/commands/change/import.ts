@@ -53,7 +53,7 @@ export const importCommand: Command = {
 };
 
 export async function readKeyFile(operand: string, allowsEmpty: boolean, io: CommandIo): Promise<KeyFile> {
-  const tooLarge = `it is larger than ${byteSize(keyFileBytesMax)}; export smaller prefixes, or use etcdscope copy`;
+  const tooLarge = `it is larger than ${byteSize(keyFileBytesMax)}; export smaller prefixes, or see etcdscope copy --help`;
   try {
     return parseKeyFile(await readInput(operand, io, { bytes: keyFileBytesMax, tooLarge }), allowsEmpty);
   } catch (error) {

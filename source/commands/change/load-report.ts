@@ -6,6 +6,7 @@ import { type JudgedLoad, LoadMeter } from '../../actions/prepare/measure-load.j
 import type { Json } from '../../base/text/json-output.js';
 import { severitySign } from '../../base/text/severity-sign.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { renderForCaller } from '../../messages/caller.js';
 import type { Invocation } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 import { createPrinter } from '../shared/output/printer.js';
@@ -41,12 +42,14 @@ function loadText(judged: JudgedLoad, { auditPath }: RunResult): string {
   const sign = severitySign(figures.failure === undefined ? (isPassed ? 'ok' : 'warning') : 'critical');
   const lines = [
     `${sign.text} ${describeVerdict(judged)}`,
-    ...checks.map(({ result, text }) => `    ${result === 'passed' ? '✔' : '✖'} ${text}`),
+    ...checks.map(({ result, text }) => `    ${result === 'passed' ? '✔' : '✖'} ${renderForCaller(text)}`),
     '  p99 latency of each member',
     ...speeds.map((speed) => `    ${speed.name}: ${describeSpeed(speed)}`),
     '  Bottleneck',
     `    ${limit.text}`,
-    ...(limit.help.length === 0 ? [] : ['  Advice', ...limit.help.map((text) => `    ${text}`)]),
+    ...(limit.help.length === 0
+      ? []
+      : ['  Advice', ...limit.help.map((text) => `    ${renderForCaller(text)}`)]),
     `  audit log: ${auditPath}`,
   ];
   return linesText(lines);
@@ -68,7 +71,7 @@ function loadJson(
     slowestMs: round(slowestMs),
     deviationMs: round(deviationMs),
     ...(failure === undefined ? {} : { failure }),
-    checks: checks.map((check) => ({ ...check })),
+    checks: checks.map((check) => ({ ...check, text: renderForCaller(check.text) })),
     members: speeds.map(({ name, logMs, logBeforeMs, databaseMs, roundTripMs, processors, elections }) => ({
       name,
       walFsyncP99Ms: logMs && round(logMs),
@@ -78,7 +81,7 @@ function loadJson(
       processors: processors && round(processors),
       leaderChanges: elections,
     })),
-    limit: { part: limit.part, text: limit.text, help: limit.help },
+    limit: { part: limit.part, text: limit.text, help: limit.help.map(renderForCaller) },
     auditLog: auditPath,
   };
 }

@@ -18,12 +18,19 @@ export const bypassFlag: FlagSpec = {
 /** Runs the reads of an action on many keys, and shows their progress. */
 export function withKeysPorts<T>(
   client: EtcdClient,
-  { readHost, registryRoot }: ConnectionTarget,
+  { readHost, registryRoot, commandFlags }: ConnectionTarget,
   io: CommandIo,
   use: (ports: KeysPorts) => Promise<T>,
 ): Promise<T> {
   const reads = createPacedReads(client, io);
-  const ports = { client, readHost, reads, nowMs: io.now, registryRoots: likelyRoots(registryRoot) };
+  const ports = {
+    client,
+    readHost,
+    commandFlags,
+    reads,
+    nowMs: io.now,
+    registryRoots: likelyRoots(registryRoot),
+  };
   const readLog = () => readAuditLog(auditPath(io.env, userHome()));
   return withProgress(io, (task) =>
     use({ ...ports, ...task, pause: (ms) => pause(ms), readAuditLog: readLog }),

@@ -133,7 +133,7 @@ export function changeMembers(
 
 async function collectFacts(
   client: EtcdClient,
-  { contextName, readHost }: ConnectionTarget,
+  { contextName, readHost, commandFlags }: ConnectionTarget,
   { io }: Invocation,
 ): Promise<MembershipFacts> {
   const ports = {
@@ -141,6 +141,7 @@ async function collectFacts(
     signal: io.signal,
     nowMs: io.now,
     readHost,
+    commandFlags,
     pause: (ms: number) => pause(ms),
     readAuditLog: () => readAuditLog(auditPath(io.env, userHome())),
   };

@@ -2,8 +2,11 @@
 
 import { formatEdit } from '../../actions/plans/file-edit.js';
 import type { MaintenancePlan } from '../../actions/plans/plan.js';
-import { listPlanSections, type PlanSection } from '../../actions/plans/plan-sections.js';
-import type { CommandFlags } from '../../etcd/distributions/typed-command.js';
+import { listPlanSections, nameCluster, type PlanSection } from '../../actions/plans/plan-sections.js';
+import type { CommandFlags } from '../../messages/command-flags.js';
+import type { Text } from '../../messages/message.js';
+import { renderText } from '../../messages/render.js';
+import { wrapText } from '../../messages/wrap-text.js';
 import { countRows, indent } from '../shared/output/indent.js';
 import { linesText } from '../shared/output/write.js';
 
@@ -56,11 +59,16 @@ export function planText(plan: MaintenancePlan, view: PlanView): string {
 }
 
 function formatPlan(
-  { title }: MaintenancePlan,
+  plan: MaintenancePlan,
   sections: readonly PlanSection[],
-  { showsSecrets, columns }: PlanView,
+  { showsSecrets, columns, flags }: PlanView,
 ): string {
-  const wrapped = (text: string): string => indent(text, 4, columns);
+  const wrapped = (text: Text): string =>
+    typeof text === 'string' || columns === undefined
+      ? indent(renderText(text, flags), 4, columns)
+      : wrapText(text, columns - 4, flags)
+          .map(verbatim)
+          .join('\n');
   const verbatim = (text: string): string => indent(text, 4, undefined);
   const formatBody = (section: PlanSection): readonly string[] => {
     switch (section.kind) {
@@ -74,5 +82,8 @@ function formatPlan(
           : section.preview.lines.map(verbatim);
     }
   };
-  return linesText([title, ...sections.flatMap((section) => [`  ${section.label}`, ...formatBody(section)])]);
+  return linesText([
+    plan.action === 'defragment-file' ? plan.title : `${plan.title} (${nameCluster(plan)})`,
+    ...sections.flatMap((section) => [`  ${section.label}`, ...formatBody(section)]),
+  ]);
 }

@@ -4,6 +4,7 @@ import { type PlanResource, prepareRescue } from '../../actions/rescue/prepare-r
 import { refuseForeignFile } from '../../etcd/snapshots/snapshot-file.js';
 import type { Moment } from '../../keyspace/history/moment.js';
 import { findEtcdProgram } from '../../local/trial-restore.js';
+import { readCallerFlags } from '../../messages/caller.js';
 import type { Command, FlagSpec, Invocation } from '../shared/command.js';
 import { identityFlag } from '../shared/file-flag.js';
 import { createHistoryOpener } from '../shared/history/opener.js';
@@ -143,7 +144,12 @@ function chooseMoment(
       { kind: 'stopped', ...stopped },
       { ...invocation, choosesBase: true },
     );
-    const target = { openHistory, openKeyring: createKeyringOpener(invocation), registryRoot };
+    const target = {
+      openHistory,
+      openKeyring: createKeyringOpener(invocation),
+      registryRoot,
+      commandFlags: readCallerFlags(),
+    };
     try {
       return findPastMoment(wanted, new CommandPast(client, target, io), io, target);
     } finally {

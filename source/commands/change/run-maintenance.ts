@@ -3,19 +3,23 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { auditPath, machineActor, machineFiles, openAuditLog } from '../../actions/plans/audit-file.js';
 import { checkPlan } from '../../actions/plans/effects/check-plan.js';
 import { formatPatch } from '../../actions/plans/file-edit.js';
-import { adaptPlan } from '../../actions/plans/for-caller.js';
 import { joinSizes } from '../../actions/plans/join-sizes.js';
 import { canRun, failedChecks, type MaintenancePlan, type PlanResult } from '../../actions/plans/plan.js';
 import { sizeText } from '../../actions/plans/plan-sections.js';
 import { type RunEvent, type RunResult, runPlan } from '../../actions/plans/run.js';
-import { addIdentity } from '../../actions/plans/same-cluster.js';
+import { addIdentity, findDropReason, PlanDroppedError } from '../../actions/plans/same-cluster.js';
 import { nameStep } from '../../actions/plans/step-kinds.js';
 import type { StepReport } from '../../actions/plans/step-report.js';
 import { userHome } from '../../base/files/user-home.js';
 import { type Json, leaseField } from '../../base/text/json-output.js';
+import { hexId } from '../../base/text/quantities.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { type CommandFlags, commandText, pinCluster } from '../../etcd/distributions/typed-command.js';
+import { type CommandFlags, pinCluster } from '../../messages/command-flags.js';
+import { commandText } from '../../messages/command-text.js';
+import type { Text } from '../../messages/message.js';
+import { renderText } from '../../messages/render.js';
+import { renderScript, type Script } from '../../messages/script.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
 import { probeCluster } from '../../triage/collect/probe-cluster.js';
 import type { CommandIo, FlagSpec, Invocation } from '../shared/command.js';
@@ -93,7 +97,8 @@ export async function confirmAndRunPlan(
 ): Promise<number> {
   const { flags, io } = invocation;
   const printer = createPrinter(invocation);
-  const ports = createPorts(client, io, readHost);
+  const ports = { ...createPorts(client, io, readHost), commandFlags };
+  const render = (text: Text) => renderText(text, commandFlags);
   const check = (plan: MaintenancePlan) => checkPlan(plan, { ...ports, signal: io.signal });
   if (invocation.takePlan !== undefined) {
     await invocation.takePlan(
@@ -104,19 +109,21 @@ export async function confirmAndRunPlan(
   }
   if (planned.kind === 'refused') {
     throw new ExpectedError(
-      `${planned.reason}${planned.mayBypass === true ? ' To change keys anyway, add --bypass-kubernetes.' : ''}`,
+      `${render(planned.reason)}${planned.mayBypass === true ? ' To change keys anyway, add --bypass-kubernetes.' : ''}`,
     );
   }
   if (planned.kind === 'needless') {
     await printer.print({
-      json: () => ({ outcome: 'needless', message: planned.reason }),
-      notes: () => `nothing was done: ${planned.reason}\n`,
+      json: () => ({ outcome: 'needless', message: render(planned.reason) }),
+      notes: () => `nothing was done: ${render(planned.reason)}\n`,
     });
     return 0;
   }
-  const plan = adaptPlan(await check(planned.plan), commandFlags);
-  const { prose } = printer;
   const isAsked = !flags.has('yes') && !flags.has('confirm');
+  let isWaiting = isAsked && !flags.has('dry-run');
+  const dropped = dropAtBreak(client, planned.plan, () => isWaiting);
+  const plan = await check(planned.plan);
+  const { prose } = printer;
   const view = {
     flags: commandFlags,
     showsSecrets: flags.has('show-secrets'),
@@ -128,8 +135,8 @@ export async function confirmAndRunPlan(
   );
   io.screen?.showPlan(plan);
   if (!canRun(plan)) {
-    await write(prose, snippetText(plan.next));
-    const obstacles = failedChecks(plan.checks).map(({ text }) => dropPeriod(text));
+    await write(prose, snippetText(plan.next, commandFlags));
+    const obstacles = failedChecks(plan.checks).map(({ text }) => dropPeriod(render(text)));
     throw new ExpectedError(
       `nothing was done: ${obstacles.join('; ')} (✖ above); fix this first, then run the command again`,
     );
@@ -137,7 +144,7 @@ export async function confirmAndRunPlan(
   if (flags.has('dry-run')) {
     await printer.print({
       json: () => planJson(plan, commandFlags),
-      text: () => snippetText(plan.start),
+      text: () => snippetText(plan.start, commandFlags),
       notes: () => 'dry run: nothing was done\n',
     });
     return 0;
@@ -147,15 +154,14 @@ export async function confirmAndRunPlan(
   if (!isConfirmed) {
     await confirmPlan(plan, io);
   }
+  refuseIfDropped(dropped);
   await frame?.begin();
   const line = new ProgressLine(io);
-  const result = await runPlan(
-    identified,
-    ports,
-    io.signal,
+  const result = await runPlan(identified, ports, AbortSignal.any([dropped, io.signal]), (event) => {
+    isWaiting &&= event.type === 'step-checking';
     // Lost output aborts the signal, so the run stops between two steps and audits that.
-    (event) => void showProgress(event, plan, line, { prose, io }).catch(() => undefined),
-  );
+    void showProgress(event, plan, line, { prose, io, commandFlags }).catch(() => undefined);
+  });
   if (frame !== undefined && result.outcome === 'done') {
     return frame.end(result, plan);
   }
@@ -167,8 +173,8 @@ export async function confirmAndRunPlan(
     ? (await import('./previous-keys.js')).viewPreviousKeys(plan, result, invocation)
     : undefined;
   await printer.print({
-    json: () => ({ ...resultJson(result, plan), prevKvs: previous?.json() }),
-    text: () => `${resultText(result)}${isOpen ? snippetText(plan.start ?? plan.next) : ''}`,
+    json: () => ({ ...resultJson(result, plan, commandFlags), prevKvs: previous?.json() }),
+    text: () => `${resultText(result)}${isOpen ? snippetText(plan.start ?? plan.next, commandFlags) : ''}`,
     etcdctl: async (format) =>
       result.outcome === 'done'
         ? (await import('./etcdctl-result.js')).formatAsResponse(
@@ -187,10 +193,35 @@ export async function confirmAndRunPlan(
   return 0;
 }
 
+/**
+ * Returns a signal that aborts if the history breaks, unless the plan itself replaces etcd's data. The client is closed
+ * then, because a step that is stopped still finishes its batch and cleans up.
+ * @param isWaiting true until the first step of a plan with a prompt. An unknown history then drops the plan too
+ */
+function dropAtBreak(client: EtcdClient, { action }: MaintenancePlan, isWaiting: () => boolean): AbortSignal {
+  const dropped = new AbortController();
+  if (action !== 'repair' && action !== 'rescue' && action !== 'rejoin') {
+    client.onDiscontinuity((found) => {
+      if (found.kind === 'broken' || isWaiting()) {
+        dropped.abort(new PlanDroppedError(found));
+        client.close();
+      }
+    });
+  }
+  return dropped.signal;
+}
+
+function refuseIfDropped(dropped: AbortSignal): void {
+  if (dropped.aborted) {
+    throw new ExpectedError(`nothing was done: ${findDropReason(dropped)}`);
+  }
+}
+
 const isAwaited = ({ steps }: MaintenancePlan): boolean => steps.some(({ kind }) => kind === 'await-member');
 
 /** The lines are not indented, so that they can be copied as they are. */
-function snippetText(lines: readonly string[] = []): string {
+function snippetText(script: Script | undefined, flags: CommandFlags): string {
+  const lines = renderScript(script ?? [], flags);
   return lines.length === 0 ? '' : `\n${lines.join('\n')}\n\n`;
 }
 
@@ -220,7 +251,11 @@ async function showProgress(
   event: RunEvent,
   plan: MaintenancePlan,
   line: ProgressLine,
-  { prose, io }: Pick<Printer, 'prose'> & { readonly io: CommandIo },
+  {
+    prose,
+    io,
+    commandFlags,
+  }: Pick<Printer, 'prose'> & { readonly io: CommandIo; readonly commandFlags: CommandFlags },
 ): Promise<void> {
   io.screen?.showProgress(event);
   const step = `step ${event.step + 1} of ${plan.steps.length}`;
@@ -233,7 +268,7 @@ async function showProgress(
     case 'step-started':
       line.end();
       if (current?.kind === 'await-member') {
-        await write(prose, snippetText(plan.start));
+        await write(prose, snippetText(plan.start, commandFlags));
       }
       return writeHint(io, `${step}: ${current === undefined ? '' : nameStep(current)} …\n`);
     case 'step-ended':
@@ -251,29 +286,32 @@ function resultText({ outcome, message, steps, auditPath: path }: RunResult): st
 
 function planJson(plan: MaintenancePlan, flags: CommandFlags): Json {
   const { action, title, found, happens, sameAs, checks, undo, backup, start, next } = plan;
+  const render = (text: Text) => renderText(text, flags);
   return {
     action,
     title,
-    ...(found === undefined ? {} : { found }),
+    clusterId: plan.clusterId === 0n ? undefined : hexId(plan.clusterId),
+    ...(found === undefined ? {} : { found: found.map(render) }),
     salvage: plan.salvage?.json,
     noDamage: plan.noDamage,
-    happens,
+    happens: happens.map(render),
     diff: plan.edits?.flatMap(formatPatch),
     sameAs: sameAs.map((command) => commandText(command, flags)),
-    checks: checks.map(({ result, text, doubt }) => ({ result, text, doubt })),
-    undo,
+    checks: checks.map(({ result, text, doubt }) => ({ result, text: render(text), doubt })),
+    undo: render(undo),
     undoCommands: plan.undoCommands?.map((command) => commandText(command, pinCluster(flags))),
     ...(backup === undefined
       ? {}
       : { backup: { text: backup.text, command: commandText(backup.command, flags) } }),
-    ...(start === undefined ? {} : { start: start.join('\n') }),
-    ...(next === undefined ? {} : { next: next.join('\n') }),
+    ...(start === undefined ? {} : { start: renderScript(start, flags).join('\n') }),
+    ...(next === undefined ? {} : { next: renderScript(next, flags).join('\n') }),
   };
 }
 
 function resultJson(
   { outcome, message, steps, auditPath: path }: RunResult,
   { start, next, salvage, noDamage }: MaintenancePlan,
+  flags: CommandFlags,
 ): { readonly [name: string]: Json | undefined } {
   return {
     outcome,
@@ -281,8 +319,8 @@ function resultJson(
     auditLog: path,
     salvage: salvage?.json,
     noDamage,
-    ...(start === undefined ? {} : { start: start.join('\n') }),
-    ...(next === undefined || outcome !== 'done' ? {} : { next: next.join('\n') }),
+    ...(start === undefined ? {} : { start: renderScript(start, flags).join('\n') }),
+    ...(next === undefined || outcome !== 'done' ? {} : { next: renderScript(next, flags).join('\n') }),
     steps: steps.map((step) => ({
       outcome: step.outcome,
       message: step.message,

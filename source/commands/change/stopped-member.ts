@@ -105,13 +105,12 @@ async function findEtcdCluster(invocation: Invocation): Promise<MemberConnection
 
 export const createRescuePorts = (
   client: EtcdClient,
-  { readHost, commandFlags }: MemberConnection,
+  { readHost }: MemberConnection,
   { io, flags, plannedAtMs, repairEnd }: Invocation,
   { signal, onProgress }: Pick<RescuePorts, 'signal' | 'onProgress'>,
 ): RescuePorts => ({
   client,
   readHost,
-  commandFlags,
   environment: io.env,
   nowMs: io.now,
   plannedAtMs,

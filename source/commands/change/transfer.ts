@@ -1,4 +1,4 @@
-import { selectKey, selectPrefix } from '../../actions/keys/selection.js';
+import { selectKey, selectPrefix } from '../../actions/edit/selection.js';
 import { prepareTransfer, type TransferRequest } from '../../actions/keys/transfer-plan.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';

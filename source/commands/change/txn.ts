@@ -6,6 +6,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import { readTxn } from '../../etcd/txn-text/read-txn.js';
 import { RequestTextError } from '../../etcd/txn-text/text-error.js';
 import { isSecretKey } from '../../kubernetes/codec/registry-key.js';
+import { renderForCaller } from '../../messages/caller.js';
 import { confirmAndRunDraft } from '../aliases/run-with-plan.js';
 import { loadPrinter } from '../etcdctl/printers/load-printer.js';
 import { writeOutput } from '../etcdctl/printers/output.js';
@@ -64,7 +65,7 @@ export const txnCommand: Command = {
         );
         if ('reason' in draft) {
           throw new ExpectedError(
-            `${draft.reason}${draft.mayBypass ? ' To change keys anyway, add --bypass-kubernetes.' : ''}`,
+            `${renderForCaller(draft.reason)}${draft.mayBypass ? ' To change keys anyway, add --bypass-kubernetes.' : ''}`,
           );
         }
         await confirmAndRunDraft(client, target, draft, invocation);

@@ -1,8 +1,9 @@
 import { shellWord } from '../../../node-core/shared/shell-word.js';
+import { selectKey } from '../../actions/edit/selection.js';
 import { recallDeletion } from '../../actions/keys/delete-plan.js';
-import { listLoggedChanges } from '../../actions/keys/earlier-runs.js';
+import { type LoggedIdentity, listLoggedChanges } from '../../actions/keys/earlier-runs.js';
 import { recallImport } from '../../actions/keys/import-plan.js';
-import { selectKey } from '../../actions/keys/selection.js';
+import { recallPut } from '../../actions/keys/recall-put.js';
 import { recallTransfer } from '../../actions/keys/transfer-plan.js';
 import { type PlannedChange, prepareUndo } from '../../actions/keys/undo-plan.js';
 import { auditPath, readAuditLog } from '../../actions/plans/audit-file.js';
@@ -12,7 +13,9 @@ import { addSudo } from '../../base/sudo/add-sudo.js';
 import type { Json } from '../../base/text/json-output.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { pinCluster } from '../../etcd/distributions/typed-command.js';
+import { pinCluster } from '../../messages/command-flags.js';
+import { message } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { identityFlag } from '../shared/file-flag.js';
@@ -29,7 +32,7 @@ import { parseTransfer } from './transfer.js';
 
 export const undoCommand: Command = {
   name: 'undo',
-  summary: 'list your last changes, or undo a del, cp, mv or import',
+  summary: 'list your last changes, or undo a put, del, cp, mv or import',
   description:
     'The plan of each change prints its undo command. Keys that have changed since then are left as they are.',
   operands: '[REVISION COMMAND ARGUMENT...]',
@@ -117,18 +120,25 @@ async function listChanges(
       ? 'No changes to this cluster were found'
       : 'These are the last changes to this cluster';
   await printer.hint(
-    `${found} in ${safeText(path)}.\nFor changes without an undo command, see etcdscope history and etcdscope undelete.\n`,
+    message`${found} in ${safeText(path)}.\nFor changes without an undo command, see ${onExamined('history', 'KEY')} and ${onExamined('undelete')}\n`,
   );
   return 0;
 }
 
-async function recallChange(name: string, revision: number, invocation: Invocation): Promise<PlannedChange> {
+async function recallChange(
+  name: string,
+  revision: number,
+  invocation: Invocation,
+): Promise<PlannedChange<LoggedIdentity>> {
   const { operands, flags, io } = invocation;
   const [first = ''] = operands;
   if (name === 'del' && operands.length > 0) {
     const selection =
       parseSelection(invocation) ?? selectKey(fromBytes(parseKeyOperand(first, flags.has('hex'))));
-    return recallDeletion(selection, revision);
+    return { ...recallDeletion(selection, revision), isSingle: selection.kind === 'key' };
+  }
+  if (name === 'put' && operands.length === 1 && !flags.has('from-key') && !flags.has('prefix')) {
+    return recallPut(fromBytes(parseKeyOperand(first, flags.has('hex'))), revision);
   }
   if ((name === 'cp' || name === 'mv') && operands.length === 2 && !flags.has('from-key')) {
     return recallTransfer(parseTransfer(name === 'cp' ? 'copy' : 'move', invocation), revision);
@@ -137,6 +147,6 @@ async function recallChange(name: string, revision: number, invocation: Invocati
     return recallImport(await readKeyFile(first, true, io), first);
   }
   throw new UsageError(
-    'after REVISION, write del KEY [RANGE_END], cp KEY NEW_KEY, mv KEY NEW_KEY or import FILE',
+    'after REVISION, write put KEY, del KEY [RANGE_END], cp KEY NEW_KEY, mv KEY NEW_KEY or import FILE',
   );
 }

@@ -4,8 +4,10 @@ import { formatList } from '../../base/text/format-list.js';
 import { formatCount } from '../../base/text/quantities.js';
 import { refuseSqlStore } from '../../etcd/client/capabilities.js';
 import { ConnectionError } from '../../etcd/connect/connection-error.js';
-import type { CommandFlags } from '../../etcd/distributions/typed-command.js';
 import { openHost } from '../../host/host-files.js';
+import { renderForCaller } from '../../messages/caller.js';
+import type { CommandFlags } from '../../messages/command-flags.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { probeCluster } from '../../triage/collect/probe-cluster.js';
 import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';
 import { ignoreWarnings, joinUnknown } from '../../triage/finding.js';
@@ -28,7 +30,7 @@ export async function runCheckUpgrade(invocation: Invocation): Promise<number> {
   const target = parseTarget(operands[1] ?? '');
   if (target === undefined) {
     throw new UsageError(
-      `name the new version, as in etcdscope check upgrade 3.6; it knows ${formatList(targetVersions)}`,
+      `name the new version, as in ${renderForCaller(onExamined('check', 'upgrade', '3.6'))}; it knows ${formatList(targetVersions)}`,
     );
   }
   const [dataDirectory, walDirectory] = (['data-dir', 'wal-dir'] as const).map((name) => {

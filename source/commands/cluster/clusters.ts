@@ -11,7 +11,6 @@ import { type ConnectionFlagName, type Environment, findSetting } from '../../et
 import type { ConnectOptions, UserCredentials } from '../../etcd/connect/options.js';
 import { parseConnection } from '../../etcd/connect/parse-connection.js';
 import { ofCluster, type Resolved, resolveConnection } from '../../etcd/connect/resolve-connection.js';
-import type { CommandFlags } from '../../etcd/distributions/typed-command.js';
 import { openHost } from '../../host/host-files.js';
 import type { Clusters, OpenedCluster } from '../../inspector/contexts/effects/clusters.js';
 import {
@@ -23,6 +22,7 @@ import {
 import type { OpenHistory } from '../../keyspace/history/log/open-history.js';
 import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
+import type { CommandFlags } from '../../messages/command-flags.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
 import { clusterName } from '../shared/cluster-name.js';
 import type { CommandIo, FlagValues } from '../shared/command.js';
@@ -193,19 +193,20 @@ function hostChoice(
 
 /** Connects, logs in and reads once. Closes the client if that fails. */
 async function openCluster(
-  { options, commandFlags, ...target }: Target,
+  { options, ...target }: Target,
   login: UserCredentials | undefined,
   signal: AbortSignal,
 ): Promise<OpenedCluster> {
   signal.throwIfAborted();
-  const client = await openClient(login ? withUser(options, login) : options);
+  const commandFlags = login ? replaceUser(target.commandFlags, login.name) : target.commandFlags;
+  const client = await openClient({ ...(login ? withUser(options, login) : options), commandFlags });
   try {
     await probeCluster(client, signal);
     return {
       client,
       ...target,
       user: login ?? options.user,
-      commandFlags: login ? replaceUser(commandFlags, login.name) : commandFlags,
+      commandFlags,
     };
   } catch (error) {
     client.close();

@@ -3,6 +3,8 @@ import type { Member } from '../../../proto/generated/etcdserverpb.js';
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { describeNoMembers } from '../../triage/etcd/sql-store/store.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
@@ -27,7 +29,7 @@ async function showMembers(client: EtcdClient, { flags, io }: Invocation): Promi
     throw new ExpectedError(
       capabilities.hasRaft
         ? `${capabilities.name} responds, which does not list the members: name their own URLs with --endpoints`
-        : `${describeNoMembers(capabilities)}: etcdscope status shows its size and revision`,
+        : `${describeNoMembers(capabilities)}: ${renderForCaller(onExamined('status'))} shows its size and revision`,
     );
   }
   const { header, members } = await client.cluster.memberList({ linearizable: false }, { signal: io.signal });

@@ -5,7 +5,9 @@ import { formatList } from '../../base/text/format-list.js';
 import { duration, formatCount } from '../../base/text/quantities.js';
 import { rowText } from '../../base/text/rows.js';
 import { severitySign } from '../../base/text/severity-sign.js';
-import { type CommandFlags, commandText, etcdscopeCommand } from '../../etcd/distributions/typed-command.js';
+import type { CommandFlags } from '../../messages/command-flags.js';
+import { commandText } from '../../messages/command-text.js';
+import { onExamined } from '../../messages/typed-command.js';
 import type { Diagnosis } from '../../triage/chain/diagnosis.js';
 import { describeUnchecked, formatChain } from '../../triage/chain/format-chain.js';
 import { isKubernetesLink } from '../../triage/chain/links.js';
@@ -165,7 +167,7 @@ function listWork({ diagnosis, work, commandFlags }: DiagnosisView, columns = In
   if (work?.etcd === undefined || !work.podTally?.notReady) {
     return [margin + summary];
   }
-  const command = commandText(etcdscopeCommand('tail', 'pods'), commandFlags);
+  const command = commandText(onExamined('tail', 'pods'), commandFlags);
   const line = `${margin}${summary}: ${command}`;
   return cellWidth(line) <= columns ? [line] : [`${margin}${summary}:`, margin + margin + command];
 }

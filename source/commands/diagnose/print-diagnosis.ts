@@ -54,6 +54,6 @@ export async function askRepair(examined: Examined, io: CommandIo): Promise<Repa
   if (!needsRepairAdvice(examined)) {
     return undefined;
   }
-  const { findRepairAdvice } = await import('../../actions/repair/advice.js');
-  return findRepairAdvice(examined, { host: openHost(io.env), environment: io.env }, io.now());
+  const { adviseCaller } = await import('../../actions/repair/advice.js');
+  return adviseCaller(examined, { host: openHost(io.env), environment: io.env }, io.now());
 }

@@ -1,7 +1,8 @@
 import type { KeyCounts } from '../../actions/recovery/different-data.js';
-import { describeRecovery, recoveryLines } from '../../actions/recovery/guide.js';
-import type { RecoveryGuide } from '../../actions/recovery/outline.js';
+import { describeRecovery } from '../../actions/recovery/guide.js';
+import { type RenderedGuide, recoveryLines, renderGuide } from '../../actions/recovery/render-guide.js';
 import { describeUploadedBackup } from '../../actions/rescue/uploaded-backup.js';
+import { allKeys } from '../../base/bytes/byte-string.js';
 import type { Json } from '../../base/text/json-output.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { refuseSqlStore } from '../../etcd/client/capabilities.js';
@@ -15,6 +16,8 @@ import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findHostEtcd, sharesUrl } from '../../triage/etcd/host.js';
 import { findRespondingMembers } from '../../triage/etcd/responding-members.js';
 import { findDataGroups } from '../../triage/etcd/rules/data.js';
+import { describeDirectory } from '../../triage/etcd/start-doubt.js';
+import { LocalEvidence } from '../../triage/host-probes/backups/local-evidence.js';
 import { probePort } from '../../triage/host-probes/peers/peer-port.js';
 import { readKubernetesHost } from '../../triage/kubernetes/host/read-host.js';
 import type { RepairAdvice } from '../../triage/repair-advice.js';
@@ -26,6 +29,7 @@ import { linesText } from '../shared/output/write.js';
 import { checkData, dataFlag } from './check-data.js';
 import { type Examination, examineCluster } from './examine.js';
 import { askRepair } from './print-diagnosis.js';
+import { trySalvage } from './try-salvage.js';
 
 export const recoverCommand: Command = {
   name: 'recover',
@@ -55,7 +59,7 @@ export const recoverCommand: Command = {
 };
 
 /** Endpoints or a context may name only dead members, or another cluster. This host's files are then asked, too. */
-async function chooseGuide(invocation: Invocation): Promise<RecoveryGuide> {
+async function chooseGuide(invocation: Invocation): Promise<RenderedGuide> {
   const { guide, evidence } = await buildGuide(invocation);
   const { host, members } = evidence;
   const isListed = findHostEtcd(evidence) !== undefined;
@@ -96,7 +100,7 @@ async function chooseGuide(invocation: Invocation): Promise<RecoveryGuide> {
       );
 }
 
-const addNote = (guide: RecoveryGuide, note: string): RecoveryGuide => ({
+const addNote = (guide: RenderedGuide, note: string): RenderedGuide => ({
   ...guide,
   first: [note, ...guide.first],
 });
@@ -124,11 +128,19 @@ function buildGuide(invocation: ConnectionRequest) {
     const evidence = examined.observations.etcd;
     refuseSqlStore(evidence.sqlStore, 'recover');
     const dataCheck = flags.has('data') ? await checkData(client, evidence, flags.has('yes'), io) : undefined;
-    const compared = { ...(await addPeerPorts(evidence, responseTimeoutMs(client))), dataCheck };
+    const local = new LocalEvidence({ environment: io.env, endpoints: client.endpoints });
+    const backupsToRestore = evidence.backupsToRestore ?? (await local.listBackupsToRestore(evidence));
+    const salvageTrial = await trySalvage({ ...evidence, backupsToRestore }, io);
+    const compared = {
+      ...(await addPeerPorts(evidence, responseTimeoutMs(client))),
+      dataCheck,
+      backupsToRestore,
+      salvageTrial,
+    };
     const keyCounts = await countDifferingKeys(client, compared, io.signal);
     const advice =
       (await askAboutEdit(evidence, { client, target, invocation })) ?? (await askRepair(examined, io));
-    const guide = describeRecovery(compared, commandFlags, advice, keyCounts);
+    const guide = describeRecovery(compared, advice, keyCounts);
     const etcd = findHostEtcd(evidence);
     const uploaded =
       etcd === undefined || guide.quorum === 'held'
@@ -137,7 +149,16 @@ function buildGuide(invocation: ConnectionRequest) {
             { etcd, peerUrls: etcd.peerUrls },
             { environment: io.env, nowMs: io.now },
           );
-    return { evidence, guide: { ...guide, first: [...guide.first, ...uploaded] } };
+    const earlier = (guide.quorum === 'held' ? await local.listDataBeforeAcceptance(evidence) : [])
+      .filter(({ path }) => !evidence.seenBefore?.olderData.some((each) => each.path === path))
+      .map(
+        (data) =>
+          `Data from before a cluster was accepted here is in ${describeDirectory(data, evidence.probedAtMs)}.`,
+      );
+    return {
+      evidence,
+      guide: renderGuide({ ...guide, first: [...guide.first, ...uploaded, ...earlier] }, commandFlags),
+    };
   });
 }
 
@@ -176,7 +197,7 @@ async function countDifferingKeys(
   evidence: ClusterEvidence,
   signal: AbortSignal,
 ): Promise<KeyCounts> {
-  const request = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0), countOnly: true, serializable: true };
+  const request = { ...allKeys, countOnly: true, serializable: true };
   const members = findDataGroups(evidence).length === 0 ? [] : findRespondingMembers(evidence);
   const counts = new Map<bigint, number>();
   for (const { member, status } of members) {
@@ -206,7 +227,7 @@ async function addPeerPorts(evidence: ClusterEvidence, timeoutMs: number): Promi
   return { ...evidence, members: await Promise.all(members) };
 }
 
-const guideJson = ({ members, best, quorum, title, first, ways }: RecoveryGuide): Json => ({
+const guideJson = ({ members, best, quorum, title, first, ways }: RenderedGuide): Json => ({
   members,
   best: best ?? null,
   quorum,

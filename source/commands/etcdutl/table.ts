@@ -54,7 +54,7 @@ const restoreFlags: readonly Flag[] = [
 ];
 
 export const migrateRefusal =
-  "migrate is not supported: run etcd's own etcdutl migrate, or downgrade the running cluster with etcdscope downgrade";
+  "migrate is not supported: run etcd's own etcdutl migrate, or downgrade the running cluster (see etcdscope downgrade --help)";
 
 export const etcdutlTable: CommandTable = {
   name: 'etcdutl',

@@ -10,6 +10,7 @@ import type { ObjectRange, ObjectSource } from '../../kubernetes/objects/object-
 import { readCatalog } from '../../kubernetes/objects/read-catalog.js';
 import { helmRevisions } from '../../kubernetes/objects/tables/helm.js';
 import { networkPluginCatalog } from '../../kubernetes/objects/tables/network-plugins.js';
+import { describeKubectlTarget } from '../../messages/kubectl.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 import { writeHint } from '../shared/output/hint.js';
@@ -63,7 +64,7 @@ export async function runGet(invocation: Invocation, operands: readonly string[]
         const command = formatRollback(range, source.revision, addKubeFlags(target.commandFlags, invocation));
         await writeHint(
           invocation.io,
-          `kubectl refuses this old resourceVersion. To roll back, run:\n  ${command}\n`,
+          `kubectl refuses this old resourceVersion.\n${describeKubectlTarget(target.commandFlags)}\nTo roll back, run:\n  ${command}\n`,
         );
       }
       return code;

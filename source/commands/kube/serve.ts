@@ -4,7 +4,9 @@ import path from 'node:path';
 import { readBoundedFileSync, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { describeDiscontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import { writeCallerFile } from '../../etcd/files/caller-file.js';
+import { writableAdvice } from '../../etcd/files/temporary-directory.js';
 import type { GapTally } from '../../keyspace/history/log/gap-tally.js';
 import { readGaps } from '../../keyspace/history/log/read-gaps.js';
 import { describeValue } from '../../kubernetes/codec/describe.js';
@@ -55,9 +57,13 @@ export async function runServe(invocation: Invocation, operands: readonly string
       port,
     );
     const file = typeof wanted === 'string' ? path.resolve(wanted) : temporaryFile(api.url);
+    const stopListening = source.onDiscontinuity((found) => {
+      io.stderr.write(`${describeDiscontinuity(found)}; clients are told to list again\n`);
+    });
     let isWritten = false;
     try {
-      const isReadable = await writeCallerFile(file, 'replace', [api.kubeconfig], findSudo(io.env));
+      const options = typeof wanted === 'string' ? {} : { advice: writableAdvice };
+      const isReadable = await writeCallerFile(file, 'replace', [api.kubeconfig], findSudo(io.env), options);
       isWritten = true;
       await write(io.stdout, `export KUBECONFIG=${file}\n`);
       await write(io.stderr, isReadable ? '' : rootOnlyNotice);
@@ -78,6 +84,7 @@ export async function runServe(invocation: Invocation, operands: readonly string
         io.signal.addEventListener('abort', () => resolve(), { once: true });
       });
     } finally {
+      stopListening();
       await api.close();
       if (isWritten) {
         await rm(file, { force: true });

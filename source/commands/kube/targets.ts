@@ -4,6 +4,8 @@ import type { KindCatalog } from '../../kubernetes/objects/catalog.js';
 import { type ObjectKind, qualifiedPlural } from '../../kubernetes/objects/kind.js';
 import type { ObjectRange } from '../../kubernetes/objects/object-source.js';
 import { networkPluginCatalog } from '../../kubernetes/objects/tables/network-plugins.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { UsageError } from '../shared/command.js';
 
 /**
@@ -95,7 +97,7 @@ function explainUnknownKind(word: string, catalog: Kinds): string {
     return `etcdscope cannot convert objects to ${typed}; ask for ${safeText(qualifiedPlural(kind))}, which it shows in ${safeText(kind.version)}`;
   }
   return catalog.gap === undefined
-    ? `this cluster has no resource type ${typed}; "etcdscope kube get crd" lists those that were added to it`
+    ? `this cluster has no resource type ${typed}; "${renderForCaller(onExamined('kube', 'get', 'crd'))}" lists those that were added to it`
     : `the resource type ${typed} is unknown, but ${safeText(catalog.gap)}`;
 }
 

@@ -1,11 +1,10 @@
+import { sleep } from '../../base/sleep.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
-import type {
-  ObjectChange,
-  ObjectRange,
-  ObjectSource,
-  ObjectWatchMessage,
-} from '../../kubernetes/objects/object-source.js';
+import { placeOf } from '../../kubernetes/objects/etcd-objects.js';
+import { describeHistoryGap } from '../../kubernetes/objects/history-gap.js';
+import { Informer } from '../../kubernetes/objects/informer.js';
+import type { ObjectChange, ObjectRange, ObjectSource } from '../../kubernetes/objects/object-source.js';
 import type { Invocation } from '../shared/command.js';
 import { queueMessages } from '../shared/message-queue.js';
 import { writeHint } from '../shared/output/hint.js';
@@ -21,6 +20,12 @@ import {
   readPages,
 } from './read-objects.js';
 
+/** Lists, changes and notices wait in one queue, so that a slow reader gets them in order. */
+interface Output {
+  readonly changes?: number;
+  print(): Promise<void>;
+}
+
 /** `kube get -w`: the objects, then each object again when it changes, until the operator stops it. */
 export async function watchObjects(
   { io }: Invocation,
@@ -30,31 +35,43 @@ export async function watchObjects(
 ): Promise<number> {
   const printer = createPrinter(request.print, 'stream', false);
   const reading = planReading(request, range.kind, printer);
-  while (!io.signal.aborted) {
-    const revision = await printAll(source, range, reading, printer, io);
-    for await (const { message } of receiveMessages(source, range, revision, io.signal)) {
-      if (message.kind === 'lost') {
-        await writeHint(io, 'changes were compacted before they could be read: all objects follow again\n');
-        break;
-      }
-      if (message.kind === 'refused') {
-        throw message.error;
-      }
-      if (message.kind === 'interrupted') {
-        await writeHint(io, `interrupted: ${safeText(message.error.message)} Retrying …\n`);
-      }
-      if (message.kind === 'changes') {
-        const unchecked = new UnreadableTally();
-        const changed = message.changes.flatMap((change) =>
-          readChange(change, range, reading, request.isOnlyUnhealthy, unchecked),
-        );
-        await write(
-          io.stdout,
-          printer.print(await dropExceptions(source, changed, reading.selectors, io.signal)),
-        );
-        await writeHint(io, uncheckedText(unchecked));
-      }
-    }
+  const printChanges = async (changes: readonly ObjectChange[]): Promise<void> => {
+    const unchecked = new UnreadableTally();
+    const changed = changes.flatMap((change) =>
+      readChange(change, range, reading, request.isOnlyUnhealthy, unchecked),
+    );
+    await write(
+      io.stdout,
+      printer.print(await dropExceptions(source, changed, reading.selectors, io.signal)),
+    );
+    await write(io.stderr, changes.map((change) => describeBareDeletion(change, source, range)).join(''));
+    await writeHint(io, uncheckedText(unchecked));
+  };
+  const follow = (enqueue: (output: Output) => void): (() => void) => {
+    const ending = new AbortController();
+    const hint = (text: string): void => enqueue({ print: () => writeHint(io, `${text}\n`) });
+    new Informer({
+      sleep,
+      ...{ source, ranges: [range], nowMs: io.now, signal: AbortSignal.any([io.signal, ending.signal]) },
+      list: (signal) =>
+        new Promise((resolve, reject) =>
+          enqueue({
+            print: () => printAll(source, range, reading, printer, { ...io, signal }).then(resolve, reject),
+          }),
+        ),
+      onUpdate: (update) =>
+        update.kind === 'changes' &&
+        enqueue({ changes: update.changes.length, print: () => printChanges(update.changes) }),
+      onGap: (gap) => hint(`${describeHistoryGap(gap)}; all objects follow again`),
+      onState: (state) =>
+        state.kind === 'cut' && hint(`interrupted: ${safeText(state.error.message)} Retrying …`),
+    })
+      .run()
+      .catch((error: unknown) => enqueue({ print: () => Promise.reject(error) }));
+    return () => ending.abort();
+  };
+  for await (const { message } of queueMessages<Output>(follow, ({ changes = 0 }) => changes, io.signal)) {
+    await message.print();
   }
   return 0;
 }
@@ -99,13 +116,12 @@ function readChange(
   return fitting === undefined ? [] : showsLeaving ? states.slice(0, 1) : [fitting];
 }
 
-const receiveMessages = (source: ObjectSource, range: ObjectRange, revision: number, signal: AbortSignal) =>
-  queueMessages<ObjectWatchMessage>(
-    (listener) => {
-      const ending = new AbortController();
-      source.watch(range, revision, listener, ending.signal);
-      return () => ending.abort();
-    },
-    (message) => (message.kind === 'changes' ? message.changes.length : 0),
-    signal,
-  );
+/** A deletion has no row if its previous value is compacted. Empty for any other change. */
+function describeBareDeletion(change: ObjectChange, { root }: ObjectSource, { kind }: ObjectRange): string {
+  if (change.kind !== 'deleted' || change.previous !== undefined) {
+    return '';
+  }
+  const { namespace, name } = placeOf(change.key, root, kind);
+  const object = safeText(`${kind.singular} ${namespace === '' ? '' : `${namespace}/`}${name}`);
+  return `${object} was deleted; etcd no longer has its last state\n`;
+}

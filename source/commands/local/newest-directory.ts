@@ -3,6 +3,8 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { isS3Url } from '../../etcd/s3/location.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { withoutCluster } from '../../messages/typed-command.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { rightAligned } from '../shared/output/table.js';
@@ -11,7 +13,7 @@ import { rightAligned } from '../shared/output/table.js';
 export async function showNewest({ operands, flags, io }: Invocation): Promise<number> {
   if (operands.some(isS3Url)) {
     throw new UsageError(
-      'open takes one backup, or several data directories; etcdscope snapshot list compares backups',
+      `open takes one backup, or several data directories; ${renderForCaller(withoutCluster('snapshot', 'list', 'DIR'))} compares backups`,
     );
   }
   const { compareAge, surveyDirectory } = await import('../../../node-core/offline/open/survey.js');

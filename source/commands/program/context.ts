@@ -16,6 +16,8 @@ import {
 } from '../../etcd/connect/contexts/saved-context.js';
 import { connectionFlags, findSetting, type Setting } from '../../etcd/connect/flags.js';
 import { hasGivenEndpoints, parseBoolean, parseConnection } from '../../etcd/connect/parse-connection.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { withoutCluster } from '../../messages/typed-command.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
@@ -106,7 +108,9 @@ async function showContext(
 ): Promise<number> {
   const shown = name ?? saved.current;
   if (shown === undefined) {
-    throw new UsageError('no context is in use, so a name is needed: etcdscope context show NAME');
+    throw new UsageError(
+      `no context is in use, so a name is needed: ${renderForCaller(withoutCluster('context', 'show', 'NAME'))}`,
+    );
   }
   const fields = contextFields(findContext(saved, shown));
   await createPrinter(invocation).print({

@@ -4,6 +4,8 @@ import { formatCount } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import { DamageFinder } from '../../kubernetes/codec/damage.js';
 import { type ProbeOptions, RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { onExamined } from '../../messages/typed-command.js';
 
 /** Number of damaged keys to name. `etcdscope damaged` lists all. */
 const damagedNamed = 5;
@@ -52,7 +54,7 @@ export class DamageTally {
       return '';
     }
     const named = this.#named.map(({ key, damage }) => `  ${keyText(toBytes(key))}: ${safeText(damage)}\n`);
-    const head = `${formatCount(this.#count, 'damaged value')} that an API server cannot read; etcdscope damaged shows how to repair them:\n`;
+    const head = `${formatCount(this.#count, 'damaged value')} that an API server cannot read; ${renderForCaller(onExamined('damaged'))} shows how to repair them:\n`;
     return head + named.join('');
   }
 }

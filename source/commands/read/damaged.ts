@@ -5,7 +5,6 @@ import { bytesField } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { commandText, etcdscopeCommand } from '../../etcd/distributions/typed-command.js';
 import { BeyondReachError, UnknownPastError } from '../../keyspace/history/log/past-errors.js';
 import { createPacedReads } from '../../keyspace/paced-reads.js';
 import {
@@ -22,6 +21,9 @@ import {
 import { DamageFinder } from '../../kubernetes/codec/damage.js';
 import { findFailure } from '../../kubernetes/codec/decryption-record.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
+import { commandText } from '../../messages/command-text.js';
+import { describeKubectlTarget } from '../../messages/kubectl.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { nextText } from '../../triage/finding.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
@@ -215,7 +217,7 @@ function matchText(
   const isTyped = name === Buffer.from(key).toString();
   const operand = isTyped ? [name] : [Buffer.from(key).toString('hex'), '--hex'];
   const formatCommand = (...words: readonly string[]): string =>
-    commandText(etcdscopeCommand(...words, '--bypass-kubernetes'), commandFlags);
+    commandText(onExamined(...words, '--bypass-kubernetes'), commandFlags);
   const repair =
     sound === undefined
       ? `no intact earlier revision was found: restore the key from a backup, or delete it so that it is created again: ${formatCommand('del', ...operand)}`
@@ -224,6 +226,9 @@ function matchText(
     remedy === undefined
       ? repair
       : [
+          ...(remedy.commands?.some(({ needsKubeconfig }) => needsKubeconfig)
+            ? [describeKubectlTarget(commandFlags)]
+            : []),
           nextText({ next: remedy.next }, commandFlags),
           ...remedy.commands.map((command) => commandText(command, commandFlags)),
         ].join('\n    ');

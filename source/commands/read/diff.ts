@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
-import { shellWord } from '../../../node-core/shared/shell-word.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';
 import { explainError } from '../../base/errors/explain-error.js';
@@ -19,6 +18,10 @@ import {
 import { detectNature } from '../../keyspace/values/document.js';
 import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { describeStorage } from '../../kubernetes/codec/describe-storage.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { message } from '../../messages/message.js';
+import { renderText } from '../../messages/render.js';
+import { createKeysCommand, onExamined } from '../../messages/typed-command.js';
 import { type Command, type CommandIo, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionRequest, type ConnectionTarget, withClient } from '../shared/connection.js';
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
@@ -120,12 +123,12 @@ async function runDiff(invocation: Invocation): Promise<number> {
   const areApart = sources.length > 1;
   if (isPrefix && !areApart && sides.from === undefined) {
     throw new UsageError(
-      '--prefix needs --from REVISION; etcdscope status -w json shows the current revision',
+      `--prefix needs --from REVISION; ${renderForCaller(onExamined('status', '-w', 'json'))} shows the current revision`,
     );
   }
   if (!isPrefix && key.length === 0) {
     throw new UsageError(
-      'etcd has no empty key; to compare all keys: etcdscope diff --prefix "" --from REVISION',
+      `etcd has no empty key; to compare all keys: ${renderForCaller(onExamined('diff', '--prefix', '', '--from', 'REVISION'))}`,
     );
   }
   if (!isPrefix && flags.has('limit')) {
@@ -178,7 +181,7 @@ async function findMeantSnapshot(key: Uint8Array, invocation: Invocation): Promi
 async function diffWithCluster(file: string, invocation: Invocation): Promise<number> {
   await writeHint(
     invocation.io,
-    `running etcdscope diff --prefix '' --file ${safeText(shellWord(file))} --live\n`,
+    message`running ${onExamined('diff', '--prefix', '', '--file', file, '--live')}\n`,
   );
   const flags = new Map(invocation.flags).set('prefix', true).set('live', true).set(fileFlag.name, file);
   return runDiff({ ...invocation, operands: [''], flags, repeated: new Map([[fileFlag.name, [file]]]) });
@@ -305,7 +308,7 @@ const isSecret = (key: Uint8Array, kv: KeyValue | undefined): boolean =>
   kv !== undefined && detectNature(fromBytes(key), kv.value).isSecret;
 
 async function readAt(
-  { client, source }: DiffSide,
+  { client, source, past }: DiffSide,
   key: Uint8Array,
   revision: number,
   signal: AbortSignal,
@@ -318,7 +321,7 @@ async function readAt(
       throw error;
     }
     throw new ExpectedError(
-      `revision ${formatNumber(revision)} of ${keyText(key)} is compacted; etcdscope history shows which revisions are left. ${error.reason}`,
+      `revision ${formatNumber(revision)} of ${keyText(key)} is compacted; ${renderText(createKeysCommand('history', [fromBytes(key)]), past.commandFlags)} shows which revisions are left. ${error.reason}`,
     );
   }
 }
@@ -329,7 +332,7 @@ function revisionBefore({ kv, revision }: KeyAt, key: Uint8Array): number {
     return kv.modRevision - 1;
   }
   throw new ExpectedError(
-    `${keyText(key)} does not exist at revision ${formatNumber(revision)}; choose --from and --to from etcdscope history${suggestHex(key)}`,
+    `${keyText(key)} does not exist at revision ${formatNumber(revision)}; choose --from and --to from ${renderForCaller(createKeysCommand('history', [fromBytes(key)]))}${suggestHex(key)}`,
   );
 }
 

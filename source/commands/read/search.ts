@@ -14,6 +14,8 @@ import {
 } from '../../keyspace/search/describe-search.js';
 import { KeySearch, type SearchOptions, type SearchReport } from '../../keyspace/search/key-search.js';
 import { keyMatcher, type MatchMode } from '../../keyspace/search/matcher.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { onExamined } from '../../messages/typed-command.js';
 import {
   type Command,
   type CommandIo,
@@ -210,7 +212,9 @@ class SearchOutput {
     if (this.#options.value !== undefined) {
       lines.push('Values were searched in the form that is stored; encrypted ones after decryption.');
     } else if (matchCount === 0) {
-      lines.push("Only the names of keys were searched. To search values: etcdscope search '' --value TEXT");
+      lines.push(
+        `Only the names of keys were searched. To search values: ${renderForCaller(onExamined('search', '', '--value', 'TEXT'))}`,
+      );
     }
     if (report.unreadable !== undefined) {
       lines.push(`More may match, because ${safeText(report.unreadable.text)}`);

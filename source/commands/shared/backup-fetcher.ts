@@ -22,7 +22,7 @@ export function fetcherOf({
       identity: flags && parseTextFlag(flags, identityFlag.name),
       identityAdvice:
         flags === undefined
-          ? 'decrypt it first with age --decrypt, or use etcdscope snapshot with --identity FILE'
+          ? 'decrypt it first with age --decrypt, or see --identity in etcdscope snapshot --help'
           : undefined,
       announce: (line) => new ProgressLine(io).announce(line),
       withProgress: (work) => withProgress(io, work),

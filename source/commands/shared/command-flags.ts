@@ -1,5 +1,6 @@
 /** Adds the connection to the commands that findings and plans suggest. */
 
+import { maskUrls } from '../../base/text/mask-secrets.js';
 import {
   type ConnectionDefaults,
   type ConnectionFlagName,
@@ -8,10 +9,11 @@ import {
   findSetting,
   removeOverruled,
 } from '../../etcd/connect/flags.js';
-import { type CommandFlags, noCommandFlags } from '../../etcd/distributions/typed-command.js';
 import { findSudo } from '../../local/find-sudo.js';
+import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.js';
 import type { FlagValues } from './command.js';
-import { formatKeyringFlags } from './keyring-flags.js';
+import { fileFlag, identityFlag } from './file-flag.js';
+import { formatFileFlags, formatKeyringFlags } from './keyring-flags.js';
 
 /** The settings that a connection was made from. */
 export interface ConnectionOrigin {
@@ -103,6 +105,23 @@ function formatLogin(
     ? (['cert', 'key'] as const).flatMap((name) => formatFlag(name, findGiven(name)))
     : [];
 }
+
+/** Takes the cluster or file from the command line and the variables, before they are checked and resolved. */
+export function givenCommandFlags(command: string, flags: FlagValues, shell: Environment): CommandFlags {
+  const given = commandFlagsOf({ flags, shell, env: flags.has('context') ? {} : shell, defaults: undefined });
+  const discovery = discoveryFlags.flatMap((name) => (flags.has(name) ? `--${name}=${flags.get(name)}` : []));
+  const namesCluster = flags.has('endpoints') || flags.has('context') || discovery.length > 0;
+  // These commands take only values from their file.
+  const isOfFile = flags.has(fileFlag.name) && !namesCluster && command !== 'put' && command !== 'undelete';
+  return {
+    ...given,
+    etcdscope: isOfFile
+      ? [`--file=${flags.get(fileFlag.name)}`, ...formatFileFlags([identityFlag], flags)]
+      : [...given.etcdscope, ...discovery].map((word) => maskUrls(word)),
+  };
+}
+
+const discoveryFlags = ['discovery-srv', 'discovery-srv-name', 'insecure-discovery'] as const;
 
 /** For a command that has no connection. */
 export const unconnectedFlags = (shell: Environment): CommandFlags => ({

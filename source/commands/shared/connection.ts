@@ -16,12 +16,15 @@ import { contextsPath, readContexts } from '../../etcd/connect/contexts/contexts
 import { type ConnectOptions, localConnection } from '../../etcd/connect/options.js';
 import { checkConnectionFlags, parseConnection } from '../../etcd/connect/parse-connection.js';
 import { type Resolved, resolveConnection } from '../../etcd/connect/resolve-connection.js';
-import type { CommandFlags } from '../../etcd/distributions/typed-command.js';
 import { openHost } from '../../host/host-files.js';
 import type { OpenHistory } from '../../keyspace/history/log/open-history.js';
 import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
-import { findSudo, formatOwnProgram } from '../../local/find-sudo.js';
+import { findMissingSudo, findSudo, formatOwnProgram } from '../../local/find-sudo.js';
+import { setResolvedFlags } from '../../messages/caller.js';
+import type { CommandFlags } from '../../messages/command-flags.js';
+import { renderText } from '../../messages/render.js';
+import { onExamined } from '../../messages/typed-command.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
 import { createPasswordPrompt } from './ask-password.js';
 import { clusterName } from './cluster-name.js';
@@ -35,7 +38,7 @@ import { addHostKnowledge, hasStartFault } from './host-knowledge.js';
 import { checkToken, createKeyringOpener, readKeyringFlags } from './keyring.js';
 import { formatFileFlags, formatKeyringFlags } from './keyring-flags.js';
 import { parseCountFlag } from './numbers.js';
-import { setResolvedLogin, writeHint } from './output/hint.js';
+import { writeHint } from './output/hint.js';
 import { createPrinter } from './output/printer.js';
 import { linesText } from './output/write.js';
 import { acceptsConnections, probeLoopback } from './reachability.js';
@@ -120,7 +123,7 @@ export async function withClient<T>(
       }
       const result = await use(client, target);
       if (invocation.canReadFile === true && target.file === undefined) {
-        await warnOfStaleReads(client, invocation);
+        await warnOfStaleReads(client, target, invocation);
       }
       return result;
     } catch (error) {
@@ -144,10 +147,14 @@ export async function withClient<T>(
 }
 
 /** Reads are serializable, so they also work on a member that the others have left behind. */
-async function warnOfStaleReads(client: EtcdClient, { io }: Invocation): Promise<void> {
+async function warnOfStaleReads(
+  client: EtcdClient,
+  { commandFlags }: ConnectionTarget,
+  { io }: Invocation,
+): Promise<void> {
   const endpoint = client.findCutOffEndpoint?.();
   if (endpoint !== undefined) {
-    const text = `warning: the member at ${endpoint} sees no leader, so the cluster may have newer data: run etcdscope triage`;
+    const text = `warning: the member at ${endpoint} sees no leader, so the cluster may have newer data: run ${renderText(onExamined('triage'), commandFlags)}`;
     await writeHint(io, `${safeText(text)}\n`);
   }
 }
@@ -209,7 +216,9 @@ export async function openFile(file: string, invocation: ConnectionRequest): Pro
     await writeHint(invocation.io, linesText(warnOfSalvage(contents.salvage, served.path, flags)));
   }
   await printNotes({ notes }, invocation);
-  return { ...fileTarget(served, invocation), notes, file: contents, close: served.stop };
+  const target = fileTarget(served, invocation);
+  setResolvedFlags(target.commandFlags);
+  return { ...target, notes, file: contents, close: served.stop };
 }
 
 export const fileTarget = (
@@ -279,14 +288,18 @@ async function resolveTarget(given: ConnectionRequest): Promise<ConnectionTarget
     safeText(clusterName(options.endpoints[0] ?? ''));
   const { source, notes, origin, registryRoot, env, defaults } = resolved;
   debugLog?.event('resolved', { source, cert: defaults?.values.get('cert') });
-  const commandFlags = commandFlagsOf({
-    flags,
-    shell: io.env,
-    env,
-    defaults,
-    contextName: resolved.contextName,
-  });
-  setResolvedLogin(io, commandFlags);
+  const missingSudo = findMissingSudo(io.env);
+  const commandFlags = {
+    ...commandFlagsOf({
+      flags,
+      shell: io.env,
+      env,
+      defaults,
+      contextName: resolved.contextName,
+    }),
+    ...(missingSudo && { programAsRoot: `sudo ${missingSudo.etcdscope}`, hostSudo: resolved.hostSudo }),
+  };
+  setResolvedFlags(commandFlags);
   return {
     contextName,
     source,
@@ -300,7 +313,7 @@ async function resolveTarget(given: ConnectionRequest): Promise<ConnectionTarget
     isOfInstance: resolved.isOfInstance,
     openKeyring: createKeyringOpener(invocation),
     openHistory: createHistoryOpener({ kind: 'host' }, invocation),
-    ...addHostKnowledge(resolved, options, io),
+    ...addHostKnowledge(resolved, { ...options, commandFlags }, io),
   };
 }
 
@@ -312,6 +325,7 @@ function resolveInvocation(request: ConnectionRequest): Promise<Resolved> {
     env: io.env,
     contextName: typeof context === 'string' ? context : undefined,
     sudoCommand: process.geteuid?.() === 0 ? undefined : formatSudoCommand(request),
+    missingSudo: findMissingSudo(io.env),
     nowMs: io.now(),
     openHost: () => openHost(io.env),
     readContexts: () => readContexts(contextsPath(io.env, userHome())),

@@ -5,10 +5,13 @@ import type { Resolved } from '../../etcd/connect/resolve-connection.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMembers } from '../../etcd/distributions/known-members.js';
 import { type HostFiles, openHost } from '../../host/host-files.js';
+import { collectGaps, describeGaps } from '../../host/probe-budget.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
 import { observe } from '../../triage/collect/observe.js';
 import { isOfCertificate, type StartCause } from '../../triage/etcd/start/cause.js';
 import type { CommandIo } from './command.js';
+import { writeHint } from './output/hint.js';
+import { withProgress } from './progress.js';
 import { acceptsConnections } from './reachability.js';
 
 type HostIo = Pick<CommandIo, 'env' | 'now'>;
@@ -45,17 +48,36 @@ const addRenewal = async (host: HostFiles, cause: StartCause): Promise<StartCaus
     ? (await import('../../triage/kubernetes/host/kubelet-renewal.js')).addKubeletRenewal(host, cause)
     : cause;
 
-/** A member that listens has started, and only its certificates can keep every client out. */
+/**
+ * A member that listens has started, and only its certificates can keep every client out. Late checks are repeated,
+ * because the command ends without a diagnosis if they find nothing.
+ */
 export async function hasStartFault(
   etcd: HostEtcd | undefined,
   isListening: boolean,
-  io: HostIo,
+  io: CommandIo,
 ): Promise<boolean> {
   const { examineConfiguration } = await import(
     '../../triage/host-probes/configuration/examine-configuration.js'
   );
-  const { causes } = await examineConfiguration(openHost(io.env), etcd, { nowMs: io.now() });
-  return causes.some((cause) => !isListening || isOfCertificate(cause));
+  const { closeGaps } = await import('../../triage/gaps.js');
+  const check = async (): Promise<boolean> => {
+    const { causes } = await examineConfiguration(openHost(io.env), etcd, { nowMs: io.now() });
+    return causes.some((cause) => !isListening || isOfCertificate(cause));
+  };
+  const last = await withProgress(io, ({ onProgress }) =>
+    closeGaps({
+      // The first attempt keeps the caller's timeouts.
+      diagnose: (scale) => collectGaps(check, scale === 1 ? undefined : scale),
+      listGaps: ({ value: isFound, gaps }) => (isFound || io.signal.aborted ? [] : gaps),
+      report: onProgress,
+      nowMs: io.now,
+    }),
+  );
+  if (!last.value && last.gaps.length > 0 && etcd !== undefined) {
+    await writeHint(io, `etcdscope: this host's etcd was only partly checked: ${describeGaps(last.gaps)}\n`);
+  }
+  return last.value;
 }
 
 /** Without TLS, a guessed address could be any server, which must not get a password. */

@@ -1,4 +1,6 @@
 import { endOfKeys, fromBytes, prefixEnd, toBytes } from '../../base/bytes/byte-string.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { type FlagValues, UsageError } from './command.js';
 
 /** A half-open range of keys as etcd takes it. */
@@ -61,7 +63,7 @@ export function parseKeyRange(
   }
   if (key.length === 0) {
     throw new UsageError(
-      `etcd has no empty key; to ${command === 'get' ? 'read' : 'delete'} all keys: etcdscope ${command} --prefix ""`,
+      `etcd has no empty key; to ${command === 'get' ? 'read' : 'delete'} all keys: ${renderForCaller(onExamined(command, '--prefix', ''))}`,
     );
   }
   return { key, rangeEnd: end === undefined ? new Uint8Array() : parseKeyOperand(end, hex) };

@@ -1,4 +1,4 @@
-import type { CommandFlags } from '../../etcd/distributions/typed-command.js';
+import type { CommandFlags } from '../../messages/command-flags.js';
 import type { FlagSpec, FlagValues } from './command.js';
 
 export const configurationFlag: FlagSpec = {

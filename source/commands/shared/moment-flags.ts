@@ -7,6 +7,8 @@ import type { Moment } from '../../keyspace/history/moment.js';
 import { parseMoment, type RequestedMoment } from '../../keyspace/history/parse-moment.js';
 import { createPacedReads } from '../../keyspace/paced-reads.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
+import { renderText } from '../../messages/render.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { type CommandIo, type FlagSpec, type FlagValues, type Invocation, UsageError } from './command.js';
 import { type ConnectionTarget, withClient } from './connection.js';
 import type { FlagName } from './flag-name.js';
@@ -78,7 +80,7 @@ async function searchMoment(
     const span = `${formatNumber(guess.fromRevision)} to ${formatNumber(guess.toRevision)}`;
     await writeHint(
       io,
-      `▲ The revision of that time is a guess: it may be any from ${span}. To be exact, take one from etcdscope timeline or history.\n`,
+      `▲ The revision of that time is a guess: it may be any from ${span}. To be exact, take one from ${renderText(onExamined('timeline'), past.commandFlags)} or from a key's history.\n`,
     );
   }
   return found;

@@ -5,7 +5,6 @@ import { formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError, isTransient } from '../../etcd/client/errors.js';
-import { commandText, etcdscopeCommand } from '../../etcd/distributions/typed-command.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
 import { KindCatalog } from '../../kubernetes/objects/catalog.js';
@@ -13,6 +12,10 @@ import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
 import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
 import { guessKeys } from '../../kubernetes/objects/guess-keys.js';
 import { readCatalog } from '../../kubernetes/objects/read-catalog.js';
+import { commandText } from '../../messages/command-text.js';
+import { message } from '../../messages/message.js';
+import { renderText } from '../../messages/render.js';
+import { onExamined } from '../../messages/typed-command.js';
 import type { Invocation } from './command.js';
 import type { ConnectionTarget } from './connection.js';
 import { type KeyRange, prefixRange } from './key-range.js';
@@ -48,7 +51,7 @@ export async function explainNoKeys(
     return (await suggestPath(client, target, query, invocation, signal)) || isSingle
       ? undefined
       : createPrinter(invocation).hint(
-          `no key begins with "${keyText(key)}"${revision > 0 ? ` at rev ${formatNumber(revision)}` : ''}; etcdscope tree lists the keys\n`,
+          `no key begins with "${keyText(key)}"${revision > 0 ? ` at rev ${formatNumber(revision)}` : ''}; ${renderText(onExamined('tree'), target.commandFlags)} lists the keys\n`,
         );
   });
 }
@@ -117,7 +120,7 @@ async function suggestPath(
   const isName = keys.length > 0 && /^[a-z][a-z\d.]*(?:\/[a-z\d.-]+)?$/iu.test(fromBytes(key));
   const advice =
     isName && forKind !== undefined
-      ? `for Kubernetes objects, use: ${commandText(etcdscopeCommand(...forKind), target.commandFlags)}`
+      ? `for Kubernetes objects, use: ${commandText(onExamined(...forKind), target.commandFlags)}`
       : `did you mean ${keys.map((each) => keyText(toBytes(each))).join(' or ')}?`;
   const problem = isSingle && !isName ? 'there is no key' : 'no key begins with';
   await writeHint(io, keys.length === 0 ? '' : `${problem} "${keyText(key)}"; ${advice}\n`);
@@ -146,7 +149,7 @@ export function warnOfUnknownKinds(
       : []) {
       await writeHint(
         io,
-        `warning: the kind "${safeText(kind)}" was not found in this cluster; etcdscope du --by kind lists the kinds\n`,
+        message`warning: the kind "${safeText(kind)}" was not found in this cluster; ${onExamined('du', '--by', 'kind')} lists the kinds\n`,
       );
     }
   });

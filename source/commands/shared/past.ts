@@ -2,7 +2,6 @@ import type { LogProgress } from '../../../node-core/offline/history/log-history
 import type { Json } from '../../base/text/json-output.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import type { CommandFlags } from '../../etcd/distributions/typed-command.js';
 import { ChangeTimes } from '../../keyspace/history/change-times.js';
 import { GapTally } from '../../keyspace/history/log/gap-tally.js';
 import {
@@ -16,6 +15,7 @@ import { describeProgress } from '../../keyspace/history/log/past.js';
 import { createPastClient, type PastClient } from '../../keyspace/history/log/past-client.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { createDecryptingClient } from '../../kubernetes/encryption/decrypting-client.js';
+import type { CommandFlags } from '../../messages/command-flags.js';
 import type { CommandIo, ExitCode, FlagSpec, FlagValues } from './command.js';
 import type { ConnectionTarget } from './connection.js';
 import { identityFlag } from './file-flag.js';
@@ -43,7 +43,10 @@ export function addPastFlags(commandFlags: CommandFlags, flags: FlagValues): Com
   return { ...commandFlags, etcdscope: [...new Set([...commandFlags.etcdscope, ...ofPast])] };
 }
 
-type PastTarget = Pick<ConnectionTarget, 'openHistory' | 'openKeyring' | 'registryRoot' | 'file'>;
+type PastTarget = Pick<
+  ConnectionTarget,
+  'openHistory' | 'openKeyring' | 'registryRoot' | 'file' | 'commandFlags'
+>;
 
 const namedKeysMax = 10;
 
@@ -55,6 +58,8 @@ export class CommandPast {
   readonly probes: PastClient;
   readonly gaps = new GapTally();
   readonly times: ChangeTimes;
+  /** The flags that lead to this history. A diff has two histories. */
+  readonly commandFlags: CommandFlags;
   readonly #io: CommandIo;
   readonly #target: PastTarget;
   #isAnnounced = false;
@@ -67,6 +72,7 @@ export class CommandPast {
     isWanted = true,
     withUnplaced = false,
   ) {
+    this.commandFlags = target.commandFlags;
     this.#io = io;
     this.#target = target;
     const line = new ProgressLine(io);

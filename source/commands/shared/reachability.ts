@@ -6,19 +6,21 @@ import { createSecureConnection } from '../../etcd/client/secure-connection.js';
 import type { LoopbackState } from '../../etcd/connect/resolve-connection.js';
 import { connectPort } from '../../host/network/connect-port.js';
 
-/** A server on loopback responds much faster. */
-const timeoutMs = 300;
+/** The kernel accepts a connection much faster, however busy the server is. */
+const connectTimeoutMs = 300;
+/** etcdctl's dial timeout, because a busy etcd or a tunnel must not count as absent. A closed port fails at once. */
+const responseTimeoutMs = 2_000;
 
 /**
  * Finds out whether a server listens on etcd's default address, and whether it uses TLS. Sends no request.
  */
-export async function probeLoopback(): Promise<LoopbackState> {
+export async function probeLoopback(port = 2379): Promise<LoopbackState> {
   const { probe } = await import('../../etcd/client/probe.js');
   const failure = await probe({
-    address: parseEndpoint('http://127.0.0.1:2379'),
+    address: parseEndpoint(`http://127.0.0.1:${port}`),
     secure: createSecureConnection(undefined),
     haveClientCertificate: false,
-    boundMs: timeoutMs,
+    boundMs: responseTimeoutMs,
     environment: systemEnvironment,
   });
   switch (failure?.reason) {
@@ -33,5 +35,5 @@ export async function probeLoopback(): Promise<LoopbackState> {
 
 /** Returns true when the endpoint accepts connections. Sends nothing. */
 export async function acceptsConnections(endpoint: string): Promise<boolean> {
-  return (await connectPort(dialOptions(parseEndpoint(endpoint)), timeoutMs)) === 'open';
+  return (await connectPort(dialOptions(parseEndpoint(endpoint)), connectTimeoutMs)) === 'open';
 }

@@ -2,7 +2,6 @@
 
 import { randomUUID } from 'node:crypto';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
-import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { findConfiguredMember } from '../../actions/rescue/local-member.js';
 import {
   applyOwnership,
@@ -10,6 +9,7 @@ import {
   claimForOwner,
   findOwnership,
 } from '../../actions/rescue/ownership.js';
+import { findContainer } from '../../actions/rescue/situation.js';
 import { listDirectories } from '../../actions/rescue/swap.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { findMember } from '../../etcd/connect/discovery/discover.js';
@@ -18,6 +18,8 @@ import { distributionOf } from '../../etcd/distributions/registry.js';
 import type { RestoreTarget } from '../../etcd/snapshots/restore-snapshot.js';
 import { type HostFiles, openHost } from '../../host/host-files.js';
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { hostCommand, onThisHost } from '../../messages/typed-command.js';
 import type { Invocation } from '../shared/command.js';
 import { parseTextFlag } from '../shared/text-flag.js';
 
@@ -59,9 +61,12 @@ export async function fitToHost(
   invocation: Invocation,
 ): Promise<FittedRestore> {
   if (configured === undefined) {
+    const etcd =
+      hostEtcd ??
+      (given.walDirectory === undefined ? await findContainer(host, undefined, given) : undefined);
     return {
       target: given,
-      notes: warnOfOtherSettings(given, hostEtcd, peerUrlsBefore),
+      notes: warnOfOtherSettings(given, etcd, peerUrlsBefore),
       finish: async () => undefined,
     };
   }
@@ -75,7 +80,7 @@ export async function fitToHost(
   if (given.walDirectory === undefined && wal?.startsWith(`${directories.data}/`) === true) {
     throw new ExpectedError(
       safeText(
-        `this host's etcd has its --wal-dir ${wal} inside its data directory: restore with etcdscope rescue SNAPSHOT`,
+        `this host's etcd has its --wal-dir ${wal} inside its data directory: restore with ${renderForCaller(onThisHost('rescue', 'SNAPSHOT'))}`,
       ),
     );
   }
@@ -116,12 +121,12 @@ function warnOfOtherSettings(
     ...(user === undefined || user === 'root' || user === '0'
       ? []
       : [
-          `warning: this host's etcd runs as ${user}. Before it uses this directory: chown -R ${shellWord(`${user}:`)} ${shellWord(dataDirectory)}`,
+          `warning: this host's etcd runs as ${user}. Before it uses this directory: ${renderForCaller(hostCommand('chown', '-R', `${user}:`, dataDirectory))}`,
         ]),
     ...(etcd?.walDirectory === undefined
       ? []
       : [
-          `warning: this host's etcd has --wal-dir ${etcd.walDirectory}, whose old log does not fit this directory. etcdscope rescue SNAPSHOT replaces both`,
+          `warning: this host's etcd has --wal-dir ${etcd.walDirectory}, whose old log does not fit this directory. ${renderForCaller(onThisHost('rescue', 'SNAPSHOT'))} replaces both`,
         ]),
   ].map(safeText);
 }

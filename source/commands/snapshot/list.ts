@@ -1,6 +1,5 @@
 import { tmpdir } from 'node:os';
 import { basename, relative } from 'node:path';
-import { shellWord } from '../../../node-core/shared/shell-word.js';
 import type { Json } from '../../base/text/json-output.js';
 import {
   byteSize,
@@ -23,6 +22,9 @@ import {
 import { findSuccessors, type Successor } from '../../etcd/snapshots/rescued-backups.js';
 import { isFutureDated } from '../../etcd/snapshots/retention.js';
 import { refuseForeignFile } from '../../etcd/snapshots/snapshot-file.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { message } from '../../messages/message.js';
+import { withoutCluster } from '../../messages/typed-command.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { rightAligned, type Table } from '../shared/output/table.js';
@@ -46,9 +48,9 @@ export async function runList({ io, flags }: Invocation, directory: string): Pro
   await write(io.stderr, linesText([...refusals].map((reason) => `etcdscope: ${safeText(reason)}`)));
   const unchecked = files.find(isUnchecked);
   if (unchecked !== undefined) {
-    const identity = unchecked.kind === 'encrypted' ? ' --identity FILE' : '';
+    const identity = unchecked.kind === 'encrypted' ? ['--identity', 'FILE'] : [];
     await printer.hint(
-      `to read all of a file that was not checked: etcdscope snapshot verify ${safeText(shellWord(unchecked.path))}${identity}\n`,
+      message`to read all of a file that was not checked: ${withoutCluster('snapshot', 'verify', unchecked.path, ...identity)}\n`,
     );
   }
   await printer.hint(linesText(describeDirectories(directories)));
@@ -81,7 +83,7 @@ const shownDirectoriesMax = 20;
 function describeDirectories(urls: readonly string[]): readonly string[] {
   const lines = urls
     .slice(0, shownDirectoriesMax)
-    .map((url) => `  etcdscope snapshot list ${safeText(shellWord(url))}`);
+    .map((url) => `  ${renderForCaller(withoutCluster('snapshot', 'list', url))}`);
   const rest = urls.length > lines.length ? [`  and ${formatNumber(urls.length - lines.length)} more`] : [];
   return urls.length === 0 ? [] : ['to list the directories in it:', ...lines, ...rest];
 }
@@ -188,6 +190,7 @@ function listTable(
         : unknownText,
       safeText(nameBelow(directory, file.path)),
       safeText(describeState(file)) +
+        describeFlaw(file) +
         describeMoment(file) +
         describeDate(file, nowMs) +
         describeRescue(file, findSuccessor(file)),
@@ -198,6 +201,12 @@ function listTable(
 const nameBelow = (directory: string, path: string): string =>
   (isS3Url(directory) ? path.slice(directory.length).replace(/^\//u, '') : relative(directory, path)) ||
   basename(path);
+
+function describeFlaw(file: ListedSnapshot): string {
+  const isInState =
+    file.kind === 'snapshot' ? !file.hasHash : file.kind === 'broken' || file.kind === 'foreign';
+  return file.flaw === undefined || isInState ? '' : `; ${file.flaw.reason}`;
+}
 
 const describeMoment = ({ isPastMoment }: ListedSnapshot): string =>
   isPastMoment === true ? '; a past moment, older than the file' : '';

@@ -19,6 +19,8 @@ import type { RestoreTarget } from '../../etcd/snapshots/restore-snapshot.js';
 import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import { findAbsentMounts } from '../../host/absent-mounts.js';
 import { openHost } from '../../host/host-files.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { onThisHost } from '../../messages/typed-command.js';
 import { sharesUrl } from '../../triage/etcd/host.js';
 import { explainAbsentMounts } from '../../triage/etcd/start/mount-cause.js';
 import { createRescuePorts, withMemberClient } from '../change/stopped-member.js';
@@ -67,7 +69,7 @@ export function checkRestoreOnHost(
       const member = await locateMember(ports, {});
       const absent = await findAbsentMounts(openHost(ports.environment), member.etcd ?? {});
       if (absent.length > 0) {
-        throw new ExpectedError(`nothing was restored: ${explainAbsentMounts(absent)}`);
+        throw new ExpectedError(`nothing was restored: ${renderForCaller(explainAbsentMounts(absent))}`);
       }
       const { check, members } = await checkBackupOrigin(
         await readBackupIdentity(file),
@@ -75,7 +77,7 @@ export function checkRestoreOnHost(
         ports,
       );
       if (check.result === 'failed') {
-        throw new ExpectedError(`nothing was restored: ${check.text}`);
+        throw new ExpectedError(`nothing was restored: ${renderForCaller(check.text)}`);
       }
       const known = addSnapshotMembers(await listKnownMembers(member, ports), members, member);
       const { others } = await probeSituation(member, known, ports);
@@ -87,11 +89,11 @@ export function checkRestoreOnHost(
       // Members of the new cluster may have been restored and started already.
       if (working.some((each) => !sharesUrl(each.member.peerUrls, restoredUrls))) {
         throw new ExpectedError(
-          `${runs}, and this would begin a second cluster: have this member join with etcdscope rejoin, or stop the others first`,
+          `${runs}, and this would begin a second cluster: have this member join with ${renderForCaller(onThisHost('rejoin'))}, or stop the others first`,
         );
       }
       return [
-        ...(check.result === 'passed' ? [] : [`warning: ${check.text}`]),
+        ...(check.result === 'passed' ? [] : [`warning: ${renderForCaller(check.text)}`]),
         ...(working.length === 0
           ? []
           : [`warning: ${runs}. Do not start this member until the same snapshot is restored there`]),

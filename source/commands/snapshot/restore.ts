@@ -1,4 +1,5 @@
 import { shellWord } from '../../../node-core/shared/shell-word.js';
+import { requireMountedVolumes } from '../../actions/rescue/volume-checks.js';
 import type { Json } from '../../base/text/json-output.js';
 import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -36,6 +37,7 @@ export async function runRestore(invocation: Invocation, path: string): Promise<
     walDirectory: parseTextFlag(flags, 'wal-dir'),
     skipsHashCheck: flags.has('skip-hash-check'),
   };
+  await requireMountedVolumes({ data: given.dataDirectory, wal: given.walDirectory });
   await removeKilledRestore(given);
   if (isS3Url(path)) {
     // No download is spent on a restore that cannot begin.

@@ -21,6 +21,8 @@ import type { Backup } from '../../etcd/snapshots/keep-backups.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import type { Keep } from '../../etcd/snapshots/retention.js';
 import { reasonOf } from '../../etcd/snapshots/snapshot-file.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { probeCluster } from '../../triage/collect/probe-cluster.js';
 import { memberLabel } from '../../triage/etcd/responding-members.js';
 import { judgeSameCluster } from '../../triage/etcd/rules/same-cluster.js';
@@ -107,7 +109,9 @@ async function saveAndPrune(saving: Saving, keep: Keep | undefined): Promise<Out
       ...doubts.map((doubt) => `${doubt}; no older backup was removed`),
       ...pruning.problems,
       ...leftovers,
-      ...judgeSameCluster(evidence).map(({ title }) => `${title}; see etcdscope triage`),
+      ...judgeSameCluster(evidence).map(
+        ({ title }) => `${title}; see ${renderForCaller(onExamined('triage'))}`,
+      ),
     ],
   };
 }

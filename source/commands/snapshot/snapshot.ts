@@ -64,7 +64,7 @@ export const snapshotCommand: Command = {
       ...backupsFlag,
       actions: ['save'],
       description:
-        'for --at and --rev: a snapshot, or a directory of snapshots (also s3://), to which the WAL is applied; backups from --dir are found automatically',
+        'for --at, --rev and a damaged --file: a snapshot, or a directory of snapshots (also s3://), to which the WAL is applied; backups from --dir are found automatically',
     },
     {
       name: 'data-dir',
@@ -218,7 +218,7 @@ async function runSnapshot(invocation: Invocation): Promise<number> {
   }
   if (path === '') {
     const operand = action === 'list' ? 'DIR' : action === 'save' ? 'FILE, or save --dir DIR' : 'FILE';
-    throw new UsageError(`an operand is missing: etcdscope snapshot ${action} ${operand}`);
+    throw new UsageError(`an operand is missing; usage: etcdscope snapshot ${action} ${operand}`);
   }
   const run = await load();
   return run(invocation, path);

@@ -1,5 +1,5 @@
-import { shellWord } from '../../../node-core/shared/shell-word.js';
-import { safeText } from '../../base/text/safe-text.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { withoutCluster } from '../../messages/typed-command.js';
 import type { FlagValues } from '../shared/command.js';
 
 /** Flags that are not repeated. Others can read the output. */
@@ -14,7 +14,7 @@ export function formatResumeCommand(
   const repeated = [...flags]
     .filter(([name]) => !unrepeated.has(name))
     .map(([name, value]) => [name, name === 'user' ? String(value).replace(/:.*/su, '') : value] as const)
-    .map(([name, value]) => (typeof value === 'boolean' ? `--${name}` : `--${name}=${shellWord(value)}`));
-  const words = ['etcdscope', ...commandAndOperands.map(shellWord), `--rev=${nextRevision}`, ...repeated];
-  return safeText(words.join(' '));
+    .map(([name, value]) => (typeof value === 'boolean' ? `--${name}` : `--${name}=${value}`));
+  // The repeated flags have the connection.
+  return renderForCaller(withoutCluster(...commandAndOperands, `--rev=${nextRevision}`, ...repeated));
 }

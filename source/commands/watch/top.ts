@@ -3,6 +3,7 @@ import { bytesField, type Json } from '../../base/text/json-output.js';
 import { byteSize, clockTime, perSecond, secondMs } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
+import { describeDiscontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import type { EtcdError } from '../../etcd/client/errors.js';
 import { countChange } from '../../keyspace/watch/count-change.js';
 import { wholeBytesMax } from '../../keyspace/watch/log-entry.js';
@@ -41,6 +42,7 @@ import { type PastMoment, parseTimeFlag } from '../shared/moment-flags.js';
 import { explainNoKeys } from '../shared/no-keys.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { formatFlag } from '../shared/output/format.js';
+import { writeHint } from '../shared/output/hint.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { rightAligned, tableText } from '../shared/output/table.js';
 import { linesText } from '../shared/output/write.js';
@@ -225,7 +227,12 @@ async function showTop(
       ? undefined
       : startLoadNotes(createSampler(client, target, io, 'method'));
   const request = { ...prefixRange(key), prevKv: options.by === 'writer', signal: io.signal };
-  const subscription = client.watch(request, (message) => counter.takeMessage(message));
+  const subscription = client.watch(request, (message) => {
+    counter.takeMessage(message);
+    if (message.kind === 'reset') {
+      void writeHint(io, `warning: ${describeDiscontinuity(message.discontinuity)}\n`).catch(() => undefined);
+    }
+  });
   await printer.hint(`counting for ${options.seconds} s …\n`);
   try {
     for (let tables = 1; !io.signal.aborted; tables += 1) {
@@ -287,7 +294,7 @@ class Counter {
     } else if (message.kind === 'interrupted') {
       this.#isGap = true;
       this.#interruption = message.error;
-    } else if (message.kind === 'hole') {
+    } else if (message.kind === 'hole' || message.kind === 'reset') {
       this.#isGap = true;
     } else if (message.kind === 'events' && message.receivedMs >= this.#sinceMs) {
       for (const event of message.events) {

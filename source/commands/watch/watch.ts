@@ -4,6 +4,7 @@ import type { Json } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
+import { describeDiscontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import { findReachedRevision } from '../../keyspace/history/replay-revisions.js';
 import { changeJson } from '../../keyspace/watch/change-json.js';
 import { explainUnreadChange, judgeEntry, type WatchFilter } from '../../keyspace/watch/filter.js';
@@ -12,6 +13,8 @@ import type { LoggedChange } from '../../keyspace/watch/log-entry.js';
 import { markReplayed, toLoggedChange } from '../../keyspace/watch/logged-change.js';
 import { noiseRules } from '../../kubernetes/codec/noise-rules.js';
 import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
+import { message } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
@@ -39,9 +42,8 @@ import { describeHole } from './hole-text.js';
 import { formatResumeCommand } from './resume-command.js';
 import { filterFlags, parseFilterFlags } from './watch-flags.js';
 
-const podTailHint = 'following all kinds; etcdscope tail pods shows only the pods, by workload\n';
-const podsInsteadNote =
-  'no key begins with "pods", so this runs etcdscope kube watch pods; add --prefix to wait for such keys\n';
+const podTailHint = message`following all kinds; ${onExamined('tail', 'pods')} shows only the pods, by workload\n`;
+const podsInsteadNote = message`no key begins with "pods", so this runs ${onExamined('kube', 'watch', 'pods')}; add --prefix to wait for such keys\n`;
 
 export const watchCommand: Command = {
   name: 'watch',
@@ -361,6 +363,10 @@ class Tail {
       const wasChecked = this.#unchecked.count === 0;
       await this.#announceLog();
       await this.#print(message);
+      if (message.kind === 'reset') {
+        await writeHint(this.#invocation.io, `warning: ${describeDiscontinuity(message.discontinuity)}\n`);
+        this.#replayedTo = message.discontinuity.kind === 'broken' ? 0 : this.#replayedTo;
+      }
       await writeHint(this.#invocation.io, wasChecked ? linesText(this.#describeUnchecked()) : '');
       this.#nextRevision = nextRevisionAfter(message) ?? this.#nextRevision;
       if (this.#left <= 0 || (isFile && findReachedRevision(message) >= this.#replayedTo)) {
@@ -524,6 +530,8 @@ function nextRevisionAfter(message: PrintedMessage): number | undefined {
       return message.nextRevision === 0 ? undefined : message.nextRevision;
     case 'hole':
       return message.toRevision + 1;
+    case 'reset':
+      return message.discontinuity.kind === 'broken' ? message.discontinuity.revision + 1 : undefined;
   }
 }
 
@@ -542,6 +550,10 @@ function connectionJson(message: Exclude<PrintedMessage, { kind: 'events' }>): J
         toRevision: message.toRevision,
         reason: message.reason,
       };
+    case 'reset': {
+      const { kind: continuity, seenRevision, revision } = message.discontinuity;
+      return { type: 'reset', continuity, seenRevision, revision };
+    }
   }
 }
 
@@ -559,5 +571,8 @@ function connectionLine(message: Exclude<PrintedMessage, { kind: 'events' }>): s
       return `interrupted: ${message.error.message} Retrying${formatResumeRevision(message.nextRevision)} …\n`;
     case 'hole':
       return `${describeHole(message)}\n`;
+    case 'reset':
+      // Its warning is printed in every format.
+      return '';
   }
 }

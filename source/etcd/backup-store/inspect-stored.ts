@@ -1,42 +1,27 @@
-/** Finds out what the objects in a directory are, without downloading any. */
+/** Finds out what the objects in a directory are, with a few range requests. */
 
-import { buffer } from 'node:stream/consumers';
-import type { ReadAt } from '../../../node-core/formats/bbolt/read-at.js';
+import { basename } from 'node:path';
 import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import type { Bucket, ListedObject } from '../s3/bucket.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { withoutCluster } from '../../messages/typed-command.js';
+import type { Bucket } from '../s3/bucket.js';
 import { formatS3Url, parseS3Url, type S3Location } from '../s3/location.js';
 import { S3Error } from '../s3/s3-error.js';
 import type { BucketOptions } from '../s3/store-settings.js';
-import { isAgeFile } from '../snapshots/age.js';
-import { findPacker } from '../snapshots/compression.js';
 import { ArchiveError } from '../snapshots/errors.js';
-import {
-  addMark,
-  isBackup,
-  isDatabase,
-  isForeign,
-  type ListedSnapshot,
-  readSnapshot,
-  toBroken,
-  toForeign,
-} from '../snapshots/listed-file.js';
+import { judgeUnread } from '../snapshots/judge-backup.js';
+import { inspectSource, isBackup, type ListedSnapshot, toBroken } from '../snapshots/listed-file.js';
 import type { Task } from '../snapshots/restore-snapshot.js';
-import { measureDatabase } from '../snapshots/snapshot-file.js';
-import { gunzipBeginning } from '../snapshots/unpacker.js';
 import { findStoredBackup } from './find-stored.js';
 import { hasBackupName, isBackupName, listStoredDirectory, type StoredBackup } from './list-backups.js';
 import { describeWait } from './local-backup.js';
+import { openObjectSource } from './object-source.js';
 import { openStore } from './open-store.js';
 
 /** This many of the newest objects are inspected with a few range requests. */
 const inspectedMax = 10;
-/** The two meta pages. */
-const beginningBytes = 8192;
-/** The facts of a sound database are in about ten pages. The last value may have some megabytes. */
-const requestsMax = 40;
-const bytesMax = 16 << 20;
 
 const packersBySuffix: Readonly<Record<string, string>> = {
   gz: 'gzip',
@@ -105,7 +90,7 @@ export async function requireStoredSnapshots(
 }
 
 const formatList = (location: S3Location): string =>
-  `etcdscope snapshot list ${shellWord(formatS3Url(location))}`;
+  renderForCaller(withoutCluster('snapshot', 'list', formatS3Url(location)));
 
 const toParent = (key: string): string => key.slice(0, key.slice(0, -1).lastIndexOf('/') + 1);
 
@@ -142,10 +127,7 @@ export async function inspectStored(
   const listed = await Promise.all(
     ordered.map((file, index) => {
       const named = file.chain ?? describeByName(file);
-      const needsReading =
-        named.kind === 'unread' ||
-        (named.kind === 'encrypted' && named.revision === undefined) ||
-        (named.kind === 'compressed' && named.packer === 'gzip');
+      const needsReading = file.chain === undefined && file.object.bytes > 0;
       return index < inspectedMax && needsReading ? inspectObject(bucket, file, named) : named;
     }),
   );
@@ -153,10 +135,11 @@ export async function inspectStored(
 }
 
 function describeByName({ url, object, savedAtMs, revision, clusterId }: StoredBackup): ListedSnapshot {
-  const file = { path: url, bytes: object.bytes, savedAtMs };
-  if (object.bytes === 0) {
+  const flaw = judgeUnread(basename(url), object.bytes);
+  const file = { path: url, bytes: object.bytes, savedAtMs, ...(flaw && { flaw }) };
+  if (flaw?.kind === 'damaged') {
     return isBackupName(url)
-      ? { ...file, kind: 'broken', reason: 'it is empty' }
+      ? { ...file, kind: 'broken', reason: flaw.reason }
       : { ...file, kind: 'foreign' };
   }
   const [, suffix = ''] = /\.([a-z\d]+)$/u.exec(object.key) ?? [];
@@ -173,60 +156,16 @@ async function inspectObject(
 ): Promise<ListedSnapshot> {
   const file = { path: named.path, bytes: named.bytes, savedAtMs: named.savedAtMs };
   try {
-    const beginning = await readRange(bucket, object, 0, beginningBytes);
-    const packer = findPacker(beginning)?.name;
-    if (packer !== undefined) {
-      const unpacked = packer === 'gzip' ? gunzipBeginning(beginning) : undefined;
-      if (packer === 'gzip' && unpacked === undefined) {
-        return { ...file, kind: 'broken', reason: 'its gzip is damaged' };
-      }
-      return unpacked !== undefined && !isDatabase(unpacked)
-        ? toForeign(file, unpacked)
-        : { ...addMark(file, unpacked), kind: 'compressed', packer, unpack: undefined };
-    }
-    if (isAgeFile(beginning)) {
-      return { ...addMark(file, beginning), kind: 'encrypted', revision, clusterId };
-    }
-    if (isForeign(beginning, object.key.endsWith('.db'))) {
-      return toForeign(file, beginning);
-    }
-    const { hasHash, databaseBytes } = measureDatabase(object.bytes);
-    const database = openRanges(bucket, object, databaseBytes, beginning);
-    return await readSnapshot(addMark(file, beginning), { database, hasHash }, { revision, clusterId });
+    return await inspectSource(file, openObjectSource(bucket, object), { revision, clusterId }, true);
   } catch (error) {
-    return error instanceof S3Error
-      ? { ...file, kind: 'unread', revision, clusterId, reason: error.message }
-      : toBroken(file, error);
+    if (!(error instanceof S3Error)) {
+      return toBroken(file, error);
+    }
+    // An access key that may only list objects still learns the format from these names.
+    const isKnown =
+      named.kind === 'compressed'
+        ? named.packer !== 'gzip'
+        : named.kind === 'encrypted' && revision !== undefined;
+    return isKnown ? named : { ...named, kind: 'unread', revision, clusterId, reason: error.message };
   }
-}
-
-function readRange(bucket: Bucket, object: ListedObject, start: number, end: number): Promise<Uint8Array> {
-  const last = Math.min(end, object.bytes);
-  return last <= start ? Promise.resolve(new Uint8Array(0)) : buffer(bucket.read(object, start, last));
-}
-
-export function openRanges(
-  bucket: Bucket,
-  object: ListedObject,
-  size: number,
-  beginning: Uint8Array,
-  limits = { requests: requestsMax, bytes: bytesMax },
-): ReadAt {
-  const ranges = new Map<string, Promise<Uint8Array>>();
-  let bytes = 0;
-  const read = async (offset: number, length: number): Promise<Uint8Array> => {
-    const end = Math.min(offset + length, size);
-    if (end <= beginning.length) {
-      return beginning.subarray(offset, end);
-    }
-    const known = ranges.get(`${offset}-${end}`);
-    bytes += known === undefined ? end - offset : 0;
-    if (ranges.size > limits.requests || bytes > limits.bytes) {
-      throw new S3Error('its revision is not in a few pages');
-    }
-    const range = known ?? readRange(bucket, object, offset, end);
-    ranges.set(`${offset}-${end}`, range);
-    return range;
-  };
-  return { size, read };
 }

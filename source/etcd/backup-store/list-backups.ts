@@ -2,11 +2,11 @@
 
 import type { Bucket, ListedObject, ListOptions } from '../s3/bucket.js';
 import { formatS3Url, toDirectoryPrefix } from '../s3/location.js';
-import { isDraftName, parseBackupName } from '../snapshots/backup-name.js';
+import { isDraftName, parseBackupName, rancherName, usualName } from '../snapshots/backup-name.js';
 import { listChains } from '../snapshots/gardener/list-chains.js';
 import { isLayoutName, parsePartName, splitPath } from '../snapshots/gardener/part-name.js';
 import { createBucketStore, listParts } from '../snapshots/gardener/stores.js';
-import { managerFile, usualName } from '../snapshots/list-snapshots.js';
+import { managerFile } from '../snapshots/list-snapshots.js';
 import type { ListedSnapshot } from '../snapshots/listed-file.js';
 
 export interface StoredBackup {
@@ -23,8 +23,6 @@ export interface StoredBackup {
 }
 
 const managerDirectory = /(?:^|\/)(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)-\d+\/$/u;
-/** k3s and RKE2 end any name with the node and Unix seconds. */
-const rancherName = /-(1\d{9})(?:\.zip)?(?:\.age)?$/u;
 const k0sName = /^k0s_backup_[^.]+\.tar\.gz(?:\.age)?$/u;
 
 export function describeStored(bucket: string, object: ListedObject): StoredBackup {

@@ -12,7 +12,8 @@ import {
   formatProgress,
 } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { createPrivateFile, explainTemporaryFailure, type PrivateFile } from '../files/private-file.js';
+import { createPrivateFile, type PrivateFile } from '../files/private-file.js';
+import { explainTemporaryFailure } from '../files/temporary-directory.js';
 import { isS3Url } from '../s3/location.js';
 import { DamagedFileError, DamagedPackingError } from '../snapshots/errors.js';
 import { type FoundChain, findChain } from '../snapshots/gardener/find-chain.js';

@@ -3,6 +3,7 @@ import type * as etcd from '../../../proto/generated/etcdserverpb.js';
 import type * as mvccpb from '../../../proto/generated/mvccpb.js';
 import type { ConnectOptions } from '../connect/options.js';
 import type { Capabilities } from './capabilities.js';
+import type { Discontinuity } from './continuity/discontinuity.js';
 import type { EtcdError, Limits } from './errors.js';
 
 /** A client URL, such as `https://10.0.0.1:2379`. */
@@ -25,6 +26,8 @@ export interface CallOptions {
    * close its gaps.
    */
   readonly isProbe?: boolean;
+  /** Runs before a change is sent, if the client's last discontinuity is `unknown`. Its EtcdError fails the call. */
+  readonly checkUnknownHistory?: (found: Discontinuity) => Promise<void>;
 }
 
 export type ConnectionState =
@@ -60,7 +63,10 @@ export interface WatchOptions {
  * The messages of a watch, in order. After an interruption the client resumes at the next revision by itself.
  */
 export type WatchMessage =
-  /** The server has created the watch. All changes after `revision` will follow. */
+  /**
+   * The server has created the watch. All changes after `revision` will follow. After an interruption without a `reset`,
+   * the history is proven to continue, but a `hole` may still follow.
+   */
   | { readonly kind: 'created'; readonly revision: number; readonly endpoint: Endpoint }
   /**
    * All changes of one or more whole revisions. `revision` is the last of them; `receivedMs` is wall time.
@@ -87,6 +93,11 @@ export type WatchMessage =
       readonly toRevision: number;
       readonly reason?: string;
     }
+  /**
+   * What was read or delivered so far may be wrong: read it again. `created` follows. After a break, the watch continues
+   * at the present, so revisions can repeat; otherwise it continues where it was. A replay gets `refused` for a break.
+   */
+  | { readonly kind: 'reset'; readonly discontinuity: Discontinuity }
   /**
    * The server refuses this watch. When rights or a login are missing, the client asks again now and then,
    * and `created` follows once it succeeds. After any other reason, such as an impossible range, no message
@@ -244,6 +255,11 @@ export interface EtcdClient {
   readonly commandTimeoutMs: number;
   readonly connection: ConnectionState;
   onConnection(listener: (state: ConnectionState) => void): () => void;
+  /**
+   * Calls `listener` if the history is not proven to continue after a reconnection, just before the watches get `reset`.
+   * While there is a listener, changes wait for that check, and fail if it finds a break.
+   */
+  onDiscontinuity(listener: (found: Discontinuity) => void): () => void;
   /** Sends a request only the first time on each connection. */
   readCapabilities(options?: CallOptions): Promise<Capabilities>;
   readonly kv: KvApi;

@@ -53,10 +53,7 @@ const rulesByText: ReadonlyMap<string, Rule> = new Map([
   ],
   [
     'etcdserver: permission denied',
-    noRetryRule(
-      'permission-denied',
-      "was refused: the user's roles do not allow it, give --user NAME for a user whose roles do.",
-    ),
+    noRetryRule('permission-denied', "was refused: the user's roles do not allow it."),
   ],
   [
     'etcdserver: no leader',

@@ -18,12 +18,13 @@ import {
 import { type CallPolicy, quorumReadPolicy } from './call-policy.js';
 import { type Capabilities, describeLackOfRaft } from './capabilities.js';
 import { ClusterCheck } from './cluster-check.js';
+import type { Continuity } from './continuity/continuity.js';
 import type { ClientEnvironment } from './environment.js';
 import { EtcdError, isQuorumRefusal, type Limits, UnknownOutcomeError } from './errors.js';
 import { describeGrants } from './granted-keys.js';
 import { grantsPolicy, isLimited, readGrants } from './grants.js';
 import type { Identities } from './identities.js';
-import type { ReadyEndpoint } from './link.js';
+import { isLost, type ReadyEndpoint } from './link.js';
 import type { Pool } from './pool.js';
 import { sanitizeText } from './sanitize-text.js';
 import { LoginFailed, TokenSource } from './token-source.js';
@@ -32,6 +33,7 @@ import { unlessAborted } from './unless-aborted.js';
 export interface CallerParts {
   readonly pool: Pool;
   readonly identities: Identities;
+  readonly continuity: Continuity;
   /** Undefined if the server does not respond in time. */
   probeCapabilities(at: ReadyEndpoint): Promise<Capabilities | undefined>;
   readonly user: UserCredentials | undefined;
@@ -52,6 +54,8 @@ interface CallState {
   /** Aborted by the caller, when the client is closed, or at the deadline. */
   readonly signal: AbortSignal;
   readonly tried: Set<Endpoint>;
+  /** Set for a change that may go to any member. */
+  readonly guardChange: ((at: ReadyEndpoint) => Promise<EtcdError | undefined>) | undefined;
   renewed: boolean;
   /** Set while an attempt is made without a token, because the member can serve no login. */
   loginFailure?: CallFailure | undefined;
@@ -91,6 +95,7 @@ const grantsLastMs = 5_000;
 /** Makes calls: picks an endpoint, logs in, and retries the call when that is safe. */
 export class Caller {
   readonly tokens: TokenSource;
+  readonly continuity: Continuity;
   readonly #parts: CallerParts;
   readonly #check: ClusterCheck;
   /** The grants of the user that were read last. */
@@ -98,8 +103,9 @@ export class Caller {
 
   constructor(parts: CallerParts) {
     this.#parts = parts;
+    this.continuity = parts.continuity;
     this.#check = new ClusterCheck(parts.pool, parts.identities);
-    this.tokens = new TokenSource((at) => this.#logIn(at), parts.environment);
+    this.tokens = new TokenSource((at) => this.#logIn(at), parts.environment, isLost);
   }
 
   /** Aborted when the client is closed. */
@@ -152,7 +158,10 @@ export class Caller {
     const origin =
       login?.by === 'certificate' &&
       `The user was ${sanitizeText(login.name)}, the common name of the client certificate.`;
-    const message = [error.message, origin, limits?.inWords].filter(Boolean).join(' ');
+    const isLoggedIn = login?.by === 'password' || limits !== undefined;
+    const advice =
+      !isLoggedIn && error.detail.endsWith('permission denied') && 'To log in, give --user NAME.';
+    const message = [error.message, advice, origin, limits?.inWords].filter(Boolean).join(' ');
     return new EtcdError(error.kind, message, error.detail, error.endpoint, limits?.grants);
   }
 
@@ -228,6 +237,10 @@ export class Caller {
         deadlineMs: environment.nowMs() + timeoutMs,
         signal: ending.signal,
         tried: new Set(),
+        guardChange:
+          policy.isIdempotent || options.endpoint !== undefined
+            ? undefined
+            : this.continuity.createChangeGuard(policy.verb, options),
         renewed: false,
         leaderlessSinceMs: undefined,
         breaks: 0,
@@ -290,6 +303,10 @@ export class Caller {
       policy = { ...state.policy, isIdempotent: true };
       if (policy.needsNoRaft !== true) {
         await this.#requireRaft(at, state);
+      }
+      const doubt = state.guardChange && (await unlessAborted(state.guardChange(at), state.signal));
+      if (doubt !== undefined) {
+        return { failure: { error: doubt, remedy: 'elsewhere' }, token };
       }
       policy = state.policy;
       await this.#check.checkBeforeCall(at, state);

@@ -26,6 +26,7 @@ import { checkOptions } from './check-options.js';
 import { openChunks, streamChunks } from './chunk-stream.js';
 import type { ClusterChoice } from './cluster-choice.js';
 import { connectError } from './connect-failure.js';
+import { Continuity } from './continuity/continuity.js';
 import { channelTarget, type EndpointAddress, parseEndpoint, socketAddress } from './endpoint-address.js';
 import type { ClientEnvironment } from './environment.js';
 import { EtcdError } from './errors.js';
@@ -98,6 +99,7 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
   const pool = new Pool({
     endpoints,
     otherMembers,
+    commandFlags: options.commandFlags,
     readKnownMembers: otherMembers && options.readKnownMembers,
     environment,
     identities,
@@ -105,8 +107,21 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
     openLink: (endpoint, onChange) => dialer.createLink(endpoint, onChange),
     listMembers: (at) => probes.listMembers(at),
   });
+  const continuity: Continuity = new Continuity({
+    pool,
+    environment,
+    closed,
+    isOff: isPrivate || options.isVerbatim === true,
+    range: (request, callOptions) => kv.range(request, callOptions),
+    listQuietRanges: () => watches.listQuietRanges(),
+    resetWatches: (found) => {
+      watches.reset(found);
+      replays.reset(found);
+    },
+  });
   const caller = new Caller({
     pool,
+    continuity,
     identities,
     probeCapabilities,
     user,
@@ -139,6 +154,7 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
       return pool.connection;
     },
     onConnection: (listener) => pool.onConnection(listener),
+    onDiscontinuity: (listener) => continuity.listen(listener),
     readCapabilities: (callOptions = {}) =>
       caller.call(
         { ...localReadPolicy('member list'), needsNoRaft: true, mayWorkWithoutLogin: true },

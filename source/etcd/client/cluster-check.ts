@@ -42,7 +42,7 @@ export class ClusterCheck {
     }
     const identity = await this.#identities.requestIdentity(at);
     if (identity !== undefined && chosen !== undefined && identity.clusterId !== chosen) {
-      throw strayError(at.endpoint, identity.clusterId, chosen);
+      throw strayError(at.endpoint, identity.clusterId, chosen, this.#pool.commandFlags);
     }
   }
 
@@ -56,7 +56,7 @@ export class ClusterCheck {
       return;
     }
     if (clusterId !== chosen) {
-      throw strayError(at.endpoint, clusterId, chosen);
+      throw strayError(at.endpoint, clusterId, chosen, this.#pool.commandFlags);
     }
   }
 }

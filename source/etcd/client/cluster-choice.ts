@@ -1,4 +1,7 @@
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
+import { readCallerFlags } from '../../messages/caller.js';
+import { renderText } from '../../messages/render.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { formatEndpointUrl, parseEndpointUrl } from '../connect/endpoint.js';
 import type { ConnectOptions } from '../connect/options.js';
 import type { Endpoint } from './api.js';
@@ -14,6 +17,7 @@ export interface ClusterChoiceParts {
   readonly otherMembers: readonly Endpoint[];
   /** Undefined unless the endpoints belong to this host's member. */
   readonly readKnownMembers: ConnectOptions['readKnownMembers'];
+  readonly commandFlags?: ConnectOptions['commandFlags'];
   readonly identities: Identities;
   readonly environment: ClientEnvironment;
   /** Longest wait for endpoints that are still connecting, in milliseconds. */
@@ -195,7 +199,7 @@ export class ClusterChoice {
     if (clusterId === undefined || this.#clusterId === undefined || clusterId === this.#clusterId) {
       return undefined;
     }
-    return strayError(endpoint, clusterId, this.#clusterId, 'unreachable');
+    return strayError(endpoint, clusterId, this.#clusterId, this.#parts.commandFlags, 'unreachable');
   }
 
   #ready(): readonly ReadyEndpoint[] {
@@ -513,9 +517,10 @@ export function strayError(
   endpoint: Endpoint,
   clusterId: bigint,
   chosen: bigint,
+  flags = readCallerFlags(),
   kind: EtcdErrorKind = 'other-cluster',
 ): EtcdError {
-  const message = `${endpoint} belongs to another cluster (${idText(clusterId)}) than the one in use (${idText(chosen)}), so it is not used: see etcdscope triage.`;
+  const message = `${endpoint} belongs to another cluster (${idText(clusterId)}) than the one in use (${idText(chosen)}), so it is not used: see ${renderText(onExamined('triage'), flags)}.`;
   return new EtcdError(kind, message, 'another cluster', endpoint);
 }
 

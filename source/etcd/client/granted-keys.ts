@@ -56,6 +56,16 @@ export function joinGrants(grants: readonly Grant[], right: Right): readonly Key
   return joined.filter(({ from, to }) => from < to);
 }
 
+/** Returns the parts of `spans` that are inside `wanted`. */
+export function clipSpans(spans: readonly KeySpan[], wanted: KeySpan): readonly KeySpan[] {
+  return spans
+    .map((span) => ({
+      from: (span.from > wanted.from ? span : wanted).from,
+      to: (span.to < wanted.to ? span : wanted).to,
+    }))
+    .filter(({ from, to }) => from < to);
+}
+
 /** True when the user has the right for the key, or for all keys of the range. */
 export function isGranted(
   grants: readonly Grant[],
@@ -82,7 +92,8 @@ export function describeGrants(user: string, grants: readonly Grant[]): string {
   return `${sanitizeText(user)} may ${may}.`;
 }
 
-function describeSpans(spans: readonly KeySpan[]): string {
+/** `/app/… and the key /b`. Safe text. */
+export function describeSpans(spans: readonly KeySpan[]): string {
   if (spans.length === 0) {
     return 'nothing';
   }

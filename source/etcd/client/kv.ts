@@ -4,16 +4,29 @@ import {
   type RequestOp,
   type TxnRequest,
 } from '../../../proto/generated/etcdserverpb.js';
+import type { MethodDefinition } from '../../../proto/wire.js';
 import { adaptRange, createKeyRenamer } from './adapt-request.js';
-import type { KvApi } from './api.js';
+import type { CallOptions, KvApi } from './api.js';
 import { attemptUnaryCall } from './attempt.js';
 import { type CallPolicy, localReadPolicy, quorumReadPolicy, writePolicy } from './call-policy.js';
 import type { Caller } from './caller.js';
+import type { KvRequest, KvResponse } from './continuity/seen-history.js';
 import { readInDirectory } from './directory-range.js';
 import { RangeStreams } from './range-stream.js';
 
 export function kvApi(caller: Caller): KvApi {
   const streams = new RangeStreams(caller);
+  const call = <Request, Response extends KvResponse>(
+    definition: MethodDefinition<Request, Response>,
+    request: Partial<Request> & KvRequest,
+    policy: CallPolicy,
+    options: CallOptions = {},
+  ): Promise<Response> =>
+    caller.call(policy, options, (attempt) =>
+      attemptUnaryCall(definition, request, attempt).then(
+        caller.continuity.observe(attempt, options, request),
+      ),
+    );
   return {
     range: (request, options) => {
       const policy = request.serializable === true ? localReadPolicy('get') : quorumReadPolicy('get');
@@ -23,20 +36,19 @@ export function kvApi(caller: Caller): KvApi {
         async (attempt) => {
           const capabilities = await caller.readCapabilities(attempt);
           const adapted = adaptRange(request, capabilities, attempt.endpoint);
+          const isWhole = capabilities.ranges !== 'directories';
+          const note = caller.continuity.observe(attempt, options, isWhole ? adapted : undefined);
           const send = (each: Partial<RangeRequest>) => attemptUnaryCall(KVService.range, each, attempt);
-          const response = await (capabilities.ranges === 'directories'
-            ? readInDirectory(adapted, send)
-            : send(adapted));
+          const response = await (isWhole ? send(adapted) : readInDirectory(adapted, send));
           createKeyRenamer(capabilities, request.key)(response.kvs);
-          return response;
+          return note(response);
         },
       );
     },
     rangeStream: (request, options) => streams.read(request, options),
-    put: (request, options) => caller.callUnary(KVService.put, request, writePolicy('put'), options),
-    deleteRange: (request, options) =>
-      caller.callUnary(KVService.deleteRange, request, writePolicy('delete'), options),
-    txn: (request, options) => caller.callUnary(KVService.txn, request, txnPolicy(request), options),
+    put: (request, options) => call(KVService.put, request, writePolicy('put'), options),
+    deleteRange: (request, options) => call(KVService.deleteRange, request, writePolicy('delete'), options),
+    txn: (request, options) => call(KVService.txn, request, txnPolicy(request), options),
     compact: (request, options) =>
       caller.callUnary(KVService.compact, request, writePolicy('compact'), options),
   };

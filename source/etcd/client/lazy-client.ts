@@ -11,6 +11,7 @@ import type {
   WatchOptions,
   WatchSubscription,
 } from './api.js';
+import type { Discontinuity } from './continuity/discontinuity.js';
 import { EtcdError } from './errors.js';
 
 /** The properties of a client that are known before its code is loaded. */
@@ -56,6 +57,7 @@ class LazyClient implements EtcdClient {
   /** Wall time. */
   readonly #nowMs: () => number;
   readonly #listeners = new Set<(state: ConnectionState) => void>();
+  readonly #historyListeners = new Set<(found: Discontinuity) => void>();
   #loading: Promise<EtcdClient> | undefined;
   #client: EtcdClient | undefined;
   #connection: ConnectionState = { kind: 'connecting' };
@@ -81,6 +83,11 @@ class LazyClient implements EtcdClient {
   onConnection(listener: (state: ConnectionState) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
+  }
+
+  onDiscontinuity(listener: (found: Discontinuity) => void): () => void {
+    this.#historyListeners.add(listener);
+    return () => this.#historyListeners.delete(listener);
   }
 
   watch(options: WatchOptions, listener: (message: WatchMessage) => void): WatchSubscription {
@@ -136,6 +143,11 @@ class LazyClient implements EtcdClient {
       const client = await this.#load();
       this.#client = client;
       client.onConnection((state) => this.#notifyListeners(state));
+      client.onDiscontinuity((found) => {
+        for (const listener of [...this.#historyListeners]) {
+          listener(found);
+        }
+      });
       if (this.#isClosed) {
         client.close();
       }

@@ -11,6 +11,10 @@ export interface ReadyEndpoint {
   readonly client: GrpcClient;
 }
 
+/** True once its link has closed this connection. */
+export const isLost = ({ client }: ReadyEndpoint): boolean =>
+  client.getChannel().getConnectivityState(false) === connectivityState.SHUTDOWN;
+
 export type LinkState =
   | { readonly kind: 'connecting' }
   | { readonly kind: 'ready'; readonly client: GrpcClient }

@@ -25,6 +25,7 @@ export interface PoolParts {
    */
   readonly otherMembers: readonly Endpoint[] | undefined;
   readonly readKnownMembers: ConnectOptions['readKnownMembers'];
+  readonly commandFlags?: ConnectOptions['commandFlags'];
   readonly environment: ClientEnvironment;
   readonly identities: Identities;
   readonly dialTimeoutMs: number;
@@ -38,6 +39,7 @@ const reportOrder: readonly EtcdErrorKind[] = ['other-cluster', 'tls', 'not-etcd
 
 /** Keeps the links to the cluster's endpoints, and chooses the endpoint that calls go to. */
 export class Pool {
+  readonly commandFlags: PoolParts['commandFlags'];
   readonly #parts: PoolParts;
   readonly #choice: ClusterChoice;
   /** Links to the endpoints and, once none of them serves, to other members. */
@@ -55,12 +57,14 @@ export class Pool {
   readonly #stopTimer: (() => void) | undefined;
 
   constructor(parts: PoolParts) {
+    this.commandFlags = parts.commandFlags;
     const { endpoints, otherMembers = [], readKnownMembers, environment, identities, dialTimeoutMs } = parts;
     this.#parts = parts;
     this.#choice = new ClusterChoice({
       endpoints,
       otherMembers,
       readKnownMembers,
+      commandFlags: parts.commandFlags,
       identities,
       environment,
       graceMs: dialTimeoutMs / 2,

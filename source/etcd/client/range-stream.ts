@@ -36,14 +36,17 @@ export class RangeStreams {
     // Only the last chunk names its cluster.
     const policy = { ...read, isAnonymous: true, needsNoRaft: true };
     let renameKeys: ReturnType<typeof createKeyRenamer> | undefined;
+    let note: ((response: RangeResponse) => void) | undefined;
     const open = async (attempt: Attempt) => {
       const capabilities = await this.#caller.readCapabilities(attempt);
       renameKeys = createKeyRenamer(capabilities, request.key);
+      note = this.#caller.continuity.observe(attempt, options);
       return this.#open(adaptRange(request, capabilities, attempt.endpoint), attempt, options);
     };
     for await (const { rangeResponse } of streamChunks(this.#caller, policy, options, open)) {
       if (rangeResponse !== undefined) {
         renameKeys?.(rangeResponse.kvs);
+        note?.(rangeResponse);
         yield rangeResponse;
       }
     }

@@ -36,24 +36,61 @@ export class TokenSource {
   readonly #environment: ClientEnvironment;
   /** The logins of connections that did not accept the shared token, and so may lead to another cluster. */
   readonly #separate = new WeakMap<ReadyEndpoint['client'], TokenSource>();
+  /** Whether a connection is younger than the loss of the shared login's connection. */
+  readonly #isLater = new WeakMap<ReadyEndpoint['client'], boolean>();
+  readonly #isLost: (at: ReadyEndpoint) => boolean;
   #login: { readonly token: string | undefined; readonly at: ReadyEndpoint } | undefined;
   #pending: Promise<string | undefined> | undefined;
   #refusal: { readonly error: unknown; readonly untilMs: number; readonly lastsMs: number } | undefined;
 
   /** @param logIn - returns undefined when the cluster requires no login; throws LoginFailed */
-  constructor(logIn: LogIn, environment: ClientEnvironment) {
+  constructor(
+    logIn: LogIn,
+    environment: ClientEnvironment,
+    isLost: (at: ReadyEndpoint) => boolean = () => false,
+  ) {
+    this.#isLost = isLost;
     this.#logIn = logIn;
     this.#environment = environment;
   }
 
   /** The current token. undefined before the first login, and when none is required. */
   findToken(at: ReadyEndpoint): string | undefined {
+    if (!this.#isLater.has(at.client)) {
+      this.#isLater.set(at.client, this.#login?.token !== undefined && this.#isLost(this.#login.at));
+    }
     return this.#separate.get(at.client)?.findToken(at) ?? this.#login?.token;
   }
 
-  /** Returns the token to send. The first caller logs in, at the endpoint of its call. */
+  /**
+   * Returns the token to send. The first caller logs in, at the endpoint of its call. A later connection may lead to a
+   * restored member, which never responds to the old token, so it tries a login of its own.
+   */
   getToken(at: ReadyEndpoint): Promise<string | undefined> {
-    return this.#login === undefined ? this.#startLogin(at) : Promise.resolve(this.findToken(at));
+    const token = this.findToken(at);
+    if (this.#login === undefined) {
+      return this.#startLogin(at);
+    }
+    if (
+      this.#isLater.get(at.client) !== true ||
+      (at.client === this.#login.at.client && !this.#separate.has(at.client))
+    ) {
+      return Promise.resolve(token);
+    }
+    // Without a quorum, only the old token can work.
+    return this.#separateFor(at)
+      .getToken(at)
+      .catch((error: unknown) =>
+        error instanceof LoginFailed && error.failure.error.kind !== 'unauthenticated'
+          ? token
+          : Promise.reject(error),
+      );
+  }
+
+  #separateFor({ client }: ReadyEndpoint): TokenSource {
+    const separate = this.#separate.get(client) ?? new TokenSource(this.#logIn, this.#environment);
+    this.#separate.set(client, separate);
+    return separate;
   }
 
   /**
@@ -61,7 +98,7 @@ export class TokenSource {
    */
   renewToken(refused: string | undefined, at: ReadyEndpoint): Promise<string | undefined> {
     const separate = this.#separate.get(at.client);
-    if (refused !== undefined && separate?.findToken(at) === refused) {
+    if (separate !== undefined && (separate.#login !== undefined || this.#isLater.get(at.client) === true)) {
       return separate.renewToken(refused, at);
     }
     const haveAnother = this.#login !== undefined && this.#login.token !== refused;
@@ -80,7 +117,7 @@ export class TokenSource {
     signal: AbortSignal,
     send: (token: string | undefined, signal: AbortSignal) => Promise<Response>,
   ): Promise<Response> {
-    if (token === undefined || token !== this.#login?.token || at.endpoint === this.#login.at.endpoint) {
+    if (token === undefined || token !== this.#login?.token || at.client === this.#login.at.client) {
       return send(token, signal);
     }
     const ending = new AbortController();
@@ -89,10 +126,8 @@ export class TokenSource {
       if (!isLoginWanted(error, at.endpoint)) {
         throw error;
       }
-      const separate = this.#separate.get(at.client) ?? new TokenSource(this.#logIn, this.#environment);
-      this.#separate.set(at.client, separate);
       return send(
-        await unlessAborted(separate.getToken(at), ended).catch(() => Promise.reject(error)),
+        await unlessAborted(this.#separateFor(at).getToken(at), ended).catch(() => Promise.reject(error)),
         ended,
       );
     };

@@ -5,6 +5,8 @@ import {
 } from '../../../proto/generated/etcdserverpb.js';
 import { type Event, Event_EventType as EventType, KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { Endpoint, WatchMessage, WatchOptions } from './api.js';
+import type { QuietRange } from './continuity/check.js';
+import type { Discontinuity } from './continuity/discontinuity.js';
 import type { EtcdError } from './errors.js';
 
 const noEnd = new Uint8Array();
@@ -20,6 +22,8 @@ export class WatchCourse {
   #nextRevision: number;
   /** The first revision that the latest request is for. */
   #requestedFrom = 0;
+  /** Only progress was reported after this revision. */
+  #quietAfter: number;
   /** A request for this revision starts with the previous revision. */
   #doubtedRevision: number | undefined;
   /** The events of the last revision of a fragment. The next fragment may have more of them. */
@@ -33,6 +37,7 @@ export class WatchCourse {
   constructor(options: WatchOptions) {
     this.#options = options;
     this.#nextRevision = options.startRevision ?? 0;
+    this.#quietAfter = this.#nextRevision - 1;
   }
 
   /** 0 until the server has confirmed a watch without a start. */
@@ -52,6 +57,16 @@ export class WatchCourse {
   get isVerifiable(): boolean {
     const { filters = [], onResponse } = this.#options;
     return filters.length === 0 && onResponse === undefined && this.#stall === undefined;
+  }
+
+  get quietRange(): QuietRange {
+    const until = this.#nextRevision - 1;
+    return { ...this.range, after: this.isVerifiable ? this.#quietAfter : until, until };
+  }
+
+  /** True once the reader has got a message. */
+  get hasBegun(): boolean {
+    return this.#lastReport !== 'nothing';
   }
 
   /**
@@ -74,7 +89,14 @@ export class WatchCourse {
   }
 
   startAfter(revision: number): void {
-    this.#nextRevision ||= revision + 1;
+    if (this.#nextRevision === 0) {
+      this.#moveTo(revision);
+    }
+  }
+
+  #moveTo(revision: number): void {
+    this.#quietAfter = revision;
+    this.#nextRevision = revision + 1;
   }
 
   /**
@@ -92,9 +114,7 @@ export class WatchCourse {
   }
 
   receiveCreation(response: WatchResponse, endpoint: Endpoint): readonly WatchMessage[] {
-    if (this.#nextRevision === 0) {
-      this.#nextRevision = revisionOf(response) + 1;
-    }
+    this.startAfter(revisionOf(response));
     if (this.#lastReport === 'created') {
       return [];
     }
@@ -151,7 +171,7 @@ export class WatchCourse {
       return [];
     }
     const revision = last.kv?.modRevision ?? revisionOf(response);
-    this.#nextRevision = revision + 1;
+    this.#moveTo(revision);
     return this.#endStall({ kind: 'events', revision, events: this.#keepRequested(events), receivedMs });
   }
 
@@ -191,8 +211,19 @@ export class WatchCourse {
    */
   receiveCompaction(compactRevision: number): readonly WatchMessage[] {
     const fromRevision = this.#nextRevision;
-    this.#nextRevision = compactRevision + 1;
+    this.#moveTo(compactRevision);
     return this.#endStall({ kind: 'hole', fromRevision, toRevision: compactRevision });
+  }
+
+  /** Records that the history may not be the one that was followed. The watch must be requested again. */
+  reset(discontinuity: Discontinuity): readonly WatchMessage[] {
+    if (this.#nextRevision === 0) {
+      return [];
+    }
+    this.#moveTo(discontinuity.kind === 'broken' ? discontinuity.revision : this.#nextRevision - 1);
+    this.#stall = undefined;
+    this.#lastReport = this.#lastReport === 'created' ? 'nothing' : this.#lastReport;
+    return [{ kind: 'reset', discontinuity }];
   }
 
   /** Records that the stream broke, and drops an unfinished revision. */

@@ -1,10 +1,13 @@
 /** Lets watches outlast a lost connection. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { MaintenanceService } from '../../../proto/generated/etcdserverpb.js';
 import type { KvApi, WatchMessage, WatchOptions, WatchSubscription } from './api.js';
 import { classifyCallFailure, classifyRefusal, internalError, isServiceError } from './call-failure.js';
 import { localReadPolicy } from './call-policy.js';
 import type { Caller, CallerParts } from './caller.js';
+import type { QuietRange } from './continuity/check.js';
+import { createBrokenReplayError, type Discontinuity } from './continuity/discontinuity.js';
 import type { ClientEnvironment } from './environment.js';
 import { EtcdError, type EtcdErrorKind } from './errors.js';
 import type { Identities } from './identities.js';
@@ -108,6 +111,27 @@ export class WatchHub {
     }
   }
 
+  listQuietRanges(): readonly QuietRange[] {
+    return Array.from(this.#watches, ({ course }) => course.quietRange);
+  }
+
+  /** Tells the watches, and requests them again. A replay ends at a break, because its past is gone. */
+  reset(found: Discontinuity): void {
+    if (this.#parts.isReplay === true) {
+      for (const watch of found.kind === 'broken' ? [...this.#watches] : []) {
+        this.#refuse(watch, createBrokenReplayError(found));
+      }
+      return;
+    }
+    if (this.#stream !== undefined) {
+      this.#abandon(this.#stream);
+      this.#openAfter(0);
+    }
+    for (const watch of [...this.#watches, ...this.#leaving, ...this.#refused]) {
+      watch.deliver(watch.course.reset(found));
+    }
+  }
+
   #drop(watch: Watch): void {
     watch.end();
     this.#leaving.delete(watch);
@@ -146,9 +170,10 @@ export class WatchHub {
       const at = await pool.pick({ signal: closed });
       const token = await caller.tokens.getToken(at);
       const server = await this.#probeServer(at);
-      if (server === undefined) {
+      const failure = server && (await this.#checkHistory(at));
+      if (server === undefined || failure !== undefined) {
         pool.demote(at.endpoint);
-        this.#handleInterruption(createSilenceError(at.endpoint));
+        this.#handleInterruption(failure ?? createSilenceError(at.endpoint));
       } else {
         this.#start(at, token, server);
       }
@@ -157,6 +182,14 @@ export class WatchHub {
     } finally {
       this.#opening = false;
     }
+  }
+
+  /** Returns the reason if the member cannot show its history yet. A new replay continues nothing. */
+  async #checkHistory(at: ReadyEndpoint): Promise<EtcdError | undefined> {
+    if (this.#parts.isReplay === true && ![...this.#watches].some(({ course }) => course.hasBegun)) {
+      return undefined;
+    }
+    return this.#parts.caller.continuity.check(at);
   }
 
   /** Returns undefined if the server does not respond. */
@@ -208,6 +241,7 @@ export class WatchHub {
       ...server,
       onUnsupported: (watch, error) => this.#refuse(watch, error),
       onRefused: (watch, reason) => this.#receiveRefusal(watch, reason, stream),
+      onSeen: (response, write) => this.#parts.caller.continuity.noteWatchResponse(at, response, write),
       onEnd: (error) => this.#handleStreamEnd(error, stream),
     });
     this.#stream = stream;
@@ -222,13 +256,14 @@ export class WatchHub {
   }
 
   /** A replay has its own limit for silence, and a file does not change. */
-  #verify(stream: WatchStream, { servesLocalReads }: ServerFacts['capabilities']): void {
+  #verify(stream: WatchStream, { servesLocalReads, hasRaft }: ServerFacts['capabilities']): void {
     const { kv, environment, isReplay, isPrivate } = this.#parts;
     const { endpoint } = stream.at;
     this.#verifier?.close();
     if (isReplay === true || isPrivate) {
       return;
     }
+    this.#parts.caller.continuity.follow(stream.at, hasRaft && !servesLocalReads);
     this.#verifier = new WatchVerifier({
       environment,
       listCourses: () =>
@@ -243,6 +278,7 @@ export class WatchHub {
       onReadFailed: (error) => {
         // A member without a leader ends its streams. A proxy keeps them open.
         if (!servesLocalReads && this.#stream === stream && !permanentErrors.has(error.kind)) {
+          this.#parts.caller.continuity.doubt(stream.at);
           this.#abandon(stream);
           this.#handleInterruption(error);
         }
@@ -297,6 +333,9 @@ export class WatchHub {
       this.#abandon(stream);
       this.#openAfter(0);
       return;
+    }
+    if (error.kind !== 'no-leader') {
+      this.#parts.caller.continuity.doubt(stream.at);
     }
     this.#parts.pool.demote(endpoint);
     this.#handleInterruption(error);
@@ -386,7 +425,10 @@ export class WatchHub {
     // A new refusal may come from a change of roles. A repeated one must add nothing to the Raft log.
     const maxAgeMs = watch.refusedFor?.detail === error.detail ? Number.POSITIVE_INFINITY : 0;
     void this.#parts.caller.explainRefusal(error, maxAgeMs).then((explained) => {
-      if (watch.refusedFor?.message !== explained.message) {
+      if (
+        watch.refusedFor?.message !== explained.message ||
+        !isDeepStrictEqual(watch.refusedFor.grants, explained.grants)
+      ) {
         watch.refusedFor = explained;
         watch.deliver([{ kind: 'refused', error: explained }]);
       }

@@ -6,6 +6,7 @@ import {
   type WatchResponse,
   WatchService,
 } from '../../../proto/generated/etcdserverpb.js';
+import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { isInRange } from '../../base/bytes/byte-string.js';
 import { adaptBounds, checkReplay, createKeyRenamer } from './adapt-request.js';
 import type { WatchMessage, WatchOptions } from './api.js';
@@ -54,6 +55,8 @@ export interface WatchStreamParts {
   onRefused(watch: Watch, reason: string): void;
   /** Called when the server cannot watch these keys. */
   onUnsupported(watch: Watch, error: EtcdError): void;
+  /** Called before a response is delivered. `write` is its last change, if that ends a revision. */
+  onSeen(response: WatchResponse, write?: KeyValue): void;
   onEnd(error: unknown): void;
 }
 
@@ -247,6 +250,10 @@ export class WatchStream {
       this.add(watch);
       return;
     }
+    // A proxy that adds the watch to a shared one names the next revision, which does not exist yet.
+    if (this.#parts.capabilities.servesLocalReads) {
+      this.#parts.onSeen(response);
+    }
     watch.loginRenewed = false;
     watch.refusedFor = undefined;
     this.#live.set(id, { watch, createdAfterRequests: this.#progressRequests });
@@ -271,7 +278,10 @@ export class WatchStream {
         response.events = response.events.filter(({ kv }) => kv !== undefined && isInRange(kv.key, range));
       }
       live.watch.onResponse?.(response);
-      live.watch.deliver(live.watch.course.receiveResponse(response, this.#parts.environment.nowMs()));
+      const messages = live.watch.course.receiveResponse(response, this.#parts.environment.nowMs());
+      const last = messages.at(-1);
+      this.#parts.onSeen(response, last?.kind === 'events' ? last.events.at(-1)?.kv : undefined);
+      live.watch.deliver(messages);
     }
   }
 
@@ -293,6 +303,7 @@ export class WatchStream {
    * belongs to the n-th request or a later one, and holds for the watches that were created before that.
    */
   #receiveProgressForAll(response: WatchResponse): void {
+    this.#parts.onSeen(response);
     this.#progressResponses += 1;
     for (const { watch, createdAfterRequests } of this.#live.values()) {
       if (createdAfterRequests < this.#progressResponses) {

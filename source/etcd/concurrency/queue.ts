@@ -3,6 +3,7 @@
  * and the key with the lowest create revision holds the lock, or leads.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import {
   Compare,
   Compare_CompareTarget,
@@ -14,7 +15,7 @@ import {
   type RangeResponse,
   RequestOp,
 } from '../../../proto/generated/etcdserverpb.js';
-import { type Event, Event_EventType } from '../../../proto/generated/mvccpb.js';
+import { type Event, Event_EventType, type KeyValue } from '../../../proto/generated/mvccpb.js';
 import { fromBytes, prefixEnd, rangeEnd, toBytes } from '../../base/bytes/byte-string.js';
 import type { EtcdClient, WatchOptions } from '../client/api.js';
 import { type Session, SessionExpiredError } from './session.js';
@@ -54,12 +55,15 @@ export async function campaign(
     const success = [RequestOp.create({ requestPut: PutRequest.create({ key, value, lease }) })];
     const { header } = await client.kv.txn({ compare: isCreatedAt(0), success }, { signal });
     const created = header?.revision ?? 0;
-    await awaitDeletions(client, name, created - 1, signal, onWait);
-    const response = await client.kv.range({ key }, { signal });
-    const [own] = response.kvs;
-    if (own?.createRevision !== created) {
-      throw new SessionExpiredError();
-    }
+    let response: RangeResponse;
+    let isFirst: boolean;
+    do {
+      isFirst = await awaitDeletions(client, name, created - 1, signal, onWait);
+      response = await client.kv.range({ key }, { signal });
+      if (response.kvs[0]?.createRevision !== created) {
+        throw new SessionExpiredError();
+      }
+    } while (!isFirst);
     const deletion = RequestOp.create({ requestDeleteRange: DeleteRangeRequest.create({ key }) });
     return {
       key,
@@ -79,25 +83,33 @@ export async function* observe(
   signal: AbortSignal,
 ): AsyncGenerator<RangeResponse> {
   const first = readOneOf(name, RangeRequest_SortOrder.ASCEND);
-  let shownRevision = 0;
+  let shown: KeyValue | undefined;
+  let isStale = false;
+  // No watch is open while the reader takes a response.
+  const stopListening = client.onDiscontinuity(() => {
+    isStale = true;
+  });
   try {
     for (let revision = 0; ; ) {
+      isStale = false;
       // Each change is read at its own revision, so that a short leadership is not missed.
       const response = await client.kv.range({ ...first, revision }, { signal });
       const [leader] = response.kvs;
-      if (leader !== undefined && leader.modRevision !== shownRevision) {
-        shownRevision = leader.modRevision;
+      if (leader !== undefined && !isDeepStrictEqual(leader, shown)) {
+        shown = leader;
         yield { ...response, more: false, count: 1 };
       }
       const startRevision = (revision || (response.header?.revision ?? 0)) + 1;
       const watched =
         leader === undefined ? { key: first.key, rangeEnd: first.rangeEnd } : { key: leader.key };
-      revision = await awaitEvent(client, { ...watched, startRevision }, () => true, signal);
+      revision = isStale ? 0 : await awaitEvent(client, { ...watched, startRevision }, () => true, signal);
     }
   } catch (error) {
     if (!signal.aborted) {
       throw error;
     }
+  } finally {
+    stopListening();
   }
 }
 
@@ -112,30 +124,35 @@ function readOneOf(name: Uint8Array, sortOrder: RangeRequest_SortOrder) {
   } satisfies Partial<RangeRequest>;
 }
 
-/** Each client watches only the client ahead of it, so a release wakes one client. */
+/**
+ * Each client watches only the client ahead of it, so a release wakes one client.
+ * @returns false if changes were missed, so that the client's own key may be gone too
+ */
 async function awaitDeletions(
   client: EtcdClient,
   name: Uint8Array,
   maxCreateRevision: number,
   signal: AbortSignal,
   onWait: ((holder: Uint8Array) => void) | undefined,
-): Promise<void> {
+): Promise<boolean> {
   const last = { ...readOneOf(name, RangeRequest_SortOrder.DESCEND), maxCreateRevision, keysOnly: true };
   for (;;) {
     const { kvs, header } = await client.kv.range(last, { signal });
     if (kvs[0] === undefined) {
-      return;
+      return true;
     }
     if (onWait !== undefined) {
       const first = await client.kv.range({ ...last, sortOrder: RangeRequest_SortOrder.ASCEND }, { signal });
       onWait((first.kvs[0] ?? kvs[0]).key);
     }
     const watched = { key: kvs[0].key, startRevision: (header?.revision ?? 0) + 1 };
-    await awaitEvent(client, watched, ({ type }) => type === Event_EventType.DELETE, signal);
+    if ((await awaitEvent(client, watched, ({ type }) => type === Event_EventType.DELETE, signal)) === 0) {
+      return false;
+    }
   }
 }
 
-/** @returns the revision of the first such event; 0 if it may have been compacted. */
+/** @returns the revision of the first such event; 0 if it may have been compacted, or the history may have changed. */
 function awaitEvent(
   client: EtcdClient,
   options: WatchOptions,
@@ -148,7 +165,7 @@ function awaitEvent(
   signal.addEventListener('abort', abort);
   const watch = client.watch(options, (message) => {
     const event = message.kind === 'events' ? message.events.find(isAwaited) : undefined;
-    if (event !== undefined || message.kind === 'hole') {
+    if (event !== undefined || message.kind === 'hole' || message.kind === 'reset') {
       resolve(event?.kv?.modRevision ?? 0);
     } else if (message.kind === 'refused') {
       reject(message.error);

@@ -1,3 +1,4 @@
+import type { CommandFlags } from '../../messages/command-flags.js';
 import type { KnownMembers } from '../distributions/known-members.js';
 
 /** The options of a connection, after flags, variables and files were read. */
@@ -17,6 +18,8 @@ export interface ConnectOptions {
   readonly socketPath?: string | undefined;
   /** True to send each request as it is, whatever kind of server responds, as etcdctl does. */
   readonly isVerbatim?: boolean;
+  /** The flags for the commands that this client's errors suggest. The default is the connection of the run. */
+  readonly commandFlags?: CommandFlags | undefined;
   readonly tls: TlsOptions | undefined;
   /**
    * Reads the files of `tls` again, because they may be renewed during a session. Rejects when they cannot be

@@ -7,13 +7,15 @@ import { listCertificates } from '../../../node-core/shared/trust/parse-certific
 import { type ClockEvidence, describeClock, judgeClock } from '../../host/clock/judge-clock.js';
 import { isExpired, validityOf } from '../../host/credentials/certificates.js';
 import { findValidityState, type Validity } from '../../host/credentials/validity.js';
+import { renderForCaller } from '../../messages/caller.js';
+import type { Text } from '../../messages/message.js';
 import { ConnectionError, type ConnectionFault } from './connection-error.js';
 import type { Setting } from './flags.js';
 
 /** A path, and the flag, variable or file that names it. */
 export interface NamedFile extends Pick<Setting, 'value' | 'source'> {
   /** How to renew it when it has expired, if that is known. */
-  readonly renewal?: string | undefined;
+  readonly renewal?: Text | undefined;
   readonly readClock?: (() => Promise<ClockEvidence>) | undefined;
 }
 
@@ -127,11 +129,11 @@ async function adviseOnExpiry(
 ): Promise<string> {
   const problem = readClock && judgeClock(await readClock(), [validity]);
   if (problem === undefined) {
-    return renewal;
+    return renderForCaller(renewal);
   }
   const clock = describeClock(problem, nowMs);
   return problem.state === 'doubtful'
-    ? `${clock}. If the date is right, ${renewal}`
+    ? `${clock}. If the date is right, ${renderForCaller(renewal)}`
     : `${clock}. Correct the clock`;
 }
 

@@ -1,10 +1,15 @@
 /** Chooses between flags, variables, a saved context and discovery on this host. */
 
 import { shellWord } from '../../../node-core/shared/shell-word.js';
+import type { Sudo } from '../../base/sudo/add-sudo.js';
 import { collectFailedReads } from '../../host/failed-reads.js';
 import type { HostFiles } from '../../host/host-files.js';
 import { findWorker, locateControlPlane } from '../../host/kubelet/worker.js';
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
+import { readCallerFlags, renderForCaller } from '../../messages/caller.js';
+import { message } from '../../messages/message.js';
+import { renderText } from '../../messages/render.js';
+import { onThisHost, withoutCluster } from '../../messages/typed-command.js';
 import type { HostEtcd } from '../distributions/installation.js';
 import { supervisorOf } from '../distributions/registry.js';
 import type { HostSqlStore } from '../distributions/sql-store.js';
@@ -43,6 +48,8 @@ export interface ResolveInputs {
   readonly ignoresCurrentContext?: boolean | undefined;
   /** The same command with sudo, for a user who may not read etcd's files. Undefined for root. */
   readonly sudoCommand?: string | undefined;
+  /** Set for a caller without root. */
+  readonly missingSudo?: Sudo | undefined;
   /** Wall time, to recognize expired certificates. */
   readonly nowMs: number;
   /** Opens this host's files. Each result shows them as they are at that time. */
@@ -90,6 +97,8 @@ export interface Resolved {
   readonly otherMembers?: readonly string[] | undefined;
   /** The member on this host, when the endpoints belong to it. */
   readonly ownMember?: HostEtcd | undefined;
+  /** See `CommandFlags`. */
+  readonly hostSudo?: Sudo;
   /** Takes the place of `ownMember` for given endpoints, because most commands do not need that search. */
   readonly findOwnMember?: () => Promise<HostEtcd | undefined>;
   /** True if only a process or a container runtime led to the endpoints. */
@@ -273,7 +282,7 @@ async function explainNoEtcd(
     return new ConnectionError(
       'this host is a worker',
       'worker',
-      `run this on a master, or add --endpoints.\nIts control plane ${locateControlPlane(worker)}. Check this host: etcdscope triage`,
+      `run this on a master, or add --endpoints.\nIts control plane ${locateControlPlane(worker)}. Check this host: ${renderForCaller(onThisHost('triage'))}`,
     );
   }
   const problems = await search.describe();
@@ -360,8 +369,10 @@ async function resolveEndpoints(
   { source, settings, sentence, isExpiring, passedOver, endpoints, otherEndpoints }: FoundEtcd,
   { etcd, sqlStore, attempts }: Discovery,
   { elsewhere }: RegistryPlaces,
-  { acceptsConnections }: ResolveInputs,
-): Promise<Pick<Resolved, 'defaults' | 'source' | 'notes' | 'origin' | 'otherMembers' | 'flagsByResource'>> {
+  { acceptsConnections, missingSudo, env }: ResolveInputs,
+): Promise<
+  Pick<Resolved, 'defaults' | 'source' | 'notes' | 'origin' | 'otherMembers' | 'flagsByResource' | 'hostSudo'>
+> {
   const [own] = endpoints;
   const others = otherEndpoints.filter((endpoint) => !endpoints.includes(endpoint));
   const isDown = own !== undefined && (etcd ?? sqlStore) !== undefined && !(await acceptsConnections(own));
@@ -370,12 +381,23 @@ async function resolveEndpoints(
   const flagsByResource = new Map(
     elsewhere.map((each) => [each.resource, formatFlags(settings, each.endpoints)]),
   );
+  // etcd's own user has the member's files, and usually no sudo.
+  const isOwner = [env['USER'], String(missingSudo?.uid)].includes(etcd?.user ?? 'root');
+  const hostSudo = isOwner ? undefined : missingSudo;
   const remarks = [
     ...passedOver.map((reason) => `  not used: ${reason}`),
-    ...(isDown ? [`  ${own} accepts no connections; see why: ${status}; its log: ${log}`] : []),
+    ...(isDown
+      ? [
+          renderText(message`  ${own} accepts no connections; see why: ${status}; its log: ${log}`, {
+            ...readCallerFlags(),
+            hostSudo,
+          }),
+        ]
+      : []),
     ...(isDown && others.length > 0 ? [`  so other members are used: ${others.join(', ')}`] : []),
     ...[...flagsByResource].map(
-      ([resource, flags]) => `  ${resource} are in another etcd: etcdscope ${flags}`,
+      ([resource, flags]) =>
+        `  ${resource} are in another etcd: ${renderForCaller(withoutCluster())} ${flags}`,
     ),
   ];
   // Another installation on this host may be the one that the operator expects.
@@ -384,6 +406,7 @@ async function resolveEndpoints(
     defaults: { source, values: new Map([...settings, ['endpoints', tried.join(',')]]) },
     source,
     flagsByResource,
+    ...(hostSudo && { hostSudo }),
     // A server name belongs to one member, so no other member can be verified with it.
     otherMembers: settings.has('tls-server-name') ? undefined : others,
     ...(isSurprising ? { notes: [sentence, ...remarks] } : { notes: [], origin: sentence }),
@@ -439,6 +462,6 @@ function describeSearch({ attempts }: Discovery, ofLoopback: string, ofRoot: rea
       : [obstacle.problems.join('\n  '), 'These sources were also tried:']),
     ...tried,
     ...ofRoot,
-    'Name it: etcdscope --endpoints https://HOST:PORT. To try etcdscope without a cluster: etcdscope local --demo',
+    `Name it: ${renderForCaller(withoutCluster('--endpoints', 'https://HOST:PORT'))}. To try etcdscope without a cluster: etcdscope local --demo`,
   ].join('\n');
 }

@@ -123,7 +123,7 @@ export class BackupOwners {
         return verdict?.kind === kind && 'reason' in verdict && !isObvious ? { ...backup, ...verdict } : [];
       });
       // Bit rot looks like another history, so the backup that the sentence names must be intact.
-      while (kind !== 'unknown' && spared[0] !== undefined && (await this.#isDamaged(spared[0]))) {
+      while (kind !== 'unknown' && spared[0] !== undefined && (await this.isDamaged(spared[0], true))) {
         damaged.push(...spared.splice(0, 1));
       }
       problems.push(...describeStaying(spared, `${cause} (${spared[0]?.reason}); ${advice}`));
@@ -131,11 +131,12 @@ export class BackupOwners {
     return [...problems, ...describeStaying(damaged, damageSentence)];
   }
 
-  /** A file that cannot be read is not known to be damaged. */
-  async #isDamaged(backup: Backup): Promise<boolean> {
+  /** A file that could never be read is not known to be damaged. It does not count as this cluster's either. */
+  async isDamaged(backup: Backup, checksHash: boolean): Promise<boolean> {
     return (
-      (await this.#destination.isDamaged(backup, true)) &&
-      (await this.#destination.readIdentity(backup, 'quick')).failure === undefined
+      (await this.#destination.isDamaged(backup, checksHash)) &&
+      (this.#verdicts.get(backup)?.kind === 'own' ||
+        (await this.#destination.readIdentity(backup, 'quick')).failure === undefined)
     );
   }
 

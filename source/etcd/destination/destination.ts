@@ -80,7 +80,7 @@ export interface Destination {
     later: OpenSnapshot & { readonly keys: number },
   ): Promise<KeyComparison | undefined>;
   countKeys(backup: Backup): Promise<KeyCount>;
-  /** Judges by the size, and with `checksHash` by the SHA-256 where that needs no download and no private key. */
+  /** Asks `judgeBackup`. With `checksHash`, it also compares the SHA-256 where that needs no download and no private key. */
   isDamaged(backup: Backup, checksHash: boolean): Promise<boolean>;
   /** Returns false for something that has only the name of a backup. It stays. */
   remove(backup: Backup): Promise<boolean>;

@@ -1,6 +1,5 @@
-import { lstat, rm, stat } from 'node:fs/promises';
+import { lstat, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { hasHash } from '../../../node-core/formats/checksum/snapshot-hash.js';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
@@ -11,10 +10,11 @@ import { writeChunks } from '../files/write-chunks.js';
 import { type GuardOptions, guardPath, guardTemporary } from '../files/write-guard.js';
 import { compareKeys } from '../identity/compare-keys.js';
 import { readSnapshotIdentity } from '../identity/snapshot-identity.js';
-import { findLabel, isAgeFile, measurePlaintext, type SnapshotLabel } from '../snapshots/age.js';
+import { findLabel, type SnapshotLabel } from '../snapshots/age.js';
 import { ArchiveError } from '../snapshots/errors.js';
+import { judgeBackup } from '../snapshots/judge-backup.js';
 import { type Backup, listBackups, removeAbandonedDrafts } from '../snapshots/keep-backups.js';
-import { readBeginning } from '../snapshots/listed-file.js';
+import { readBeginning, withFileSource } from '../snapshots/listed-file.js';
 import type { KeyCount } from '../snapshots/retention.js';
 import { isFileSystemError, openSnapshotFile, reasonOf } from '../snapshots/snapshot-file.js';
 import type {
@@ -183,18 +183,14 @@ export class DirectoryDestination implements Destination {
   async isDamaged({ path }: Backup, checksHash: boolean): Promise<boolean> {
     const { signal } = this.#options;
     try {
-      const [beginning, { size }] = [await readBeginning(path), await stat(path)];
-      if (isAgeFile(beginning)) {
-        const bytes = measurePlaintext(beginning, size);
-        return bytes !== undefined && !hasHash(bytes);
-      }
-      if (checksHash) {
+      const { format, flaw } = await withFileSource(path, (source) => judgeBackup(source, true));
+      if (checksHash && format === 'database' && flaw === undefined) {
         const file = await openSnapshotFile(path);
         await file
-          .checkHash(signal, reportBytes(this.#options, 'checking an older backup,', size))
+          .checkHash(signal, reportBytes(this.#options, 'checking an older backup,', file.fileBytes))
           .finally(() => file.close());
       }
-      return !hasHash(size);
+      return flaw !== undefined;
     } catch {
       signal.throwIfAborted();
       // Another host that saves into the directory may have replaced it by a newer backup.

@@ -1,9 +1,11 @@
+import { basename } from 'node:path';
 import { buffer } from 'node:stream/consumers';
+import { CorruptDatabaseError } from '../../../node-core/formats/bbolt/errors.js';
 import { dayMs } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { downloadObject } from '../backup-store/download.js';
-import { openRanges } from '../backup-store/inspect-stored.js';
+import { openObjectSource } from '../backup-store/object-source.js';
 import type { GuardedFile } from '../files/guarded-file.js';
 import { withPrivateFile } from '../files/private-file.js';
 import { guardTemporary } from '../files/write-guard.js';
@@ -14,8 +16,10 @@ import { S3Error } from '../s3/s3-error.js';
 import { ageBeginningBytes, fingerprintEndBytes, type SnapshotLabel } from '../snapshots/age.js';
 import { parseBackupName } from '../snapshots/backup-name.js';
 import { ArchiveError } from '../snapshots/errors.js';
+import { judgeBackup, judgeUnread } from '../snapshots/judge-backup.js';
 import type { Backup } from '../snapshots/keep-backups.js';
 import type { KeyCount } from '../snapshots/retention.js';
+import { readSnapshotFacts } from '../snapshots/snapshot-facts.js';
 import { createSnapshotFile, measureDatabase } from '../snapshots/snapshot-file.js';
 import type {
   Destination,
@@ -41,12 +45,15 @@ const keysField = 'etcdscope-keys';
 const revisionField = 'etcdscope-revision';
 const historyField = 'etcdscope-history';
 /** The samples of a history are in a few hundred pages. */
-const identityRequestsMax = 2_000;
+const readLimits = { requests: 2_000, bytes: Infinity };
 /** An upload shows only when it began, and another master's upload may be slow. */
 const abandonedMs = dayMs;
 
 /** The credentials are valid, but lack a right. They may still be good for an upload. */
 const isDenied = (error: unknown): boolean => error instanceof S3Error && error.code === 'AccessDenied';
+
+/** An archived object has only its metadata, and another master may just have removed an object. */
+const hasNoBytes = ({ status, code }: S3Error): boolean => status === 404 || code === 'InvalidObjectState';
 
 const unlessDenied = (error: unknown): undefined => {
   if (!isDenied(error)) {
@@ -181,19 +188,13 @@ export class PrefixDestination implements Destination {
       return fingerprint;
     }
     try {
-      const beginning = await buffer(
-        this.#bucket.read(object, 0, Math.min(fingerprintEndBytes, object.bytes)),
-      );
-      const { databaseBytes } = measureDatabase(object.bytes);
-      const database = openRanges(this.#bucket, object, databaseBytes, beginning, {
-        requests: identityRequestsMax,
-        bytes: Infinity,
-      });
+      const { read } = openObjectSource(this.#bucket, object, readLimits);
+      const beginning = await read(0, fingerprintEndBytes);
+      const database = { size: measureDatabase(object.bytes).databaseBytes, read };
       return findEncryptedIdentity(beginning, this.#options) ?? (await readSnapshotIdentity({ database }));
     } catch (error) {
       this.#options.signal.throwIfAborted();
-      // An archived object has only its metadata, and another master may just have removed this object.
-      if (error instanceof S3Error && error.status !== 404 && error.code !== 'InvalidObjectState') {
+      if (error instanceof S3Error && !hasNoBytes(error)) {
         throw error;
       }
       return fingerprint ?? {};
@@ -229,12 +230,28 @@ export class PrefixDestination implements Destination {
     });
   }
 
-  async isDamaged(backup: Backup): Promise<boolean> {
+  async isDamaged(backup: Backup, checksHash: boolean): Promise<boolean> {
     const object = await this.#bucket.stat(this.#findKey(backup));
-    return (
-      object !== undefined &&
-      (backup.path.endsWith('.age') ? object.bytes === 0 : !measureDatabase(object.bytes).hasHash)
-    );
+    if (object === undefined) {
+      return false;
+    }
+    try {
+      const source = openObjectSource(this.#bucket, object, readLimits);
+      const { format, flaw } = await judgeBackup(source, true);
+      // The SHA-256 would take a download, so only the pages that `snapshot list` reads are checked.
+      if (checksHash && format === 'database' && flaw === undefined) {
+        await readSnapshotFacts({ database: source });
+      }
+      return flaw !== undefined;
+    } catch (error) {
+      if (error instanceof CorruptDatabaseError) {
+        return true;
+      }
+      if (error instanceof S3Error && hasNoBytes(error)) {
+        return judgeUnread(basename(object.key), object.bytes) !== undefined;
+      }
+      throw error;
+    }
   }
 
   async remove(backup: Backup): Promise<boolean> {

@@ -87,7 +87,7 @@ async function chooseExpired(
       return owners.isOwn(backup);
     },
     countKeys: (backup) => destination.countKeys(backup),
-    isDamaged: (backup, checksHash) => destination.isDamaged(backup, checksHash),
+    isDamaged: (backup, checksHash) => owners.isDamaged(backup, checksHash),
   });
   const expired: Backup[] = [];
   const spared = [...retention.spared];

@@ -1,4 +1,7 @@
 import type { HostReader } from '../../host/host-reader.js';
+import type { Text } from '../../messages/message.js';
+import type { Script } from '../../messages/script.js';
+import type { TypedCommand } from '../../messages/typed-command.js';
 import type { Setting } from './etcd-settings.js';
 import type { ManagedCluster } from './manager-store.js';
 import type { LostQuorum, NewHost, Procedure } from './procedures/script.js';
@@ -7,7 +10,7 @@ import type { SupervisedMember, Supervisor } from './supervisors/supervisor.js';
 /** How to renew certificates and have etcd use them. */
 export interface Renewal {
   /** Follows "it has expired:". */
-  readonly text: string;
+  readonly text: Text;
   /** A line for a shell. Undefined if the installation is not known. */
   readonly command?: string;
 }
@@ -16,7 +19,7 @@ export interface Renewal {
 export interface Distribution {
   supervise(member: SupervisedMember): Supervisor;
   /** True if it creates, starts and restores the members, so that their files must be left to it. */
-  readonly isManaged?: boolean;
+  readonly isManaged: boolean;
   /** True if only a container runtime knows the member. A host can have several, so printed commands name the data. */
   readonly isContainer?: boolean;
   readonly controlPlane?: ControlPlane;
@@ -24,7 +27,7 @@ export interface Distribution {
   readonly processName?: RegExp;
 
   /** The place where `--quota-backend-bytes` is set. */
-  readonly quota: string;
+  readonly quota: Text;
   /** A sentence about another place in which a corrected flag has to be written. */
   readonly flagsHint?: string;
   /** The program that writes etcd's settings at each start, from its own flags and the host's present address. */
@@ -40,7 +43,7 @@ export interface Distribution {
   /** Set if `renewal` does not cover the files of etcd's clients. */
   readonly clientRenewal?: Renewal;
   /** Says how to renew one certificate, by its name. */
-  describeRenewal?(name: string): string;
+  describeRenewal?(name: string): Text;
   /** True if the certificates follow `host/credentials/kubeadm.ts`, so that `repair` can issue them again. */
   readonly canIssueCertificates?: boolean;
   /** True if the server certificate is always from the trusted CA, and covers the member's own URLs. */
@@ -50,6 +53,8 @@ export interface Distribution {
   readonly dataPlaces?: readonly string[];
   /** The pattern of the directory to which it moves the data of a removed member that starts again. */
   readonly removedDataPlace?: string;
+  /** Set if it restores by copying keys into an empty cluster: the patterns of the data of its earlier clusters. */
+  readonly trashPlaces?: readonly string[];
   /** A directory that has scheduled backups if it exists. */
   readonly backupDirectory?: string;
   readonly uploader?: 'k3s' | 'rke2' | 'kops';
@@ -58,10 +63,10 @@ export interface Distribution {
   /** A warning for a restore that does not bump the revision. */
   readonly restoreWarning?: string;
   /** What to do about `force-new-cluster`, if its own recovery sets and removes that flag. */
-  readonly forcedClusterAdvice?: string;
+  readonly forcedClusterAdvice?: Text;
   /** True if its join adds the member to etcd, although it does not manage the member afterwards. */
   readonly addsMembers?: boolean;
-  describeJoin?(host: NewHost, settings: readonly Setting[]): readonly string[];
+  describeJoin?(host: NewHost, settings: readonly Setting[]): Script;
   /** The vendor's procedure. A distribution that manages etcd would undo any other, or be broken by it. */
   describeRecovery?(lost: LostQuorum): Procedure;
 }
@@ -73,6 +78,8 @@ export interface ControlPlane {
   readonly masterMarkers: readonly string[];
   /** The least privileged first. */
   readonly kubeconfigs: readonly string[];
+  /** The kubeconfig for changes, if every master has it. */
+  readonly adminKubeconfig?: string;
   listCertificateDirectories(host: HostReader, clientCa: string | undefined): Promise<readonly string[]>;
   /** Missing if the renewal of etcd's certificates covers the control plane too. */
   readonly renewal?: Renewal;
@@ -80,6 +87,8 @@ export interface ControlPlane {
   readonly manifestDirectory?: string;
   /** Returns the name of a program's manifest, if other files show that this host must have that manifest. */
   findExpectedManifest?(host: HostReader, program: string): Promise<string | undefined>;
+  /** The commands that stop and start only the API server of a host. */
+  readonly apiServer?: { readonly stop: readonly TypedCommand[]; readonly start: TypedCommand };
   /** True if the kubelet has the files of `host/kubelet/kubeadm-paths.ts`. */
   readonly hasKubeletFiles?: boolean;
   /** The unit that runs the control plane without static pods. */

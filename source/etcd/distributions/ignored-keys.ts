@@ -1,6 +1,12 @@
 /** Finds the keys of a configuration file that etcd ignores. etcd logs nothing about them. */
 
-import { findFlagOfKey, oddKeys, sections } from '../../../node-core/shared/config-keys.js';
+import {
+  clientKeysWithoutFlag,
+  findFlagOfKey,
+  oddKeys,
+  sections,
+} from '../../../node-core/shared/config-keys.js';
+import { parseLooseVersion } from '../../../node-core/shared/etcd-version.js';
 import { findNearestWord } from '../../base/text/nearest-word.js';
 import { type ConfigurationEntry, listConfigurationEntries } from '../../host/settings.js';
 import type { YamlValue } from '../../host/yaml/yaml-value.js';
@@ -8,7 +14,7 @@ import { etcdFlagNames, type FlagProblem, findFlagProblem } from './etcd-flags.j
 
 type Place = Omit<ConfigurationEntry, 'value'>;
 
-/** The `flag` of a whole section is the section's name. */
+/** The `flag` of a whole section is the section's name. A key without a flag has its own name there. */
 type RealKey = Place & { readonly flag: string };
 
 export interface IgnoredKey extends ConfigurationEntry {
@@ -29,12 +35,30 @@ const withoutKey = new Map([
 /** Go also fills the fields that have no key of their own, by their names. */
 const goFields = /^(?:client|peer)(?:tlsinfo|autotls)$/iu;
 
-function isRead({ key, section }: Place, version: string): boolean {
+const clientSection = 'client-transport-security';
+
+/** Returns the flag whose versions also have the key. */
+function findVersionedFlag({ key, section }: Place): string | undefined {
+  const isOfPeers = section === clientSection && clientKeysWithoutFlag.includes(key.toLowerCase());
+  return findFlagOfKey(key, isOfPeers ? 'peer-transport-security' : section);
+}
+
+/** The keys `allowed-cn` and `allowed-hostname` came later than their flags. */
+function findKeyProblem(flag: string, version: string): FlagProblem | undefined {
+  const { major, minor = 0, patch = 0 } = parseLooseVersion(version, Infinity) ?? {};
+  const isTooOld = major === 3 && (minor < 5 || (minor === 5 && patch < 14));
+  return (
+    findFlagProblem(flag, version) ??
+    (isTooOld && flag.includes('-cert-allowed-') ? { kind: 'not-yet', since: '3.5.14' } : undefined)
+  );
+}
+
+function isRead(place: Place, version: string): boolean {
   // The keys of this section come from etcd's client library, and are not judged one by one.
-  const flag = section === 'discovery-config' ? 'discovery-token' : findFlagOfKey(key, section);
+  const flag = place.section === 'discovery-config' ? 'discovery-token' : findVersionedFlag(place);
   return (
     flag !== undefined &&
-    (goFields.test(flag) || (!findFlagProblem(flag, version) && !withoutKey.get(flag)?.test(version)))
+    (goFields.test(flag) || (!findKeyProblem(flag, version) && !withoutKey.get(flag)?.test(version)))
   );
 }
 
@@ -58,7 +82,7 @@ export async function listIgnoredKeys(
     .slice(0, keysMax)
     .map((entry) => {
       const key = entry.key.slice(0, keyLengthMax);
-      const found = findFlagProblem(findFlagOfKey(key, entry.section) ?? '', version ?? '');
+      const found = findKeyProblem(findVersionedFlag({ ...entry, key }) ?? '', version ?? '');
       const problem = found?.since === undefined ? undefined : found;
       const successor = realKeys.find(({ flag }) => `--${flag}` === found?.replacement);
       const nearest = successor ?? (problem ? undefined : findNearestKey({ ...entry, key }, realKeys));
@@ -74,8 +98,9 @@ function listRealKeys(isReal: (place: Place) => boolean): readonly RealKey[] {
   const inSections = Object.entries(sections).flatMap(([section, keys]) =>
     Object.entries(keys).map(([key, flag]) => ({ section, key, flag })),
   );
+  const withoutFlag = clientKeysWithoutFlag.map((key) => ({ section: clientSection, key, flag: key }));
   return [
-    ...[...atTop, ...inSections].filter(isReal),
+    ...[...atTop, ...inSections, ...withoutFlag].filter(isReal),
     ...Object.keys(sections).map((key) => ({ key, flag: key })),
   ];
 }
@@ -88,7 +113,9 @@ function findNearestKey({ key, section }: Place, realKeys: readonly RealKey[]): 
     .replace(/^(?:-+|etcd-)/u, '');
   // In a section, its own keys override the flags with the same names.
   const byName = new Map([
-    ...realKeys.map((real) => [real.flag, real] as const),
+    ...realKeys
+      .filter(({ flag }) => !clientKeysWithoutFlag.includes(flag))
+      .map((real) => [real.flag, real] as const),
     ...realKeys.filter((real) => real.section === section).map((real) => [real.key, real] as const),
   ]);
   const longestFirst = [...byName.keys()].sort((one, other) => other.length - one.length);

@@ -55,13 +55,16 @@ export const nameManager = (cluster = 'main'): string => (cluster === 'main' ? '
 
 export const locateManagerLog = (cluster?: string): string => `/var/log/${nameManager(cluster)}.log`;
 
+/** The leading etcd-manager logs this while its store lacks control/etcd-cluster-created. */
+export const noMarkerMessage = 'detected that there is no existing cluster';
+
 /** An etcd cluster with its own etcd-manager. */
 export interface ManagedCluster {
   readonly log: string;
   readonly store: ManagerStore;
 }
 
-/** Only some installations have `cilium`. */
+/** The examined cluster comes first. Only some installations have `cilium`. */
 export const listManagedClusters = (settings: ManagerSettings): readonly ManagedCluster[] =>
   (settings.cluster ? [settings.cluster.name] : ['main', 'events', 'cilium']).map((name) => ({
     log: locateManagerLog(name),

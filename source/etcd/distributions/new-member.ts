@@ -1,11 +1,12 @@
-/**
- * Says what to type on the host of a new member. Every line can be copied as it stands: it is a command, a line
- * of etcd's settings file, or a comment that begins with `#`.
- */
+/** Says what to type on the host of a new member. */
 
 import { posix } from 'node:path';
 import { safeText } from '../../base/text/safe-text.js';
 import type { SettingForm, SettingPlace } from '../../host/setting-place.js';
+import { message } from '../../messages/message.js';
+import { comment, fileLine, type Script, type ScriptLine } from '../../messages/script.js';
+import { formatSetting } from '../../messages/setting-text.js';
+import { hostCommand, onOtherHost } from '../../messages/typed-command.js';
 import {
   formatEtcdCommand,
   listHiddenSettings,
@@ -16,21 +17,21 @@ import {
 import type { HostEtcd, Installation } from './installation.js';
 import { chain, type NewHost, onHostOf, toWord } from './procedures/script.js';
 import { distributionOf, supervisorOf } from './registry.js';
-import { formatConfigFile, formatSetting, formatVariables } from './setting-forms.js';
+import { formatConfigFile, formatVariables } from './setting-forms.js';
 
 /**
  * True when the tool that installs etcd also adds the member to the cluster when a host joins. Nobody else
  * has to add it before.
  */
 export function addsMembersItself(installation: Installation | undefined): boolean {
-  const { isManaged = false, addsMembers = isManaged } = distributionOf(installation);
+  const { isManaged, addsMembers = isManaged } = distributionOf(installation);
   return addsMembers;
 }
 
 /**
  * @param like the member on this host, whose settings the new member gets. undefined when they are not known
  */
-export function describeNewHost(like: HostEtcd | undefined, host: NewHost): readonly string[] {
+export function describeNewHost(like: HostEtcd | undefined, host: NewHost): Script {
   const { describeJoin, isManaged } = distributionOf(like?.installation);
   if (describeJoin === undefined) {
     return describeEtcd(like, host);
@@ -42,28 +43,31 @@ export function describeNewHost(like: HostEtcd | undefined, host: NewHost): read
   ];
 }
 
-const mentionRejoin = ({ member }: NewHost, like: HostEtcd | undefined): string =>
-  `# If the host of ${safeText(member.name)} still has etcd's ${supervisorOf(like).manifest === undefined ? 'unit' : 'manifest'}, run "etcdscope rejoin" there instead.`;
+const mentionRejoin = ({ member }: NewHost, like: HostEtcd | undefined): ScriptLine =>
+  comment(
+    message`If the host of ${safeText(member.name)} still has etcd's ${supervisorOf(like).manifest === undefined ? 'unit' : 'manifest'}, run "${onOtherHost('rejoin')}" there instead.`,
+  );
 
 const formatNames = (form: SettingForm, flags: readonly string[]): string =>
   safeText(flags.map((flag) => formatSetting(form, flag)).join(form === 'key' ? ', ' : ' '));
 
-function mentionHidden(like: HostEtcd | undefined, form: SettingForm = 'flag'): readonly string[] {
+function mentionHidden(like: HostEtcd | undefined, form: SettingForm = 'flag'): Script {
   const hidden = listHiddenSettings(like);
   return hidden.length === 0
     ? []
-    : [`# Add these ${form}s as on the other members: ${formatNames(form, hidden)}`];
+    : [comment(`Add these ${form}s as on the other members: ${formatNames(form, hidden)}`)];
 }
 
-function mentionExceptions(
-  { form, exceptions }: SettingPlace,
-  settings: readonly Setting[],
-): readonly string[] {
+function mentionExceptions({ form, exceptions }: SettingPlace, settings: readonly Setting[]): Script {
   const twice = exceptions.filter((flag) => settings.some(([name]) => name === flag));
   const names = formatNames(form === 'flag' ? 'variable' : 'flag', twice);
   return twice.length === 0
     ? []
-    : [`# etcd refuses a flag together with its variable. Unlike on this host, do not also set: ${names}`];
+    : [
+        comment(
+          `etcd refuses a flag together with its variable. Unlike on this host, do not also set: ${names}`,
+        ),
+      ];
 }
 
 function listJoinSettings(like: HostEtcd | undefined, { member, cluster }: NewHost): readonly Setting[] {
@@ -87,43 +91,43 @@ function checkEmpty(settings: readonly Setting[]): readonly string[] {
   ];
 }
 
-function describeEtcd(like: HostEtcd | undefined, host: NewHost): readonly string[] {
+function describeEtcd(like: HostEtcd | undefined, host: NewHost): Script {
   const settings = listJoinSettings(like, host);
   const isIncomplete = settings.some(([, value]) => value.startsWith(placeholder));
   const etcd = host.version === undefined ? 'etcd' : `etcd ${safeText(host.version)}`;
   return [
-    `# ${onHostOf(host.member)}: start ${etcd} with an empty data directory.`,
+    comment(`${onHostOf(host.member)}: start ${etcd} with an empty data directory.`),
     mentionRejoin(host, like),
     ...(isIncomplete
-      ? [`# Write the paths of its certificates in place of ${placeholder}, as on the other members.`]
+      ? [comment(`Write the paths of its certificates in place of ${placeholder}, as on the other members.`)]
       : []),
     ...(like?.settings === undefined
-      ? ['# Add the other flags of the running members, such as their timeouts.']
+      ? [comment('Add the other flags of the running members, such as their timeouts.')]
       : []),
     ...mentionHidden(like, like?.settingPlace?.form),
     ...describeSettings(like, settings),
   ];
 }
 
-function describeSettings(like: HostEtcd | undefined, settings: readonly Setting[]): readonly string[] {
+function describeSettings(like: HostEtcd | undefined, settings: readonly Setting[]): Script {
   const place = like?.settingPlace;
   const { etcdUnit: unit, manifest } = supervisorOf(like);
   const command = chain(...checkEmpty(settings), formatEtcdCommand(settings));
   if (place === undefined || (place.form === 'variable' && !(place.isLaunched && unit !== undefined))) {
     return [
       ...command,
-      '# The same as variables, for the settings file of a service:',
-      ...formatVariables(settings),
+      comment('The same as variables, for the settings file of a service:'),
+      ...formatVariables(settings).map(fileLine),
     ];
   }
   const withoutUnit = manifest === undefined ? 'etcd' : "etcd's manifest";
   const launcher = unit === undefined ? withoutUnit : `${safeText(unit)}.service`;
   const install = [
-    `# Install ${launcher} and any certificates as on this host.`,
+    comment(`Install ${launcher} and any certificates as on this host.`),
     ...mentionExceptions(place, settings),
   ];
   if (place.form === 'flag') {
-    return [...install, `# Give ${launcher} the flags of this command:`, ...command];
+    return [...install, comment(`Give ${launcher} the flags of this command:`), ...command];
   }
   // All other lines are comments, so that the whole text is a valid file, and starts nothing in a shell.
   // etcd creates its WAL directory by renaming another, so it writes to the parent.
@@ -138,10 +142,16 @@ function describeSettings(like: HostEtcd | undefined, settings: readonly Setting
     ...(directories.length === 0
       ? []
       : [
-          `# Make sure that ${user} can write to ${directories.join(' and ')}, and finds no old data or WAL.`,
+          comment(
+            `Make sure that ${user} can write to ${directories.join(' and ')}, and finds no old data or WAL.`,
+          ),
         ]),
-    `# Save these lines as ${place.file === undefined ? `an EnvironmentFile of ${launcher}` : safeText(place.file)}:`,
-    ...(place.form === 'key' ? formatConfigFile : formatVariables)(settings),
-    ...(unit === undefined ? [] : [`# Then enable the unit, and start it: systemctl start ${toWord(unit)}`]),
+    comment(
+      `Save these lines as ${place.file === undefined ? `an EnvironmentFile of ${launcher}` : safeText(place.file)}:`,
+    ),
+    ...(place.form === 'key' ? formatConfigFile : formatVariables)(settings).map(fileLine),
+    ...(unit === undefined
+      ? []
+      : [comment(message`Then enable the unit, and start it: ${hostCommand('systemctl', 'start', unit)}`)]),
   ];
 }

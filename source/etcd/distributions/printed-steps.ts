@@ -1,7 +1,7 @@
+import { onExamined, type TypedCommand } from '../../messages/typed-command.js';
 import type { HostEtcd } from './installation.js';
 import { distributionOf, supervisorOf } from './registry.js';
 import { toCommand } from './steps/remedy-step.js';
-import { etcdscopeCommand, type TypedCommand } from './typed-command.js';
 
 export const listStopCommands = (etcd: HostEtcd): readonly TypedCommand[] =>
   supervisorOf(etcd)
@@ -22,5 +22,5 @@ export function listStartCommands(
 
 export function createRescueCommand(etcd: HostEtcd | undefined, ...args: readonly string[]): TypedCommand {
   const data = distributionOf(etcd?.installation).isContainer ? etcd?.dataDirectory : undefined;
-  return etcdscopeCommand('rescue', ...args, ...(data === undefined ? [] : ['--data-dir', data]));
+  return onExamined('rescue', ...args, ...(data === undefined ? [] : ['--data-dir', data]));
 }

@@ -3,6 +3,7 @@ import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { Sudo } from '../../base/sudo/add-sudo.js';
 import { type Place, writeUserFile } from './user-file.js';
+import type { GuardOptions } from './write-guard.js';
 
 /**
  * Writes a file for the caller's own programs, such as kubectl. Behind sudo it belongs to the user, but only in a
@@ -14,13 +15,19 @@ export function writeCallerFile(
   place: Place,
   pieces: readonly string[],
   sudo: Sudo | undefined,
+  options?: GuardOptions,
 ): Promise<boolean> {
-  return writeUserFile(path, place, async (file) => {
-    for (const piece of pieces) {
-      await file.append(piece);
-    }
-    return sudo === undefined || (await giveToUser(file.handle.fd, dirname(path), sudo));
-  });
+  return writeUserFile(
+    path,
+    place,
+    async (file) => {
+      for (const piece of pieces) {
+        await file.append(piece);
+      }
+      return sudo === undefined || (await giveToUser(file.handle.fd, dirname(path), sudo));
+    },
+    options,
+  );
 }
 
 const writableForAll = 0o002;

@@ -1,10 +1,10 @@
-import { type FileHandle, lstat, mkdtemp, open, readdir, readlink, rm, stat } from 'node:fs/promises';
+import { type FileHandle, lstat, open, readdir, readlink, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { type GuardedFile, guardHandle } from './guarded-file.js';
-import { explainWriteFailure } from './user-file.js';
-import { describeTemporary, guardTemporary } from './write-guard.js';
+import { explainTemporaryFailure, makeTemporaryDirectory } from './temporary-directory.js';
+import { guardTemporary } from './write-guard.js';
 
 /** A temporary file that only this user can read. */
 export interface PrivateFile extends GuardedFile {
@@ -24,7 +24,7 @@ const prefix = 'etcdscope-copy-';
 export async function createPrivateFile(subject: string): Promise<PrivateFile> {
   const guard = await guardTemporary(subject);
   await removeOrphans().catch(() => undefined);
-  const directory = await mkdtemp(join(tmpdir(), `${prefix}${process.pid}-`));
+  const directory = await makeTemporaryDirectory(`${prefix}${process.pid}-`, subject);
   const remove = () => rm(directory, { recursive: true, force: true });
   const named = join(directory, 'copy');
   const handle = await open(named, 'wx+', 0o600).catch(async (error: unknown) => {
@@ -69,11 +69,6 @@ export async function withPrivateFile<T>(
   } catch (error) {
     throw explainTemporaryFailure(error, subject);
   }
-}
-
-export function explainTemporaryFailure(error: unknown, name: string): unknown {
-  const { subject, advice } = describeTemporary(name);
-  return explainWriteFailure(error, subject, advice);
 }
 
 async function findDescriptorPath({ fd }: FileHandle): Promise<string | undefined> {

@@ -18,10 +18,12 @@ import { findRunningMembers, locateMemberFiles, type MemberDirectories } from '.
 export class WriteError extends ExpectedError {
   override readonly name = 'WriteError';
   readonly reason: string;
+  readonly advice: string;
 
   constructor(subject: string, reason: string, advice: string) {
     super(safeText(`${subject} cannot be written: ${reason}; ${advice}`));
     this.reason = reason;
+    this.advice = advice;
   }
 }
 

@@ -177,9 +177,19 @@ export function readMetricsPage(page: string, atMs: number): MetricsReading | un
 const sumValues = (all: readonly Series[] | undefined): number | undefined =>
   finite(all?.reduce((sum, { value }) => sum + value, 0));
 
-/** A stream ends with an error whenever its client leaves, so only unary calls can fail. */
+const refusalCodes = [
+  'Unauthenticated',
+  'PermissionDenied',
+  'InvalidArgument',
+  'OutOfRange',
+  'FailedPrecondition',
+];
+
+/** A stream ends with an error whenever its client leaves, so only unary calls and refused reads count. */
 const isFailure = ({ labels }: Series): boolean =>
-  labels.get('grpc_code') !== 'OK' && labels.get('grpc_type') === 'unary';
+  labels.get('grpc_method') === 'RangeStream'
+    ? refusalCodes.includes(labels.get('grpc_code') ?? '')
+    : labels.get('grpc_code') !== 'OK' && labels.get('grpc_type') === 'unary';
 
 /** A substring keeps its whole page in memory, and readings are kept for minutes. */
 const detach = (text: string): string => Buffer.from(text).toString();

@@ -1,6 +1,8 @@
 /** Says what a failed request means: whether a retry can help, and what the operator can do. */
 
 import { safeText } from '../../base/text/safe-text.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { withoutCluster } from '../../messages/typed-command.js';
 import type { SettingNames } from './store-settings.js';
 
 export interface Failure {
@@ -97,7 +99,7 @@ function describeRefusal(
     case 'NoSuchKey':
       return permission.startsWith('s3:List')
         ? `${server} takes the bucket for an object; remove the bucket's name from ${names.endpoint}`
-        : `${server} has no such object; see what it has with etcdscope snapshot list`;
+        : `${server} has no such object; see what it has with ${renderForCaller(withoutCluster('snapshot', 'list', `s3://${bucket}/`))}`;
     case 'InvalidAccessKeyId':
       return `${server} does not know the access key of ${origin}; check it, and ${names.endpoint}`;
     case 'Unauthorized':

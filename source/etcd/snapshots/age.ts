@@ -59,17 +59,37 @@ export function findFingerprint(beginning: Uint8Array): string | undefined {
     : undefined;
 }
 
+/** Has the size of the plaintext. It comes last, because released versions find the other stanzas by position. */
+const sizeStanza = 'etcdscope-size';
+/** Number of first bytes that hold a header with 30 post-quantum recipients, or 600 ordinary recipients. */
+export const headerEndBytes = 65_536;
+
+/** Returns the size that the plaintext had when it was encrypted. Undefined for files from before version 0.4.0. */
+export function findStatedSize(beginning: Uint8Array): number | undefined {
+  const [, size] = Buffer.from(beginning).toString('latin1').split(`\n-> ${sizeStanza} `);
+  return size === undefined ? undefined : Number.parseInt(size, 10);
+}
+
 const [nonceBytes, tagBytes] = [16, 16];
 
-/** Returns the size of the plaintext, without a key. Undefined for armor, and for a header that `beginning` cuts off. */
+/**
+ * Returns the size of the plaintext, without a key. It is 0 if no complete file has this size, and undefined for armor
+ * and for a header that `beginning` cuts off.
+ */
 export function measurePlaintext(beginning: Uint8Array, fileBytes: number): number | undefined {
   const end = /\n--- \S{43}\n/u.exec(Buffer.from(beginning).toString('latin1'));
   if (end === null) {
-    return fileBytes <= beginning.length ? 0 : undefined;
+    return fileBytes <= beginning.length && !isArmored(beginning) ? 0 : undefined;
   }
   const payloadBytes = fileBytes - end.index - end[0].length - nonceBytes;
-  return payloadBytes - tagBytes * Math.ceil(payloadBytes / (pieceBytes + tagBytes));
+  const chunkBytes = pieceBytes + tagBytes;
+  const lastBytes = ((payloadBytes - 1) % chunkBytes) + 1;
+  return lastBytes <= tagBytes ? 0 : payloadBytes - tagBytes * Math.ceil(payloadBytes / chunkBytes);
 }
+
+/** False if the armor lacks its last line, or if zeros stand in place of the last tag, as after a power cut. */
+export const hasAgeEnd = (beginning: Uint8Array, end: Buffer): boolean =>
+  isArmored(beginning) ? end.includes(lastLine) : end.subarray(-tagBytes).some((byte) => byte !== 0);
 
 /**
  * @param recipients public keys, as `readRecipients` returns them
@@ -79,7 +99,7 @@ export function measurePlaintext(beginning: Uint8Array, fileBytes: number): numb
 export async function* encryptChunks(
   chunks: AsyncIterable<Uint8Array>,
   recipients: readonly string[],
-  label?: SnapshotLabel & { readonly fingerprint?: string | undefined },
+  label?: SnapshotLabel & { readonly fingerprint?: string | undefined; readonly bytes?: number },
 ): AsyncGenerator<Uint8Array, void> {
   const age = await loadAge();
   const encrypter = new age.Encrypter();
@@ -90,7 +110,9 @@ export async function* encryptChunks(
       label.fingerprint === undefined
         ? []
         : [new age.Stanza([fingerprintStanza], Buffer.from(label.fingerprint))];
-    encrypter.addRecipient({ wrapFileKey: () => [stanza, ...more] });
+    const size =
+      label.bytes === undefined ? [] : [new age.Stanza([sizeStanza, `${label.bytes}`], new Uint8Array(0))];
+    encrypter.addRecipient({ wrapFileKey: () => [stanza, ...more, ...size] });
   }
   for (const recipient of recipients) {
     encrypter.addRecipient(recipient);

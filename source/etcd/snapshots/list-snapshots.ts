@@ -1,21 +1,17 @@
 import { lstat, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
-import { isDraftName, parseBackupName } from './backup-name.js';
+import { isDraftName, parseBackupName, suggestsBackup, usualName } from './backup-name.js';
 import { ArchiveError } from './errors.js';
 import { listChains } from './gardener/list-chains.js';
 import { parsePartName } from './gardener/part-name.js';
 import { listParts, localStore } from './gardener/stores.js';
 import { readNames } from './keep-backups.js';
-import { inspectFile, type ListedSnapshot, toForbidden } from './listed-file.js';
+import { inspectFile, isBackup, type ListedSnapshot, toForbidden } from './listed-file.js';
 import { isFutureDated } from './retention.js';
 
 /** The file of etcd-manager's backups, each in a directory of its own. */
 export const managerFile = 'etcd.backup.gz';
-
-/** The usual names that people and other tools give a snapshot. */
-export const usualName =
-  /(?:\.(?:db|snap|snapshot|backup)|(?:etcd|snapshot|backup)[^.]*)(?:\.(?:gz|zip|zst|xz|bz2))?(?:\.age)?$/iu;
 
 interface Entry {
   readonly path: string;
@@ -81,6 +77,8 @@ export interface NewestSnapshot {
   readonly usualGapMs: number | undefined;
   /** A file whose date is in the future. Such files do not count, because their age is unknown. */
   readonly futureDated: string | undefined;
+  /** The newest damaged backup that is newer than `file`. `reason` is a clause. */
+  readonly damaged: { readonly path: string; readonly reason: string } | undefined;
 }
 
 /** Fewer backups do not show how often backups are made. */
@@ -101,7 +99,7 @@ export type OwnerCheck = (
 
 /**
  * Finds the newest snapshot that is complete and not known to be of another cluster. Only as many files are read as it
- * takes. Compressed and encrypted files count without being read. Snapshots of past moments do not count.
+ * takes. Snapshots of past moments do not count.
  * @param directory may also be a single snapshot
  * @throws ArchiveError when the directory cannot be read
  */
@@ -121,22 +119,21 @@ export async function findNewestSnapshot(
   });
   const all = (await Promise.all(files)).toSorted((a, b) => b.timeMs - a.timeMs);
   const sorted = all.filter(({ timeMs }) => !isFutureDated(timeMs, nowMs));
-  const futureDated = all.find(({ timeMs }) => isFutureDated(timeMs, nowMs))?.path;
+  const futureDated = await findFirstBackup(all.filter(({ timeMs }) => isFutureDated(timeMs, nowMs)));
   // A job may write a checksum or a log next to each backup.
   const named = sorted.filter(({ name }) => usualName.test(name));
   const usualGapMs = findUsualGap((named.length > 0 ? named : sorted).map(({ timeMs }) => timeMs));
   let newest: NewestSnapshot['file'];
+  let damaged: NewestSnapshot['damaged'];
   for (const { path, name } of sorted) {
-    const file = await inspectFile(path, name);
-    const isGood =
-      file?.kind === 'compressed' ||
-      (file?.kind === 'encrypted' && (await isOwn(file))) ||
-      (file?.kind === 'snapshot' && file.hasHash && (await isOwn(file)));
-    if (isGood && file.isPastMoment !== true) {
+    const file = await inspectFile(path, name, true);
+    if (isGood(file, isFile) && (file.kind === 'compressed' || (await isOwn(file)))) {
       newest ??= file;
       if (isWanted(file)) {
-        return { file: newest, wanted: file, usualGapMs, futureDated };
+        return { file: newest, wanted: file, usualGapMs, futureDated, damaged };
       }
+    } else if (newest === undefined && suggestsBackup(name)) {
+      damaged ??= findDamage(file);
     }
   }
   if (isFile && newest === undefined) {
@@ -148,5 +145,26 @@ export async function findNewestSnapshot(
   if (newest === undefined && forbidden !== undefined) {
     throw forbidden;
   }
-  return { file: newest, wanted: undefined, usualGapMs, futureDated };
+  return { file: newest, wanted: undefined, usualGapMs, futureDated, damaged };
+}
+
+/** @param isChosen true if the operator has named this file as a backup, so that its name does not matter */
+const isGood = (
+  file: ListedSnapshot | undefined,
+  isChosen: boolean,
+): file is NonNullable<NewestSnapshot['file']> =>
+  file !== undefined && (isBackup(file) || (isChosen && file.flaw?.kind === 'unrelated'));
+
+function findDamage(file: ListedSnapshot | undefined): NewestSnapshot['damaged'] {
+  const reason = file?.kind === 'broken' ? file.reason : file?.flaw?.reason;
+  return file === undefined || reason === undefined ? undefined : { path: file.path, reason };
+}
+
+async function findFirstBackup(entries: readonly Entry[]): Promise<string | undefined> {
+  for (const { path, name } of entries) {
+    if (usualName.test(name) || isGood(await inspectFile(path, name), false)) {
+      return path;
+    }
+  }
+  return undefined;
 }

@@ -1,19 +1,16 @@
 import { access, constants, type FileHandle, lstat, open } from 'node:fs/promises';
+import { basename } from 'node:path';
 import { CorruptDatabaseError } from '../../../node-core/formats/bbolt/errors.js';
-import { findForeignFormat, formatBytes } from '../../../node-core/formats/bbolt/foreign-file.js';
-import { hasMagic } from '../../../node-core/formats/bbolt/format.js';
-import { hasMomentMark, momentMarkEnd } from '../../../node-core/formats/schema/moment-mark.js';
 import { readFlags } from '../../../node-core/shared/bounded-read.js';
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
-import { findLabel, fingerprintEndBytes, isAgeFile } from './age.js';
+import { fingerprintEndBytes } from './age.js';
 import { parseBackupName } from './backup-name.js';
-import { findPacker, type Packer } from './compression.js';
 import { ArchiveError, DamagedPackingError } from './errors.js';
+import { type BackupSource, type Flaw, judgeBackup } from './judge-backup.js';
 import { readSnapshotFacts } from './snapshot-facts.js';
-import { openSnapshotFile, reasonOf, type SnapshotFile } from './snapshot-file.js';
+import { measureDatabase, readAt, reasonOf, type SnapshotFile } from './snapshot-file.js';
 import { openUnpacked } from './unpack.js';
-import { findUnpacker, unpackBeginning } from './unpacker.js';
 
 interface ListedFile {
   readonly path: string;
@@ -25,6 +22,8 @@ interface ListedFile {
   readonly savedAtMs: number;
   /** Set for a snapshot that was rebuilt for a past moment. Its data is older than the file. */
   readonly isPastMoment?: true;
+  /** Set if the file does not count as a backup, although it may be readable. */
+  readonly flaw?: Flaw;
 }
 
 /** Facts that the name of a backup gives, if etcdscope saved it. */
@@ -80,15 +79,9 @@ export type ListedSnapshot =
  * named it.
  */
 export function isBackup(file: ListedSnapshot): boolean {
-  switch (file.kind) {
-    case 'broken':
-    case 'foreign':
-      return false;
-    case 'unread':
-      return file.revision !== undefined;
-    default:
-      return file.isPastMoment !== true && (file.kind !== 'snapshot' || file.hasHash);
-  }
+  const isCandidate =
+    file.kind === 'unread' ? file.revision !== undefined : file.kind !== 'broken' && file.kind !== 'foreign';
+  return isCandidate && file.flaw === undefined && file.isPastMoment !== true;
 }
 
 export function toForbidden(file: ListedFile): ListedSnapshot {
@@ -96,8 +89,15 @@ export function toForbidden(file: ListedFile): ListedSnapshot {
   return { ...file, kind: 'unread', revision: undefined, clusterId: undefined, reason };
 }
 
-/** @returns undefined if the path is not a file */
-export async function inspectFile(path: string, name: string): Promise<ListedSnapshot | undefined> {
+/**
+ * @param isThorough as for `judgeBackup`
+ * @returns undefined if the path is not a file
+ */
+export async function inspectFile(
+  path: string,
+  name: string,
+  isThorough = false,
+): Promise<ListedSnapshot | undefined> {
   const stats = await lstat(path).catch(() => undefined);
   if (stats?.isFile() !== true) {
     return undefined;
@@ -107,55 +107,54 @@ export async function inspectFile(path: string, name: string): Promise<ListedSna
   if ((await access(path, constants.R_OK).catch(errorCode)) === 'EACCES') {
     return toForbidden(file);
   }
+  return withFileSource(path, (source) => inspectSource(file, source, own, isThorough)).catch((error) =>
+    toBroken(file, error),
+  );
+}
+
+const unpackBytesMax = 16 << 20;
+
+/** @throws the errors of the file system, and of `use` */
+export async function withFileSource<T>(path: string, use: (source: BackupSource) => Promise<T>): Promise<T> {
+  const file = await open(path, readFlags);
   try {
-    const beginning = await readBeginning(path);
-    const packer = findPacker(beginning);
-    if (packer !== undefined) {
-      return await inspectCompressed(file, packer);
-    }
-    if (isAgeFile(beginning)) {
-      return {
-        ...addMark(file, beginning),
-        kind: 'encrypted',
-        revision: own?.revision,
-        clusterId: own?.clusterId,
-      };
-    }
-    if (isForeign(beginning, own !== undefined || name.endsWith('.db'))) {
-      return toForeign(file, beginning);
-    }
-    return await readSnapshot(addMark(file, beginning), await openSnapshotFile(path), own);
-  } catch (error) {
-    return toBroken(file, error);
+    const { size } = await file.stat();
+    const read = (offset: number, length: number) => readAt(file, offset, Math.min(length, size - offset));
+    return await use({ name: basename(path), size, read, unpackBytesMax });
+  } finally {
+    await file.close();
   }
 }
 
-async function inspectCompressed(file: ListedFile, { name, unpack }: Packer): Promise<ListedSnapshot> {
-  const unpacker = await findUnpacker(file.path);
-  const beginning = unpacker && (await unpackBeginning(file.path, unpacker));
-  return beginning !== undefined && !isDatabase(beginning)
-    ? toForeign(file, beginning)
-    : {
-        ...addMark(file, beginning),
-        kind: 'compressed',
-        packer: name,
-        unpack: unpacker === undefined ? unpack : undefined,
-      };
+/** Judges a file or an object, and adds the facts of its database. @throws the errors of `source` and of a damaged database */
+export async function inspectSource(
+  listed: ListedFile,
+  source: BackupSource,
+  own: NamedFacts | undefined,
+  isThorough: boolean,
+): Promise<ListedSnapshot> {
+  const judgement = await judgeBackup(source, isThorough);
+  const { flaw, isPastMoment } = judgement;
+  const file: ListedFile = { ...listed, ...(isPastMoment && { isPastMoment }), ...(flaw && { flaw }) };
+  if (judgement.format === 'foreign') {
+    return {
+      ...listed,
+      kind: 'foreign',
+      ...(judgement.formatName && { reason: `it is ${judgement.formatName}` }),
+    };
+  }
+  // A database with a flaw may still be readable. If it is not, its pages name the damage.
+  if (judgement.format === 'database') {
+    const { hasHash, databaseBytes } = measureDatabase(source.size);
+    return readSnapshot(file, { database: { size: databaseBytes, read: source.read }, hasHash }, own);
+  }
+  if (flaw?.kind === 'damaged') {
+    return { ...listed, kind: 'broken', reason: flaw.reason };
+  }
+  return judgement.format === 'compressed'
+    ? { ...file, kind: 'compressed', packer: judgement.packer, unpack: judgement.unpack }
+    : { ...file, kind: 'encrypted', revision: own?.revision, clusterId: own?.clusterId };
 }
-
-/** A file that is named as a database and has no known format is listed as broken. */
-export const isForeign = (beginning: Uint8Array, isNamedAsDatabase: boolean): boolean =>
-  isNamedAsDatabase ? findForeignFormat(beginning) !== undefined : !isDatabase(beginning);
-
-export function toForeign(file: ListedFile, beginning: Uint8Array): ListedSnapshot {
-  const format = findForeignFormat(beginning);
-  return { ...file, kind: 'foreign', ...(format && { reason: `it is ${format.name}` }) };
-}
-
-export const addMark = (file: ListedFile, beginning: Uint8Array | undefined): ListedFile =>
-  beginning !== undefined && (hasMomentMark(beginning) || findLabel(beginning)?.isPastMoment)
-    ? { ...file, isPastMoment: true }
-    : file;
 
 /**
  * Unpacks a compressed file to inspect it. It stays as it is listed when there is no room for that.
@@ -180,14 +179,14 @@ export async function readCompressed(
 }
 
 /** Reads a few pages of the snapshot, and closes it. */
-export async function readSnapshot(
+async function readSnapshot(
   file: ListedFile,
   snapshot: Pick<SnapshotFile, 'database' | 'hasHash'> & Partial<SnapshotFile>,
   own: NamedFacts | undefined,
 ): Promise<Extract<ListedSnapshot, { kind: 'snapshot' }>> {
   const { hasHash } = snapshot;
   const { revision, members } = await readSnapshotFacts(snapshot).finally(() => snapshot.close?.());
-  const isChecked = own?.revision === revision && hasHash;
+  const isChecked = own?.revision === revision && file.flaw === undefined;
   return { ...file, kind: 'snapshot', revision, members, clusterId: own?.clusterId, isChecked, hasHash };
 }
 
@@ -206,16 +205,12 @@ function describeDamage(error: unknown, path: string): string {
   return reason.replace(`${path} `, 'it ').replace(/\.$/u, '');
 }
 
-export const isDatabase = (beginning: Uint8Array): boolean => hasMagic(beginning);
-
-/** Reads enough to recognize any kind of backup. @throws ArchiveError */
+/** Reads enough for the label and the fingerprint of an encrypted backup. @throws ArchiveError */
 export async function readBeginning(path: string): Promise<Uint8Array> {
   let file: FileHandle | undefined;
   try {
     file = await open(path, readFlags);
-    const { buffer, bytesRead } = await file.read(
-      Buffer.alloc(Math.max(formatBytes, fingerprintEndBytes, momentMarkEnd)),
-    );
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(fingerprintEndBytes));
     return buffer.subarray(0, bytesRead);
   } catch (error) {
     throw new ArchiveError(`${path} cannot be read: ${reasonOf(error)}`);

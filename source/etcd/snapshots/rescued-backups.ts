@@ -31,14 +31,22 @@ export async function findSuccessors(
     for (const [id, file] of [...newest].filter(([, { savedAtMs }]) => savedAtMs < atMs)) {
       const earlier = { revision: file.revision, ...(await readIdentity(file)), clusterId: id };
       const { rescuedRevision } = compareClusters(earlier, later, rescues);
-      // The comparison also finds a rescue in the other direction.
-      const isForward = (rescuedRevision ?? Infinity) <= (findRescuedRevision(clusterId) ?? 0);
-      if (rescuedRevision !== undefined && isForward) {
+      if (rescuedRevision !== undefined && !descendsFrom(earlier, later, rescues)) {
         successors.set(id, { clusterId, revision: rescuedRevision });
       }
     }
   }
   return successors;
+}
+
+/** `compareClusters` follows rescues in both directions. Without the rescue that made `ancestor`, one direction is left. */
+function descendsFrom(
+  { clusterId }: ClusterIdentity,
+  ancestor: ClusterIdentity,
+  rescues: readonly Rescue[],
+): boolean {
+  const others = rescues.filter((each) => each.clusterId !== ancestor.clusterId);
+  return compareClusters(ancestor, { clusterId }, others).rescuedRevision !== undefined;
 }
 
 /** Only plain files of this host are read. */

@@ -30,6 +30,8 @@ interface Hold {
 
 /** By age, this many stay in any case. The new backup is one of them. */
 const newestKept = 3;
+/** Backups that only their age keeps push out no other backup. To bound the reads, only this many are checked for damage. */
+const youngCheckedMax = 50;
 
 /** Hosts that save into one directory may have clocks that differ by minutes. */
 export const isFutureDated = (savedAtMs: number, nowMs: number): boolean => savedAtMs - nowMs > 300_000;
@@ -38,7 +40,7 @@ export const isFutureDated = (savedAtMs: number, nowMs: number): boolean => save
 export interface BackupReader {
   isOwn(backup: Backup): Promise<boolean>;
   countKeys(backup: Backup): Promise<KeyCount>;
-  /** @param checksHash false to judge by the size alone */
+  /** @param checksHash false to read only the ends of the file */
   isDamaged(backup: Backup, checksHash: boolean): Promise<boolean>;
 }
 
@@ -62,7 +64,7 @@ export async function planRetention(
   const byName = await findExpired(candidates, saved, keep, unread);
   const { older, expired, damaged } = await findExpired(candidates, saved, keep, {
     isOwn: reader.isOwn,
-    isDamaged: (byName.expired.length === 0 ? unread : reader).isDamaged,
+    isDamaged: (backup, checksHash) => reader.isDamaged(backup, checksHash && byName.expired.length > 0),
   });
   const countKeys = async (backup: Backup) => ((await reader.isOwn(backup)) ? reader.countKeys(backup) : 0);
   const holds = [
@@ -74,7 +76,7 @@ export async function planRetention(
   const held = new Set(holds.flatMap((hold) => hold.backups));
   return {
     expired: expired.filter((each) => !held.has(each)),
-    spared: byName.expired.filter((each) => !older.includes(each)),
+    spared: byName.expired.filter((each) => !older.includes(each) && !damaged.includes(each)),
     problems: holds.map(({ problem }) => problem),
   };
 }
@@ -92,21 +94,24 @@ async function findExpired(
   const [older, expired, damaged]: [Backup[], Backup[], Backup[]] = [[], [], []];
   // Backups of one second count as one, such as a backup and its encrypted copy, or the backups of two masters.
   const keptTimes = new Set([saved.savedAtMs]);
-  for (const backup of candidates) {
+  for (const [index, backup] of candidates.entries()) {
     const isSurplus =
       keptTimes.size >= (keep.kind === 'count' ? keep.count : newestKept) && !keptTimes.has(backup.savedAtMs);
     const isYoung = keep.kind === 'age' && saved.savedAtMs - backup.savedAtMs <= keep.ageMs;
-    if (!((isSurplus && isYoung) || (await isOwn(backup)))) {
-      continue;
+    const isKeptByAge = isSurplus && isYoung;
+    const isOurs = isKeptByAge || (await isOwn(backup));
+    if (isOurs) {
+      older.push(backup);
     }
-    older.push(backup);
     // Hashing every kept backup at every run would load the disk, which is often etcd's.
-    const checksHash = keptTimes.size < newestKept;
-    if (isSurplus) {
-      expired.push(...(isYoung ? [] : [backup]));
-    } else if (await isDamaged(backup, checksHash)) {
+    const checksHash = isOurs && !isSurplus && keptTimes.size < newestKept;
+    // A truncated backup may not show whose it is, so the check does not depend on that.
+    const isChecked = !isKeptByAge || index < youngCheckedMax;
+    if (isOurs && isSurplus && !isYoung) {
+      expired.push(backup);
+    } else if (isChecked && (await isDamaged(backup, checksHash))) {
       damaged.push(backup);
-    } else {
+    } else if (isOurs && !isSurplus) {
       keptTimes.add(backup.savedAtMs);
     }
   }

@@ -1,6 +1,8 @@
 import { createHash } from 'node:crypto';
 import { hasHash, hashBytes } from '../../../node-core/formats/checksum/snapshot-hash.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { onExamined } from '../../messages/typed-command.js';
 import type { GuardedFile } from '../files/guarded-file.js';
 import { writeUserFile } from '../files/user-file.js';
 import { writeChunks } from '../files/write-chunks.js';
@@ -32,7 +34,9 @@ export async function saveSnapshot(
   place: 'new' | 'replace' = 'replace',
 ): Promise<number> {
   if (isS3Url(path)) {
-    throw new ArchiveError(`${safeText(path)} is not a file: save to S3 with etcdscope snapshot save.`);
+    throw new ArchiveError(
+      `${safeText(path)} is not a file: save to S3 with ${renderForCaller(onExamined('snapshot', 'save', path))}`,
+    );
   }
   return writeUserFile(path, place, (file) => receiveChunks(chunks, file, onProgress));
 }

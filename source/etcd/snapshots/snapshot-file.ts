@@ -150,7 +150,7 @@ export async function sha256(
 }
 
 /** Reads `length` bytes. @returns fewer only at the end of the file */
-async function readAt(
+export async function readAt(
   file: Pick<FileHandle, 'read'>,
   offset: number,
   length: number,

@@ -8,7 +8,7 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { readFreeSpace } from '../../base/files/free-space.js';
 import { type GuardedFile, guardHandle } from '../files/guarded-file.js';
 import { fillPrivateFile, type PrivateFile } from '../files/private-file.js';
-import { guardTemporary, WriteError } from '../files/write-guard.js';
+import { describeTemporary, guardTemporary, WriteError } from '../files/write-guard.js';
 import { ArchiveError, DamagedPackingError } from './errors.js';
 import {
   createSnapshotFile,
@@ -100,10 +100,9 @@ interface Unpacking extends NamedFile {
 function rethrow(error: unknown, { name, directory, signal }: Unpacking): never {
   signal.throwIfAborted();
   const reason = error instanceof WriteError ? error.reason : reasonOf(error);
+  const { advice } = error instanceof WriteError ? error : describeTemporary(name);
   throw error instanceof ArchiveError || error instanceof WriteError || isFileSystemError(error)
-    ? new ArchiveError(
-        `${name} cannot be unpacked into ${directory}: ${reason}; set TMPDIR to a directory with more room.`,
-      )
+    ? new ArchiveError(`${name} cannot be unpacked into ${directory}: ${reason}; ${advice}.`)
     : new DamagedPackingError(name, reason);
 }
 

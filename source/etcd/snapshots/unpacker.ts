@@ -1,7 +1,8 @@
-import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { Duplex, pipeline } from 'node:stream';
 import zlib from 'node:zlib';
+import { formatBytes } from '../../../node-core/formats/bbolt/foreign-file.js';
+import type { ReadAt } from '../../../node-core/formats/bbolt/read-at.js';
 import { readFlags } from '../../../node-core/shared/bounded-read.js';
 import { findPacker } from './compression.js';
 import { decodeLzw } from './gardener/lzw.js';
@@ -9,6 +10,8 @@ import { decodeLzw } from './gardener/lzw.js';
 export interface Unpacker {
   /** The offset of the compressed data in the file. */
   readonly start: number;
+  /** The first unpacked bytes, if they were needed to choose the unpacker. */
+  readonly beginning?: Uint8Array;
   createStream(): Duplex & { readonly bytesWritten?: number };
   /**
    * Reads the CRC-32 of the unpacked data. Missing if the stream checks the data itself.
@@ -28,11 +31,17 @@ const zipFlag = { encrypted: 1, checksumFollows: 8 } as const;
 const optionalSignature = 0x08074b50;
 
 /** Returns undefined if the file is not compressed, if another program has to unpack it, or if it cannot be read. */
-export async function findUnpacker(path: string): Promise<Unpacker | undefined> {
-  const header = await readPadded(path, 0, zipHeaderBytes);
+export const findUnpacker = (path: string): Promise<Unpacker | undefined> =>
+  chooseUnpacker({ read: (offset, length) => readPart(path, offset, length) });
+
+type Source = Pick<ReadAt, 'read'>;
+
+/** Like `findUnpacker`, for any bytes. @throws the errors of `source` */
+export async function chooseUnpacker(source: Source): Promise<Unpacker | undefined> {
+  const header = Buffer.concat([await source.read(0, zipHeaderBytes)], zipHeaderBytes);
   switch (findPacker(header)?.name) {
     case 'gzip':
-      return findGzipUnpacker(path);
+      return findGzipUnpacker(source);
     case 'zlib':
       return { start: 0, createStream: () => zlib.createInflate(options) };
     case 'LZW':
@@ -43,7 +52,7 @@ export async function findUnpacker(path: string): Promise<Unpacker | undefined> 
         zlib.createZstdDecompress && { start: 0, createStream: () => zlib.createZstdDecompress(options) }
       );
     case 'zip':
-      return findZipUnpacker(path, header);
+      return findZipUnpacker(source, header);
     default:
       return undefined;
   }
@@ -52,12 +61,12 @@ export async function findUnpacker(path: string): Promise<Unpacker | undefined> 
 /** Enough for gzip's header, its first tables and a tar header. */
 const gzipBeginningBytes = 2048;
 
-async function findGzipUnpacker(path: string): Promise<Unpacker> {
-  const bytes = measureK0sSnapshot(
-    gunzipPart(await readPart(path, 0, gzipBeginningBytes)) ?? Buffer.alloc(0),
-  );
+async function findGzipUnpacker(source: Source): Promise<Unpacker> {
+  const content = gunzipPart(await source.read(0, gzipBeginningBytes)) ?? Buffer.alloc(0);
+  const bytes = measureK0sSnapshot(content);
   return {
     start: 0,
+    beginning: content.subarray(bytes === undefined ? 0 : tarHeaderBytes),
     createStream: () =>
       bytes === undefined
         ? zlib.createGunzip(options)
@@ -66,7 +75,7 @@ async function findGzipUnpacker(path: string): Promise<Unpacker> {
 }
 
 /** k3s and RKE2 put the snapshot alone into a zip archive. So only the archive's first file is read. */
-function findZipUnpacker(path: string, header: Buffer): Unpacker | undefined {
+function findZipUnpacker(source: Source, header: Buffer): Unpacker | undefined {
   const flags = header.readUInt16LE(6);
   if (header.readUInt16LE(8) !== deflateMethod || (flags & zipFlag.encrypted) !== 0) {
     return undefined;
@@ -79,7 +88,7 @@ function findZipUnpacker(path: string, header: Buffer): Unpacker | undefined {
       if ((flags & zipFlag.checksumFollows) === 0) {
         return header.readUInt32LE(14);
       }
-      const after = await readPadded(path, start + packedBytes, 8);
+      const after = Buffer.concat([await source.read(start + packedBytes, 8)], 8);
       return after.readUInt32LE(after.readUInt32LE(0) === optionalSignature ? 4 : 0);
     },
   };
@@ -99,25 +108,41 @@ async function readPart(path: string, offset: number, length: number): Promise<B
 
 export const canUnpack = async (path: string): Promise<boolean> => (await findUnpacker(path)) !== undefined;
 
-/** Returns the first piece of the unpacked file. Undefined if there is none. */
-export async function unpackBeginning(path: string, unpacker: Unpacker): Promise<Uint8Array | undefined> {
-  const unpacked = unpacker.createStream();
-  // The loop gets the same errors, and ends the streams when it is left.
-  pipeline(createReadStream(path, { start: unpacker.start }), unpacked, () => undefined);
-  try {
-    for await (const piece of unpacked) {
-      return piece;
-    }
-  } catch {
-    // Unpacking all of the file names the damage.
-  }
-  return undefined;
+/** zstd yields nothing before the end of its first block, which has up to 128 KiB. */
+const packedBeginningBytes = 160 << 10;
+
+/** Returns enough unpacked bytes to recognize their format, or as many as can be unpacked. */
+export async function unpackBeginning(source: Source, unpacker: Unpacker): Promise<Uint8Array> {
+  return unpacker.beginning !== undefined && unpacker.beginning.length >= formatBytes
+    ? unpacker.beginning
+    : (await unpackPart(await source.read(0, packedBeginningBytes), unpacker, formatBytes)).beginning;
 }
 
-/** Unpacks the first bytes of a backup in gzip, which may grow a thousandfold. Undefined if they are damaged. */
-export function gunzipBeginning(beginning: Uint8Array): Buffer | undefined {
-  const content = gunzipPart(beginning);
-  return content && measureK0sSnapshot(content) !== undefined ? content.subarray(tarHeaderBytes) : content;
+/** Unpacks until it has `bytesMax`, and keeps only the beginning. @param packed a file, or its first bytes */
+export function unpackPart(
+  packed: Uint8Array,
+  unpacker: Unpacker,
+  bytesMax: number,
+): Promise<{ readonly beginning: Uint8Array; readonly bytes: number; readonly hasFailed: boolean }> {
+  return new Promise((resolve) => {
+    const stream = unpacker.createStream();
+    let [beginning, bytes] = [Buffer.alloc(0), 0];
+    const finish = (hasFailed: boolean): void => {
+      resolve({ beginning, bytes, hasFailed });
+      stream.destroy();
+    };
+    // An iterator would drop the pieces that precede an error.
+    stream.on('data', (piece: Uint8Array) => {
+      beginning = bytes < formatBytes ? Buffer.concat([beginning, piece]) : beginning;
+      bytes += piece.length;
+      if (bytes >= bytesMax) {
+        finish(false);
+      }
+    });
+    stream.on('end', () => finish(false)).on('error', () => finish(true));
+    stream.write(packed.subarray(unpacker.start));
+    stream.end();
+  });
 }
 
 function gunzipPart(beginning: Uint8Array): Buffer | undefined {

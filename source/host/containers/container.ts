@@ -31,6 +31,8 @@ export interface Container {
   readonly workingDirectory: string;
   /** `outside` is undefined for a volume that is no path of the host. */
   readonly mounts: readonly { readonly inside: string; readonly outside: string | undefined }[];
+  /** Lists the `inside` of the volumes that a plugin mounts. */
+  readonly listPluginMounts?: () => Promise<readonly string[]>;
   readonly hasHostNetwork: boolean;
   /** Only TCP. */
   readonly ports: readonly PublishedPort[];

@@ -2,7 +2,17 @@ import type { Database } from '../../../node-core/formats/bbolt/reader.js';
 import { type HostFiles, listNames, readText } from '../host-files.js';
 import { readContainerdDirectories } from '../runtime-files.js';
 import type { Container, ContainerHandle } from './container.js';
-import { itemsAt, listBuckets, parseJson, parseOciSpec, readBolt, readValue, textAt } from './records.js';
+import {
+  itemsAt,
+  listBuckets,
+  parseJson,
+  parseOciSpec,
+  readBolt,
+  readJson,
+  readValue,
+  textAt,
+  valueAt,
+} from './records.js';
 
 const tasks = 'io.containerd.runtime.v2.task';
 const containersMax = 1_000;
@@ -18,7 +28,7 @@ export async function* listContainerdContainers(host: HostFiles): AsyncIterable<
       `${root}/io.containerd.metadata.v1.bolt/meta.db`,
       async (database) => {
         const ids = (await listBuckets(database, ['v1', namespace, 'containers'])).slice(0, containersMax);
-        return Promise.all(ids.map((id) => readRecord(database, namespace, id)));
+        return Promise.all(ids.map((id) => readRecord(host, database, namespace, id)));
       },
     );
     for (const record of records ?? []) {
@@ -31,6 +41,7 @@ export async function* listContainerdContainers(host: HostFiles): AsyncIterable<
 }
 
 async function readRecord(
+  host: HostFiles,
   database: Database,
   namespace: string,
   id: string,
@@ -44,7 +55,7 @@ async function readRecord(
     handle: await readHandle(readLabel, namespace, id),
     id,
     image: await readValue(database, path, 'image'),
-    ports: itemsAt(parseJson(await readLabel('nerdctl/ports')))
+    ports: itemsAt(await readPorts(host, readLabel))
       .filter((each) => textAt(each, 'Protocol') === 'tcp')
       .map((each) => ({
         inside: Number(textAt(each, 'ContainerPort')),
@@ -52,6 +63,16 @@ async function readRecord(
         port: Number(textAt(each, 'HostPort')),
       })),
   };
+}
+
+/** nerdctl 2.1.3 has moved the ports from a label to a file (pkg/netutil/networkstore). */
+export async function readPorts(
+  host: HostFiles,
+  readLabel: (name: string) => Promise<string>,
+): Promise<unknown> {
+  const directory = await readLabel('nerdctl/state-dir');
+  const stored = directory && (await readJson(host, `${directory}/network-config.json`));
+  return valueAt(stored, 'portMappings') ?? parseJson(await readLabel('nerdctl/ports'));
 }
 
 async function readHandle(

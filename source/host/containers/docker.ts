@@ -2,7 +2,7 @@ import { type HostFiles, listNames } from '../host-files.js';
 import type { LogSource } from '../logs/log-source.js';
 import { parseVariables } from '../processes/running-program.js';
 import type { Container, PublishedPort } from './container.js';
-import { entriesAt, itemsAt, readJson, textAt, textsAt, valueAt } from './records.js';
+import { entriesAt, isMountingPlugin, itemsAt, readJson, textAt, textsAt, valueAt } from './records.js';
 
 /** Lists the containers of Docker and Compose, without the containers of Kubernetes pods. */
 export async function* listDockerContainers(host: HostFiles): AsyncIterable<Container> {
@@ -43,6 +43,10 @@ function parseContainer(root: string, id: string, config: unknown, hostConfig: u
       inside,
       outside: locateVolume(root, mount),
     })),
+    listPluginMounts: async () =>
+      entriesAt(config, 'MountPoints').flatMap(([inside, mount]) =>
+        isMountingPlugin(textAt(mount, 'Driver')) ? inside : [],
+      ),
     hasHostNetwork: textAt(hostConfig, 'NetworkMode') === 'host',
     // Only a running container has the first list, which includes the ports that Docker chose.
     ports: parsePorts(valueAt(config, 'NetworkSettings', 'Ports')).concat(

@@ -1,14 +1,23 @@
+import { posix } from 'node:path';
+import { filterAsync } from '../../base/collections.js';
 import { tryRead } from '../failed-reads.js';
 import { type HostFiles, listNames, readText } from '../host-files.js';
 import { findTomlPath } from '../runtime-files.js';
 import type { Container, PublishedPort } from './container.js';
-import { itemsAt, parseJson, parseOciSpec, readBolt, readJson, readValue, textAt } from './records.js';
+import {
+  isMountingPlugin,
+  itemsAt,
+  parseJson,
+  parseOciSpec,
+  readBolt,
+  readJson,
+  readValue,
+  textAt,
+} from './records.js';
 
 /** Lists root's Podman containers that have ever started. CRI-O's pods share their store, and are left out. */
 export async function* listPodmanContainers(host: HostFiles): AsyncIterable<Container> {
-  const storage = await readText(host, '/etc/containers/storage.conf');
-  const root = findTomlPath(storage, 'graphroot') ?? '/var/lib/containers/storage';
-  const state = findTomlPath(storage, 'runroot') ?? '/run/containers/storage';
+  const { root, state } = await readStorage(host);
   for (const store of await listNames(host, root, /-containers$/u)) {
     for (const id of await listNames(host, `${root}/${store}`, /^[\da-f]{64}$/u)) {
       const directory = `${store}/${id}/userdata`;
@@ -16,7 +25,7 @@ export async function* listPodmanContainers(host: HostFiles): AsyncIterable<Cont
       if (textAt(spec, 'annotations', 'io.container.manager') !== 'libpod') {
         continue;
       }
-      const config = await readConfig(host, root, id);
+      const config = await readConfig(host, root, 'ctr', id);
       // In a pod of Podman, the infra container has the ports.
       const infra = textAt(config, 'netNsCtr');
       const path = textAt(config, 'logPath') || `${root}/${directory}/ctr.log`;
@@ -31,16 +40,48 @@ export async function* listPodmanContainers(host: HostFiles): AsyncIterable<Cont
         id,
         pid: Number(await readText(host, `${state}/${directory}/pidfile`)),
         image: textAt(config, 'rootfsImageName'),
-        ports: parsePorts(infra === '' ? config : await readConfig(host, root, infra)),
+        listPluginMounts: () => listPluginMounts(host, root, config),
+        ports: parsePorts(infra === '' ? config : await readConfig(host, root, 'ctr', infra)),
       };
     }
   }
 }
 
+async function readStorage(host: HostFiles) {
+  const storage = await readText(host, '/etc/containers/storage.conf');
+  const root = findTomlPath(storage, 'graphroot') ?? '/var/lib/containers/storage';
+  const state = findTomlPath(storage, 'runroot') ?? '/run/containers/storage';
+  return { root, state };
+}
+
+async function listPluginMounts(host: HostFiles, root: string, config: unknown): Promise<readonly string[]> {
+  const volumes = await filterAsync(itemsAt(config, 'namedVolumes'), async (volume) =>
+    isMountingPlugin(
+      textAt(await readConfig(host, root, 'vol', textAt(volume, 'volumeName')), 'volumeDriver'),
+    ),
+  );
+  return volumes.map((volume) => textAt(volume, 'dest'));
+}
+
+/** Reads the record of the volume with this mount point. It is `STORE/volumes/NAME/_data`, unless `volume_path` is set. */
+export async function readPodmanVolume(host: HostFiles, point: string): Promise<unknown> {
+  const read = (root: string) => readConfig(host, root, 'vol', posix.basename(posix.dirname(point)));
+  const record = await read((await readStorage(host)).root);
+  return textAt(record, 'mountPoint') === point ? record : read(posix.resolve(point, '../../..'));
+}
+
+/** The SQLite rows that have replaced each bucket. */
+const rows = { ctr: 'ContainerConfig WHERE ID', vol: 'VolumeConfig WHERE Name' };
+
 /** Installations since Podman 4.8 use SQLite, and older installations keep their bbolt file. */
-async function readConfig(host: HostFiles, root: string, id: string): Promise<unknown> {
+async function readConfig(
+  host: HostFiles,
+  root: string,
+  bucket: keyof typeof rows,
+  id: string,
+): Promise<unknown> {
   const text = await readBolt(host, `${root}/libpod/bolt_state.db`, (database) =>
-    readValue(database, ['ctr', id], 'config'),
+    readValue(database, [bucket, id], 'config'),
   );
   const query = async (path: string) => {
     const { DatabaseSync } = process.getBuiltinModule('node:sqlite');
@@ -48,7 +89,7 @@ async function readConfig(host: HostFiles, root: string, id: string): Promise<un
     try {
       return textAt(
         {
-          ...database.prepare('SELECT CAST(JSON AS TEXT) AS text FROM ContainerConfig WHERE ID = ?').get(id),
+          ...database.prepare(`SELECT CAST(JSON AS TEXT) AS text FROM ${rows[bucket]} = ?`).get(id),
         },
         'text',
       );

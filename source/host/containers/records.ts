@@ -54,6 +54,9 @@ export const parseOciSpec = (spec: unknown) => ({
   hasHostNetwork: !itemsAt(spec, 'linux', 'namespaces').some((each) => textAt(each, 'type') === 'network'),
 });
 
+/** The plugin `local-persist` keeps its volumes in plain directories. */
+export const isMountingPlugin = (driver: string): boolean => !['', 'local', 'local-persist'].includes(driver);
+
 /** Reads a bbolt file without its lock, which the runtime holds. Undefined if that fails. */
 export const readBolt = <T>(host: HostFiles, path: string, read: (database: Database) => Promise<T>) =>
   tryRead(path, async () =>

@@ -1,8 +1,31 @@
 import { readlink } from 'node:fs/promises';
 import { posix } from 'node:path';
-import { type HostFiles, resolveBelow } from '../host-files.js';
+import { type HostFiles, listNames, resolveBelow } from '../host-files.js';
 import { findMountOf } from '../mount-tables.js';
 import type { Container } from './container.js';
+import { findVolumeDevice, locateOnDevice } from './volume-device.js';
+
+/** Replaces the mount points that have the files of a volume only while the container runs. */
+export async function resolveVolumes(
+  host: HostFiles,
+  container: Container,
+  isRunning: boolean,
+): Promise<Container> {
+  const ofPlugins = isRunning ? [] : await container.listPluginMounts?.();
+  const locate = async (inside: string, outside: string): Promise<string | undefined> => {
+    if (ofPlugins?.includes(inside)) {
+      return (await listNames(host, outside)).length > 0 ? outside : undefined;
+    }
+    const device = await findVolumeDevice(host, outside);
+    const isGone = device?.volume?.type === 'tmpfs' && !isRunning;
+    return isGone ? undefined : ((device && locateOnDevice(device, outside)) ?? outside);
+  };
+  const mounts = container.mounts.map(async ({ inside, outside }) => ({
+    inside,
+    outside: outside && (await locate(inside, outside)),
+  }));
+  return { ...container, mounts: await Promise.all(mounts) };
+}
 
 /**
  * Finds the host's path of a file in a container's volume; the file need not exist. Symbolic links are followed as in

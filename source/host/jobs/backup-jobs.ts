@@ -1,7 +1,7 @@
 import type { HostFiles } from '../host-files.js';
 import { baseName, directoryOf } from '../shell-words.js';
-import { listScheduledJobs } from './scheduled-jobs.js';
-import { listJobCommands, type ScriptCommand, unknownText } from './script-commands.js';
+import { listScheduledJobs, type ScheduledJob } from './scheduled-jobs.js';
+import { createJobReader, type ScriptCommand, unknownText } from './script-commands.js';
 
 export interface JobDirectory {
   readonly path: string;
@@ -9,7 +9,9 @@ export interface JobDirectory {
   readonly expectsBackup: boolean;
 }
 
-const directoriesMax = 8;
+const directoriesMax = 16;
+/** Bound the readings of one job, which grow exponentially with its branches. */
+const [outcomesMax, commandsMax] = [12, 10_000];
 /** Every user can put a file into these directories. The root directory remains of a path that is mostly unknown. */
 const unfit = /^(?:\/|\/tmp|\/var\/tmp|\/dev(?:\/.*)?)$/u;
 
@@ -17,7 +19,7 @@ const unfit = /^(?:\/|\/tmp|\/var\/tmp|\/dev(?:\/.*)?)$/u;
 export async function findJobDirectories(host: HostFiles): Promise<readonly JobDirectory[]> {
   const found = new Map<string, boolean>();
   for (const job of await listScheduledJobs(host)) {
-    for (const { path, expectsBackup } of listDirectories(await listJobCommands(host, job))) {
+    for (const { path, expectsBackup } of await listInAllBranches(host, job)) {
       found.set(path, found.get(path) === true || (expectsBackup && job.isRegular));
     }
   }
@@ -25,6 +27,34 @@ export async function findJobDirectories(host: HostFiles): Promise<readonly JobD
     .filter(([path]) => !unfit.test(path))
     .slice(0, directoriesMax)
     .map(([path, expectsBackup]) => ({ path, expectsBackup }));
+}
+
+/** Reads the job again without each assignment in a branch, and continues from the readings that find other directories. */
+async function listInAllBranches(host: HostFiles, job: ScheduledJob): Promise<readonly JobDirectory[]> {
+  const read = createJobReader(host, job);
+  const outcomes = new Map<string, readonly JobDirectory[]>();
+  const queue: (readonly string[])[] = [[]];
+  let commandCount = 0;
+  for (const skipped of queue) {
+    const { commands, overrides } = await read(skipped);
+    const directories = listDirectories(commands);
+    const outcome = JSON.stringify(directories);
+    if (!outcomes.has(outcome) && commands.some(({ words }) => words.includes('save'))) {
+      outcomes.set(outcome, directories);
+      queue.push(...[...overrides].map((each) => [...skipped, each]));
+    }
+    commandCount += commands.length + overrides.size;
+    if (outcomes.size >= outcomesMax || commandCount > commandsMax) {
+      break;
+    }
+  }
+  // If the last assignments lead to an unknown place, the earlier values may be defaults that are never used.
+  const [ofLast = [], ...others] = outcomes.values();
+  const isKnown = ofLast.some(({ path, expectsBackup }) => expectsBackup && !unfit.test(path));
+  return [
+    ...ofLast,
+    ...others.flat().map((each) => ({ ...each, expectsBackup: each.expectsBackup && isKnown })),
+  ];
 }
 
 const programOf = ({ words }: ScriptCommand): string => baseName(words[0] ?? '');

@@ -2,7 +2,8 @@ import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { type HostFiles, listNames, readText } from '../host-files.js';
 import type { Variables } from '../shell-words.js';
 import { parseEnvironmentFile } from '../systemd/environment-file.js';
-import { listUnitFiles, loadUnit } from '../systemd/read-unit.js';
+import { listDropIns, listUnitFiles, loadUnit } from '../systemd/read-unit.js';
+import { isRegularTimer } from './timer-schedule.js';
 
 /** A job of cron or of a systemd timer. It can hold secrets. */
 export interface ScheduledJob {
@@ -78,15 +79,14 @@ async function listTimerJobs(host: HostFiles): Promise<readonly ScheduledJob[]> 
   );
   return Promise.all(
     timers.map(async ([name, path]) => {
-      const timer = await read(path);
+      const timer = (await Promise.all([path, ...(await listDropIns(host, name))].map(read))).join('\n');
       const service =
         /^[ \t]*Unit[ \t]*=[ \t]*(\S+)/mu.exec(timer)?.[1] ?? name.replace(/timer$/u, 'service');
       const { unit, variables } = await loadUnit(host, service, await read(units.get(service)), read);
       return {
         script: [`cd ${shellWord(unit.workingDirectory)}`, ...unit.commands].join('\n').replaceAll('$$', '$'),
         variables,
-        isRegular:
-          enabled.has(name) && !/^OnCalendar=.*(?:monthly|quarterly|yearly|annually|-\d)/mu.test(timer),
+        isRegular: enabled.has(name) && isRegularTimer(timer),
       };
     }),
   );

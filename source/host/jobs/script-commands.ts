@@ -31,7 +31,7 @@ class ScriptVariables extends Map<string, string> {
     return value.length > valueLengthMax ? unknownText : value;
   }
 
-  /** Rewrites what `splitCommands` does not know: arguments, defaults, substitutions and redirections. */
+  /** Rewrites what `splitCommands` does not know: arguments, defaults, substitutions, redirections and `&& NAME=…`. */
   simplify(script: string): string {
     let text = script
       .replace(/\r|\uFEFF|^[ \t]*#.*/gmu, '')
@@ -47,6 +47,7 @@ class ScriptVariables extends Map<string, string> {
       );
     }
     return text
+      .replace(/(?:&&|\|\|)(?=[\s\\]*(?:export )?\w+=)[\s\\]*/gu, '; then ')
       .replace(/[ \t][\d&]?>>?&? ?(?:"[^"\n]*"|[^\s;|&)'"]+)/gu, '')
       .replace(/(?<=\s)\$\{?\w+\}?(?="\/)/gu, '"$&"');
   }
@@ -64,14 +65,24 @@ const wrappers: ReadonlyMap<string, number> = new Map([
   ['timeout', 1],
 ]);
 
+type Assign = (name: string, value: string) => void;
+
+/** Returns the number of conditions and functions that a command opens. It is -1 if the command closes one. */
+function countOpened(words: readonly string[]): number {
+  const first = words.find((word) => !/^(?:then|else|do)$/u.test(word)) ?? '';
+  return (
+    Number(/^(?:if|case)$/u.test(first) || words.includes('{')) - Number(/^(?:fi|esac|\})$/u.test(first))
+  );
+}
+
 /** Applies the assignments before the program, and returns the words from the program on. */
-function skipPrefix(words: readonly string[], variables: ScriptVariables): readonly string[] {
+function skipPrefix(words: readonly string[], assign: Assign): readonly string[] {
   let operands: number | undefined;
   for (const [at, word] of words.entries()) {
     const [, name, value = ''] = assignment.exec(word) ?? [];
     const isOption = word.startsWith('-') || /^-(?:[ugt] |[ncwk] \d)/u.test(`${words[at - 1]} ${word}`);
     if (name !== undefined) {
-      variables.set(name, value);
+      assign(name, value);
     } else if (wrappers.has(baseName(word))) {
       operands = wrappers.get(baseName(word));
     } else if (!keyword.test(word) && !(isOption && operands !== undefined)) {
@@ -93,13 +104,19 @@ function createLocator(variables: ScriptVariables): ScriptCommand['locate'] {
   };
 }
 
+type ReadText = (path: string) => Promise<string>;
+
 class ScriptReader {
   readonly commands: ScriptCommand[] = [];
-  readonly #host: HostFiles;
+  readonly overrides = new Set<string>();
+  readonly #readText: ReadText;
+  readonly #skipped: readonly string[];
   #scripts = 0;
+  #hasChangedDirectory = false;
 
-  constructor(host: HostFiles) {
-    this.#host = host;
+  constructor(readText: ReadText, skipped: readonly string[]) {
+    this.#readText = readText;
+    this.#skipped = skipped;
   }
 
   async read(script: string, variables: ScriptVariables): Promise<void> {
@@ -107,21 +124,40 @@ class ScriptReader {
     if (this.#scripts > scriptsMax || script.length > scriptLengthMax) {
       return;
     }
+    let depth = 0;
     for (const all of splitCommands(variables.simplify(script), variables)) {
-      const command = { words: skipPrefix(all, variables), locate: createLocator(variables) };
+      depth = Math.max(0, depth + countOpened(all));
+      const assign: Assign = (name, value) =>
+        depth > 0 || all[0] === 'then'
+          ? this.#assignInBranch(variables, name, value)
+          : variables.set(name, value);
+      const command = { words: skipPrefix(all, assign), locate: createLocator(variables) };
       if (command.words.length > 0) {
         this.commands.push(command);
-        await this.#follow(command, variables);
+        await this.#follow(command, variables, assign);
       }
     }
   }
 
-  async #follow({ words, locate }: ScriptCommand, variables: ScriptVariables): Promise<void> {
+  #assignInBranch(variables: ScriptVariables, name: string, value: string): void {
+    const hasValue =
+      name === 'PWD' ? this.#hasChangedDirectory : variables.has(name) && variables.get(name) !== '';
+    if (hasValue && variables.get(name) !== value) {
+      if (this.#skipped.includes(`${name}=${value}`)) {
+        return;
+      }
+      this.overrides.add(`${name}=${value}`);
+    }
+    variables.set(name, value);
+  }
+
+  async #follow({ words, locate }: ScriptCommand, variables: ScriptVariables, assign: Assign): Promise<void> {
     const [program = '', ...args] = words;
     const isShell = shell.test(baseName(program));
     const inline = args.findIndex((word) => /^-[a-z]*c$/u.test(word));
     if (program === 'cd') {
-      variables.set('PWD', locate(args[0] ?? '~'));
+      assign('PWD', locate(args[0] ?? '~'));
+      this.#hasChangedDirectory = true;
     } else if (program === '.' || program === 'source') {
       await this.read(await this.#readFile(locate(args[0] ?? '')), variables);
     } else if (inline >= 0 && (isShell || baseName(program) === 'su')) {
@@ -150,19 +186,34 @@ class ScriptReader {
   /** Empty unless the file is a shell script. Devices and the kernel's files are never opened. */
   async #readFile(path: string): Promise<string> {
     const isFile = !path.includes(unknownText) && !/^\/(?:dev|proc|sys)\//u.test(path);
-    const text = isFile ? await readText(this.#host, path) : '';
+    const text = isFile ? await this.#readText(path) : '';
     return text.includes('\0') || /^#!(?!.*sh\b)/u.test(text) ? '' : text;
   }
 }
 
-export async function listJobCommands(
+interface JobReading {
+  readonly commands: readonly ScriptCommand[];
+  /** The assignments in a branch that have replaced another value, as `NAME=value`. They can hold secrets. */
+  readonly overrides: ReadonlySet<string>;
+}
+
+/** Returns a function that reads the job as if the given overrides did not run. Each file is read once. */
+export function createJobReader(
   host: HostFiles,
   { script, variables }: ScheduledJob,
-): Promise<readonly ScriptCommand[]> {
-  const reader = new ScriptReader(host);
-  await reader.read(
-    script,
-    new ScriptVariables([['PWD', variables.get('HOME') ?? unknownText], ...variables]),
-  );
-  return reader.commands;
+): (skipped: readonly string[]) => Promise<JobReading> {
+  const texts = new Map<string, string>();
+  const readOnce: ReadText = async (path) => {
+    const text = texts.get(path) ?? (await readText(host, path));
+    texts.set(path, text);
+    return text;
+  };
+  return async (skipped) => {
+    const reader = new ScriptReader(readOnce, skipped);
+    await reader.read(
+      script,
+      new ScriptVariables([['PWD', variables.get('HOME') ?? unknownText], ...variables]),
+    );
+    return reader;
+  };
 }

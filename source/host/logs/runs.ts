@@ -58,6 +58,20 @@ const isSignal = beginsWith(
 const isStop = (entry: Entry): boolean =>
   isSignal(entry) || (entry.kind === 'systemd' && entry.message.startsWith('Stopping '));
 
+/** etcd-manager stops etcd with SIGKILL. During a restore, a second etcd writes to the same log. */
+const isPlannedEnd = beginsWith(
+  'Stopping etcd for ',
+  'killing etcd with datadir ',
+  'starting etcd to read backup',
+  'stopping etcd that was reading backup',
+);
+
+/** etcd-manager also announces the stop of an etcd that has already crashed. */
+function findStopIndex(entries: readonly Entry[]): number {
+  const exit = entries.findIndex(beginsWith('etcd process exited '));
+  return entries.findIndex((entry, at) => isStop(entry) || (isPlannedEnd(entry) && (exit < 0 || at < exit)));
+}
+
 /** The oldest first. */
 export function findRuns({ parts }: Log): readonly Run[] {
   return parts.flatMap(({ lines, ...part }) =>
@@ -88,14 +102,15 @@ function splitAtStarts(entries: readonly Entry[]): readonly (readonly Entry[])[]
     if (isNew && hasBegun) {
       runs.push([]);
     }
-    hasBegun ||= isNew || entry.kind === 'fatal' || isServing(entry) || isSignal(entry);
+    hasBegun ||=
+      isNew || entry.kind === 'fatal' || isServing(entry) || isSignal(entry) || isPlannedEnd(entry);
     runs.at(-1)?.push(entry);
   }
   return runs;
 }
 
 function describeRun(part: Omit<LogPart, 'lines'>, entries: readonly Entry[]): Run {
-  const stop = entries.findIndex(isStop);
+  const stop = findStopIndex(entries);
   const served = entries.findLastIndex(isServing);
   const fatal = findFatal(entries.slice(served + 1, stop < 0 ? undefined : stop));
   const isMarkMissing =

@@ -1,14 +1,6 @@
 import type { AccessChange } from '../../actions/access/change.js';
-import type { Role, User } from '../../actions/access/rights.js';
-import type { Grant } from '../../etcd/client/errors.js';
-import type { Accounts } from './state.js';
-
-/** A user is followed by its roles, and a role by its permissions. */
-export type AccountRow =
-  | { readonly kind: 'user'; readonly user: User }
-  | { readonly kind: 'role-of-user'; readonly user: User; readonly name: string }
-  | { readonly kind: 'role'; readonly role: Role }
-  | { readonly kind: 'permission'; readonly role: Role; readonly grant: Grant };
+import { describeGrant } from '../../actions/access/rights.js';
+import type { AccountRow, Accounts } from './state.js';
 
 export function listAccountRows({ users, roles }: Accounts): readonly AccountRow[] {
   return [
@@ -36,3 +28,6 @@ export function removalOf(row: AccountRow): AccessChange {
       return { kind: 'revoke-permission', role: row.role.name, range: row.grant };
   }
 }
+
+export const identifyAccountRow = (row: AccountRow): string =>
+  JSON.stringify(row.kind === 'permission' ? [row.role.name, describeGrant(row.grant)] : removalOf(row));

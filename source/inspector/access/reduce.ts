@@ -1,9 +1,10 @@
 import type { AccessChange } from '../../actions/access/change.js';
 import type { PlanResult } from '../../actions/plans/plan.js';
-import { clampIndex } from '../../base/text/list-window.js';
-import { noCommandFlags } from '../../etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../messages/command-flags.js';
+import { renderText } from '../../messages/render.js';
+import { followRow, moveInList } from '../components/list-cursor.js';
 import { type Reduce, step } from '../state/step.js';
-import { listAccountRows } from './account-rows.js';
+import { identifyAccountRow, listAccountRows } from './account-rows.js';
 import { applyAnswer } from './answer.js';
 import type {
   AccessEffect,
@@ -26,6 +27,10 @@ export const reduceAccess: Reduce<AccessState, AccessEvent, AccessEffect> = (sta
     }
     case 'moment-chosen':
       return step({ ...state, isPast: event.moment !== undefined });
+    case 'history-reset':
+      return read(
+        event.discontinuity.kind === 'broken' ? { ...state, field: undefined, remark: undefined } : state,
+      );
     case 'connection-changed':
       return event.state.kind === 'ready' && state.remark?.kind === 'unread' ? read(state) : step(state);
     case 'file-changed':
@@ -97,7 +102,7 @@ function read(state: AccessState): AccessStep {
     { ...state, list: { ...list, isReading: true }, remark: remark?.kind === 'unread' ? undefined : remark },
     [
       list.kind === 'leases'
-        ? { type: 'read-leases', around: list.content?.ids[list.cursor] }
+        ? { type: 'read-leases', around: list.content?.ids[list.cursor] ?? list.gone }
         : { type: 'read-accounts' },
     ],
   );
@@ -110,16 +115,15 @@ function refreshLeases(state: AccessState, nowMs: number): AccessStep {
   return isDue && !isFile && remark?.kind !== 'unread' ? read(state) : step(state);
 }
 
-/** The cursor stays on its lease, or goes to the next lease. */
 function showLeases(state: AccessState, content: LeasePage): AccessStep {
   const { list } = state;
   if (list?.kind !== 'leases') {
     return step(state);
   }
-  const selected = list.content?.ids[list.cursor];
+  const selected = list.gone ?? list.content?.ids[list.cursor];
   const before = selected === undefined ? 0 : content.ids.filter((id) => id < selected).length;
-  const cursor = clampIndex(before, content.ids.length);
-  return readSelectedLease({ ...state, list: { ...list, content, cursor, isReading: false } });
+  const place = followRow(selected, before, content.ids, (id) => id);
+  return readSelectedLease({ ...state, list: { ...list, content, ...place, isReading: false } });
 }
 
 function readSelectedLease(state: AccessState): AccessStep {
@@ -136,8 +140,9 @@ function showAccounts(state: AccessState, content: Accounts): AccessStep {
   if (list?.kind !== 'users') {
     return step(state);
   }
-  const cursor = clampIndex(list.cursor, listAccountRows(content).length);
-  return step({ ...state, list: { ...list, content, cursor, isReading: false } });
+  const selected = list.gone ?? (list.content && listAccountRows(list.content)[list.cursor]);
+  const place = followRow(selected, list.cursor, listAccountRows(content), identifyAccountRow);
+  return step({ ...state, list: { ...list, content, ...place, isReading: false } });
 }
 
 function countRows({ kind, content }: AccessList): number {
@@ -152,9 +157,9 @@ function moveCursor(state: AccessState, by: number): AccessStep {
   if (list === undefined) {
     return step(state);
   }
-  const cursor = clampIndex(list.cursor + by, countRows(list));
+  const place = moveInList(list, by, countRows(list));
   const isStale = remark?.kind === 'refused' || remark?.kind === 'needless';
-  return readSelectedLease({ ...state, list: { ...list, cursor }, remark: isStale ? undefined : remark });
+  return readSelectedLease({ ...state, list: { ...list, ...place }, remark: isStale ? undefined : remark });
 }
 
 function submitAnswer(state: AccessState): AccessStep {
@@ -175,10 +180,10 @@ function submitAnswer(state: AccessState): AccessStep {
 }
 
 function plan(state: AccessState, change: AccessChange): AccessStep {
-  const { contextName, commandFlags } = state;
+  const { contextName } = state;
   return step(
     { ...state, field: undefined, remark: { kind: 'planning', text: 'checking what is safe now …' } },
-    [{ type: 'plan-change', change, contextName, commandFlags }],
+    [{ type: 'plan-change', change, contextName }],
   );
 }
 
@@ -189,5 +194,11 @@ function showPlan(state: AccessState, planned: PlanResult): AccessStep {
   }
   return planned.kind === 'plan'
     ? step({ ...state, remark: undefined }, [], [{ type: 'confirm-plan', plan: planned.plan }])
-    : step({ ...state, remark: { kind: planned.kind, text: `nothing was done: ${planned.reason}` } });
+    : step({
+        ...state,
+        remark: {
+          kind: planned.kind,
+          text: `nothing was done: ${renderText(planned.reason, state.commandFlags)}`,
+        },
+      });
 }

@@ -2,8 +2,9 @@ import type { AuthState } from '../../actions/access/accounts.js';
 import type { AccessChange } from '../../actions/access/change.js';
 import type { Role, User } from '../../actions/access/rights.js';
 import type { PlanResult } from '../../actions/plans/plan.js';
-import { type CommandFlags, noCommandFlags } from '../../etcd/distributions/typed-command.js';
+import type { Grant } from '../../etcd/client/errors.js';
 import type { Lease } from '../../keyspace/leases/read-lease.js';
+import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.js';
 import type { SessionEvent } from '../state/session.js';
 import type { Step } from '../state/step.js';
 
@@ -23,10 +24,17 @@ export interface Accounts extends AuthState {
   readonly extent: 'all' | 'own' | 'first';
 }
 
-/** `content` is undefined until the first response. */
+/** A user is followed by its roles, and a role by its permissions. */
+export type AccountRow =
+  | { readonly kind: 'user'; readonly user: User }
+  | { readonly kind: 'role-of-user'; readonly user: User; readonly name: string }
+  | { readonly kind: 'role'; readonly role: Role }
+  | { readonly kind: 'permission'; readonly role: Role; readonly grant: Grant };
+
+/** `content` is undefined until the first response. `gone` is the selected row, if `content` no longer has it. */
 export type AccessList = { readonly cursor: number; readonly isReading: boolean } & (
-  | { readonly kind: 'leases'; readonly content: LeasePage | undefined }
-  | { readonly kind: 'users'; readonly content: Accounts | undefined }
+  | { readonly kind: 'leases'; readonly content: LeasePage | undefined; readonly gone?: bigint | undefined }
+  | { readonly kind: 'users'; readonly content: Accounts | undefined; readonly gone?: AccountRow | undefined }
 );
 
 /** A question that is answered in the text field. */
@@ -76,10 +84,7 @@ export type AccessEffect =
   /** Reads the leases around this id, or the first leases. */
   | { readonly type: 'read-leases'; readonly around: bigint | undefined }
   | { readonly type: 'read-accounts' }
-  | ({ readonly type: 'plan-change'; readonly change: AccessChange } & Pick<
-      AccessState,
-      'contextName' | 'commandFlags'
-    >);
+  | ({ readonly type: 'plan-change'; readonly change: AccessChange } & Pick<AccessState, 'contextName'>);
 
 export type AccessStep = Step<AccessState, AccessEffect>;
 

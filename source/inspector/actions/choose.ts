@@ -95,7 +95,7 @@ export function chooseAction(state: ActionsState): ActionsStep {
     case 'check-perf':
       return step({ ...state, dialog: { kind: 'load', text: usualLoad, problem: undefined } });
     case 'rescue':
-      return beginPlanning(state, 'rescue', { type: 'plan-rescue', commandFlags: state.commandFlags });
+      return beginPlanning(state, 'rescue', { type: 'plan-rescue' });
     case 'defragment':
       return beginPlanning(state, 'defragment', { type: 'plan-defragment', contextName: state.contextName });
     case 'disarm':
@@ -114,10 +114,10 @@ function selectLostMember({ evidence }: ActionsState): readonly Intent[] {
 }
 
 export function showRecovery(state: ActionsState): ActionsStep {
-  const { dialog, evidence, advice, commandFlags } = state;
+  const { dialog, evidence, advice } = state;
   return dialog !== undefined || evidence === undefined
     ? step(state)
-    : step(state, [{ type: 'describe-recovery', evidence, advice, commandFlags }]);
+    : step(state, [{ type: 'describe-recovery', evidence, advice }]);
 }
 
 /** Asks for the name and the URL of a new member first. Other changes can be planned at once. */

@@ -4,6 +4,7 @@ import type { StepReport } from '../../actions/plans/step-report.js';
 import type { JudgedLoad } from '../../actions/prepare/measure-load.js';
 import type { RecoveryGuide } from '../../actions/recovery/outline.js';
 import type { RepairOutcome } from '../../actions/repair/screen.js';
+import type { Text } from '../../messages/message.js';
 import type { KeysForm, KeysRequest } from './keys-form.js';
 import type { ActionId } from './list.js';
 
@@ -46,7 +47,7 @@ export type ActionsDialog =
   | {
       readonly kind: 'refused';
       readonly action: ActionId;
-      readonly reason: string;
+      readonly reason: Text;
       /** True when the cluster is in the wanted state already. */
       readonly isNeedless?: boolean;
     }
@@ -63,11 +64,11 @@ export type ActionsDialog =
       /** Set for the plan of a `KeysForm`. */
       readonly request?: KeysRequest | undefined;
     }
-  /** The plan with this title could not be made again. */
+  /** The plan with this title was dropped, or could not be made again. */
   | {
       readonly kind: 'outdated';
       readonly title: string;
-      readonly reason: string;
+      readonly reason: Text;
       readonly isNeedless: boolean;
     }
   | RunningDialog

@@ -1,7 +1,7 @@
 /** The questions before an action on keys, such as the name of a copy. */
 
 import { parseTtl, ttlForms } from '../../actions/edit/parse-ttl.js';
-import { nameKey } from '../../actions/keys/selection.js';
+import { nameKey } from '../../actions/edit/selection.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { parseKeyText } from '../../base/text/parse-key-text.js';
 import { isKubernetesProtobuf } from '../../kubernetes/codec/envelope.js';

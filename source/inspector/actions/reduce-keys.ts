@@ -1,3 +1,4 @@
+import { formatRefusal } from '../keymap/refusal.js';
 import { explainNoPlan } from '../state/session.js';
 import { step } from '../state/step.js';
 import { createConfirmation } from './dialog.js';
@@ -14,7 +15,7 @@ import type { ActionsEvent, ActionsState, ActionsStep } from './state.js';
 export function beginKeysAction(state: ActionsState, request: KeysRequest): ActionsStep {
   const obstacle = writesOnlyFile(request) ? undefined : explainNoPlan(state);
   if (obstacle !== undefined) {
-    return step(state, [], [{ type: 'notify', tone: 'warning', text: obstacle }]);
+    return step(state, [], [{ type: 'notify', tone: 'warning', text: formatRefusal(obstacle) }]);
   }
   if (state.dialog !== undefined) {
     return step(state);
@@ -39,9 +40,9 @@ export function submitKeysForm(state: ActionsState, form: KeysForm): ActionsStep
 }
 
 function sendForm(state: ActionsState, form: KeysForm): ActionsStep {
-  const { contextName, commandFlags } = state;
+  const { contextName } = state;
   return step({ ...state, dialog: { ...form, progress: 'reading' } }, [
-    { type: 'plan-keys', form, contextName, commandFlags },
+    { type: 'plan-keys', form, contextName },
   ]);
 }
 

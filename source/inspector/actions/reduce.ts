@@ -1,10 +1,13 @@
-import { adaptPlan } from '../../actions/plans/for-caller.js';
 import type { MaintenancePlan, PlanResult } from '../../actions/plans/plan.js';
 import type { RunEvent, RunResult } from '../../actions/plans/run.js';
 import type { JudgedLoad } from '../../actions/prepare/measure-load.js';
 import { listRecoverySteps } from '../../actions/recovery/outline.js';
 import { clampIndex } from '../../base/text/list-window.js';
-import { type CommandFlags, commandText, noCommandFlags } from '../../etcd/distributions/typed-command.js';
+import { type Discontinuity, describeDiscontinuity } from '../../etcd/client/continuity/discontinuity.js';
+import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.js';
+import { message } from '../../messages/message.js';
+import { renderText } from '../../messages/render.js';
+import { comment, renderScript, type Script } from '../../messages/script.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionFacts } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';
@@ -13,8 +16,13 @@ import { type ActionsDialog, createConfirmation, type RunningDialog, type StepPr
 import { type ActionId, actionItems } from './list.js';
 import { beginKeysAction, reduceKeysForm, undoDeletion } from './reduce-keys.js';
 import { isOfRepair, planRepair, reduceRepair } from './repair.js';
-import type { ActionsEffect, ActionsEvent, ActionsState, ActionsStep } from './state.js';
-import { initialActions } from './state.js';
+import {
+  type ActionsEffect,
+  type ActionsEvent,
+  type ActionsState,
+  type ActionsStep,
+  initialActions,
+} from './state.js';
 import { setDialogText, submitText } from './submit.js';
 
 const pastMax = 20;
@@ -78,6 +86,8 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
       return step(state, [], [event]);
     case 'write-allowed':
       return refreshPlan({ ...state, isWritable: true });
+    case 'write-revoked':
+      return step({ ...state, isWritable: false });
     case 'planned-again':
       return showFreshPlan(state, event.planned);
     case 'run-progressed':
@@ -94,6 +104,10 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
       return askAnotherFile(state, event.problem);
     case 'dialog-left':
       return leaveDialog(state);
+    case 'history-reset':
+      return event.discontinuity.kind === 'broken'
+        ? dropPlan(state, event.discontinuity)
+        : dropWaitingPlan(state, event.discontinuity);
     case 'connection-changed':
     case 'file-changed':
     case 'second-passed':
@@ -162,8 +176,10 @@ function copyCommands(state: ActionsState): ActionsStep {
   }
 }
 
-const copyLines = (state: ActionsState, lines: readonly string[]): ActionsStep =>
-  lines.length === 0 ? step(state) : step(state, [], [{ type: 'copy', text: `${lines.join('\n')}\n` }]);
+const copyLines = (state: ActionsState, lines: Script): ActionsStep =>
+  lines.length === 0
+    ? step(state)
+    : step(state, [], [{ type: 'copy', text: `${renderScript(lines, state.commandFlags).join('\n')}\n` }]);
 
 /** Copies one step at a time, because each step is for another host and waits for the previous step. */
 function copyNextStep(
@@ -175,7 +191,7 @@ function copyNextStep(
   return next === undefined
     ? step(state)
     : copyLines({ ...state, dialog: { ...dialog, copied: dialog.copied + 1 } }, [
-        `# ${next.text}:`,
+        comment(message`${next.text}:`),
         ...next.lines,
       ]);
 }
@@ -191,8 +207,8 @@ function copyNextAdvice(
   return next === undefined
     ? step(state)
     : copyLines({ ...state, dialog: { ...dialog, copied: copied + 1 } }, [
-        `# ${next.text}`,
-        ...next.commands.map((each) => commandText(each, state.commandFlags)),
+        comment(next.text),
+        ...next.commands,
       ]);
 }
 
@@ -201,7 +217,7 @@ function askConfirmation(state: ActionsState, plan: MaintenancePlan): ActionsSte
   if (state.isFile || state.dialog !== undefined) {
     return step(state, [], [{ type: 'write-left' }]);
   }
-  return step({ ...state, dialog: createConfirmation(adaptPlan(plan, state.commandFlags)) });
+  return step({ ...state, dialog: createConfirmation(plan) });
 }
 
 /** A read-only plan may have been open for a long time, so the operator confirms a new plan. */
@@ -216,12 +232,12 @@ function refreshPlan(state: ActionsState): ActionsStep {
 }
 
 function showFreshPlan(state: ActionsState, planned: PlanResult): ActionsStep {
-  const { dialog, commandFlags } = state;
+  const { dialog } = state;
   if (dialog?.kind !== 'confirm' || dialog.isStale !== true) {
     return step(state);
   }
   if (planned.kind === 'plan') {
-    const fresh = createConfirmation(adaptPlan(planned.plan, commandFlags));
+    const fresh = createConfirmation(planned.plan);
     return step({ ...state, dialog: { ...fresh, request: dialog.request } });
   }
   const { reason, kind } = planned;
@@ -255,12 +271,12 @@ function applyPlanning(
 ): ActionsDialog {
   switch (planned.kind) {
     case 'plan':
-      return createConfirmation(adaptPlan(planned.plan, flags));
+      return createConfirmation(planned.plan);
     case 'needless':
       return { kind: 'refused', action, reason: planned.reason, isNeedless: true };
     case 'refused':
       return planned.needsOtherFile === true && text !== undefined
-        ? { kind: 'snapshot', action, text, problem: planned.reason }
+        ? { kind: 'snapshot', action, text, problem: renderText(planned.reason, flags) }
         : { kind: 'refused', action, reason: planned.reason };
   }
 }
@@ -348,11 +364,62 @@ function leaveDialog(state: ActionsState): ActionsStep {
   }
 }
 
-function stopRun(state: ActionsState, dialog: RunningDialog): ActionsStep {
+/** These actions break the history on purpose. */
+const replacesData = ({ action }: MaintenancePlan): boolean =>
+  ['repair', 'rescue', 'rejoin'].includes(action);
+
+/** After a break of the history, ends whatever was planned for the earlier data, and the offer to undo it. */
+function dropPlan(state: ActionsState, found: Discontinuity): ActionsStep {
+  const { dialog } = state;
+  switch (dialog?.kind) {
+    case 'running': {
+      const running = { ...dialog, request: undefined };
+      return replacesData(dialog.plan) ? step(state) : stopRun({ ...state, dialog: running }, running, found);
+    }
+    case 'ended':
+      return replacesData(dialog.plan) ? step(state) : leaveDialog(state);
+    // The operator may be following the guide, whose restore is this break.
+    case 'recovery':
+    case 'repaired':
+    case 'report-writing':
+    case 'report-written':
+      return step(state);
+    default:
+      return leaveDialog(state);
+  }
+}
+
+/** An unknown history may belong to a twin. A plan whose first step has begun makes its own checks. */
+function dropWaitingPlan(state: ActionsState, found: Discontinuity): ActionsStep {
+  const { dialog } = state;
+  switch (dialog?.kind) {
+    case 'running':
+      return dialog.steps.some(({ kind }) => kind === 'working' || kind === 'over')
+        ? step(state)
+        : dropPlan(state, found);
+    case 'keys-form':
+    case 'confirm': {
+      const title = dialog.kind === 'confirm' ? dialog.plan.title : 'Action on keys';
+      const reason = `etcdscope has reconnected, and ${describeDiscontinuity(found)}. Check the data, and choose the action again.`;
+      const { effects, intents } = leaveDialog(state);
+      return step(
+        { ...state, dialog: { kind: 'outdated', title, reason, isNeedless: false } },
+        effects,
+        intents,
+      );
+    }
+    default:
+      return step(state);
+  }
+}
+
+function stopRun(state: ActionsState, dialog: RunningDialog, found?: Discontinuity): ActionsStep {
   if (dialog.isStopping) {
     return step(state);
   }
   return step({ ...state, dialog: { ...dialog, isStopping: true } }, [
-    isOfRepair(dialog) ? { type: 'stop-repair' } : { type: 'stop-run', plan: dialog.plan },
+    isOfRepair(dialog)
+      ? { type: 'stop-repair' }
+      : { type: 'stop-run', plan: dialog.plan, ...(found && { found }) },
   ]);
 }

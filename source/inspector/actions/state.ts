@@ -7,8 +7,9 @@ import type { RunEvent, RunResult } from '../../actions/plans/run.js';
 import type { JudgedLoad } from '../../actions/prepare/measure-load.js';
 import type { RecoveryGuide } from '../../actions/recovery/outline.js';
 import type { RepairOutcome } from '../../actions/repair/screen.js';
-import { type CommandFlags, noCommandFlags } from '../../etcd/distributions/typed-command.js';
+import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import type { RevisionClock } from '../../keyspace/history/revision-clock.js';
+import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { Finding } from '../../triage/finding.js';
 import type { RepairAdvice } from '../../triage/repair-advice.js';
@@ -71,6 +72,7 @@ export type ActionsEvent =
           | 'snapshot-wanted'
           | 'write-wanted'
           | 'write-allowed'
+          | 'write-revoked'
           | 'suggest-action';
       }
     >
@@ -124,18 +126,16 @@ export type ActionsEffect =
       readonly type: 'plan-keys';
       readonly form: KeysForm;
       readonly contextName: string;
-      readonly commandFlags: CommandFlags;
     }
   | {
       readonly type: 'describe-recovery';
       readonly advice: RepairAdvice | undefined;
       readonly evidence: ClusterEvidence;
-      readonly commandFlags: CommandFlags;
     }
   /** Cancels `plan-keys` or `write-report`. */
   | { readonly type: 'stop-reading' }
   | { readonly type: 'plan-defragment'; readonly contextName: string }
-  | { readonly type: 'plan-rescue'; readonly commandFlags: CommandFlags }
+  | { readonly type: 'plan-rescue' }
   | { readonly type: 'plan-disarm'; readonly alarm: AlarmKind; readonly contextName: string }
   | {
       readonly type: 'plan-member-change';
@@ -154,7 +154,7 @@ export type ActionsEffect =
   | { readonly type: 'plan-again'; readonly plan: MaintenancePlan }
   | { readonly type: 'run-plan'; readonly plan: MaintenancePlan }
   /** Ends the run of the plan after its current step. */
-  | { readonly type: 'stop-run'; readonly plan: MaintenancePlan };
+  | { readonly type: 'stop-run'; readonly plan: MaintenancePlan; readonly found?: Discontinuity };
 
 export const initialActions: ActionsState = {
   contextName: '',

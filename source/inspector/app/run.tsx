@@ -9,10 +9,11 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { Fetching } from '../../etcd/backup-store/backup-fetcher.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import type { UserCredentials } from '../../etcd/connect/options.js';
-import type { CommandFlags } from '../../etcd/distributions/typed-command.js';
 import type { OpenHistory } from '../../keyspace/history/log/open-history.js';
 import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
+import { setCallerFlags } from '../../messages/caller.js';
+import type { CommandFlags } from '../../messages/command-flags.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
 import type { Clusters, OpenedCluster, Switching } from '../contexts/effects/clusters.js';
 import { switchedNotice } from '../contexts/reduce.js';
@@ -130,7 +131,8 @@ type OpenedParts = Pick<
   | 'openHistory'
   | 'ownMembers'
   | 'file'
->;
+> &
+  Pick<Services, 'commandFlags'>;
 
 const allowsChanges = (
   writable: boolean,
@@ -140,7 +142,18 @@ const allowsChanges = (
 /** Creates the services of one session. Its timers end when `signal` aborts. */
 function makeServices(
   { environment, fetcher, runRepair, writable, forbidsWrites, clock = machineClock }: InspectorOptions,
-  { client, user, readHost, registryRoot, backups, openKeyring, openHistory, ownMembers, file }: OpenedParts,
+  {
+    client,
+    user,
+    readHost,
+    registryRoot,
+    commandFlags,
+    backups,
+    openKeyring,
+    openHistory,
+    ownMembers,
+    file,
+  }: OpenedParts,
   signal: AbortSignal,
   switching: Switching | undefined,
   lender: TerminalLender,
@@ -150,6 +163,7 @@ function makeServices(
     client,
     readHost,
     registryRoot,
+    commandFlags,
     backups,
     openKeyring,
     openHistory,
@@ -159,6 +173,9 @@ function makeServices(
     },
     allowChanges() {
       isWritable = allowsChanges(forbidsWrites !== true, { file });
+    },
+    revokeChanges() {
+      isWritable = false;
     },
     isFile: file !== undefined,
     dataTimeMs: () => (file?.current.kind === 'read' ? file.current.newest.time?.atMs : undefined),
@@ -262,6 +279,7 @@ class Sessions {
     void this.#cluster.openHistory?.close?.();
     this.#cluster.client.close();
     this.#cluster = opened;
+    setCallerFlags(commandFlags);
     this.#ending = new AbortController();
     const runtime = this.#runtime;
     const facts = this.#factsOf({ contextName, source, commandFlags, choiceId });

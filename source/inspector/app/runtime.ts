@@ -1,5 +1,6 @@
 /** The loop of the inspector: events change the state, and effects do the I/O. */
 
+import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import { readerTopMax } from '../components/reader.js';
 import { paneRoom } from '../components/screen-room.js';
 import type { Services } from '../effects/services.js';
@@ -18,6 +19,7 @@ import {
 } from '../state/app.js';
 import type { PaneId } from '../state/intent.js';
 import type { SessionFacts } from '../state/session.js';
+import { findAge } from '../state/staleness.js';
 import type { EffectSlots, RunEffect } from '../state/step.js';
 import type { UiState } from '../ui/reduce.js';
 import { readerPage } from './input/reader.js';
@@ -98,7 +100,12 @@ export class Runtime {
     const { client } = this.#services;
     this.dispatch({ to: 'all', event: { type: 'session-started', facts, nowMs: this.#services.nowMs() } });
     this.#connectionChanged();
-    this.#stopFollowingConnection = client.onConnection(() => this.#connectionChanged());
+    const stopConnection = client.onConnection(() => this.#connectionChanged());
+    const stopHistory = client.onDiscontinuity((found) => this.#resetHistory(found));
+    this.#stopFollowingConnection = () => {
+      stopConnection();
+      stopHistory();
+    };
     this.#waitForSecond();
   }
 
@@ -283,6 +290,11 @@ export class Runtime {
     );
   }
 
+  #resetHistory(discontinuity: Discontinuity): void {
+    const nowMs = this.#services.nowMs();
+    this.dispatch({ to: 'all', event: { type: 'history-reset', discontinuity, nowMs } });
+  }
+
   /** Sends the time on the full second, so that the clock on the screen does not skip. */
   #waitForSecond(): void {
     const delayMs = secondMs - (this.#services.nowMs() % secondMs);
@@ -303,6 +315,7 @@ export class Runtime {
   #canSkipFrame(nowMs: number): boolean {
     const { connection, dialog, toast } = this.#state.ui;
     const isIdle =
+      findAge(this.#state.staleness, ['probe', 'watch']) === undefined &&
       nowMs - this.#inputMs >= idleAfterMs &&
       connection.kind === 'ready' &&
       dialog.title === undefined &&

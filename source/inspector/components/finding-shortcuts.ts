@@ -1,20 +1,23 @@
-/** Replaces the shell commands of a finding by the shortcuts that show the same. */
+/** Renders the advice of a finding for the inspector: shortcuts replace the commands that show the same. */
 
 import { safeText } from '../../base/text/safe-text.js';
-import { isRepairCommand, type TypedCommand } from '../../etcd/distributions/typed-command.js';
+import type { CommandFlags } from '../../messages/command-flags.js';
+import type { Part, Text } from '../../messages/message.js';
+import { isCommand, joinTexts, listParts, message } from '../../messages/message.js';
+import { isRepairCommand, nameExaminedCommand, type TypedCommand } from '../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { commandsOf } from '../../triage/etcd/host.js';
 import { canRepairHost } from '../../triage/etcd/rules/repair.js';
 import type { Finding } from '../../triage/finding.js';
 import {
   findFindingKey,
   findHostLog,
   findObjectKey,
+  findObjectsView,
   findTableCommand,
-  readObjectsRequest,
 } from '../../triage/finding-targets.js';
 import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
 import type { AdviceItem, RepairAdvice } from '../../triage/repair-advice.js';
+import { isOfOtherHosts } from '../../triage/repair-advice.js';
 
 /** The diagnosis that a pane shows. */
 export interface FindingContext {
@@ -22,13 +25,12 @@ export interface FindingContext {
   readonly kubernetes: KubernetesCheck;
   readonly advice: RepairAdvice | undefined;
   readonly isFile: boolean;
+  readonly commandFlags: CommandFlags;
 }
 
 /** Returns the names of the commands of etcdscope that a finding advises. */
 export const listAdvisedCommands = (finding: Finding | undefined): readonly string[] =>
-  (finding?.commands ?? []).flatMap(({ program, words: [name = ''] }) =>
-    program === 'etcdscope' ? [name] : [],
-  );
+  (finding?.commands ?? []).flatMap((command) => nameExaminedCommand(command) ?? []);
 
 /** Actions has a plan or a guide for each of them that needs no argument of the finding. */
 const fixingCommands = ['reclaim', 'compact', 'defrag', 'disarm', 'recover'];
@@ -44,25 +46,26 @@ export function chooseRepair(context: FindingContext, finding: Finding | undefin
     finding.rule === 'repair' ||
     finding.code === advice?.finding.code ||
     finding.commands?.some(isRepairCommand);
-  return isRepairable && canRepairHost(evidence)
-    ? 'repair'
-    : listAdvisedCommands(finding).find((name) => fixingCommands.includes(name));
+  const action = listAdvisedCommands(finding).find((name) => fixingCommands.includes(name));
+  const prefersAction =
+    action !== undefined &&
+    (context.commandFlags.programAsRoot !== undefined || isOfOtherHosts(finding, evidence));
+  return isRepairable && canRepairHost(evidence) && !prefersAction ? 'repair' : action;
 }
 
-/** By the arguments of a command of etcdscope. */
-const views: ReadonlyMap<string, string> = new Map([
-  ['members', '4 shows the members'],
-  ['du', ':du shows what fills the database'],
-  ['du --by key', ':du key shows the largest keys'],
-  ['damaged', ':damaged finds the damaged values'],
-]);
+const viewShortcuts = {
+  members: '4 shows the members',
+  usage: ':du shows what fills the database',
+  'largest-keys': ':du key shows the largest keys',
+  damaged: ':damaged finds the damaged values',
+};
 
 function describeObjects(
   command: TypedCommand,
   finding: Finding,
   { kubernetes }: FindingContext,
 ): string | undefined {
-  const request = readObjectsRequest(command);
+  const request = findObjectsView(command);
   if (request === undefined || kubernetes.kind !== 'judged' || kubernetes.root === undefined) {
     return undefined;
   }
@@ -84,12 +87,11 @@ export function createShortcutAdapter(
   const log = isFile ? undefined : evidence && findHostLog(finding, evidence, kubernetes);
   const repair = chooseRepair(context, finding);
   const describe = (command: TypedCommand, item: AdviceItem): string | undefined => {
-    const { program, words } = command;
     const isRepair =
       item.remedy !== undefined ||
       (finding.commands?.includes(command) && (finding.rule === 'repair' || isRepairCommand(command)));
     if (isRepair && repair === 'repair') {
-      return 'R shows the plan of etcdscope repair';
+      return 'R shows the plan of the repair';
     }
     if (command.log === 'of-object' && !isFile) {
       return 'l looks for its log on this host';
@@ -97,26 +99,26 @@ export function createShortcutAdapter(
     if (log !== undefined && command.log === log) {
       return `l shows the log of ${log.name}`;
     }
-    return (
-      describeObjects(command, finding, context) ??
-      (program === 'etcdscope' ? views.get(words.join(' ')) : undefined)
-    );
+    return command.program === 'etcdscope' && typeof command.opens === 'string'
+      ? viewShortcuts[command.opens]
+      : describeObjects(command, finding, context);
   };
-  // Sentences name the command for etcd's log. With several members, they may mean the other hosts.
-  const logCommand = log?.name === 'etcd' && evidence !== undefined ? commandsOf(evidence).log : undefined;
-  const logShortcut =
-    evidence?.members.length === 1 || finding.cause !== undefined
-      ? 'press l'
-      : `${logCommand} (here: press l)`;
+  // With several members, a sentence about etcd's log may mean the other hosts.
+  const isOnlyHere = evidence?.members.length === 1 || finding.cause !== undefined;
+  const renderPart = (part: Part): Text | Part => {
+    if (!isCommand(part) || typeof part.log !== 'object' || part.log.name !== log?.name) {
+      return part;
+    }
+    return isOnlyHere ? 'press l' : message`${part} (here: press l)`;
+  };
   return (item) => {
     const shortcuts = item.commands.map((command) => describe(command, item));
     const text = item.remedy ?? item.text;
     const isPlanned =
-      repair !== 'repair' &&
-      item.commands.some(({ program, words }) => program === 'etcdscope' && words[0] === repair);
+      repair !== 'repair' && repair !== undefined && item.commands.map(nameExaminedCommand).includes(repair);
     return {
       ...item,
-      text: logCommand === undefined ? text : text.replaceAll(logCommand, () => logShortcut),
+      text: joinTexts(listParts(text).map(renderPart)),
       commands: item.commands.filter((_, index) => shortcuts[index] === undefined),
       shortcuts: [
         ...shortcuts.flatMap((each) => (each === undefined ? [] : safeText(each))),

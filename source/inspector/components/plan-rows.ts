@@ -8,9 +8,17 @@ import { duration } from '../../base/text/quantities.js';
 import type { Row, Span, Tone } from '../../base/text/row.js';
 import { span } from '../../base/text/rows.js';
 import { wrapCommand } from '../../base/text/wrap-command.js';
-import type { CommandFlags } from '../../etcd/distributions/typed-command.js';
+import type { CommandFlags } from '../../messages/command-flags.js';
+import type { Text } from '../../messages/message.js';
+import { renderText } from '../../messages/render.js';
+import { wrapText } from '../../messages/wrap-text.js';
 
 const labelWidth = 16;
+
+const measureRoom = (width: number): number => Math.max(10, width - labelWidth);
+
+const wrapInPane = (text: Text, flags: CommandFlags, width: number): readonly string[] =>
+  typeof text === 'string' ? wrap(text, width) : wrapText(text, width, flags, true);
 
 /** Draws a label with texts next to it. Each text begins on a line of its own and is wrapped. */
 export function labelledRows(
@@ -18,9 +26,9 @@ export function labelledRows(
   texts: readonly string[],
   width: number,
   tone?: Tone,
-  wrapText = wrap,
+  wrapLine = wrap,
 ): readonly Row[] {
-  const lines = texts.flatMap((text) => wrapText(text, Math.max(10, width - labelWidth)));
+  const lines = texts.flatMap((text) => wrapLine(text, measureRoom(width)));
   return lines.map((line, index) => [
     span((index === 0 ? label : '').padEnd(labelWidth), 'dim'),
     span(line, tone),
@@ -31,28 +39,51 @@ export function paragraph(text: string, width: number, tone?: Tone): readonly Ro
   return wrap(text, width).map((line) => [span(line, tone)]);
 }
 
+export const messageRows = (text: Text, flags: CommandFlags, width: number, tone?: Tone): readonly Row[] =>
+  wrapInPane(text, flags, width).map((line) => [span(line, tone)]);
+
+export function labelledMessages(
+  label: string,
+  texts: readonly Text[],
+  flags: CommandFlags,
+  width: number,
+  tone?: Tone,
+): readonly Row[] {
+  const lines = texts.flatMap((text) => wrapInPane(text, flags, measureRoom(width)));
+  return labelledRows(label, lines, width, tone, (line) => [line]);
+}
+
 const checkTones = { passed: 'ok', caution: 'warning', failed: 'critical' } as const;
 
 /** Draws the checks. Passed checks share lines, and every other check has its own lines. */
-function checkRows(label: string, checks: readonly PlanCheck[], width: number): readonly Row[] {
+function checkRows(
+  label: string,
+  checks: readonly PlanCheck[],
+  flags: CommandFlags,
+  width: number,
+): readonly Row[] {
   const room = width - labelWidth;
-  const passed = checks.filter(({ result }) => result === 'passed').map(({ text }) => text);
+  const passed = checks
+    .filter(({ result }) => result === 'passed')
+    .map(({ text }) => renderText(text, flags));
   const others = checks.filter(({ result }) => result !== 'passed');
   const lines = [
     ...wrapParts(passed, '   ', room).map((text) => span(text, checkTones.passed)),
-    ...others.flatMap(({ result, text }) => wrap(text, room).map((line) => span(line, checkTones[result]))),
+    ...others.flatMap(({ result, text }) =>
+      wrapInPane(text, flags, room).map((line) => span(line, checkTones[result])),
+    ),
   ];
   return lines.map((line, index) => [span((index === 0 ? label : '').padEnd(labelWidth), 'dim'), line]);
 }
 
 /** Leaves out the preview, which `previewRows` draws at full width above the plan. */
-export function sectionRows(section: PlanSection, width: number): readonly Row[] {
+export function sectionRows(section: PlanSection, flags: CommandFlags, width: number): readonly Row[] {
   if (section.kind !== 'text') {
-    return section.kind === 'checks' ? checkRows(section.label, section.checks, width) : [];
+    return section.kind === 'checks' ? checkRows(section.label, section.checks, flags, width) : [];
   }
   const { label, texts, commands } = section;
   return [
-    ...labelledRows(label, texts, width),
+    ...labelledMessages(label, texts, flags, width),
     ...labelledRows(texts.length === 0 ? label : '', commands, width, 'dim', wrapCommand),
   ];
 }
@@ -72,7 +103,7 @@ export function planRows(
   return [
     ...(plan.edits ?? []).flatMap((edit) => editRows(edit, width)),
     ...previewRows(plan.preview, showsSecrets, width),
-    ...sections.flatMap((section) => sectionRows(section, width)),
+    ...sections.flatMap((section) => sectionRows(section, flags, width)),
   ];
 }
 

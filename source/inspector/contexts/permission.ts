@@ -1,6 +1,7 @@
 // `:write`: the permission to change the cluster of this connection.
 
-import { writesForbiddenText } from '../state/session.js';
+import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.js';
+import { endsPermission, writesForbiddenText } from '../state/session.js';
 import { step } from '../state/step.js';
 import type { ContextsDialog, ContextsState, ContextsStep } from './state.js';
 
@@ -33,11 +34,28 @@ export function submitPermission(state: ContextsState, dialog: PermissionDialog)
     return step({ ...state, dialog: { ...dialog, typed: '', isMistyped: typed !== 'write' } });
   }
   return step(
-    { ...state, dialog: undefined, facts: state.facts && { ...state.facts, writable: true } },
+    {
+      ...state,
+      dialog: undefined,
+      facts: state.facts && { ...state.facts, writable: true, hasTypedWrite: true },
+    },
     [{ type: 'allow-changes' }],
     [
       { type: 'notify', tone: 'ok', text: `Changes to ${name} are allowed on this connection.` },
       { type: 'write-allowed', edit: request.edit },
     ],
   );
+}
+
+/** The permission was given, or is being asked, for data that this address may no longer have. */
+export function revokePermission(state: ContextsState, found: Discontinuity): ContextsStep {
+  const { facts, dialog } = state;
+  const closed = { ...state, dialog: dialog?.kind === 'permission' ? undefined : dialog };
+  return endsPermission(found, facts)
+    ? step(
+        { ...closed, facts: facts && { ...facts, writable: false } },
+        [{ type: 'revoke-changes' }],
+        [{ type: 'write-revoked' }],
+      )
+    : step(closed);
 }

@@ -7,7 +7,7 @@ import type { Intent } from '../state/intent.js';
 import type { SessionFacts } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';
 import { askLogin, describeCurrent, followAccess, loginNotice, submitPassword, submitUser } from './login.js';
-import { askPermission, submitPermission } from './permission.js';
+import { askPermission, revokePermission, submitPermission } from './permission.js';
 import {
   type ClusterChoice,
   type ClusterChoices,
@@ -153,6 +153,8 @@ export const reduceContexts: Reduce<ContextsState, ContextsEvent, ContextsEffect
         : step(state);
     case 'other-user-wanted':
       return askOtherUser(state);
+    case 'history-reset':
+      return revokePermission(state, event.discontinuity);
     case 'connection-changed':
     case 'file-changed':
     case 'second-passed':

@@ -91,7 +91,7 @@ export type ContextsEffect =
   | { readonly type: 'list-names' }
   /** Connects to a cluster. Success ends the session, and with it this state. */
   | { readonly type: 'connect'; readonly id: string; readonly login?: UserCredentials }
-  | { readonly type: 'allow-changes' }
+  | { readonly type: 'allow-changes' | 'revoke-changes' }
   | { readonly type: 'give-password'; readonly password: string }
   | { readonly type: 'stop-connecting' };
 

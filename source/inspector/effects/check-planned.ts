@@ -1,19 +1,35 @@
 import { type MaintenancePlan, type PlanResult, refusePlan } from '../../actions/plans/plan.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { safeText } from '../../base/text/safe-text.js';
+import type { Text } from '../../messages/message.js';
 import type { Services } from './services.js';
 
 interface Planned {
   readonly kind: string;
   readonly plan?: MaintenancePlan;
-  readonly reason?: string;
+  readonly reason?: Text;
 }
 
 /** The steps identify a plan, because a dialog shows an adapted copy of it. */
 const planners = new WeakMap<MaintenancePlan['steps'], () => Promise<Planned>>();
 
-/** Makes a plan for a dialog, and adds the checks of its effects. Any other result of planning stays as it is. */
+/**
+ * Makes a plan for a dialog, and adds the checks of its effects. Any other result of planning stays as it is. A plan that
+ * may have read two histories is made again.
+ */
 export async function checkPlanned<Result extends Planned>(
+  prepare: () => Promise<Result>,
+  services: Services,
+): Promise<Result> {
+  let isOutdated = false;
+  const stopListening = services.client.onDiscontinuity(() => {
+    isOutdated = true;
+  });
+  const planned = await planOnce(prepare, services).finally(stopListening);
+  return isOutdated && planned.plan !== undefined ? checkPlanned(prepare, services) : planned;
+}
+
+async function planOnce<Result extends Planned>(
   prepare: () => Promise<Result>,
   services: Services,
 ): Promise<Result> {

@@ -15,7 +15,12 @@ export function joinFeed(
     const from = fromBytes(options.key);
     const to = options.rangeEnd === undefined ? keyAfter(from) : fromBytes(options.rangeEnd);
     let leaveFeed: (() => void) | undefined;
-    const takeShared = (message: WatchMessage, joinedAt: number): void => {
+    let joinedAt = 0;
+    const takeShared = (message: WatchMessage): void => {
+      if (message.kind === 'reset' && message.discontinuity.kind === 'broken') {
+        // Revisions repeat after a break.
+        joinedAt = 0;
+      }
       if (message.kind !== 'events') {
         listener(message);
         return;
@@ -33,8 +38,8 @@ export function joinFeed(
     const own = client.watch({ ...options, prevKv: false }, (message) => {
       if (message.kind === 'events' && message.revision >= (feed.revision ?? Infinity)) {
         own.cancel();
-        const { revision } = message;
-        leaveFeed = feed.listen((shared) => takeShared(shared, revision));
+        joinedAt = message.revision;
+        leaveFeed = feed.listen(takeShared);
         options.signal?.addEventListener('abort', leaveFeed, { once: true });
       }
       listener(message);

@@ -5,11 +5,13 @@ import type { UserCredentials } from '../../etcd/connect/options.js';
 import type { OpenHistory } from '../../keyspace/history/log/open-history.js';
 import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
+import type { CommandFlags } from '../../messages/command-flags.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
 import type { Switching } from '../contexts/effects/clusters.js';
 
 /** The outside world for effects: client, terminal, environment, clock. */
 export interface Services extends Fetching {
+  readonly commandFlags?: CommandFlags | undefined;
   readonly client: EtcdClient;
   /** The login of the connection, which a repair needs for its own connections. */
   readonly user?: UserCredentials | undefined;
@@ -32,8 +34,9 @@ export interface Services extends Fetching {
   readonly ownMembers?: OwnMembers | undefined;
   /** The runner accepts a plan that changes the cluster only if this is true. */
   readonly isWritable?: boolean;
-  /** Sets `isWritable` until the session ends, unless changes are forbidden. */
+  /** Sets `isWritable` until `revokeChanges`, unless changes are forbidden. */
   allowChanges?(): void;
+  revokeChanges?(): void;
   /** True if a file is shown instead of a running cluster. */
   readonly isFile?: boolean;
   /**

@@ -10,6 +10,15 @@ export interface KeyPress {
   readonly pasted?: string;
 }
 
+export interface ShortcutAdvice {
+  readonly key: string;
+  /** The rest of the sentence, such as "to show it". */
+  readonly purpose: string;
+}
+
+/** Says why a shortcut does nothing: one text, or sentences with advice to press another key. */
+export type ShortcutRefusal = string | readonly (string | ShortcutAdvice)[];
+
 /**
  * A shortcut and what it does. The help, the footer and the manual page are made
  * from these records, so every shortcut must be here.
@@ -36,10 +45,16 @@ export interface Binding<State, Event> {
    * palette does not run such a binding for a near match.
    */
   readonly changes?: 'cluster' | 'this-host';
+  /**
+   * A shortcut with `changes` needs a visible cursor on a row that the operator chose, and that still exists. The
+   * exceptions: `none` ignores the selection, `deleted` brings back what is gone, and `diagnosis` also acts on
+   * whichever finding is first.
+   */
+  readonly target?: 'none' | 'deleted' | 'diagnosis';
   /** What the shortcut needs from Kubernetes. The palette lists it only if the cluster has Kubernetes. */
   readonly needs?: 'registry' | 'object';
   /** Returns why the shortcut does nothing now, or undefined if it works. */
-  readonly disabled?: (state: State) => string | undefined;
+  readonly disabled?: (state: State) => ShortcutRefusal | undefined;
   /** True where the shortcut has nothing to do, and leaves its keys to a later binding without a warning. */
   readonly yields?: (state: State) => boolean;
   readonly run: (state: State) => readonly Event[];

@@ -22,9 +22,6 @@ export function keyLabel(key: string): string {
   return labels[key] ?? key;
 }
 
-export const keyOfLabel = (label: string): string =>
-  Object.keys(labels).find((key) => labels[key] === label) ?? (label === 'Enter' ? 'return' : label);
-
 /** Returns the names of all keys of a binding: `↑ k`. */
 export function keyLabels(binding: Pick<Binding<never, never>, 'keys'>): string {
   return binding.keys.map(keyLabel).join(' ');

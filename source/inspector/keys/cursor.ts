@@ -5,10 +5,11 @@ import { clampIndex, listWindow } from '../../base/text/list-window.js';
 import { directoriesAbove } from '../../keyspace/tree/child.js';
 import type { Intent } from '../state/intent.js';
 import { type Step, step } from '../state/step.js';
+import { findGoneRows } from './gone-rows.js';
 import { type RowName, rowAt, rowCount, rowIndex, rowName, type TreeRow } from './rows.js';
 import { orderedChildren } from './sort.js';
 import type { KeysEffect, KeysState } from './state.js';
-import { withDirectory } from './tree.js';
+import { type KeyTree, withDirectory } from './tree.js';
 
 export type KeysStep = Step<KeysState, KeysEffect>;
 
@@ -17,10 +18,18 @@ export function pageSize(state: KeysState): number {
   return Math.max(100, 3 * state.rows);
 }
 
-export function cursorRow(state: KeysState): TreeRow | undefined {
-  const index = state.cursor === undefined ? undefined : rowIndex(state.tree, state.cursor);
-  return index === undefined ? undefined : rowAt(state.tree, index);
+/** The tree whose rows are on the screen. */
+export const shownTree = ({ gone, tree }: KeysState): KeyTree => gone?.tree ?? tree;
+
+/** The row under the cursor, even if it is gone. */
+export function selectedRow(state: KeysState): TreeRow | undefined {
+  const index = state.cursor === undefined ? undefined : rowIndex(shownTree(state), state.cursor);
+  return index === undefined ? undefined : rowAt(shownTree(state), index);
 }
+
+/** The row under the cursor, if it exists. */
+export const cursorRow = (state: KeysState): TreeRow | undefined =>
+  state.gone === undefined ? selectedRow(state) : undefined;
 
 export function findSelectedKey(state: KeysState): ByteString | undefined {
   if (state.search !== undefined) {
@@ -33,7 +42,7 @@ export function findSelectedKey(state: KeysState): ByteString | undefined {
 
 /** The open directory under the cursor, or else the directory that contains the cursor's row. */
 export function cursorDirectory(state: KeysState): ByteString {
-  const row = cursorRow(state);
+  const row = selectedRow(state);
   if (row?.kind === 'child' && row.isOpen) {
     return row.child.directory?.path ?? '';
   }
@@ -93,41 +102,52 @@ function isAwaited({ cursor, tree }: KeysState): boolean {
 }
 
 /**
- * True if the cursor is still on the first row while the root is read. Rows can then arrive above it, and the
- * cursor stays on the first row.
+ * True if the cursor is still on the first row while the root is first read. Rows can then arrive above it,
+ * and the cursor stays on the first row.
  */
 function isAtStart(before: KeysState, { cursor, tree }: KeysState): boolean {
   const { reading } = tree.directories.get('') ?? {};
   return (
     cursor?.kind === 'child' &&
     cursor === before.cursor &&
+    before.singleRoot === '' &&
     rowIndex(before.tree, cursor) === 0 &&
     (reading?.kind === 'reading' || before.tree.directories.get('')?.reading.kind === 'reading')
   );
 }
 
-/** Puts the cursor on an existing row: its old row, or the row that took its place. */
+/** A row that a past revision lacks is not gone: the operator has left it by choosing that revision. */
+function keepGoneRows(before: KeysState, state: KeysState): KeysState {
+  const { cursor, moment, tree } = state;
+  const isKept = cursor?.kind === 'child' && moment === undefined && !isAtStart(before, state);
+  const gone = isKept ? findGoneRows(shownTree(before), tree, cursor) : undefined;
+  return gone === state.gone ? state : { ...state, gone };
+}
+
+/** Keeps the cursor on its row. If that row was never shown, or was no key or directory, it takes the nearest row. */
 function placeCursor(before: KeysState, after: KeysState): KeysState {
-  const state = followArrivals(before, after);
-  const count = rowCount(state.tree);
-  if (isAwaited(state)) {
+  const state = keepGoneRows(before, followArrivals(before, after));
+  const tree = shownTree(state);
+  const count = rowCount(tree);
+  if (state.gone === undefined && isAwaited(state)) {
     return { ...state, top: clampIndex(state.top, count) };
   }
   if (count === 0) {
     return { ...state, cursor: undefined, top: 0 };
   }
-  const indexBefore = before.cursor === undefined ? 0 : (rowIndex(before.tree, before.cursor) ?? 0);
-  const found = state.cursor === undefined ? undefined : rowIndex(state.tree, state.cursor);
+  const indexBefore = before.cursor === undefined ? 0 : (rowIndex(shownTree(before), before.cursor) ?? 0);
+  const found = state.cursor === undefined ? undefined : rowIndex(tree, state.cursor);
   const index = isAtStart(before, state) ? 0 : (found ?? Math.min(indexBefore, count - 1));
-  const row = rowAt(state.tree, index);
+  const row = rowAt(tree, index);
   if (state.cursor === undefined && row?.kind === 'tail') {
     return state;
   }
+  const isSameRow = index === found && !isAtStart(before, state);
   const isMoved = before.cursor !== state.cursor;
   const stays = isMoved ? state.top : index - (indexBefore - before.top);
   return {
     ...state,
-    cursor: row === undefined ? undefined : rowName(row),
+    cursor: row === undefined ? undefined : rowName(row, isSameRow ? state.cursor : undefined),
     top: listWindow(stays, index, count, state.rows).top,
   };
 }
@@ -190,12 +210,12 @@ export function settleCursor(
 
 /** Moves the cursor to the row at an index, or to the nearest row. */
 export function moveCursorTo(state: KeysState, index: number): KeysState {
-  const row = rowAt(state.tree, clampIndex(index, rowCount(state.tree)));
+  const row = rowAt(shownTree(state), clampIndex(index, rowCount(shownTree(state))));
   return row === undefined ? state : { ...state, cursor: rowName(row) };
 }
 
 export function moveCursor(state: KeysState, by: number): KeysStep {
-  const index = state.cursor === undefined ? 0 : (rowIndex(state.tree, state.cursor) ?? 0);
+  const index = state.cursor === undefined ? 0 : (rowIndex(shownTree(state), state.cursor) ?? 0);
   return settleCursor(state, moveCursorTo(state, index + by));
 }
 
@@ -204,11 +224,11 @@ export function moveCursor(state: KeysState, by: number): KeysStep {
  * of the tree.
  */
 export function moveToEnd(state: KeysState): KeysStep {
-  const last = cursorRow(moveCursorTo(state, rowCount(state.tree) - 1));
+  const last = rowAt(state.tree, rowCount(state.tree) - 1);
   const directories = [state.tree.directories.get(cursorDirectory(state)), last?.parent];
   const unread = directories.find((each) => each !== undefined && each.reading.kind !== 'done');
   if (unread === undefined) {
-    return settleCursor(state, moveCursorTo(state, rowCount(state.tree) - 1));
+    return settleCursor(state, moveCursorTo({ ...state, gone: undefined }, Number.POSITIVE_INFINITY));
   }
   return settleCursor(state, { ...state, cursor: { kind: 'tail', parent: unread.path }, toEnd: unread.path });
 }

@@ -10,6 +10,7 @@ import type { Child } from './children.js';
 import { ChildrenDraft, withChildren } from './children-draft.js';
 import { type KeysStep, pageSize, settleCursor } from './cursor.js';
 import { withEarlyChildren } from './early-children.js';
+import { hasChild } from './gone-rows.js';
 import type { KeysEffect, KeysEvent, KeysState } from './state.js';
 import {
   type Directory,
@@ -91,6 +92,20 @@ export function openDirectory(
   };
   const tree = withDirectory(state.tree, newDirectory(path, parent, listing));
   return { state: { ...state, tree, nextListing: listing + 1 }, effects: [effect] };
+}
+
+/** Opens a directory above a row that is gone once the directory exists again, so that the row can return. */
+export function reopenReturnedDirectory(next: KeysStep): KeysStep {
+  const { gone, tree } = next.state;
+  const lineage = gone?.lineage ?? [];
+  const depth = lineage.findIndex((each) => !hasChild(tree, each));
+  const [above, missing] = [lineage[depth - 1], lineage[depth]];
+  if (above === undefined || missing === undefined || tree.directories.has(missing.parent)) {
+    return next;
+  }
+  const opened = openDirectory(next.state, missing.parent, above.parent);
+  const { state, effects, intents } = settleCursor(next.state, opened.state, opened.effects);
+  return step(state, [...next.effects, ...effects], [...next.intents, ...intents]);
 }
 
 export function closeDirectory(state: KeysState, path: ByteString): UnsettledStep {
@@ -313,7 +328,7 @@ export function revealKey(state: KeysState, found: FoundKey): KeysStep {
   const { key } = found;
   const { state: next, effects } = insertPath(state, key, found);
   const parent = directoriesAbove(key, state.tree.separator).at(-1) ?? '';
-  const cursor = { kind: 'child', parent, name: key } as const;
+  const cursor = { kind: 'child', parent, name: key, isKey: true } as const;
   const done = settleCursor(state, { ...next, cursor, search: undefined }, effects);
   return step(done.state, done.effects, [{ type: 'show-key', key: toBytes(key) }]);
 }

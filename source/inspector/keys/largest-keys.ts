@@ -1,12 +1,14 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
-import { clampIndex } from '../../base/text/list-window.js';
 import type { KeySize, KeyUsage } from '../../keyspace/history/key-usage.js';
 import type { KeyUsagePlan } from '../../keyspace/history/key-usage-plan.js';
+import { followRow, moveInList } from '../components/list-cursor.js';
 
 /** The table of the keys that take the most space. It covers the usage table that it was opened from. */
 export interface LargestKeys {
   readonly prefix: ByteString;
   readonly selected: number;
+  /** The selected key, while a new measurement does not have it. */
+  readonly gone?: KeySize | undefined;
   readonly stage: LargestKeysStage;
 }
 
@@ -21,9 +23,21 @@ const listKeys = ({ stage }: LargestKeys): readonly KeySize[] =>
   stage.kind === 'done' ? stage.usage.largest : [];
 
 export const findSelectedKey = (table: LargestKeys | undefined): KeySize | undefined =>
-  table && listKeys(table)[table.selected];
+  table && (table.gone ?? listKeys(table)[table.selected]);
+
+export function withStage(table: LargestKeys, stage: LargestKeysStage): LargestKeys {
+  const next = { ...table, stage };
+  const { cursor, gone } = followRow(
+    findSelectedKey(table),
+    table.selected,
+    listKeys(next),
+    ({ key }) => key,
+  );
+  return { ...next, selected: cursor, gone };
+}
 
 export const moveKeySelection = (table: LargestKeys, by: number): LargestKeys => ({
   ...table,
-  selected: clampIndex(table.selected + by, listKeys(table).length),
+  selected: moveInList({ cursor: table.selected, gone: table.gone }, by, listKeys(table).length).cursor,
+  gone: undefined,
 });

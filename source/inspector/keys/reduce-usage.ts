@@ -5,16 +5,19 @@ import type { UsageQuery } from '../../keyspace/search/usage-survey.js';
 import { directoriesAbove } from '../../keyspace/tree/child.js';
 import { step } from '../state/step.js';
 import type { KeysStep } from './cursor.js';
-import { findSelectedKey, type LargestKeys, moveKeySelection } from './largest-keys.js';
+import { findSelectedKey, type LargestKeys, moveKeySelection, withStage } from './largest-keys.js';
 import type { KeysState, UsageEvent } from './state.js';
 import {
   findInnerQuestion,
   findKeysPrefix,
+  findSelectedRow,
   findTablePrefix,
   type KeysUsage,
+  keepSelectedRow,
   moveUsageSelection,
   newUsage,
   parseUsageQuery,
+  withMeasuredRows,
   withRows,
 } from './usage.js';
 
@@ -45,7 +48,7 @@ export function reduceUsage(
       if (prefix !== undefined) {
         return measureKeys({ ...state, usage: usage.outer }, prefix);
       }
-      return step({ ...state, usage: withRows({ ...usage, revision, isDone }, rows) });
+      return step({ ...state, usage: withMeasuredRows({ ...usage, revision, isDone }, rows) });
     }
     case 'usage-failed':
       return step({ ...state, usage: { ...usage, failure: event.reason } });
@@ -77,7 +80,7 @@ function reduceLargestKeys(state: KeysState, table: LargestKeys, event: UsageEve
   const { prefix, stage } = table;
   switch (event.type) {
     case 'largest-keys-advanced':
-      return step({ ...state, largestKeys: { ...table, stage: event.stage } });
+      return step({ ...state, largestKeys: withStage(table, event.stage) });
     case 'largest-keys-accepted':
       return step(state, stage.kind === 'asking' ? [{ type: 'measure-keys', prefix, plan: stage.plan }] : []);
     case 'usage-moved':
@@ -95,7 +98,12 @@ function measureKeys(state: KeysState, prefix: ByteString | undefined): KeysStep
   if (prefix === undefined) {
     return step(state);
   }
-  const largestKeys = { prefix, selected: 0, stage: { kind: 'planning' } } as const;
+  const largestKeys = {
+    prefix,
+    selected: 0,
+    gone: findSelectedKey(state.largestKeys),
+    stage: { kind: 'planning' },
+  } as const;
   return step({ ...state, largestKeys }, [{ type: 'measure-keys', prefix }]);
 }
 
@@ -103,6 +111,21 @@ function measureUsage(state: KeysState, question: UsageQuery, outer?: KeysUsage)
   return step({ ...state, usage: newUsage(question, outer), largestKeys: undefined }, [
     { type: 'measure-usage', question },
   ]);
+}
+
+/** Measures the open table again. Outer tables are measured when the operator returns to them. */
+export function repeatUsage(state: KeysState): KeysStep {
+  const { moment: revision, largestKeys } = state;
+  const clear = (table: KeysUsage | undefined): KeysUsage | undefined =>
+    table &&
+    keepSelectedRow(
+      table,
+      newUsage({ ...table.question, revision, isPast: revision !== undefined }, clear(table.outer)),
+    );
+  const usage = clear(state.usage);
+  return largestKeys === undefined && usage !== undefined
+    ? step({ ...state, usage }, [{ type: 'measure-usage', question: usage.question }])
+    : measureKeys({ ...state, usage }, largestKeys?.prefix);
 }
 
 /** Returns to the outer table. If its measurement was not finished, it starts again. */
@@ -122,7 +145,7 @@ interface UsagePlace {
 /** The directory or key of the selected row, and the directories above it; undefined if the row is spread over several. */
 export function findUsagePlace({ usage, largestKeys, tree }: KeysState): UsagePlace | undefined {
   const isDirectory = largestKeys === undefined;
-  const path = isDirectory ? usage?.rows?.[usage.selected]?.group.path : findSelectedKey(largestKeys)?.key;
+  const path = isDirectory ? usage && findSelectedRow(usage)?.group.path : findSelectedKey(largestKeys)?.key;
   return path === undefined
     ? undefined
     : { path, isDirectory, above: directoriesAbove(path, tree.separator) };

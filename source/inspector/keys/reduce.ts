@@ -1,6 +1,7 @@
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { keyText } from '../../base/text/safe-text.js';
 import { directoriesAbove } from '../../keyspace/tree/child.js';
+import { countTick } from '../components/list-cursor.js';
 import type { Intent } from '../state/intent.js';
 import type { ShownFile } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';
@@ -12,6 +13,7 @@ import {
   type KeysStep,
   moveCursor,
   moveToEnd,
+  selectedRow,
   settleCursor,
   showCursorKey,
   stopReadingToEnd,
@@ -23,6 +25,7 @@ import {
   closeDirectory,
   openDirectory,
   reloadTree,
+  reopenReturnedDirectory,
   reportLostMoment,
   retryFailedDirectories,
   revealKey,
@@ -31,10 +34,11 @@ import {
 } from './directories.js';
 import { keepVisitedChildren, withEarlyChildren } from './early-children.js';
 import { followSelectedDirectory, readPreviewedDirectory } from './preview.js';
+import { readAgain } from './read-again.js';
 import { findUsagePlace, reduceUsage } from './reduce-usage.js';
 import { findKindAt } from './registries.js';
-import { type ChildName, rowIndex, type TreeRow } from './rows.js';
-import { type KeysSearch, moveMatchSelection, newSearch, withMatches } from './search.js';
+import { type ChildName, narrowToChoice, rowIndex, rowName, type TreeRow } from './rows.js';
+import { followMatch, type KeysSearch, markDeletedMatches, moveMatchSelection, newSearch } from './search.js';
 import { applyGuessedSeparator, changeSeparator } from './separator.js';
 import { openSingleRoot } from './single-root.js';
 import type { KeysEffect, KeysEvent, KeysState, SoughtRow } from './state.js';
@@ -87,7 +91,13 @@ function applyKeyChanges(state: KeysState, { changes, revision }: EventOf<'keys-
   if (state.moment !== undefined) {
     return step({ ...state, feed });
   }
-  return settleCursor(state, { ...state, feed, tree: applyChanges(state.tree, changes) });
+  const tree = applyChanges(state.tree, changes);
+  return settleCursor(state, {
+    ...state,
+    feed,
+    search: state.search && markDeletedMatches(state.search, changes, tree),
+    tree,
+  });
 }
 
 function openRow(state: KeysState, row: TreeRow | undefined): KeysStep {
@@ -95,7 +105,9 @@ function openRow(state: KeysState, row: TreeRow | undefined): KeysStep {
   if (row?.kind !== 'child' || path === undefined) {
     return step(state);
   }
-  return row.isOpen ? moveCursor(state, 1) : settleStep(state, openDirectory(state, path, row.parent.path));
+  return row.isOpen
+    ? moveCursor(state, 1)
+    : settleStep(state, openDirectory({ ...state, cursor: rowName(row) }, path, row.parent.path));
 }
 
 function closeRow(state: KeysState, row: TreeRow | undefined): KeysStep {
@@ -104,7 +116,7 @@ function closeRow(state: KeysState, row: TreeRow | undefined): KeysStep {
   }
   const path = row.kind === 'child' && row.isOpen ? row.child.directory?.path : undefined;
   if (path !== undefined) {
-    return settleStep(state, closeDirectory(state, path));
+    return settleStep(state, closeDirectory({ ...state, cursor: rowName(row) }, path));
   }
   const { path: inside, parent } = row.parent;
   if (parent === undefined) {
@@ -163,17 +175,29 @@ function countRow(state: KeysState, row: TreeRow | undefined): KeysStep {
   return step(state, [{ type: 'count-directory', path, changedAt, revision }]);
 }
 
-/**
- * In the past, the selected key itself may have been deleted. In the present, only other keys in its
- * directory can be.
- */
-function restoreRow(state: KeysState, row: TreeRow | undefined): KeysStep {
+/** The selected key or directory, in the search or in the tree. */
+function findSelectedPlace(state: KeysState): SoughtRow & { readonly isGone: boolean } {
+  const match = state.search?.matches[state.search.selected];
+  if (state.search !== undefined) {
+    return { path: '', isDirectory: true, ...match, isGone: match?.absence !== undefined };
+  }
+  const row = selectedRow(state);
+  const { leaf, directory } = row?.kind === 'child' ? narrowToChoice(row.child, state.cursor) : {};
+  return {
+    path: directory?.path ?? leaf?.key ?? row?.parent.path ?? '',
+    isDirectory: directory !== undefined || leaf === undefined,
+    isGone: state.gone !== undefined,
+  };
+}
+
+/** Restores a key that is gone or is shown in the past. For a key that exists, it restores the others of its directory. */
+function restoreRow(state: KeysState): KeysStep {
   const { moment } = state;
-  const { leaf, directory } = row?.kind === 'child' ? row.child : {};
-  const isKey = leaf !== undefined && directory === undefined && moment !== undefined;
+  const place = findSelectedPlace(state);
+  const isKey = !place.isDirectory && (place.isGone || moment !== undefined);
   const wanted = {
     type: 'undelete-wanted',
-    key: isKey ? leaf.key : (directory?.path ?? row?.parent.path ?? ''),
+    key: isKey || place.isDirectory ? place.path : parentOf(place, state.tree.separator),
     isDirectory: !isKey,
     deletedAt: undefined,
     revision: moment,
@@ -263,7 +287,7 @@ function showRow(
 /** The place of a row in the tree, whether it exists or not. */
 function childNameOf({ path, isDirectory }: SoughtRow, separator: ByteString): ChildName {
   const name = isDirectory ? directoryName(path, separator) : path;
-  return { kind: 'child', parent: parentOf({ path, isDirectory }, separator), name };
+  return { kind: 'child', parent: parentOf({ path, isDirectory }, separator), name, isKey: !isDirectory };
 }
 
 function parentOf({ path, isDirectory }: SoughtRow, separator: ByteString): ByteString {
@@ -327,7 +351,7 @@ function checkSoughtRow(before: KeysState, next: KeysStep): KeysStep {
     return next;
   }
   const state = { ...next.state, sought: undefined };
-  const isFound = rowIndex(state.tree, sought.cursor) !== undefined;
+  const isFound = state.gone !== undefined || rowIndex(state.tree, sought.cursor) !== undefined;
   if (isFound || before.cursor !== sought.cursor) {
     return { ...next, state };
   }
@@ -356,7 +380,7 @@ function reduceSearch(state: KeysState, event: KeysEvent): KeysStep | undefined 
     case 'search-found':
       return step({
         ...state,
-        search: { ...withMatches(search, event.progress.matches), ...event.progress },
+        search: { ...search, ...event.progress, ...followMatch(search, event.progress.matches) },
       });
     default:
       return undefined;
@@ -381,15 +405,15 @@ function reduceRow(state: KeysState, event: RowEvent): KeysStep {
     case 'row-opened':
       return openRow(state, row);
     case 'row-closed':
-      return closeRow(state, row);
+      return closeRow(state, selectedRow(state));
     case 'row-entered':
       return enterRow(state, row);
     case 'watch-wanted':
-      return watchRow(state, row);
+      return watchRow(state, selectedRow(state));
     case 'count-wanted':
       return countRow(state, row);
     case 'restore-wanted':
-      return restoreRow(state, row);
+      return restoreRow(state);
   }
 }
 
@@ -432,9 +456,25 @@ const endsWaiting: ReadonlySet<KeysEvent['type']> = new Set<KeysEvent['type']>([
   'search-begun',
   'search-switched',
   'moment-chosen',
+  'history-reset',
 ]);
 
-export const reduceKeys: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
+function countTicks(state: KeysState): KeysState {
+  const [search, usage] = [countTick(state.search), countTick(state.usage)];
+  return search === state.search && usage === state.usage ? state : { ...state, search, usage };
+}
+
+function countLookUps({ type }: KeysEvent, next: KeysStep): KeysStep {
+  const isEnded = type === 'looked-up' || type === 'directory-looked-for' || type === 'read-failed';
+  const begun = next.effects.filter((each) => each.type === 'look-up' || each.type === 'look-for-directory');
+  const lookUps = Math.max(0, next.state.lookUps - (isEnded ? 1 : 0)) + begun.length;
+  return lookUps === next.state.lookUps ? next : { ...next, state: { ...next.state, lookUps } };
+}
+
+export const reduceKeys: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) =>
+  countLookUps(event, reopenReturnedDirectory(reduceSelection(state, event)));
+
+const reduceSelection: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
   if (state.toEnd === undefined || !endsWaiting.has(event.type)) {
     return followSelection(state, openSingleRoot(event, checkSoughtRow(state, reduceTree(state, event))));
   }
@@ -453,12 +493,14 @@ const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
       return step({ ...followFile(state, event.facts.file).state, isFile: event.facts.file !== undefined }, [
         { type: 'follow-changes' },
       ]);
+    case 'history-reset':
+      return readAgain(state, event.discontinuity);
     case 'connection-changed':
       return resumeReads(state, event);
     case 'file-changed':
       return followFile(state, event.file);
     case 'second-passed':
-      return step(state);
+      return step(countTicks(state));
     case 'reveal-key':
       return step(state, [{ type: 'look-up', key: fromBytes(event.key), revision: state.moment }]);
     case 'row-wanted':
@@ -561,13 +603,13 @@ const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
 
 type Action = Extract<Intent, { type: 'change-keys' }>['action'];
 
-/** Hands the selected row to the actions. A row that is both a key and a directory counts as the directory. */
+/** Hands the selected row to the actions. */
 function requestChange(state: KeysState, action: Action): KeysStep {
   if (state.largestKeys !== undefined) {
     return step(state);
   }
   const row = cursorRow(state);
-  const { leaf, directory } = row?.kind === 'child' ? row.child : {};
+  const { leaf, directory } = row?.kind === 'child' ? narrowToChoice(row.child, state.cursor) : {};
   const isAnywhere = action === 'new' || action === 'import';
   const prefix = isAnywhere
     ? cursorDirectory(state)

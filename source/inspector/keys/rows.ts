@@ -22,14 +22,28 @@ export interface ChildName {
   readonly kind: 'child';
   readonly parent: ByteString;
   readonly name: ByteString;
+  /** True if the row was chosen as a key. Otherwise a row that is both counts as the directory. */
+  readonly isKey?: boolean;
 }
 
 /** Identifies a row by its content, because its index changes while other rows come and go. */
 export type RowName = ChildName | { readonly kind: 'tail'; readonly parent: ByteString };
 
-export function rowName(row: TreeRow): RowName {
+const isKeyChosen = ({ leaf }: Child, cursor: RowName | undefined): boolean =>
+  cursor?.kind === 'child' && cursor.isKey === true && leaf !== undefined;
+
+/** Leaves out the directory of a row that was chosen as a key. */
+export const narrowToChoice = (child: Child, cursor: RowName | undefined): Child =>
+  isKeyChosen(child, cursor) ? { ...child, directory: undefined } : child;
+
+/** @param cursor a cursor that is on this row already, and keeps its choice */
+export function rowName(row: TreeRow, cursor?: RowName): RowName {
   const parent = row.parent.path;
-  return row.kind === 'child' ? { kind: 'child', parent, name: row.child.name } : { kind: 'tail', parent };
+  if (row.kind === 'tail') {
+    return { kind: 'tail', parent };
+  }
+  const isKey = row.child.directory === undefined || isKeyChosen(row.child, cursor);
+  return { kind: 'child', parent, name: row.child.name, isKey };
 }
 
 /** An open directory, with its index among its parent's children. */

@@ -3,11 +3,23 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { clampIndex } from '../../base/text/list-window.js';
 import type { SearchExtent, SearchOptions, SearchReport } from '../../keyspace/search/key-search.js';
+import {
+  type Absence,
+  followRow,
+  isChoosingMove,
+  type Settling,
+  settlingTicks,
+  withGoneRow,
+} from '../components/list-cursor.js';
+import { isDirectoryGone } from './gone-rows.js';
+import type { KeyChange, KeyTree } from './tree.js';
 
 /** A key or a directory that matches the search. */
 export interface SearchMatch {
   readonly path: ByteString;
   readonly isDirectory: boolean;
+  /** Set if the match was deleted after it was found, or if only the cursor keeps the match in the list. */
+  readonly absence?: Absence | undefined;
   /** A better match has a greater score. */
   readonly score: number;
   /** The text next to the name in the tree, if the name alone does not match. */
@@ -68,9 +80,11 @@ export function requestOf(
 
 /** Whether a search without `wide` covers all keys, or why it covers only the loaded keys. */
 export type Coverage =
-  { readonly kind: 'whole' | 'reading' | 'expensive' } | { readonly kind: 'failed'; readonly reason: string };
+  | ({ readonly kind: 'whole' } & Pick<SearchExtent, 'only'>)
+  | { readonly kind: 'reading' | 'expensive' }
+  | { readonly kind: 'failed'; readonly reason: string };
 
-export interface KeysSearch {
+export interface KeysSearch extends Settling {
   readonly text: string;
   /** True if the text is searched in values, not in names. */
   readonly isInValues: boolean;
@@ -84,6 +98,8 @@ export interface KeysSearch {
   readonly isDone: boolean;
   readonly coverage: Coverage;
   readonly selected: number;
+  /** True if the operator chose the selected match with the cursor. */
+  readonly isMatchChosen?: boolean;
   /** Undefined while names are searched in memory. */
   readonly wide: { readonly search: WideSearch; readonly phase: WidePhase } | undefined;
 }
@@ -106,22 +122,82 @@ export function newSearch(text: string, isTyping: boolean, isInValues: boolean):
 /** The best matches and the totals so far. */
 export type SearchProgress = Pick<KeysSearch, 'matches' | 'matchCount' | 'searched' | 'isDone' | 'coverage'>;
 
-/** Replaces the matches. A selection that the user has moved stays on its key. */
-export function withMatches(search: KeysSearch, matches: readonly SearchMatch[]): KeysSearch {
-  const chosen = search.selected === 0 ? undefined : search.matches[search.selected]?.path;
-  return {
-    ...search,
+/** While matches arrive, a cursor that was not moved stays with the best match. */
+export const followsBestMatch = ({
+  selected,
+  isMatchChosen,
+  ticksLeft = 0,
+  isTyping,
+  isDone,
+}: KeysSearch): boolean => selected === 0 && isMatchChosen !== true && (isTyping || !isDone || ticksLeft > 0);
+
+/** Replaces the matches, and keeps the selection on its key. */
+export function followMatch(
+  search: KeysSearch,
+  matches: readonly SearchMatch[],
+): Pick<KeysSearch, 'matches' | 'selected' | 'ticksLeft'> {
+  const chosen = followsBestMatch(search) ? undefined : search.matches[search.selected];
+  const { cursor, gone } = followRow(
+    chosen,
+    search.selected,
     matches,
-    selected: Math.max(
-      0,
-      matches.findIndex(({ path }) => path === chosen),
-    ),
+    ({ path, isDirectory }) => `${isDirectory} ${path}`,
+  );
+  const [first] = search.matches;
+  const isReplaced = chosen === undefined && first !== undefined && first.path !== matches[0]?.path;
+  return {
+    ...(isReplaced && !search.isTyping && { ticksLeft: settlingTicks }),
+    matches: withGoneRow(matches, {
+      cursor,
+      gone: gone && { ...gone, absence: gone.absence === 'gone' ? 'gone' : 'unlisted' },
+    }),
+    selected: cursor,
   };
+}
+
+/** Carries the selected match over to the same search when it starts again. */
+export function keepSelectedMatch(before: KeysSearch, search: KeysSearch): KeysSearch {
+  const match = followsBestMatch(before) ? undefined : before.matches[before.selected];
+  return match === undefined
+    ? search
+    : { ...search, matches: [{ ...match, absence: 'unread' }], isMatchChosen: true };
+}
+
+/** @param tree with the changes applied */
+export function markDeletedMatches(
+  search: KeysSearch,
+  changes: readonly KeyChange[],
+  tree: KeyTree,
+): KeysSearch {
+  const types = new Map(changes.filter(({ type }) => type !== 'updated').map(({ key, type }) => [key, type]));
+  if (types.size === 0) {
+    return search;
+  }
+  const judgeKey = ({ path, absence }: SearchMatch): Absence | undefined =>
+    types.get(path) === 'deleted' ? 'gone' : types.has(path) ? undefined : absence;
+  const judgeDirectory = ({ path, absence }: SearchMatch): Absence | undefined => {
+    if (isDirectoryGone(tree, path)) {
+      return 'gone';
+    }
+    return absence && types.entries().some(([key, type]) => type === 'created' && key.startsWith(path))
+      ? undefined
+      : absence;
+  };
+  const matches = search.matches.map((match) => {
+    const absence = match.isDirectory ? judgeDirectory(match) : judgeKey(match);
+    return absence === match.absence ? match : { ...match, absence };
+  });
+  return matches.some((match, index) => match !== search.matches[index]) ? { ...search, matches } : search;
 }
 
 export function moveMatchSelection(search: KeysSearch, by: number): KeysSearch {
   const selected = clampIndex(search.selected + by, search.matches.length);
-  return { ...search, selected };
+  return {
+    ...search,
+    selected,
+    ticksLeft: 0,
+    isMatchChosen: isChoosingMove(search.selected, selected, by),
+  };
 }
 
 /** Replaces the matches with the matches that a search on the server has found so far. */
@@ -142,7 +218,8 @@ export function withReport(
     report,
   } as const;
   return {
-    ...withMatches(search, matches),
+    ...search,
+    ...followMatch(search, matches),
     matchCount: report.matchCount,
     searched: report.searched,
     isDone: phase.kind !== 'running',

@@ -58,7 +58,7 @@ function reloadWithSeparator(state: KeysState, separator: ByteString): KeysStep 
 
 function clearTree(state: KeysState, separator: ByteString): KeysState {
   const tree = { ...state.tree, separator, directories: new Map() };
-  return { ...state, tree, cursor: undefined, top: 0, toEnd: undefined, search: undefined };
+  return { ...state, tree, cursor: undefined, gone: undefined, top: 0, toEnd: undefined, search: undefined };
 }
 
 function forgetListings({ tree }: KeysState): readonly KeysEffect[] {

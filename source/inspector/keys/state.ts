@@ -8,6 +8,7 @@ import type { ListingCost } from '../../keyspace/tree/listing.js';
 import { defaultSeparator } from '../../keyspace/tree/separator.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
+import type { GoneRows } from './gone-rows.js';
 import type { LargestKeys, LargestKeysStage } from './largest-keys.js';
 import type { RowName } from './rows.js';
 import type { KeysSearch, SearchMatch, SearchProgress, WideSearch } from './search.js';
@@ -40,6 +41,10 @@ export interface KeysState {
   /** False while the separator is only a guess from the first keys that were read. */
   readonly isSeparatorChosen: boolean;
   readonly cursor: RowName | undefined;
+  /** Set while the tree no longer has the cursor's row. */
+  readonly gone: GoneRows | undefined;
+  /** Number of jumps that wait for the server, such as `:key`. */
+  readonly lookUps: number;
   /** A row that was asked for and may still arrive with the directories that are being read. */
   readonly sought: { readonly row: SoughtRow; readonly cursor: RowName } | undefined;
   /** The directory whose only child opens by itself once it is read. Undefined after the last one. */
@@ -189,6 +194,8 @@ export type UsageEvent =
 
 export type KeysEffect =
   | { readonly type: 'follow-changes' }
+  /** Drops the responses to pending look-ups and counts, and the names that the search has read. */
+  | { readonly type: 'forget-reads' }
   | {
       readonly type: 'list-directory';
       readonly path: ByteString;
@@ -258,6 +265,8 @@ export const initialKeys: KeysState = {
   tree: { separator: defaultSeparator, sortedBy: 'name', directories: new Map() },
   isSeparatorChosen: false,
   cursor: undefined,
+  gone: undefined,
+  lookUps: 0,
   sought: undefined,
   singleRoot: '',
   top: 0,

@@ -1,11 +1,17 @@
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
-import { clampIndex } from '../../base/text/list-window.js';
 import type { UsageProgress, UsageRow } from '../../keyspace/search/usage.js';
 import type { UsageBy } from '../../keyspace/search/usage-groups.js';
 import type { UsageQuery } from '../../keyspace/search/usage-survey.js';
+import {
+  followRow,
+  isChoosingMove,
+  moveInList,
+  type Settling,
+  settlingTicks,
+} from '../components/list-cursor.js';
 
 /** The table that shows what fills the database: keys and bytes by prefix, kind or namespace. */
-export interface KeysUsage {
+export interface KeysUsage extends Settling {
   readonly question: UsageQuery;
   /** Sorted; undefined until the keys are counted. */
   readonly rows: readonly UsageRow[] | undefined;
@@ -16,6 +22,10 @@ export interface KeysUsage {
   /** Why the measurement failed, as a sentence. */
   readonly failure: string | undefined;
   readonly selected: number;
+  /** The selected row, while a new measurement does not have it. */
+  readonly gone?: UsageRow | undefined;
+  /** Otherwise the cursor stays with the largest row. */
+  readonly isRowChosen?: boolean;
   /** The table that this one was opened from; esc goes back to it. */
   readonly outer: KeysUsage | undefined;
 }
@@ -34,8 +44,33 @@ export function newUsage(question: UsageQuery, outer?: KeysUsage): KeysUsage {
   };
 }
 
-export function withRows(usage: KeysUsage, rows: readonly UsageRow[]): KeysUsage {
-  return { ...usage, rows: rows.toSorted((one, other) => weight(other, usage) - weight(one, usage)) };
+export const findSelectedRow = ({ gone, rows, selected }: KeysUsage): UsageRow | undefined =>
+  gone ?? rows?.[selected];
+
+/** True while the measurement can still put another row under the cursor, or has just done so. */
+export const followsLargestRow = ({ isRowChosen, ticksLeft = 0, isDone, failure }: KeysUsage): boolean =>
+  isRowChosen !== true && (ticksLeft > 0 || (!isDone && failure === undefined));
+
+/** Carries the selected row over to the same table when it is measured again. */
+export function keepSelectedRow(before: KeysUsage, usage: KeysUsage): KeysUsage {
+  return followsLargestRow(before)
+    ? usage
+    : { ...usage, selected: before.selected, gone: findSelectedRow(before), isRowChosen: true };
+}
+
+export function withRows(usage: KeysUsage, unsorted: readonly UsageRow[]): KeysUsage {
+  const rows = unsorted.toSorted((one, other) => weight(other, usage) - weight(one, usage));
+  const chosen = usage.isRowChosen === true ? findSelectedRow(usage) : undefined;
+  const { cursor, gone } = followRow(chosen, usage.selected, rows, ({ group }) => group.name);
+  return { ...usage, rows, selected: cursor, gone };
+}
+
+export function withMeasuredRows(usage: KeysUsage, rows: readonly UsageRow[]): KeysUsage {
+  const next = withRows(usage, rows);
+  const before = findSelectedRow(usage)?.group.name;
+  return before === undefined || before === findSelectedRow(next)?.group.name
+    ? next
+    : { ...next, ticksLeft: settlingTicks };
 }
 
 /** Sorts by keys while the bytes are not known. */
@@ -44,15 +79,27 @@ function weight({ group, estimate }: UsageRow, { sortBy }: KeysUsage): number {
 }
 
 export function moveUsageSelection(usage: KeysUsage, by: number): KeysUsage {
-  return { ...usage, selected: clampIndex(usage.selected + by, usage.rows?.length ?? 0) };
+  const { cursor, gone } = moveInList(
+    { cursor: usage.selected, gone: usage.gone },
+    by,
+    usage.rows?.length ?? 0,
+  );
+  return {
+    ...usage,
+    selected: cursor,
+    gone,
+    ticksLeft: 0,
+    isRowChosen: isChoosingMove(usage.selected, cursor, by),
+  };
 }
 
 /**
  * The question for a finer table of the selected row: a kind by namespace, a namespace by kind, or the
  * prefixes below a prefix. Undefined if there is none.
  */
-export function findInnerQuestion({ question, rows, selected }: KeysUsage): UsageQuery | undefined {
-  const group = rows?.[selected]?.group;
+export function findInnerQuestion(usage: KeysUsage): UsageQuery | undefined {
+  const { question } = usage;
+  const group = findSelectedRow(usage)?.group;
   if (group === undefined || group.name === '') {
     return undefined;
   }
@@ -77,12 +124,12 @@ export function findTablePrefix({ question, outer }: KeysUsage): ByteString | un
   if (isPast === true || namespace !== undefined) {
     return undefined;
   }
-  return kind === undefined ? prefix : outer?.rows?.[outer.selected]?.group.path;
+  return kind === undefined ? prefix : outer && findSelectedRow(outer)?.group.path;
 }
 
 /** The prefix for the largest keys of the selected row. */
 export function findKeysPrefix(usage: KeysUsage): ByteString | undefined {
-  const group = usage.rows?.[usage.selected]?.group;
+  const group = findSelectedRow(usage)?.group;
   return group === undefined || usage.question.isPast === true
     ? undefined
     : (group.path ?? findTablePrefix(usage));

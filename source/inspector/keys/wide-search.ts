@@ -2,7 +2,15 @@
 
 import { step } from '../state/step.js';
 import { cursorDirectory, type KeysStep } from './cursor.js';
-import { extentOf, type KeysSearch, newSearch, reportOf, type WidePhase, withReport } from './search.js';
+import {
+  extentOf,
+  type KeysSearch,
+  newSearch,
+  reportOf,
+  type WidePhase,
+  type WideSearch,
+  withReport,
+} from './search.js';
 import type { KeysEvent, KeysState } from './state.js';
 
 type EventOf<Type extends KeysEvent['type']> = Extract<KeysEvent, { type: Type }>;
@@ -59,8 +67,12 @@ function planWideSearch(
     findsDamage,
     revision: state.moment,
   };
+  return beginPlanning(state, newSearch(text, isTyping, isInValues), wide);
+}
+
+function beginPlanning(state: KeysState, search: KeysSearch, wide: WideSearch): KeysStep {
   const next: KeysSearch = {
-    ...newSearch(text, isTyping, isInValues),
+    ...search,
     isDone: false,
     wide: { search: wide, phase: { kind: 'planning' } },
   };
@@ -162,4 +174,24 @@ export function searchLoadedKeys(state: KeysState, text: string, isTyping: boole
   return step({ ...state, search }, [
     { type: 'search-keys', text: isInValues ? '' : text, tree: state.tree, revision: state.moment },
   ]);
+}
+
+/** Starts the open search again. It leaves out the loaded keys, which are outdated. */
+export function repeatSearch(state: KeysState): KeysStep {
+  if (state.search === undefined) {
+    return step(state);
+  }
+  const { text, isTyping, isInValues, wide: before } = state.search;
+  if (before === undefined) {
+    const next = searchLoadedKeys(
+      { ...state, tree: { ...state.tree, directories: new Map() } },
+      text,
+      isTyping,
+    );
+    return step({ ...state, search: next.state.search }, next.effects);
+  }
+  return beginPlanning(state, newSearch(text, isTyping, isInValues), {
+    ...before.search,
+    revision: state.moment,
+  });
 }

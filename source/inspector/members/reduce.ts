@@ -1,7 +1,13 @@
 import type { MemberChange } from '../../actions/plans/member-change.js';
-import { clampIndex } from '../../base/text/list-window.js';
 import type { Gap } from '../../host/probe-budget.js';
-import type { ClusterEvidence, ClusterHistory, DataCheck, LeaderChange } from '../../triage/etcd/evidence.js';
+import type {
+  ClusterEvidence,
+  ClusterHistory,
+  DataCheck,
+  HistoryBreak,
+  LeaderChange,
+  MemberEvidence,
+} from '../../triage/etcd/evidence.js';
 import type { etcdJudge } from '../../triage/etcd/judge.js';
 import {
   findLeader,
@@ -13,6 +19,7 @@ import {
 import { nameStore } from '../../triage/etcd/sql-store/store.js';
 import { type Finding, ignoreWarnings } from '../../triage/finding.js';
 import { countFindings, worstSeverity } from '../../triage/severity.js';
+import { followRow, moveInList } from '../components/list-cursor.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, SessionFacts, ShownFile } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';
@@ -35,15 +42,20 @@ export interface MembersState {
   readonly findings: readonly Finding[];
   readonly gaps: readonly Gap[];
   readonly ignoredFindings: readonly string[];
+  readonly lastBreak?: HistoryBreak;
   readonly isProbing: boolean;
   /** Wall time at which the next probe is due. */
   readonly nextProbeMs: number;
   /** Number of probes in a row that got no response. */
   readonly failedProbes: number;
+  /** Wall time of the last probe that got a response. */
+  readonly respondedAtMs: number | undefined;
   /** Wall time of the last probe that found a change. */
   readonly lastChangeMs: number;
   /** Index of the selected member. */
   readonly cursor: number;
+  /** The selected member, if the evidence no longer has it. */
+  readonly gone?: MemberEvidence | undefined;
   readonly showsDetails: boolean;
   /** While the pane has the focus, its graphs are live. */
   readonly hasFocus: boolean;
@@ -79,6 +91,7 @@ export type MembersEvent =
     }
   | { readonly type: 'stores-read'; readonly stores: ClusterEvidence['stores'] }
   | { readonly type: 'cursor-moved'; readonly by: number }
+  | { readonly type: 'cursor-placed'; readonly cursor: number }
   | { readonly type: 'details-toggled' }
   | { readonly type: 'focus-changed'; readonly hasFocus: boolean }
   | { readonly type: 'change-chosen'; readonly change: MemberChange['kind'] }
@@ -86,7 +99,7 @@ export type MembersEvent =
 
 export type MembersEffect = ProbeEffect | OwnEffect;
 
-/** Collects evidence once. `previous` carries the history on. */
+/** Collects evidence once, and cancels a probe that still runs. `previous` carries the history on. */
 export interface ProbeEffect {
   readonly type: 'probe';
   readonly previous: ClusterEvidence | undefined;
@@ -108,6 +121,7 @@ export const initialMembers: MembersState = {
   isProbing: false,
   nextProbeMs: 0,
   failedProbes: 0,
+  respondedAtMs: undefined,
   lastChangeMs: 0,
   cursor: 0,
   showsDetails: false,
@@ -139,10 +153,16 @@ export const reduceMembers: Reduce<MembersState, MembersEvent, MembersEffect> = 
       return step({ ...state, ownLeader: event.to });
     case 'refresh-members':
       return probeNow({ ...state, wantsCertificates: true });
+    case 'history-reset':
+      return probeNow({
+        ...state,
+        wantsCertificates: true,
+        ...(event.discontinuity.kind === 'broken' && {
+          lastBreak: { ...event.discontinuity, atMs: event.nowMs },
+        }),
+      });
     case 'connection-changed':
-      return event.state.kind === 'ready'
-        ? probeNow({ ...state, failedProbes: 0, wantsCertificates: true })
-        : step(state);
+      return event.state.kind === 'ready' ? probeNewConnection(state) : step(state);
     case 'second-passed':
       return event.nowMs >= state.nextProbeMs ? probeNow(state) : step(state);
     case 'file-changed':
@@ -152,7 +172,10 @@ export const reduceMembers: Reduce<MembersState, MembersEvent, MembersEffect> = 
     case 'probed':
       return applyProbe(
         { ...state, gaps: event.gaps, judge: event.judge },
-        keepDataCheck(markOwnLeaderChange(event.evidence, state), state.evidence?.dataCheck),
+        markBreak(
+          keepDataCheck(markOwnLeaderChange(event.evidence, state), state.evidence?.dataCheck),
+          state,
+        ),
         event.nowMs,
       );
     case 'data-compared':
@@ -165,10 +188,12 @@ export const reduceMembers: Reduce<MembersState, MembersEvent, MembersEffect> = 
         : step(state);
     case 'select-member': {
       const index = state.evidence?.members.findIndex(({ id }) => id === event.id) ?? -1;
-      return step(index < 0 ? state : { ...state, cursor: index });
+      return step(index < 0 ? state : { ...state, cursor: index, gone: undefined });
     }
     case 'cursor-moved':
-      return step({ ...state, cursor: clampCursor(state, state.cursor + event.by) });
+      return step({ ...state, ...moveInList(state, event.by, state.evidence?.members.length ?? 0) });
+    case 'cursor-placed':
+      return step({ ...state, cursor: event.cursor, gone: undefined });
     case 'details-toggled':
       return step({ ...state, showsDetails: !state.showsDetails });
     case 'focus-changed':
@@ -177,7 +202,7 @@ export const reduceMembers: Reduce<MembersState, MembersEvent, MembersEffect> = 
       return step(
         state,
         [],
-        [{ type: 'change-member', change: event.change, id: state.evidence?.members[state.cursor]?.id }],
+        [{ type: 'change-member', change: event.change, id: findSelectedMember(state)?.id }],
       );
     default: {
       if (state.own === undefined) {
@@ -204,6 +229,12 @@ function beginSession(
   return step(probing.state, [...probing.effects, ...follow]);
 }
 
+/** Replaces a probe of the outage, because the examination of a stopped member can take minutes. */
+function probeNewConnection(state: MembersState): MembersStep {
+  const isProbing = state.isProbing && state.failedProbes === 0;
+  return probeNow({ ...state, isProbing, failedProbes: 0, wantsCertificates: true });
+}
+
 /** Starts a probe. If a probe is running, the next probe follows at the next full second. */
 function probeNow(state: MembersState): MembersStep {
   if (state.isProbing) {
@@ -221,6 +252,18 @@ function probeNow(state: MembersState): MembersStep {
 
 const showsGraphs = ({ hasFocus, file, evidence }: MembersState): boolean =>
   hasFocus && file === undefined && evidence?.sqlStore === undefined && evidence?.isProxied !== true;
+
+/** Adds a new break to the evidence. Earlier revisions, terms and sizes cannot be compared with later ones. */
+function markBreak(evidence: ClusterEvidence, { lastBreak }: MembersState): ClusterEvidence {
+  if (lastBreak === undefined || lastBreak === evidence.history.lastBreak) {
+    return evidence;
+  }
+  const { dataCheck: _, history, ...kept } = evidence;
+  return {
+    ...kept,
+    history: { ...history, lastBreak, leader: undefined, leaderChanges: [], samples: [], sizes: [] },
+  };
+}
 
 /** Marks a change of leader that this session made, in the first evidence that shows it. */
 function markOwnLeaderChange(evidence: ClusterEvidence, { ownLeader, own }: MembersState): ClusterEvidence {
@@ -276,6 +319,7 @@ function applyProbe(state: MembersState, evidence: ClusterEvidence, nowMs: numbe
     isProbing: false,
     nextProbeMs: asked ? 0 : nowMs + delayMs,
     failedProbes,
+    respondedAtMs: isSilent ? state.respondedAtMs : evidence.probedAtMs,
     lastChangeMs,
     own: state.own && watchDrill(state.own, evidence),
   };
@@ -283,7 +327,27 @@ function applyProbe(state: MembersState, evidence: ClusterEvidence, nowMs: numbe
     state.evidence === undefined
       ? chooseFirstScreen(evidence)
       : noticesOf(evidence, state.evidence.history, state);
-  return step({ ...next, cursor: clampCursor(next, next.cursor) }, [], [judged, ...notices]);
+  return step({ ...next, ...followMember(state, evidence) }, [], [judged, ...notices]);
+}
+
+/** A probe may take this much longer than the probe before it, whose time counts up to `slowProbeMs`. */
+const graceMs = 5_000;
+const slowProbeMs = 15_000;
+
+/** Returns the wall time of the last probe if the next probe is overdue, or the connection has been lost since. */
+export function findOverdueProbe(
+  { evidence, failedProbes }: MembersState,
+  nowMs: number,
+  downSinceMs: number | undefined,
+): number | undefined {
+  if (evidence === undefined) {
+    return undefined;
+  }
+  const { probedAtMs, durationMs } = evidence;
+  const pauseMs = failedProbes === 0 ? quietRefreshMs : refreshMaxMs;
+  const isLate = nowMs - probedAtMs > 2 * Math.min(durationMs, slowProbeMs) + pauseMs + graceMs;
+  const isCut = failedProbes === 0 && probedAtMs <= (downSinceMs ?? -Infinity);
+  return isLate || isCut ? probedAtMs : undefined;
 }
 
 /** The first screen is the triage if this host's member does not serve. */
@@ -333,8 +397,17 @@ function summarizeStatuses({ members }: ClusterEvidence): string | undefined {
   return signs.includes(undefined) ? undefined : signs.join();
 }
 
-function clampCursor({ evidence }: MembersState, cursor: number): number {
-  return clampIndex(cursor, evidence?.members.length ?? 0);
+/** Undefined if the selected member is gone. */
+export const findSelectedMember = ({ evidence, cursor, gone }: MembersState): MemberEvidence | undefined =>
+  gone === undefined ? evidence?.members[cursor] : undefined;
+
+/** A row without an id is only an endpoint, which gives way to the members once they are known. */
+function followMember(
+  state: MembersState,
+  { members }: ClusterEvidence,
+): Pick<MembersState, 'cursor' | 'gone'> {
+  const selected = state.gone ?? findSelectedMember(state);
+  return followRow(selected?.id === undefined ? undefined : selected, state.cursor, members, ({ id }) => id);
 }
 
 /** Returns notices about changes that the operator should not miss in any pane. */

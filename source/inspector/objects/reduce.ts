@@ -1,6 +1,8 @@
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
-import { clampIndex, listWindow } from '../../base/text/list-window.js';
+import { listWindow } from '../../base/text/list-window.js';
+import { helmReleases } from '../../kubernetes/objects/tables/helm.js';
 import type { ObjectTable } from '../../kubernetes/objects/tables/table.js';
+import { followRow, isChoosingMove, moveInList } from '../components/list-cursor.js';
 import type { Intent } from '../state/intent.js';
 import { type Reduce, type Step, step } from '../state/step.js';
 import { type Arrangement, arrangeRows, firstSort, plainArrangement, rearrangeRows } from './arrange.js';
@@ -14,6 +16,7 @@ import {
 } from './columns.js';
 import { reduceLogs } from './logs.js';
 import { offerFormat, type QueryTarget, type Relation } from './query.js';
+import type { ObjectRow } from './row.js';
 import { type AppliedChanges, applyRowChanges, applyVerdicts, judgeAgain } from './rows.js';
 import {
   type ObjectsEffect,
@@ -124,6 +127,9 @@ function showOpened(
     return step(state);
   }
   const { visit, trail, isPending } = state.opening ?? { visit: plainVisit, trail: [], isPending: false };
+  const before = selectedRow(state);
+  const isReadAgain = state.moment === undefined && query === state.open?.query && before?.key === selected;
+  const gone = isReadAgain ? before : undefined;
   const open: OpenTable = {
     run,
     query,
@@ -132,7 +138,8 @@ function showOpened(
     shown: [],
     arrangement: { ...visit.arrangement, sort: visit.arrangement.sort ?? firstSort(table) },
     isTyping: false,
-    widths: headingWidths(table),
+    widths: growWidths(headingWidths(table), gone === undefined ? [] : [gone]),
+    gone,
     columnsSkipped: visit.columnsSkipped,
     cursor: selected ?? visit.cursor,
     cursorIndex: 0,
@@ -150,23 +157,40 @@ function showOpened(
   );
 }
 
-/** Puts the cursor on its row. If the row is gone, on the row that took its place. */
+/** The row of a Helm release gets another key with each revision. */
+const findSameRelease = (
+  { query, cursor, shown }: OpenTable,
+  row: ObjectRow | undefined,
+): ObjectRow | undefined =>
+  query.kind === helmReleases &&
+  row !== undefined &&
+  row.key === cursor &&
+  !shown.some(({ key }) => key === cursor)
+    ? shown.find(({ namespace, name }) => namespace === row.namespace && name === row.name)
+    : undefined;
+
+/** Puts the cursor on its row. A row that is gone stays, unless the operator has hidden it with a filter. */
 function placeCursor(state: ObjectsState, open: OpenTable): ObjectsState {
-  const { shown, cursor, reading } = open;
-  const found = cursor === undefined ? -1 : findIndex(open, cursor);
-  const isAwaited = cursor !== undefined && found < 0 && reading.kind === 'reading';
-  const cursorIndex = Math.max(0, found < 0 ? Math.min(open.cursorIndex, shown.length - 1) : found);
-  const { top } = listWindow(open.top, cursorIndex, shown.length, pageRows(state.rows, open.table));
+  const { shown, reading } = open;
+  const before = selectedRow(state);
+  const cursor = findSameRelease(open, before)?.key ?? open.cursor;
+  const wanted = cursor === undefined ? undefined : { key: cursor };
+  const found = followRow(wanted, open.cursorIndex, shown, ({ key }) => key);
+  const isKept = before?.key === cursor && open.arrangement === state.open?.arrangement;
+  const gone = found.gone !== undefined && isKept ? before : undefined;
+  const length = shown.length + (gone === undefined ? 0 : 1);
+  const cursorIndex = Math.max(0, Math.min(found.cursor, length - 1));
+  const isAwaited = found.gone !== undefined && reading.kind === 'reading';
+  const { top } = listWindow(open.top, cursorIndex, length, pageRows(state.rows, open.table));
   return {
     ...state,
-    open: { ...open, top, cursorIndex, cursor: isAwaited ? cursor : shown[cursorIndex]?.key },
+    open: { ...open, top, cursorIndex, gone, cursor: isAwaited ? cursor : (gone ?? shown[cursorIndex])?.key },
   };
 }
 
-/** Most ticks leave the cursor where it was, so that place is looked at first. */
-function findIndex({ shown, cursorIndex }: OpenTable, key: ByteString): number {
-  return shown[cursorIndex]?.key === key ? cursorIndex : shown.findIndex((row) => row.key === key);
-}
+/** A cursor on the latest event stays at the top, or new events would soon arrive out of sight. */
+export const followsFirstRow = ({ cursorIndex, isRowChosen, reading, table }: OpenTable): boolean =>
+  cursorIndex === 0 && isRowChosen !== true && reading.kind !== 'reading' && firstSort(table) !== undefined;
 
 /** The number of objects that fit below the heading. An event has a second line for its message. */
 export const pageRows = (rows: number, table: ObjectTable | undefined): number =>
@@ -222,12 +246,9 @@ function showChanges(state: ObjectsState, open: OpenTable, applied: AppliedChang
   if (applied.touched.size === 0) {
     return state;
   }
-  // A cursor on the latest event stays at the top, or new events would soon arrive out of sight.
-  const staysAtTop =
-    open.cursorIndex === 0 && open.reading.kind !== 'reading' && firstSort(open.table) !== undefined;
   return placeCursor(state, {
     ...open,
-    cursor: staysAtTop ? undefined : open.cursor,
+    cursor: followsFirstRow(open) ? undefined : open.cursor,
     rows: applied.rows,
     shown: rearrangeRows(open.shown, applied, open.table, open.arrangement),
     widths: growWidths(open.widths, applied.written),
@@ -297,7 +318,7 @@ function enterSelected(state: ObjectsState, { query }: OpenTable): ObjectsStep {
 function restoreFromTable(state: ObjectsState, { query }: OpenTable): ObjectsStep {
   const { root, kind, namespace } = query;
   const inside = kind.isNamespaced && namespace !== undefined ? `${namespace}/` : '';
-  const selected = state.moment === undefined ? undefined : selectedRow(state)?.key;
+  const selected = state.moment === undefined ? state.open?.gone?.key : selectedRow(state)?.key;
   const wanted = {
     type: 'undelete-wanted',
     key: selected ?? root + fromBytes(Buffer.from(`${kind.directory}${inside}`)),
@@ -339,6 +360,8 @@ export const reduceObjects: Reduce<ObjectsState, ObjectsEvent, ObjectsEffect> = 
       return step(state);
     case 'second-passed':
       return step(judgeRows(state, event.nowMs));
+    case 'history-reset':
+      return step(state);
     case 'connection-changed':
       return event.state.kind === 'ready' && state.open?.reading.kind === 'failed'
         ? reopen(state)
@@ -428,6 +451,7 @@ type OpenEvent = Exclude<
   ObjectsEvent,
   EventOf<
     | 'session-started'
+    | 'history-reset'
     | 'file-changed'
     | 'second-passed'
     | 'connection-changed'
@@ -489,8 +513,15 @@ function reduceOpen(state: ObjectsState, open: OpenTable, event: OpenEvent): Obj
       return step(failed, [], isLost ? [{ type: 'moment-lost', revision: moment.revision }] : []);
     }
     case 'row-moved': {
-      const cursorIndex = clampIndex(open.cursorIndex + event.by, open.shown.length);
-      return showSelected(placeCursor(state, { ...open, cursorIndex, cursor: open.shown[cursorIndex]?.key }));
+      const cursorIndex = moveInList(
+        { cursor: open.cursorIndex, gone: open.gone },
+        event.by,
+        open.shown.length,
+      ).cursor;
+      const isRowChosen = isChoosingMove(open.cursorIndex, cursorIndex, event.by);
+      return showSelected(
+        placeCursor(state, { ...open, cursorIndex, isRowChosen, cursor: open.shown[cursorIndex]?.key }),
+      );
     }
     case 'objects-focused':
       return showSelected({ ...state, shownKey: undefined });

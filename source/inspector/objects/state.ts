@@ -24,7 +24,7 @@ export type TableRead =
   | { readonly kind: 'failed'; readonly reason: string };
 
 /** The connection between the rows and etcd. */
-export type Following = 'starting' | 'live' | 'cut' | 'refused';
+export type Following = 'starting' | 'live' | 'outdated' | 'cut' | 'refused';
 
 export interface ReadCost {
   readonly objects: number;
@@ -50,6 +50,10 @@ export interface OpenTable {
   /** The key of the selected row, and its place among the shown rows. */
   readonly cursor: ByteString | undefined;
   readonly cursorIndex: number;
+  /** The selected row, if `shown` no longer has it. */
+  readonly gone?: ObjectRow | undefined;
+  /** True if the operator chose the row. Otherwise a cursor on the latest event follows new events. */
+  readonly isRowChosen?: boolean;
   readonly top: number;
   readonly reading: TableRead;
   readonly following: Following;
@@ -242,4 +246,5 @@ export const initialObjects: ObjectsState = {
 /** The time at which ages are computed: the shown moment's time, if it is known. */
 export const shownTimeMs = (moment: Moment | undefined, nowMs: number): number => moment?.time?.atMs ?? nowMs;
 
-export const selectedRow = ({ open }: ObjectsState): ObjectRow | undefined => open?.shown[open.cursorIndex];
+export const selectedRow = ({ open }: ObjectsState): ObjectRow | undefined =>
+  open?.gone ?? open?.shown[open.cursorIndex];

@@ -27,6 +27,8 @@ export const reduceOverview: Reduce<OverviewState, OverviewEvent, OverviewEffect
       });
     case 'file-changed':
       return step({ ...state, file: event.file });
+    case 'history-reset':
+      return step(state);
     case 'connection-changed':
       return step(updateConnection(state, event.state.kind === 'down' ? event.state.sinceMs : undefined));
     case 'moment-chosen':
@@ -52,12 +54,14 @@ export const reduceOverview: Reduce<OverviewState, OverviewEvent, OverviewEffect
       const rates = event.isLive && event.prefix === '' ? event.rates : undefined;
       return step(changes === state.changes ? state : { ...state, changes, rates });
     }
-    case 'usage-ended':
-      return step({ ...state, usage: event.usage });
+    case 'usage-changed':
+      return step(state.usage.kind === 'waiting' ? state : { ...state, usage: event.usage });
+    case 'usage-outdated':
+      return measureIfDue({ ...state, usage: waiting });
     case 'overview-resized':
       return measureIfDue({ ...state, room: event.room });
     case 'item-selected':
-      return step({ ...state, selected: { tile: event.tile, key: event.key } });
+      return step({ ...state, selected: { tile: event.tile, key: event.key, chosen: event.chosen } });
     case 'link-followed':
       return step(state, [], event.intents);
     case 'refresh-wanted':
@@ -76,7 +80,7 @@ const waiting = { kind: 'waiting' } as const;
 const findRoot = ({ kubernetes }: OverviewState): string | undefined =>
   kubernetes.kind === 'judged' ? kubernetes.root : undefined;
 
-/** The old fillers would mislead after a large change, and they lack the kinds of a Kubernetes that was found later. */
+/** Sizes are sampled again after a large change. Old fillers also lack the kinds of a Kubernetes that was found later. */
 function dropOutdatedUsage(state: OverviewState): OverviewState {
   const { usage, measured, evidence } = state;
   const [before, now] = [measured?.fullness, readFullness(evidence)];
@@ -115,7 +119,7 @@ const changesMax = 100;
 
 /** Returns the same object if only noise came, so that the renewal of a lease draws no frame. */
 function updateChanges(before: LatestChanges | undefined, watched: WatchedLog): LatestChanges {
-  const { log, prefix, isLive, problem } = watched;
+  const { log, prefix, only, isLive, problem } = watched;
   const same = before?.log === log ? before : undefined;
   const folds = same?.folds ?? chooseFolds(prefix);
   const known = same?.numbers ?? [];
@@ -126,8 +130,8 @@ function updateChanges(before: LatestChanges | undefined, watched: WatchedLog): 
       added.push(number);
     }
   }
-  if (added.length === 0 && same?.isLive === isLive && same.problem === problem) {
+  if (added.length === 0 && same?.isLive === isLive && same.problem === problem && same.only === only) {
     return same;
   }
-  return { log, prefix, isLive, problem, folds, numbers: [...added, ...known].slice(0, changesMax) };
+  return { log, prefix, only, isLive, problem, folds, numbers: [...added, ...known].slice(0, changesMax) };
 }

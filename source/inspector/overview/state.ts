@@ -1,16 +1,19 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
-import { type CommandFlags, noCommandFlags } from '../../etcd/distributions/typed-command.js';
+import type { Row } from '../../base/text/row.js';
 import type { Gap } from '../../host/probe-budget.js';
 import type { ChangeRates } from '../../keyspace/watch/rates.js';
 import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
+import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.js';
 import type { Chain } from '../../triage/chain/chain.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { mayBeHealthy } from '../../triage/etcd/responding-members.js';
 import type { Finding } from '../../triage/finding.js';
 import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
 import type { RepairAdvice } from '../../triage/repair-advice.js';
+import type { Subject } from '../keymap/subject.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, ShownFile } from '../state/session.js';
+import { allCurrent, type Staleness } from '../state/staleness.js';
 import type { Fullness } from './fullness.js';
 
 /** A kind of Kubernetes, or a top-level directory. */
@@ -24,18 +27,29 @@ export interface Filler {
   readonly isEstimate: boolean;
 }
 
-/** What fills the database. It is measured once, and again on request or after the database has changed a lot. */
+export const weigh = ({ bytes, keys }: Filler): number => bytes ?? keys;
+
+/** What fills the database. It is measured, and then follows the watch. */
 export type Usage =
   | { readonly kind: 'waiting' | 'measuring' }
   /** `reason` is safe text. */
   | { readonly kind: 'failed'; readonly reason: string }
   /** The largest filler comes first. Either all have bytes, or none. */
-  | { readonly kind: 'measured'; readonly fillers: readonly Filler[]; readonly atMs: number };
+  | {
+      readonly kind: 'measured';
+      readonly fillers: readonly Filler[];
+      /** True if the user may read only some keys. */
+      readonly isRestricted: boolean;
+      /** Wall time since when the counts may lack changes. */
+      readonly staleSinceMs: number | undefined;
+    };
 
 /** The log of the Watch pane. */
 export interface WatchedLog {
   readonly log: WatchLogView;
   readonly prefix: ByteString;
+  /** Safe text that names the watched keys, if the user may not read all keys. */
+  readonly only?: string | undefined;
   readonly isLive: boolean;
   /** Why no changes arrive, as a sentence; undefined if they do, or the watch is starting. */
   readonly problem: string | undefined;
@@ -56,6 +70,13 @@ export interface OverviewRoom {
   readonly screenRows: number;
 }
 
+/** An item as it was when the operator selected it. It is shown if its tile no longer has the item. */
+interface ChosenItem {
+  readonly index: number;
+  readonly row: Row;
+  readonly subject: Subject | undefined;
+}
+
 export interface OverviewState {
   /** Undefined until the first probe has ended. */
   readonly evidence: ClusterEvidence | undefined;
@@ -70,6 +91,7 @@ export interface OverviewState {
   readonly explained?: readonly Finding[] | undefined;
   readonly commandFlags: CommandFlags;
   readonly usage: Usage;
+  readonly staleness: Staleness;
   /** The database when its last measurement began. */
   readonly measured:
     | { readonly fullness: Fullness | undefined; readonly root: ByteString | undefined }
@@ -83,7 +105,9 @@ export interface OverviewState {
   /** True while the other panes show a past revision. */
   readonly isPast: boolean;
   /** The selected item. While it is undefined, the cursor follows the worst finding. */
-  readonly selected: { readonly tile: string; readonly key: string } | undefined;
+  readonly selected:
+    | { readonly tile: string; readonly key: string; readonly chosen?: ChosenItem | undefined }
+    | undefined;
   /** Undefined until the pane was shown. */
   readonly room: OverviewRoom | undefined;
 }
@@ -92,9 +116,15 @@ export type OverviewEvent =
   | SessionEvent
   | Extract<Intent, { type: 'cluster-judged' | 'kubernetes-judged' | 'repair-advised' }>
   | ({ readonly type: 'log-changed'; readonly rates?: ChangeRates | undefined } & WatchedLog)
-  | { readonly type: 'usage-ended'; readonly usage: Usage }
+  | { readonly type: 'usage-changed'; readonly usage: Usage }
+  | { readonly type: 'usage-outdated' }
   | { readonly type: 'overview-resized'; readonly room: OverviewRoom }
-  | { readonly type: 'item-selected'; readonly tile: string; readonly key: string }
+  | {
+      readonly type: 'item-selected';
+      readonly tile: string;
+      readonly key: string;
+      readonly chosen?: ChosenItem | undefined;
+    }
   /** The intents lead to another pane. */
   | { readonly type: 'link-followed'; readonly intents: readonly Intent[] }
   | { readonly type: 'refresh-wanted' };
@@ -111,6 +141,7 @@ export const initialOverview: OverviewState = {
   advice: undefined,
   commandFlags: noCommandFlags,
   usage: { kind: 'waiting' },
+  staleness: allCurrent,
   measured: undefined,
   changes: undefined,
   rates: undefined,

@@ -62,8 +62,10 @@ import { reduceValue } from '../value/reduce.js';
 import { initialValue, type ValueEffect, type ValueEvent, type ValueState } from '../value/state.js';
 import { reduceWatch } from '../watch/reduce.js';
 import { initialWatch, type WatchEffect, type WatchEvent, type WatchState } from '../watch/state.js';
+import { findStaleness } from './find-staleness.js';
 import { type Intent, paneIds } from './intent.js';
 import type { SessionEvent } from './session.js';
+import { allCurrent, type Staleness } from './staleness.js';
 import { type Reduce, type Step, step } from './step.js';
 
 /** The state of each domain. Panes have their id as the name. */
@@ -119,6 +121,7 @@ const domainIds: readonly DomainId[] = [...paneIds, 'time', 'access', 'contexts'
 
 export interface AppState extends DomainStates {
   readonly ui: UiState;
+  readonly staleness: Staleness;
 }
 
 /** An event and its domain. `all` sends it to every domain, the UI first. */
@@ -175,6 +178,7 @@ export const initialApp: AppState = {
   contexts: initialContexts,
   undelete: initialUndelete,
   ui: initialUi,
+  staleness: allCurrent,
 };
 
 /** State for the next session. Only settings, notices and layout stay. */
@@ -203,6 +207,7 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
     case 'write-wanted':
       return [{ to: 'contexts', event: intent }];
     case 'write-allowed':
+    case 'write-revoked':
       return [
         { to: 'ui', event: intent },
         { to: 'actions', event: intent },
@@ -293,7 +298,15 @@ function reportLog(
   return [
     {
       to: 'overview',
-      event: { type: 'log-changed', log, rates, prefix, isLive: stream.kind === 'live', problem },
+      event: {
+        type: 'log-changed',
+        log,
+        rates,
+        prefix,
+        only: stream.only,
+        isLive: stream.kind === 'live',
+        problem,
+      },
     },
   ];
 }
@@ -393,6 +406,14 @@ function recordPlace(before: AppState, after: AppState, { event }: AppEvent): Ap
   return places === ui.places ? after : { ...after, ui: { ...ui, places } };
 }
 
+/** The overview gets a copy, because its tiles are made from its own state. */
+function updateStaleness(state: AppState): AppState {
+  const staleness = findStaleness(state);
+  return staleness === state.staleness
+    ? state
+    : { ...state, staleness, overview: { ...state.overview, staleness } };
+}
+
 /** Applies an event and every intent that it causes, in order. The result has no intents. */
 export const reduceApp: Reduce<AppState, AppEvent, AppEffect> = (state, event) => {
   const waiting: AppEvent[] = [event];
@@ -401,7 +422,7 @@ export const reduceApp: Reduce<AppState, AppEvent, AppEffect> = (state, event) =
   for (let handled = 0; ; handled += 1) {
     const next = waiting.shift();
     if (next === undefined) {
-      return step(recordPlace(state, current, event), effects);
+      return step(updateStaleness(recordPlace(state, current, event)), effects);
     }
     if (handled > intentsMax) {
       throw new InvariantError(`intents go in circles: ${next.to} ${next.event.type}`);

@@ -164,6 +164,7 @@ export type Intent =
   /** Ask for the permission to change this cluster. `edit` is an edit that waits for the permission. */
   | { readonly type: 'write-wanted'; readonly edit?: { readonly bypasses: boolean } | undefined }
   | { readonly type: 'write-allowed'; readonly edit?: { readonly bypasses: boolean } | undefined }
+  | { readonly type: 'write-revoked' }
   /** Show a plan, and carry it out after the user confirms it. */
   | { readonly type: 'confirm-plan'; readonly plan: MaintenancePlan }
   /** Plan a change of the members. `id` is the selected member; undefined to add a member. */

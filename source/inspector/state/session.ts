@@ -1,9 +1,12 @@
 import type { ConnectionState } from '../../etcd/client/api.js';
-import type { CommandFlags } from '../../etcd/distributions/typed-command.js';
+import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import type { Moment } from '../../keyspace/history/moment.js';
 import type { FoundKey } from '../../keyspace/tree/discovery.js';
 import type { OwnMember } from '../../local/cluster/own-members.js';
+import type { CommandFlags } from '../../messages/command-flags.js';
 import type { Finding } from '../../triage/finding.js';
+import type { ShortcutRefusal } from '../keymap/binding.js';
+import { advise } from '../keymap/refusal.js';
 
 /** A file that is shown in place of a running cluster. */
 export type ShownFile = UnreadFile | ReadFile;
@@ -58,8 +61,10 @@ export interface SessionFacts {
   readonly commandFlags?: CommandFlags | undefined;
   /** The setting of the same name. */
   readonly ignoredFindings?: readonly string[] | undefined;
-  /** While it is false, nothing may change the cluster. `write-allowed` sets it. */
+  /** While it is false, nothing may change the cluster. `write-allowed` sets it, and `write-revoked` clears it. */
   readonly writable: boolean;
+  /** True if the permission comes from `:write`, and not from `--write`. */
+  readonly hasTypedWrite?: boolean | undefined;
   /** `--read-only`: the operator cannot allow changes. */
   readonly forbidsWrites?: boolean | undefined;
   /** Identifies the cluster for `Clusters.open`. Undefined for the cluster that the program started with. */
@@ -79,6 +84,8 @@ export type SessionEvent =
   /** The first event: domains start their first reads. */
   | { readonly type: 'session-started'; readonly facts: SessionFacts; readonly nowMs: number }
   | { readonly type: 'connection-changed'; readonly state: ConnectionState; readonly nowMs: number }
+  /** Everything that was read may be wrong, and after a break revisions can repeat. The watches get `reset` next. */
+  | { readonly type: 'history-reset'; readonly discontinuity: Discontinuity; readonly nowMs: number }
   /** More of the session's file was read. */
   | { readonly type: 'file-changed'; readonly file: ShownFile }
   /** Keys and values are shown at this moment; undefined for the present. */
@@ -93,11 +100,17 @@ export function explainNoPlan({
 }: {
   readonly isFile: boolean;
   readonly isPast: boolean;
-}): string | undefined {
+}): ShortcutRefusal | undefined {
   if (isFile) {
     return 'A file cannot be changed.';
   }
-  return isPast ? 'The screen shows the past. Press esc to return to now.' : undefined;
+  return isPast ? ['The screen shows the past.', advise('escape', 'to return to now')] : undefined;
 }
 
 export const writesForbiddenText = 'etcdscope was started with --read-only, which forbids changes.';
+
+/** Every discontinuity ends `:write`, and a break also ends `--write`. A cluster that this program has started needs neither. */
+export const endsPermission = ({ kind }: Discontinuity, facts: SessionFacts | undefined): boolean =>
+  facts?.writable === true &&
+  facts.ownCluster === undefined &&
+  (kind === 'broken' || facts.hasTypedWrite === true);

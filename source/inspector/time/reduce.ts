@@ -6,6 +6,8 @@ import type { LoggedMoment, Moment } from '../../keyspace/history/moment.js';
 import { parseMoment, type RequestedMoment } from '../../keyspace/history/parse-moment.js';
 import { addSample, type RevisionClock } from '../../keyspace/history/revision-clock.js';
 import { logLimits } from '../../keyspace/watch/watch-log.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findRespondingMembers } from '../../triage/etcd/responding-members.js';
 import type { Intent } from '../state/intent.js';
@@ -22,6 +24,8 @@ export interface TimeState {
   /** The last warning about a backup. The notice of a moment would cover it at once, and so repeats it. */
   readonly logWarning?: string;
   readonly clock: RevisionClock;
+  /** Wall time of the last break of the history. The clock takes no sample from an earlier probe. */
+  readonly brokenMs?: number;
   /** The oldest revision that can be read; undefined while it is not known. */
   readonly oldest: number | undefined;
   /** The search for a moment: the text that the user typed, and the use for the result. */
@@ -110,7 +114,7 @@ function askOldest(state: TimeState): TimeStep {
 function sampleRevision(state: TimeState, evidence: ClusterEvidence): TimeState {
   const statuses = findRespondingMembers(evidence).map(({ status }) => status);
   const [first, ...others] = statuses;
-  if (first === undefined) {
+  if (first === undefined || evidence.probedAtMs < (state.brokenMs ?? 0)) {
     return state;
   }
   const newest = others.reduce((best, each) => (each.revision > best.revision ? each : best), first);
@@ -143,7 +147,9 @@ function watchSince({ revision }: Moment, newest: number): readonly Intent[] {
   const kept = `The Watch pane keeps ${formatNumber(logLimits.entries)} changes, so it begins at rev ${formatNumber(oldest)}`;
   return [
     { type: 'watch-since', revision: oldest, newest },
-    createWarning(`${kept}. Run etcdscope watch --rev ${revision} to see all of them.`),
+    createWarning(
+      `${kept}. Run ${renderForCaller(onExamined('watch', '--rev', String(revision)))} to see all of them.`,
+    ),
   ];
 }
 
@@ -220,10 +226,30 @@ function enterBar(state: TimeState, text: string, use: MomentUse): TimeStep {
   return step(started.state, [...closed.effects, ...started.effects], [...started.intents, ...focus]);
 }
 
+/** After a break, revisions and their times mean something else, so the panes return to the present. */
+function readAgain(state: TimeState, isBroken: boolean): TimeStep {
+  const bar = state.bar && openBar(state.bar.needsKeys, undefined);
+  const asked = askOldest({
+    ...state,
+    ...(isBroken && { clock: [], brokenMs: state.nowMs }),
+    oldest: undefined,
+    bar,
+    closedBar: undefined,
+  });
+  const leavesPast = isBroken && (state.moment ?? state.search) !== undefined;
+  return step(
+    asked.state,
+    [...asked.effects, ...(bar === undefined ? [] : [{ type: 'read-timeline' } as const])],
+    leavesPast ? [{ type: 'choose-moment', moment: undefined }] : [],
+  );
+}
+
 export const reduceTime: Reduce<TimeState, TimeEvent, TimeEffect> = (state, event) => {
   switch (event.type) {
     case 'session-started':
       return step({ ...state, nowMs: event.nowMs });
+    case 'history-reset':
+      return readAgain({ ...state, nowMs: event.nowMs }, event.discontinuity.kind === 'broken');
     case 'connection-changed': {
       const isConnected = event.state.kind === 'ready';
       const next = { ...state, isConnected, nowMs: event.nowMs };

@@ -1,6 +1,6 @@
 /** Decides when `repair` is asked for its steps, and for how long its response applies. */
 
-import type { TypedCommand } from '../../etcd/distributions/typed-command.js';
+import type { TypedCommand } from '../../messages/typed-command.js';
 import { type Finding, identifyFault } from '../../triage/finding.js';
 import { listAdviceItems } from '../../triage/finding-details.js';
 import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
@@ -22,7 +22,8 @@ export interface AdviceState {
   readonly explained?: readonly Finding[] | undefined;
 }
 
-type Advised = Judgements & { readonly advice: AdviceState | undefined };
+type Advised = Judgements &
+  Pick<FindingContext, 'commandFlags'> & { readonly advice: AdviceState | undefined };
 
 const ageMaxMs = 10_000;
 

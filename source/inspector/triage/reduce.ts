@@ -1,7 +1,7 @@
 /** State of the Triage pane: findings, the selection, and the comparison of all data. */
 
 import { clampIndex } from '../../base/text/list-window.js';
-import { type CommandFlags, noCommandFlags } from '../../etcd/distributions/typed-command.js';
+import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.js';
 import type { ClusterEvidence, DataCheck } from '../../triage/etcd/evidence.js';
 import type { Finding } from '../../triage/finding.js';
 import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
@@ -9,6 +9,7 @@ import type { Examined } from '../../triage/observations.js';
 import type { RepairAdvice } from '../../triage/repair-advice.js';
 import { isProblem, worseSeverity, worstSeverity } from '../../triage/severity.js';
 import { chooseRepair, listAdvisedCommands } from '../components/finding-shortcuts.js';
+import { followRow, isChoosingMove, moveInList } from '../components/list-cursor.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, ShownFile } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';
@@ -23,6 +24,8 @@ export interface TriageState extends Judgements {
   readonly ignoredFindings: readonly string[];
   /** Index of the selected item in `listItems`. */
   readonly cursor: number;
+  /** The selected item and its `itemKey`, if `listItems` no longer has it. */
+  readonly gone?: { readonly key: string; readonly item: TriageItem } | undefined;
   /** If false, the cursor follows the headline, whichever that is. */
   readonly isCursorMoved: boolean;
   /** Lines by which a finding that is longer than the pane is scrolled. */
@@ -107,8 +110,13 @@ export const reduceTriage: Reduce<TriageState, TriageEvent, TriageEffect> = (sta
         shareAdvice(state, next.state),
       );
     }
-    case 'cursor-moved':
-      return step(moveCursorTo(state, state.cursor + event.by));
+    case 'cursor-moved': {
+      const { cursor } = moveInList(state, event.by, listItems(state).length);
+      return step({
+        ...moveCursorTo(state, cursor),
+        isCursorMoved: isChoosingMove(state.cursor, cursor, event.by),
+      });
+    }
     case 'select-finding':
       return step(selectFinding(state, event.finding));
     case 'finding-scrolled':
@@ -170,6 +178,8 @@ export const reduceTriage: Reduce<TriageState, TriageEvent, TriageEffect> = (sta
       });
     case 'file-changed':
       return step({ ...state, salvage: salvageOf(event.file) });
+    case 'history-reset':
+      return step(state);
     case 'connection-changed':
     case 'moment-chosen':
       return step(state);
@@ -264,7 +274,7 @@ function lookAgain(state: TriageState): TriageStep {
 
 /** The finding under the cursor. */
 export function findSelected(state: TriageState): Finding | undefined {
-  const item = listItems(state)[state.cursor];
+  const item = state.gone?.item ?? listItems(state)[state.cursor];
   return item === 'passed' ? undefined : item;
 }
 
@@ -281,7 +291,7 @@ export const isOpen = (state: TriageState, item: TriageItem): boolean =>
 /** Moves the cursor. Back on the headline, it follows the headline again. */
 function moveCursorTo(state: TriageState, wanted: number): TriageState {
   const cursor = clampCursor(state, wanted);
-  return { ...state, cursor, isCursorMoved: cursor > 0, scrolled: 0 };
+  return { ...state, cursor, gone: undefined, isCursorMoved: cursor > 0, scrolled: 0 };
 }
 
 /** An unknown finding may have been joined with others, whose evidence it shares. */
@@ -309,7 +319,7 @@ function scrollFinding(state: TriageState, by: number): TriageState {
 function updateKubernetes(state: TriageState, check: KubernetesCheck): TriageState {
   const before = state.kubernetes.kind === 'judged' ? state.kubernetes : undefined;
   const isEmpty =
-    check.kind === 'reading' ||
+    (check.kind === 'reading' && check.dropsVerdict !== true) ||
     (check.kind === 'judged' && (check.findings.length === 0 || check.evidence.isHostPending === true));
   if (isEmpty && before !== undefined && before.findings.length > 0 && !before.evidence.isHostPending) {
     return state;
@@ -330,13 +340,12 @@ function updateKubernetes(state: TriageState, check: KubernetesCheck): TriageSta
 function keepView(state: TriageState, judged: TriageState): TriageState {
   const next = { ...judged, toggled: keepToggled(state, judged) };
   if (!state.isCursorMoved) {
-    return { ...next, cursor: 0 };
+    return { ...next, cursor: 0, gone: undefined };
   }
-  const selected = listItems(state)[state.cursor];
-  const found = selected === undefined ? -1 : findItemIndex(judged, itemKey(state, selected));
-  return found === -1
-    ? { ...next, cursor: clampCursor(judged, state.cursor), scrolled: 0 }
-    : { ...next, cursor: found };
+  const listKeyed = (of: TriageState) => listItems(of).map((item) => ({ key: itemKey(of, item), item }));
+  const selected = state.gone ?? listKeyed(state)[state.cursor];
+  const place = followRow(selected, state.cursor, listKeyed(judged), ({ key }) => key);
+  return { ...next, ...place, scrolled: place.gone === undefined ? next.scrolled : 0 };
 }
 
 const findItemIndex = (state: TriageState, key: string): number =>
@@ -365,7 +374,7 @@ function clampCursor(state: TriageState, cursor: number): number {
 function toggleSelected(state: TriageState): ReadonlySet<string> {
   const selected = listItems(state)[state.cursor];
   const { toggled } = state;
-  if (selected === undefined) {
+  if (selected === undefined || state.gone !== undefined) {
     return toggled;
   }
   const key = itemKey(state, selected);

@@ -1,4 +1,6 @@
 import { byteSize } from '../../base/text/quantities.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { onExamined } from '../../messages/typed-command.js';
 
 /**
  * The maximum number of bytes that terminals accept for the clipboard. The limit of xterm is 100,000
@@ -12,5 +14,5 @@ export const clipboardBytesMax = 74_994;
  * @param isMore true if `bytes` does not count all of the text.
  */
 export function explainCopyLimit(bytes: number, isMore = false): string {
-  return `Not copied: it has ${isMore ? 'more than ' : ''}${byteSize(bytes)}, and terminals accept at most ${byteSize(clipboardBytesMax)}. Run etcdscope get to print it.`;
+  return `Not copied: it has ${isMore ? 'more than ' : ''}${byteSize(bytes)}, and terminals accept at most ${byteSize(clipboardBytesMax)}. Run ${renderForCaller(onExamined('get', 'KEY'))} to print it.`;
 }

@@ -105,3 +105,9 @@ export function stepThroughPlaces(
       : { back: [...back, from], forward: forward.slice(0, -1) };
   return { to, places };
 }
+
+/** Drops the places in the past, whose revisions mean something else after a break of the history. */
+export function forgetMoments({ back, forward }: Places): Places {
+  const isPresent = ({ moment }: VisitedPlace): boolean => moment === undefined;
+  return { back: back.filter(isPresent), forward: forward.filter(isPresent) };
+}

@@ -1,15 +1,16 @@
 // Reducer for what belongs to no pane: focus, dialogs, notices, palette, settings and quitting.
 
 import type { ConnectionState } from '../../etcd/client/api.js';
+import { type Discontinuity, describeDiscontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import type { Moment } from '../../keyspace/history/moment.js';
 import type { Intent, PaneId, ReaderPageId } from '../state/intent.js';
-import type { SessionEvent, SessionFacts } from '../state/session.js';
+import { endsPermission, type SessionEvent, type SessionFacts } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';
 import { type CopyEvent, type CopyState, reduceCopy } from './copy.js';
 import { type LeavingEvent, type LeavingState, reduceLeaving } from './leaving.js';
 import { createConnectionNotice, type Notice, withNotice } from './notices.js';
 import { type CommandState, type PaletteEvent, reducePalette } from './palette.js';
-import { noPlaces, type Places, stepThroughPlaces, type VisitedPlace } from './places.js';
+import { forgetMoments, noPlaces, type Places, stepThroughPlaces, type VisitedPlace } from './places.js';
 import { defaultSettings, reduceSettings, type SettingsEvent, type SettingsState } from './settings.js';
 
 /** A page of text that is open over the panes. */
@@ -74,7 +75,7 @@ export interface UiState extends CommandState, CopyState, LeavingState, Settings
 }
 
 export type UiEvent =
-  | Extract<Intent, { type: 'focus' | 'notify' | 'reader-opened' | 'write-allowed' }>
+  | Extract<Intent, { type: 'focus' | 'notify' | 'reader-opened' | 'write-allowed' | 'write-revoked' }>
   | PaletteEvent
   | LeavingEvent
   | CopyEvent
@@ -204,6 +205,19 @@ function showNotice(state: UiState, { tone, text }: Extract<Intent, { type: 'not
   return { ...state, toast, notices: withNotice(state.notices, toast) };
 }
 
+function announceReset(state: UiState, found: Discontinuity): UiState {
+  const isRevoked = endsPermission(found, state.facts);
+  const mode = isRevoked ? 'Read-only until :write' : 'Everything is read again';
+  const text = `${mode}, because ${describeDiscontinuity(found)}.`;
+  if (found.kind === 'unknown') {
+    return isRevoked ? showNotice(state, { type: 'notify', tone: 'warning', text }) : state;
+  }
+  return showNotice(
+    { ...state, places: forgetMoments(state.places) },
+    { type: 'notify', tone: 'critical', text },
+  );
+}
+
 function scrollDialog(dialog: DialogScroll, wanted: number): DialogScroll {
   const top = clampTop(wanted, dialog.topMax);
   return { ...dialog, top, seen: Math.max(dialog.seen, top) };
@@ -218,12 +232,16 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
   switch (event.type) {
     case 'session-started':
       return { ...state, facts: event.facts, nowMs: event.nowMs };
+    case 'history-reset':
+      return announceReset(withTime(state, event.nowMs), event.discontinuity);
     case 'connection-changed':
       return withConnection(state, event.state, event.nowMs);
     case 'file-changed':
       return { ...state, facts: state.facts && { ...state.facts, file: event.file } };
     case 'write-allowed':
-      return { ...state, facts: state.facts && { ...state.facts, writable: true } };
+      return { ...state, facts: state.facts && { ...state.facts, writable: true, hasTypedWrite: true } };
+    case 'write-revoked':
+      return { ...state, facts: state.facts && { ...state.facts, writable: false } };
     case 'moment-chosen':
       return { ...state, moment: event.moment };
     case 'second-passed':

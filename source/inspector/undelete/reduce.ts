@@ -3,8 +3,9 @@
 import type { PlanResult } from '../../actions/plans/plan.js';
 import type { FoundDeletion } from '../../actions/undelete/search-result.js';
 import type { UndeleteTarget } from '../../actions/undelete/target.js';
-import { clampIndex } from '../../base/text/list-window.js';
 import { byteSize } from '../../base/text/quantities.js';
+import type { Text } from '../../messages/message.js';
+import { followRow, moveInList } from '../components/list-cursor.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';
@@ -16,12 +17,14 @@ export type UndeleteDialog =
       readonly kind: 'choosing';
       readonly choices: readonly UndeleteChoice[];
       readonly cursor: number;
+      /** The selected incident, if a new read does not have it. */
+      readonly gone?: UndeleteChoice | undefined;
       readonly note: string | undefined;
     }
   | { readonly kind: 'searching'; readonly choice: UndeleteChoice; readonly progress?: string }
   /** The search puts so much load on etcd that the operator should agree first. */
   | { readonly kind: 'costly'; readonly choice: UndeleteChoice; readonly cost: string }
-  | { readonly kind: 'refused'; readonly choice: UndeleteChoice; readonly reason: string }
+  | { readonly kind: 'refused'; readonly choice: UndeleteChoice; readonly reason: Text }
   | ShownDialog
   /** The operator types the name of the file. */
   | { readonly kind: 'naming'; readonly shown: ShownDialog; readonly text: string; readonly problem?: string }
@@ -55,7 +58,7 @@ export type UndeleteEvent =
   | { readonly type: 'search-progressed'; readonly choice: UndeleteChoice; readonly progress: string }
   | { readonly type: 'keys-found'; readonly choice: UndeleteChoice; readonly deletion: FoundDeletion }
   | { readonly type: 'cost-found'; readonly choice: UndeleteChoice; readonly cost: string }
-  | { readonly type: 'search-failed'; readonly choice: UndeleteChoice; readonly reason: string }
+  | { readonly type: 'search-failed'; readonly choice: UndeleteChoice; readonly reason: Text }
   | { readonly type: 'secrets-toggled' }
   | { readonly type: 'copy-wanted' }
   /** The YAML for the clipboard; undefined when it is too large to copy. */
@@ -103,6 +106,10 @@ export const reduceUndelete: Reduce<UndeleteState, UndeleteEvent, UndeleteEffect
   switch (event.type) {
     case 'session-started':
       return step({ ...state, contextName: event.facts.contextName, isFile: event.facts.file !== undefined });
+    case 'history-reset':
+      return event.discontinuity.kind === 'broken'
+        ? showDialog(state, undefined, [{ type: 'stop-search' }])
+        : repeatSearch(state);
     case 'connection-changed':
     case 'file-changed':
     case 'second-passed':
@@ -113,11 +120,11 @@ export const reduceUndelete: Reduce<UndeleteState, UndeleteEvent, UndeleteEffect
       return beginChoice(state, listChoices(event));
     case 'incidents-read':
       return dialog?.kind === 'choosing'
-        ? showDialog(state, { ...dialog, choices: [...dialog.choices, ...event.choices], note: event.note })
+        ? showDialog(state, { ...replaceIncidents(dialog, event.choices), note: event.note })
         : step(state);
     case 'cursor-moved':
       return dialog?.kind === 'choosing'
-        ? showDialog(state, { ...dialog, cursor: moveCursor(dialog, event.by) })
+        ? showDialog(state, { ...dialog, ...moveInList(dialog, event.by, dialog.choices.length) })
         : step(state);
     case 'search-wanted':
       return beginSearch(state);
@@ -133,12 +140,23 @@ export const reduceUndelete: Reduce<UndeleteState, UndeleteEvent, UndeleteEffect
   }
 };
 
-const moveCursor = ({ choices, cursor }: Extract<UndeleteDialog, { kind: 'choosing' }>, by: number): number =>
-  clampIndex(cursor + by, choices.length);
+type ChoosingDialog = Extract<UndeleteDialog, { kind: 'choosing' }>;
+
+const findChoice = ({ gone, choices, cursor }: ChoosingDialog): UndeleteChoice | undefined =>
+  gone ?? choices[cursor];
+
+function replaceIncidents(dialog: ChoosingDialog, incidents: readonly UndeleteChoice[]): ChoosingDialog {
+  const choices = [...dialog.choices.filter(({ target }) => target.kind !== 'incident'), ...incidents];
+  const identify = ({ target }: UndeleteChoice) =>
+    target.kind === 'incident' ? target.incident.fromRevision : target;
+  return { ...dialog, choices, ...followRow(findChoice(dialog), dialog.cursor, choices, identify) };
+}
+
+const readingNote = 'Reading the history…';
 
 function beginChoice(state: UndeleteState, choices: readonly UndeleteChoice[]): UndeleteStep {
   if (!(state.isPast || state.isFile)) {
-    const dialog = { kind: 'choosing', choices, cursor: 0, note: 'Reading the history…' } as const;
+    const dialog = { kind: 'choosing', choices, cursor: 0, note: readingNote } as const;
     return showDialog(state, dialog, [{ type: 'read-incidents' }]);
   }
   const [only] = choices;
@@ -150,12 +168,23 @@ function beginChoice(state: UndeleteState, choices: readonly UndeleteChoice[]): 
 const findDeleted = (state: UndeleteState, choice: UndeleteChoice, isAgreed: boolean): UndeleteStep =>
   showDialog(state, { kind: 'searching', choice }, [{ type: 'find-deleted', choice, isAgreed }]);
 
+/** The copy of the choice makes `showResult` drop the results of the earlier search. */
+function repeatSearch(state: UndeleteState): UndeleteStep {
+  const { dialog } = state;
+  if (dialog?.kind === 'choosing' && dialog.note !== undefined) {
+    return showDialog(state, { ...dialog, note: readingNote }, [{ type: 'read-incidents' }]);
+  }
+  return dialog !== undefined && 'choice' in dialog
+    ? findDeleted(state, { ...dialog.choice }, false)
+    : step(state);
+}
+
 function beginSearch(state: UndeleteState): UndeleteStep {
   const { dialog } = state;
   if (dialog?.kind === 'costly') {
     return findDeleted(state, dialog.choice, true);
   }
-  const choice = dialog?.kind === 'choosing' ? dialog.choices[dialog.cursor] : undefined;
+  const choice = dialog?.kind === 'choosing' ? findChoice(dialog) : undefined;
   return choice === undefined ? step(state) : findDeleted(state, choice, false);
 }
 

@@ -7,6 +7,12 @@ import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { StoredValue } from '../../keyspace/values/content.js';
 import type { Intent } from '../state/intent.js';
 
+/**
+ * Replaces the revision that an edit began at, after a discontinuity. No key has it, so the edit meets a conflict,
+ * which shows the present value. The real revision could match another value by chance.
+ */
+export const lostRevision = -1;
+
 /** A change, and the value that it started from. */
 export interface Draft {
   readonly request: WriteRequest;
@@ -86,7 +92,7 @@ export type EditEvent =
       readonly request: WriteRequest | undefined;
       readonly planned: WritePlanResult;
     }
-  | Extract<Intent, { type: 'write-ended' | 'write-left' | 'write-allowed' }>
+  | Extract<Intent, { type: 'write-ended' | 'write-left' | 'write-allowed' | 'write-revoked' }>
   | { readonly type: 'conflict-merged' }
   | { readonly type: 'conflict-overwritten' }
   | { readonly type: 'conflict-revealed' }

@@ -9,17 +9,22 @@ import { plainText } from '../../base/text/plain-text.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { StoredValue, ValueContent } from '../../keyspace/values/content.js';
 import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { mapProse } from '../../messages/message.js';
+import type { ShortcutRefusal } from '../keymap/binding.js';
+import { advise, formatRefusal, isRefusal } from '../keymap/refusal.js';
 import { writesForbiddenText } from '../state/session.js';
 import { type Step, step } from '../state/step.js';
-import type {
-  Conflict,
-  Deletion,
-  Draft,
-  EditEvent,
-  Edited,
-  EditorStart,
-  EditStage,
-  UndoTarget,
+import {
+  type Conflict,
+  type Deletion,
+  type Draft,
+  type EditEvent,
+  type Edited,
+  type EditorStart,
+  type EditStage,
+  lostRevision,
+  type UndoTarget,
 } from './edit-state.js';
 import { isMasked, type ValueEffect, type ValueState } from './state.js';
 
@@ -50,7 +55,7 @@ function findEditBase(live: ValueContent): { readonly stored: StoredValue | unde
 }
 
 /** Why nothing can be changed now; undefined if it can. */
-export function explainNoChange(state: ValueState): string | undefined {
+export function explainNoChange(state: ValueState): ShortcutRefusal | undefined {
   if (state.key === undefined) {
     return 'No key is selected.';
   }
@@ -58,13 +63,13 @@ export function explainNoChange(state: ValueState): string | undefined {
     return 'A file cannot be changed.';
   }
   if (state.moment !== undefined) {
-    return 'A past revision is shown. Press esc to return to now first.';
+    return ['A past revision is shown.', advise('escape', 'to return to now first')];
   }
   return findEditBase(state.live.content) === undefined ? 'The current value has not been read.' : undefined;
 }
 
 /** Why the value cannot be edited now. */
-export function explainNoEdit(state: ValueState): string | undefined {
+export function explainNoEdit(state: ValueState): ShortcutRefusal | undefined {
   const general = explainNoChange(state);
   if (general !== undefined) {
     return general;
@@ -74,24 +79,24 @@ export function explainNoEdit(state: ValueState): string | undefined {
     return writesForbiddenText;
   }
   if (state.past !== undefined) {
-    return 'A past value cannot be edited. Press esc for the current one.';
+    return ['A past value cannot be edited.', advise('escape', 'for the current one')];
   }
-  return isMasked(state) ? 'The value is masked. Press x to show it, then edit it.' : undefined;
+  return isMasked(state) ? ['The value is masked.', advise('x', 'to show it, then edit it')] : undefined;
 }
 
-export function explainNoDelete(state: ValueState): string | undefined {
+export function explainNoDelete(state: ValueState): ShortcutRefusal | undefined {
   const general = explainNoChange(state);
   if (general !== undefined) {
     return general;
   }
   if (state.past !== undefined) {
-    return 'A past value cannot be deleted. Press esc for the current one.';
+    return ['A past value cannot be deleted.', advise('escape', 'for the current one')];
   }
   return state.live.content.kind === 'present' ? undefined : 'The key does not exist.';
 }
 
 /** The value that `u` restores, or the reason why it cannot. */
-function findUndoTarget(state: ValueState): UndoTarget | string {
+function findUndoTarget(state: ValueState): UndoTarget | ShortcutRefusal {
   const general = explainNoChange(state);
   if (general !== undefined) {
     return general;
@@ -100,7 +105,7 @@ function findUndoTarget(state: ValueState): UndoTarget | string {
   if (past !== undefined) {
     return past.content.kind === 'present'
       ? { kind: 'value', stored: withStoredBytes(past.content.stored) }
-      : 'The key did not exist at this revision. Press h for an older one.';
+      : ['The key did not exist at this revision.', advise('h', 'for an older one')];
   }
   const { content } = live;
   if (content.kind === 'present') {
@@ -108,23 +113,26 @@ function findUndoTarget(state: ValueState): UndoTarget | string {
   }
   return content.kind === 'deleted'
     ? { kind: 'revision', revision: content.revision - 1 }
-    : 'No change to undo is known. Press h to look for older revisions.';
+    : ['No change to undo is known.', advise('h', 'to look for older revisions')];
 }
 
-export function explainNoUndo(state: ValueState): string | undefined {
+export function explainNoUndo(state: ValueState): ShortcutRefusal | undefined {
   const target = findUndoTarget(state);
-  return typeof target === 'string' ? target : undefined;
+  return isRefusal(target) ? target : undefined;
 }
 
-const showWarning = (state: ValueState, text: string): ValueStep =>
-  step(state, [], [{ type: 'notify', tone: 'warning', text }]);
+const showWarning = (state: ValueState, reason: ShortcutRefusal): ValueStep =>
+  step(state, [], [{ type: 'notify', tone: 'warning', text: formatRefusal(reason) }]);
 
 const setStage = (state: ValueState, stage: EditStage | undefined): ValueState => ({
   ...state,
   edit: { ...state.edit, stage },
 });
 
-const safeRefusal = ({ reason, mayBypass }: Refusal): Refusal => ({ reason: safeText(reason), mayBypass });
+const safeRefusal = ({ reason, mayBypass }: Refusal): Refusal => ({
+  reason: mapProse(reason, safeText),
+  mayBypass,
+});
 
 function refuseChange(state: ValueState, change: Change, refusal: Refusal): ValueStep {
   return step(setStage(state, { kind: 'refused', change, refusal: safeRefusal(refusal), draft: undefined }));
@@ -138,17 +146,18 @@ function openEditor(state: ValueState, start: EditorStart): ValueStep {
   ]);
 }
 
-/** The text of an earlier, unfinished edit, if the value has not changed since. */
-function findKeptText({ edit: { stage } }: ValueState, start: EditorStart): Uint8Array | undefined {
+/** Continues an earlier, unfinished edit, if the value has not changed since, or a break has interrupted it. */
+function resumeKeptEdit({ edit: { stage } }: ValueState, start: EditorStart): EditorStart {
   if (stage?.kind !== 'kept') {
-    return undefined;
+    return start;
   }
-  const { request } = stage.draft;
+  const { request, base } = stage.draft;
+  const { expected = 0 } = request;
   const isSame =
     request.change === 'edit' &&
-    request.expected === start.revision &&
+    [start.revision, lostRevision].includes(expected) &&
     Buffer.compare(request.key, toBytes(start.key)) === 0;
-  return isSame ? request.value : undefined;
+  return isSame ? { ...start, base, revision: expected, text: request.value ?? start.text } : start;
 }
 
 function startEdit(state: ValueState, bypasses: boolean): ValueStep {
@@ -175,7 +184,7 @@ function startEdit(state: ValueState, bypasses: boolean): ValueStep {
     text: base ?? new Uint8Array(),
     conflict: undefined,
   };
-  return openEditor(state, { ...fresh, text: findKeptText(state, fresh) ?? fresh.text });
+  return openEditor(state, resumeKeptEdit(state, fresh));
 }
 
 function planWrite(state: ValueState, draft: Draft): ValueStep {
@@ -211,8 +220,8 @@ function startDelete(state: ValueState, bypasses: boolean): ValueStep {
 function startUndo(state: ValueState, bypasses: boolean): ValueStep {
   const target = findUndoTarget(state);
   const { key } = state;
-  if (typeof target === 'string' || key === undefined) {
-    return showWarning(state, String(target));
+  if (isRefusal(target) || key === undefined) {
+    return showWarning(state, isRefusal(target) ? target : 'No key is selected.');
   }
   const stored = findEditBase(state.live.content)?.stored;
   const refusal = findRefusal('restore', { key: toBytes(key), value: stored?.value }, bypasses);
@@ -249,10 +258,12 @@ function applyEditorResult(state: ValueState, result: Edited, problem: string | 
   }
   const { start } = stage;
   const { conflict } = start;
-  const back: EditStage | undefined = conflict === undefined ? undefined : { kind: 'conflict', conflict };
+  const back: EditStage | undefined =
+    conflict &&
+    (start.revision === lostRevision ? keepAfterBreak(conflict.draft) : { kind: 'conflict', conflict });
   switch (result.kind) {
     case 'failed':
-      return showWarning(setStage(state, back), `${result.reason} Nothing was written.`);
+      return showWarning(setStage(state, back), `${renderForCaller(result.reason)} Nothing was written.`);
     case 'unchanged':
       if (conflict === undefined && Buffer.compare(start.text, start.base ?? new Uint8Array()) === 0) {
         return showWarning(setStage(state, undefined), 'Nothing was written: the text was not changed.');
@@ -278,7 +289,7 @@ function planEditedText(
     bypasses: start.bypasses,
   };
   const draft: Draft = { request, base: start.base };
-  if (start.conflict !== undefined && hasMarks(plainText(text) ?? '')) {
+  if (start.conflict !== undefined && start.revision !== lostRevision && hasMarks(plainText(text) ?? '')) {
     const problem = 'Your text still has conflict marks. Press e to open it again.';
     const conflict = { ...start.conflict, draft: { ...draft, base: start.conflict.draft.base }, problem };
     return step(setStage(state, { kind: 'conflict', conflict }));
@@ -431,6 +442,27 @@ function leaveEdit(state: ValueState): ValueStep {
   return step(setStage(state, draft === undefined ? undefined : { kind: 'kept', draft }));
 }
 
+const keepAfterBreak = (draft: Draft | undefined): EditStage | undefined =>
+  draft?.request.change === 'edit'
+    ? { kind: 'kept', draft: { ...draft, request: { ...draft.request, expected: lostRevision } } }
+    : undefined;
+
+/** Ends the change in progress after a discontinuity. Only the operator's text stays. */
+export function interruptEdit(before: ValueState): ValueStep {
+  const state = { ...before, edit: { ...before.edit, deletion: undefined } };
+  const { stage } = state.edit;
+  if (stage?.kind === 'editor') {
+    return step(setStage(state, { ...stage, start: { ...stage.start, revision: lostRevision } }));
+  }
+  const kept = keepAfterBreak(stage?.kind === 'conflict' ? stage.conflict.draft : stage?.draft);
+  return kept === undefined || stage?.kind === 'kept'
+    ? step(setStage(state, kept))
+    : showWarning(
+        setStage(state, kept),
+        "etcd's history may have changed during your edit. Press e on the key to get your text back.",
+      );
+}
+
 export function reduceEdit(state: ValueState, event: EditEvent): ValueStep {
   switch (event.type) {
     case 'edit-wanted':
@@ -439,6 +471,8 @@ export function reduceEdit(state: ValueState, event: EditEvent): ValueStep {
       const allowed = { ...state, edit: { ...state.edit, isWritable: true } };
       return event.edit === undefined ? step(allowed) : startEdit(allowed, event.edit.bypasses);
     }
+    case 'write-revoked':
+      return step({ ...state, edit: { ...state.edit, isWritable: false } });
     case 'delete-wanted':
       return startDelete(state, event.bypasses);
     case 'undo-wanted':

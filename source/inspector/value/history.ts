@@ -21,6 +21,9 @@ import {
   textDocument,
   type ValueFormat,
 } from '../../keyspace/values/document.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { message } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
 
 /** The neighbour that the shown revision is compared with. */
 export type Compare = 'none' | 'older' | 'newer';
@@ -213,11 +216,10 @@ function explainNoOlder({ steps, at, end }: PastState): string | undefined {
   }
   return end.kind === 'compacted'
     ? `The previous value was compacted.${end.reason === undefined ? '' : ` ${end.reason}`}`
-    : 'Older values are not kept here. Run etcdscope history to read further back.';
+    : `Older values are not kept here. Run ${renderForCaller(onExamined('history', 'KEY'))} to read further back.`;
 }
 
-const notComparable =
-  'These values are too large to compare here. Run etcdscope diff, which uses more memory.';
+const notComparable = message`These values are too large to compare here. Run ${onExamined('diff', 'KEY')}, which uses more memory.`;
 
 /** Undefined if the key did not exist. */
 const valueAt = (step: HistoryStep | undefined): Uint8Array | undefined =>
@@ -251,7 +253,7 @@ function compareContent(
   }
   const { document, isSecret } = comparison;
   if (document === undefined) {
-    return withLines(shown, [notComparable]);
+    return withLines(shown, [renderForCaller(notComparable)]);
   }
   return { ...shown, document, nature: { ...shown.nature, isSecret, outline: undefined } };
 }

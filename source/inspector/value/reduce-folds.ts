@@ -1,4 +1,6 @@
 import { lineCount, type TextDocument, type ValueDocument } from '../../keyspace/values/document.js';
+import type { ShortcutRefusal } from '../keymap/binding.js';
+import { advise } from '../keymap/refusal.js';
 import { type Step, step } from '../state/step.js';
 import { clipboardBytesMax, explainCopyLimit } from '../ui/clipboard.js';
 import { clampView } from './cursor.js';
@@ -30,25 +32,25 @@ function foldableDocument(state: ValueState): TextDocument | undefined {
 }
 
 /** Why nothing can be folded; undefined if it can. */
-export function explainNoFold(state: ValueState): string | undefined {
+export function explainNoFold(state: ValueState): ShortcutRefusal | undefined {
   if (isMasked(state)) {
-    return 'The value is masked. Press x to show it.';
+    return ['The value is masked.', advise('x', 'to show it')];
   }
   return foldableDocument(state) === undefined ? 'Only JSON and YAML have blocks to fold.' : undefined;
 }
 
 /** Why no line can be copied; undefined if a line can be copied. */
-export function explainNoLine(state: ValueState): string | undefined {
+export function explainNoLine(state: ValueState): ShortcutRefusal | undefined {
   const document = shownDocument(state);
   if (isMasked(state)) {
-    return 'The value is masked. Press x to show it, then copy it.';
+    return ['The value is masked.', advise('x', 'to show it, then copy it')];
   }
   if (document === undefined) {
     return 'There is no value to copy from.';
   }
   return document.kind === 'text'
     ? undefined
-    : 'A binary value has no lines. Press c to copy the whole value.';
+    : ['A binary value has no lines.', advise('c', 'to copy the whole value')];
 }
 
 /** Applies folds. Managed fields that the user opened stay open until another key is shown. */

@@ -3,7 +3,7 @@ import type { ValueFormat } from '../../keyspace/values/document.js';
 import { registryKey } from '../../kubernetes/codec/registry-key.js';
 import { type Reduce, type Step, step } from '../state/step.js';
 import { moveCursorToStart } from './cursor.js';
-import { reduceEdit } from './edit.js';
+import { interruptEdit, reduceEdit } from './edit.js';
 import {
   type Compare,
   type HistoryEvent,
@@ -93,6 +93,16 @@ function showMoment(state: ValueState, moment: number | undefined): ValueStep {
   return moment === state.moment ? step(state) : readKey(state, state.key, moment, offeredFormat(state));
 }
 
+/** Reads the value again, and its history if that is shown. */
+function readAgain(state: ValueState, isBroken: boolean): ValueStep {
+  const { key, moment, past } = state;
+  const left = interruptEdit(state);
+  const read = readKey(left.state, key, isBroken ? undefined : moment, offeredFormat(state));
+  const opened: ValueStep =
+    past === undefined ? step(read.state) : openHistory(read.state, past.compare, past.list !== undefined);
+  return step(opened.state, [...read.effects, ...opened.effects], left.intents);
+}
+
 /** Reads the live value again after a failure. The history stays on the screen if it is shown. */
 function retryFailedRead(state: ValueState): ValueStep {
   const { key, moment, live, past } = state;
@@ -167,6 +177,8 @@ const reduceParts: Reduce<ValueState, ValueEvent, ValueEffect> = (state, event) 
       return step(showComparison(state, event));
     case 'moment-chosen':
       return showMoment(state, event.moment?.revision);
+    case 'history-reset':
+      return readAgain(state, event.discontinuity.kind === 'broken');
     case 'connection-changed':
       return event.state.kind === 'ready' ? retryFailedRead(state) : step(state);
     case 'file-changed':
@@ -202,6 +214,7 @@ const reduceParts: Reduce<ValueState, ValueEvent, ValueEffect> = (state, event) 
     case 'write-ended':
     case 'write-left':
     case 'write-allowed':
+    case 'write-revoked':
     case 'conflict-merged':
     case 'conflict-overwritten':
     case 'conflict-revealed':

@@ -1,5 +1,7 @@
 import { formatNumber } from '../../base/text/quantities.js';
 import { bytesPerLine, type ValueDocument, wrapDescription } from '../../keyspace/values/document.js';
+import type { ShortcutRefusal } from '../keymap/binding.js';
+import { advise } from '../keymap/refusal.js';
 import { type Step, step } from '../state/step.js';
 import { clampView } from './cursor.js';
 import { countUpTo, type FoundHits } from './finder.js';
@@ -11,16 +13,16 @@ import { isAfter, lastScreen, movePlace, type Viewport, type ViewportPosition } 
 
 type ValueStep = Step<ValueState, ValueEffect>;
 
-export function explainNoSearch(state: ValueState): string | undefined {
+export function explainNoSearch(state: ValueState): ShortcutRefusal | undefined {
   if (isMasked(state)) {
-    return 'The value is masked. Press x to show it, then search it.';
+    return ['The value is masked.', advise('x', 'to show it, then search it')];
   }
   return shownDocument(state) === undefined ? 'There is no value to search in.' : undefined;
 }
 
-export function explainNoHits({ search }: ValueState): string | undefined {
+export function explainNoHits({ search }: ValueState): ShortcutRefusal | undefined {
   if (search === undefined) {
-    return 'Press / to search first.';
+    return [advise('/', 'to search first')];
   }
   return (search.found?.starts.length ?? 0) === 0 ? 'No match so far.' : undefined;
 }

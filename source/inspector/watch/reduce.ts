@@ -1,5 +1,6 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import { chooseFolds, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
 import { findLastShown, findNextShown, IncrementalFilter } from '../../keyspace/watch/incremental-filter.js';
 import { unnamed } from '../../keyspace/watch/rates.js';
@@ -26,6 +27,7 @@ import {
   hideTail,
   reduceTail,
   requestLayout,
+  retryTail,
   type TailEffect,
   type TailEvent,
   type TailState,
@@ -303,6 +305,16 @@ function exportLog(state: WatchState, file: string | undefined): WatchStep {
   return step(state, [{ type: 'export-log', file, log, numbers, hidden }]);
 }
 
+function noteBreak(state: WatchState, lastBreak: Discontinuity): WatchState {
+  const { dialog } = state;
+  return {
+    ...state,
+    lastBreak,
+    dialog:
+      dialog?.kind === 'change' ? { ...dialog, change: { ...dialog.change, isBeforeBreak: true } } : dialog,
+  };
+}
+
 const nextTypes = { all: 'puts', puts: 'deletes', deletes: 'all' } as const;
 
 function revealCurrentChange(state: WatchState): WatchStep {
@@ -389,7 +401,13 @@ const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect>
       return state.file?.kind === 'unread' && event.file.kind === 'read'
         ? openWatch({ ...state, file: event.file }, state.prefix)
         : step(state);
+    case 'history-reset':
+      return withTail(
+        event.discontinuity.kind === 'broken' ? noteBreak(state, event.discontinuity) : state,
+        retryTail(state.tail),
+      );
     case 'connection-changed':
+      return event.state.kind === 'ready' ? withTail(state, retryTail(state.tail)) : step(state);
     case 'moment-chosen':
       return step(state);
     case 'second-passed':
@@ -404,7 +422,9 @@ const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect>
       const { check } = event;
       const hasKubernetes =
         check.kind === 'failed' ? check.isFound : check.kind === 'reading' || check.kind === 'judged';
-      return step(hasKubernetes === state.hasKubernetes ? state : { ...state, hasKubernetes });
+      return hasKubernetes === state.hasKubernetes
+        ? step(state)
+        : withTail({ ...state, hasKubernetes }, retryTail(state.tail));
     }
     case 'watch-opened':
       return attachLog(state, event);

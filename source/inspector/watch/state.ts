@@ -1,4 +1,5 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import { chooseFolds, isFolding, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
 import type { parseTerms } from '../../keyspace/watch/filter-terms.js';
 import type { IncrementalFilter } from '../../keyspace/watch/incremental-filter.js';
@@ -13,8 +14,14 @@ import type { WatchDialog } from './dialog.js';
 import { initialTail, type TailEffect, type TailEvent, type TailState } from './tail.js';
 import type { TailChanges } from './tail-changes.js';
 
-/** The state of the stream; `reason` is a sentence. */
-export type WatchStream =
+/** The state of the stream. */
+export type WatchStream = StreamPhase & {
+  /** Safe text that names the watched keys, if the user may not read all keys. */
+  readonly only?: string;
+};
+
+/** `reason` is a sentence. */
+type StreamPhase =
   | { readonly kind: 'starting' }
   | { readonly kind: 'live' }
   /** The connection is lost, and the client is reconnecting. */
@@ -52,6 +59,8 @@ export interface WatchState {
   /** Counts what changes most, independent of the log. */
   readonly rates: ChangeRates | undefined;
   readonly stream: WatchStream;
+  /** Stays on the screen when its mark has scrolled away, or another log is opened. */
+  readonly lastBreak?: Discontinuity;
   /** Undefined while the log follows the newest change. */
   readonly pause: WatchPause | undefined;
   readonly filter: WatchFilter;

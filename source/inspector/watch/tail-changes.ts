@@ -12,6 +12,8 @@ import { selectedTailLine, type TailState } from './tail.js';
 
 export interface TailChanges {
   readonly log: WatchLogView;
+  /** A new gap corrects earlier marks, of which the excerpts have copies. */
+  readonly gap: WatchLogView['lastGap'];
   readonly selected: LogExcerpt;
   /** Undefined if the selection is the whole scope. */
   readonly others: LogExcerpt | undefined;
@@ -84,9 +86,11 @@ export function searchChanges(state: TailPane, nowMs: number): TailChanges | und
     return undefined;
   }
   const known = tailChanges?.log === log ? tailChanges : undefined;
+  const gap = log.lastGap;
   const high = tail.isPaused && known ? known.selected.high : log.next;
   const update = (last: LogExcerpt | undefined, scope: PodScope, except?: PodScope): LogExcerpt => {
-    const isKept = last !== undefined && isSame(last.scope, scope) && isSame(last.except, except);
+    const isKept =
+      last !== undefined && known?.gap === gap && isSame(last.scope, scope) && isSame(last.except, except);
     const excerpt = isKept ? last : beginExcerpt(high, scope, except);
     return isHeld(excerpt, nowMs)
       ? excerpt
@@ -96,11 +100,17 @@ export function searchChanges(state: TailPane, nowMs: number): TailChanges | und
   const selected = update(known?.selected, scopes.selected);
   if (selected.entries.length === entriesMax) {
     // The other changes have no rows, and finding them among so many would take long.
-    return { log, selected, others: beginExcerpt(high, scopes.whole, scopes.selected), isSearching: false };
+    return {
+      log,
+      gap,
+      selected,
+      others: beginExcerpt(high, scopes.whole, scopes.selected),
+      isSearching: false,
+    };
   }
   const others = isSame(scopes.selected, scopes.whole)
     ? undefined
     : update(known?.others, scopes.whole, scopes.selected);
   const isSearching = [selected, others].some((each) => each && hasOlderEntries(each, log, entriesMax));
-  return { log, selected, others, isSearching };
+  return { log, gap, selected, others, isSearching };
 }

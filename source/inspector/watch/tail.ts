@@ -1,16 +1,19 @@
 /** The view by workload: its part of the state, and its reducer. */
 
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
-import { clampIndex, listWindow } from '../../base/text/list-window.js';
+import { listWindow } from '../../base/text/list-window.js';
 import { span } from '../../base/text/rows.js';
 import type { TailPicture } from '../../kubernetes/tail/tail-picture.js';
 import type { TailLayout, TailLine, TailRoom } from '../../kubernetes/tail/workload-lines.js';
+import { followRow, isChoosingMove, moveInList } from '../components/list-cursor.js';
 import type { Intent } from '../state/intent.js';
 import { type Step, step } from '../state/step.js';
 
-/** The cursor stays on its line while that moves, and at its place once the line is gone. */
 interface TailCursor {
-  readonly key: string | undefined;
+  /** Undefined while the cursor follows the first line, which has the worst workload. */
+  readonly line: TailLine | undefined;
+  /** The same line, if the layout no longer has it. */
+  readonly gone?: TailLine | undefined;
   readonly index: number;
   readonly top: number;
 }
@@ -71,7 +74,7 @@ export type TailEffect =
   /** Sends no more pictures. The pods are still followed, so that their times and evictions are not missed. */
   | { readonly type: 'hide-tail' };
 
-const topCursor: TailCursor = { key: undefined, index: 0, top: 0 };
+const topCursor: TailCursor = { line: undefined, index: 0, top: 0 };
 
 export const initialTail: TailState = {
   isShown: false,
@@ -127,20 +130,20 @@ export function requestLayout(state: TailState, room: TailRoom): TailStep {
   return step({ ...state, request, layout }, [{ type: 'lay-out-tail', request, picture: state.picture }]);
 }
 
-/** Returns the cursor after a move by `by` lines. On the first line it stays there, with the worst workload. */
+/** Returns the cursor after a move by `by` lines. */
 export function placeCursor(state: TailState, room: TailRoom, by = 0): TailCursor {
   const { pinned, lines } = layOutTail(state, room);
   const { cursor } = state;
-  const isInPlace = cursor.key === undefined || lines[cursor.index]?.key === cursor.key;
-  const found = isInPlace ? -1 : lines.findIndex(({ key }) => key === cursor.key);
-  const index = clampIndex((found < 0 ? cursor.index : found) + by, lines.length);
+  const found = followRow(cursor.line, cursor.index, lines, ({ key }) => key);
+  const { cursor: index, gone } = by === 0 ? found : moveInList(found, by, lines.length);
+  const isChosen = by === 0 ? cursor.line !== undefined : isChoosingMove(found.cursor, index, by);
   const { top } = listWindow(
     cursor.top,
     index,
-    lines.length,
+    lines.length + (gone === undefined ? 0 : 1),
     Math.max(1, countWorkloadRows(state, room) - pinned.length),
   );
-  return { key: index === 0 ? undefined : lines[index]?.key, index, top };
+  return { line: isChosen ? (gone ?? lines[index]) : undefined, gone, index, top };
 }
 
 function adoptLayout(state: TailState, room: TailRoom): TailState {
@@ -149,12 +152,16 @@ function adoptLayout(state: TailState, room: TailRoom): TailState {
   return { ...state, cursor: placeCursor(state, room), linesMax };
 }
 
-export const selectedTailLine = (state: TailState, room: TailRoom): TailLine | undefined =>
-  layOutTail(state, room).lines[placeCursor(state, room).index];
+export function selectedTailLine(state: TailState, room: TailRoom): TailLine | undefined {
+  return placeCursor(state, room).line ?? layOutTail(state, room).lines[0];
+}
 
 /** The key of the selected pod, or of the only pod of the selected workload. */
 export function selectedPodKey(state: TailState, room: TailRoom): ByteString | undefined {
   const line = selectedTailLine(state, room);
+  if (line?.goneKey !== undefined) {
+    return line.goneKey;
+  }
   if (line?.workload?.tally.existing === 1) {
     return line.workload.tally.existingKey;
   }
@@ -169,6 +176,10 @@ const showTail = (state: TailState, intents: readonly Intent[] = []): TailStep =
     [{ type: 'show-tail', namespace: state.namespace, hasLogLines: state.hasLogLines }],
     intents,
   );
+
+/** A tail whose first read has failed does not run, so it cannot notice that etcd responds again. */
+export const retryTail = (state: TailState): TailStep =>
+  state.isShown && state.problem !== undefined ? showTail(state) : step(state);
 
 export const hideTail = (state: TailState): TailStep =>
   state.isShown ? step({ ...state, isShown: false }, [{ type: 'hide-tail' }]) : step(state);

@@ -1,6 +1,5 @@
 /** State of the dialog that shows what changes most, and which requests and clients load the cluster. */
 
-import { clampIndex } from '../../base/text/list-window.js';
 import { type KeyScope, LoggedKeys } from '../../keyspace/watch/logged-keys.js';
 import {
   type ChangeRates,
@@ -17,6 +16,7 @@ import {
   takeLastSteps,
 } from '../../triage/etcd/cluster-load.js';
 import { isLoadDimension, loadDimensions } from '../../triage/report/load-table.js';
+import { followRow, type ListCursor, moveInList } from '../components/list-cursor.js';
 
 const topWindows = [10, 60] as const;
 const topDimensions = [...changeDimensions, ...loadDimensions];
@@ -106,20 +106,18 @@ export function toggleOrder(dialog: TopDialog): TopDialog {
 const listRows = ({ by, table, load }: TopDialog): readonly { readonly name: string }[] =>
   isLoadDimension(by) ? (load?.[by === 'method' ? 'methods' : 'clients'] ?? []) : table.rows;
 
-/** Returns the row of the cursor. If its name is gone, that is the first row. */
-export function topCursor(dialog: TopDialog): number {
-  return Math.max(
-    0,
-    listRows(dialog).findIndex(({ name }) => name === dialog.selected),
-  );
+/** A name that is gone has no rate any more, so its place is after all rows. */
+export function topCursor(dialog: TopDialog): ListCursor<string> {
+  const names = listRows(dialog).map(({ name }) => name);
+  return followRow(dialog.selected, dialog.selected === undefined ? 0 : names.length, names, (name) => name);
 }
 
 export const findSelectedName = (dialog: TopDialog): string | undefined =>
-  listRows(dialog)[topCursor(dialog)]?.name;
+  dialog.selected ?? listRows(dialog)[0]?.name;
 
 export function moveTopCursor(dialog: TopDialog, by: number): TopDialog {
   const rows = listRows(dialog);
-  return { ...dialog, selected: rows[clampIndex(topCursor(dialog) + by, rows.length)]?.name };
+  return { ...dialog, selected: rows[moveInList(topCursor(dialog), by, rows.length).cursor]?.name };
 }
 
 const writingMethods: ReadonlySet<string> = new Set(['Put', 'Txn', 'DeleteRange']);

@@ -1,7 +1,7 @@
 /** Estimates when past changes were written, whether etcd still has their revisions or only the WAL does. */
 
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { isCompacted, isDenied } from '../../etcd/client/read-failure.js';
+import { isCompacted, isDenied, isRevisionGone } from '../../etcd/client/read-failure.js';
 import type { HistoryStep } from './key-history.js';
 import { dateRevisions } from './log/date-revisions.js';
 import { type LogTicks, openLogTicks, type TickPorts } from './log/log-clock.js';
@@ -60,7 +60,7 @@ export class ChangeTimes {
 }
 
 function ignoreUnreadable(error: unknown): undefined {
-  if (!(error instanceof NoLogError || isCompacted(error) || isDenied(error))) {
+  if (!(error instanceof NoLogError || isRevisionGone(error) || isDenied(error))) {
     throw error;
   }
 }

@@ -1,7 +1,7 @@
 /** Judges and describes a large number of leases. */
 
 import { byteSize, formatCount } from '../../base/text/quantities.js';
-import { etcdscopeCommand } from '../../etcd/distributions/typed-command.js';
+import { onExamined } from '../../messages/typed-command.js';
 
 export interface LeaseCount {
   readonly count: number;
@@ -16,7 +16,7 @@ export const notableLeases = 1_000;
  */
 export const leaseBytes = { min: 40, max: 80 };
 
-export const revokeUnusedCommand = etcdscopeCommand('lease', 'revoke', '--without-keys');
+export const revokeUnusedCommand = onExamined('lease', 'revoke', '--without-keys');
 
 /** True if the leases may take this share of the bytes in use. */
 export const fillsDatabase = ({ count }: LeaseCount, usedBytes: number, share = 0.5): boolean =>

@@ -4,6 +4,7 @@ import { bufferOf } from '../../base/bytes/buffer-of.js';
 import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import type { KeySpan } from '../../etcd/client/granted-keys.js';
 import { DamageFinder } from '../../kubernetes/codec/damage.js';
 import { isEncrypted } from '../../kubernetes/codec/envelope.js';
 import { explainOpaqueValue } from '../../kubernetes/codec/explain-unreadable.js';
@@ -56,6 +57,8 @@ export interface SearchExtent {
   readonly revision: number;
   /** Bytes of the responses, approximately. */
   readonly bytes: number;
+  /** Set if the user may read only these parts of the prefix. */
+  readonly only?: readonly KeySpan[];
 }
 
 /** The progress and results of a search so far. */

@@ -311,9 +311,9 @@ export class UsageSurveyor {
           firstKeys.set(discovery.path, discovery.firstKey);
         }
       }
+      this.#note(listing.revision ?? this.#revision);
       this.#progress(Math.max(this.#counted, listing.cost.keysVisited));
     }
-    this.#note(listing.revision ?? revision);
     this.#counted = Math.max(this.#counted, listing.cost.keysVisited);
     const directories = [...counts].map(([path, keys]) => ({
       name: path.slice(prefix.length, path.length - separator.length),

@@ -2,7 +2,7 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { RangeRequest, RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import { type ByteString, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
 import { EtcdError, type Grant } from '../../etcd/client/errors.js';
-import { joinGrants, spanOf } from '../../etcd/client/granted-keys.js';
+import { joinGrants } from '../../etcd/client/granted-keys.js';
 import { isRevisionGone } from '../../etcd/client/read-failure.js';
 import type { Budget } from './budget.js';
 import { type Discovery, toFoundKey } from './discovery.js';
@@ -15,6 +15,7 @@ import {
   type Region,
 } from './listing-plan.js';
 import type { RangeBatch } from './range-batch.js';
+import { joinResponses, splitRequest } from './readable-parts.js';
 
 export type RangeFunction = (
   request: Partial<RangeRequest>,
@@ -30,9 +31,9 @@ export type RangeStreamFunction = (
 export interface ListingPorts {
   readonly range: RangeFunction;
   /** Reads large ranges faster, where the server supports it. */
-  readonly stream?: RangeStreamFunction;
+  readonly stream?: RangeStreamFunction | undefined;
   /** Reads several ranges in one request. Without it, each range is a request. */
-  readonly batch?: RangeBatch;
+  readonly batch?: RangeBatch | undefined;
   readonly budget: Budget;
   /** Yields to the event loop during long work, so that key presses are handled. */
   readonly pause?: () => Promise<void>;
@@ -371,35 +372,18 @@ function rangeRequest(range: RangeSpec, revision: number | undefined) {
 
 type Request = Partial<RangeRequest> & Pick<RangeRequest, 'key' | 'rangeEnd' | 'limit'>;
 
-/**
- * Reads ascending ranges as if only the keys existed that the user may read. etcd refuses a range as a whole if it
- * reaches beyond them.
- */
+/** Reads ascending ranges as if only the keys existed that the user may read. */
 async function readGrantedParts(
   requests: readonly Request[],
   grants: readonly Grant[],
-  readRanges: (requests: readonly Request[]) => Promise<readonly RangeResponse[]>,
+  readRanges: (requests: readonly Partial<RangeRequest>[]) => Promise<readonly RangeResponse[]>,
 ): Promise<readonly RangeResponse[]> {
   const readable = joinGrants(grants, 'mayRead');
-  const parts = requests.map((request) => {
-    const wanted = spanOf(request);
-    return readable
-      .filter(({ from, to }) => from < wanted.to && wanted.from < to)
-      .map(({ from, to }) => ({
-        ...request,
-        key: from > wanted.from ? rangeStart(from) : request.key,
-        rangeEnd: to < wanted.to ? rangeEnd(to) : request.rangeEnd,
-      }));
-  });
+  const parts = requests.map((request) => splitRequest(request, readable));
   const responses = [...(await readRanges(parts.flat()))];
   const header = responses[0]?.header;
-  return requests.map(({ limit }, index) => {
-    const own = responses.splice(0, parts[index]?.length);
-    return {
-      header,
-      more: false,
-      kvs: own.flatMap(({ kvs }) => kvs).slice(0, limit),
-      count: own.reduce((sum, { count }) => sum + count, 0),
-    };
-  });
+  return requests.map((request, index) => ({
+    ...joinResponses(request, responses.splice(0, parts[index]?.length)),
+    header,
+  }));
 }

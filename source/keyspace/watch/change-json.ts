@@ -122,6 +122,10 @@ export function markJson(mark: LoggedMark): Json {
       return { type: 'created', time, revision: mark.revision, endpoint: mark.endpoint };
     case 'history':
       return { type: 'history', time, note: mark.text };
+    case 'reset': {
+      const { kind: continuity, seenRevision, revision } = mark.discontinuity;
+      return { type: 'reset', time, continuity, seenRevision, revision };
+    }
     case 'cut':
       return { type: 'interrupted', time, error: mark.reason };
     case 'hole':

@@ -1,4 +1,5 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import type { Rating } from '../../kubernetes/objects/facets.js';
 
 /** Bytes that the log keeps of a value that is too large to be kept whole. */
@@ -64,6 +65,8 @@ export interface LoggedChange {
   readonly writtenAfterMs?: number | undefined;
   /** Set if the object matched the selectors of the watch before this change, and no longer does. */
   readonly hasLeft?: true;
+  /** Set if the history broke after this change, so that its revision may now belong to another change. */
+  readonly isBeforeBreak?: true;
   readonly notes: ChangeNotes;
 }
 
@@ -80,6 +83,7 @@ export type LoggedMark =
     }
   /** A remark about the changes that come from the write-ahead log. */
   | { readonly kind: 'history'; readonly atMs: number; readonly text: string }
+  | { readonly kind: 'reset'; readonly atMs: number; readonly discontinuity: Discontinuity }
   | { readonly kind: 'cut'; readonly atMs: number; readonly reason: string }
   | {
       readonly kind: 'reconnected';
@@ -99,3 +103,7 @@ export type LoggedMark =
     };
 
 export type LogEntry = LoggedChange | LoggedMark;
+
+/** True for a mark at which changes are missing, or may be. */
+export const isGap = (entry: LogEntry): entry is Extract<LoggedMark, { kind: 'hole' | 'reset' }> =>
+  entry.kind === 'hole' || entry.kind === 'reset';

@@ -1,5 +1,6 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { LogEntry, LoggedChange, LoggedMark } from './log-entry.js';
+import { isGap } from './log-entry.js';
 import { countBytes, PackedChanges } from './packed-changes.js';
 
 /** The log of a watch: a ring buffer with the newest entries. */
@@ -48,6 +49,8 @@ export interface WatchLogView extends LogEntries {
   readonly replayed: number;
   /** The number of changes that each noise rule matched. */
   readonly noise: ReadonlyMap<string, number>;
+  /** The newest gap, even if its entry was dropped. */
+  readonly lastGap: LoggedMark | undefined;
   /** Returns the key of a change without reading the rest of it; undefined for a mark. */
   keyAt(number: number): ByteString | undefined;
   /** Keeps the present entries. An entry is copied only when the log drops it, so this takes no time. */
@@ -69,6 +72,9 @@ export class WatchLog implements WatchLogView {
   #replayed = 0;
   readonly #noise = new Map<string, number>();
   #bytes = 0;
+  #lastGap: LoggedMark | undefined;
+  /** The number of the mark of the last break. */
+  #breakAt = 0;
   /** For each frozen log: its `next`, and the entries that were dropped since, oldest first. */
   readonly #frozen = new Set<{ readonly next: number; readonly dropped: (LogEntry | undefined)[] }>();
 
@@ -105,8 +111,18 @@ export class WatchLog implements WatchLogView {
     return this.#noise;
   }
 
+  get lastGap(): LoggedMark | undefined {
+    return this.#lastGap;
+  }
+
   at(number: number): LogEntry | undefined {
-    return this.#has(number) ? (this.#marks.get(number) ?? this.#packed.read(this.#slot(number))) : undefined;
+    return this.#has(number)
+      ? (this.#marks.get(number) ?? this.#flagBreak(number, this.#packed.read(this.#slot(number))))
+      : undefined;
+  }
+
+  #flagBreak(number: number, entry: LogEntry | undefined): LogEntry | undefined {
+    return number < this.#breakAt && entry?.kind === 'change' ? { ...entry, isBeforeBreak: true } : entry;
   }
 
   peek(number: number): LogEntry | undefined {
@@ -132,7 +148,8 @@ export class WatchLog implements WatchLogView {
       first,
       next,
       capacity,
-      at: (number) => dropped[number - first] ?? (number < next ? this.at(number) : undefined),
+      at: (number) =>
+        this.#flagBreak(number, dropped[number - first]) ?? (number < next ? this.at(number) : undefined),
       peek: (number) => dropped[number - first] ?? (number < next ? this.peek(number) : undefined),
       noiseAt: (number) => {
         const entry = dropped[number - first];
@@ -151,6 +168,10 @@ export class WatchLog implements WatchLogView {
       this.#count(entry);
     } else {
       this.#marks.set(this.#next, entry);
+      this.#lastGap = isGap(entry) ? entry : this.#lastGap;
+      if (entry.kind === 'reset' && entry.discontinuity.kind === 'broken') {
+        this.#breakAt = this.#next;
+      }
     }
     this.#next += 1;
     this.#bytes += bytes;
@@ -168,12 +189,17 @@ export class WatchLog implements WatchLogView {
 
   /**
    * Adds a hole. Revisions were lost after all, so this also corrects the "nothing lost" that the
-   * reconnection before it logged.
+   * reconnections before it logged.
    */
   pushHole(hole: Extract<LoggedMark, { kind: 'hole' }>): void {
-    const last = this.#marks.get(this.#next - 1);
-    if (last?.kind === 'reconnected') {
-      this.#marks.set(this.#next - 1, { ...last, nothingLost: false });
+    for (const [number, mark] of this.#marks) {
+      if (
+        mark.kind === 'reconnected' &&
+        number >= this.#breakAt &&
+        (number === this.#next - 1 || mark.revision + 1 >= hole.fromRevision)
+      ) {
+        this.#marks.set(number, { ...mark, nothingLost: false });
+      }
     }
     this.push(hole);
   }

@@ -10,6 +10,7 @@ import {
   toBytes,
 } from '../../base/bytes/byte-string.js';
 import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
+import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import { findRecord, readRecordPages, recordDirectories } from './helm-records.js';
 import type { ObjectKind } from './kind.js';
 import type {
@@ -40,13 +41,15 @@ export function keysOf(
 
 const toKey = (text: string): ByteString => fromBytes(Buffer.from(text));
 
+type ObjectsClient = Pick<EtcdClient, 'kv' | 'watch' | 'onDiscontinuity'>;
+
 /** Objects of a live etcd, or of a past revision that it still has. All reads are serializable: they work without a quorum. */
 export class EtcdObjects implements ObjectSource {
   readonly root: ByteString;
   readonly revision: number | undefined;
-  readonly #client: Pick<EtcdClient, 'kv' | 'watch'>;
+  readonly #client: ObjectsClient;
 
-  constructor(client: Pick<EtcdClient, 'kv' | 'watch'>, root: ByteString, revision?: number) {
+  constructor(client: ObjectsClient, root: ByteString, revision?: number) {
     this.#client = client;
     this.root = root;
     this.revision = revision;
@@ -118,6 +121,10 @@ export class EtcdObjects implements ObjectSource {
     }
   }
 
+  onDiscontinuity(listener: (found: Discontinuity) => void): () => void {
+    return this.#client.onDiscontinuity(listener);
+  }
+
   #range(request: Partial<RangeRequest>, signal: AbortSignal | undefined) {
     const options = { signal };
     return this.#client.kv.range({ ...request, serializable: true }, options);
@@ -148,7 +155,8 @@ export class EtcdObjects implements ObjectSource {
       case 'refused':
         return { kind: message.kind, error: message.error };
       case 'hole':
-        return { kind: 'lost' };
+      case 'reset':
+        return message;
     }
   }
 

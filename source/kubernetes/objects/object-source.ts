@@ -1,4 +1,5 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
 import type { EtcdError } from '../../etcd/client/errors.js';
 import type { ObjectKind } from './kind.js';
 
@@ -64,15 +65,15 @@ export type ObjectWatchMessage =
   | { readonly kind: 'progress'; readonly revision: number }
   /** No member responds; the watch reconnects by itself. */
   | { readonly kind: 'interrupted'; readonly error: EtcdError }
-  /** Changes were compacted before they could be read: read all objects again. */
-  | { readonly kind: 'lost' }
+  /** All objects must be read again. */
+  | Extract<WatchMessage, { kind: 'hole' | 'reset' }>
   | { readonly kind: 'refused'; readonly error: EtcdError };
 
 /**
  * The objects that an API server keeps in one place: a live etcd, or a past revision of it. Backups and data
  * directories can stand behind the same interface. It only reads.
  */
-export interface ObjectSource {
+export interface ObjectSource extends Pick<EtcdClient, 'onDiscontinuity'> {
   /** The registry's root, with the separator at its end: `/registry/`. */
   readonly root: ByteString;
   /** The past revision that is shown; undefined for a live cluster. */

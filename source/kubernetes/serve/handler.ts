@@ -2,6 +2,9 @@ import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:
 import { readStream } from '../../../node-core/shared/read-stream.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { EtcdError } from '../../etcd/client/errors.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { formatForRoot } from '../../messages/command-text.js';
+import { hostCommand, onExamined } from '../../messages/typed-command.js';
 import { selectFields } from '../codec/field-selection.js';
 import { parseRecordName } from '../codec/helm-release.js';
 import { compactJson } from '../codec/print-json.js';
@@ -32,6 +35,7 @@ import { findProblem } from './read-object.js';
 import { parseRoute, type Route } from './route.js';
 import { schemaDocument, schemaIndex } from './schemas.js';
 import { sendList } from './send-list.js';
+import { ServedHistory } from './served-history.js';
 import { ApiError, addWarning, notFound, statusJson } from './status.js';
 import { type KindAlias, listWebhookAliases, readBuiltInAliases } from './stored-versions.js';
 import { parseRowObject } from './table-response.js';
@@ -55,9 +59,9 @@ const readOnly = 'etcdscope reads from etcd and changes nothing: use an API serv
 const onNode = 'etcdscope reads from etcd and cannot reach containers: on the node of the pod, use';
 /** Advice in place of a request that needs a kubelet, by subresource. For a shell, k9s says only that it failed. */
 const refusals: Readonly<Record<string, string>> = {
-  exec: `${onNode} crictl ps and crictl exec -it.`,
-  attach: `${onNode} crictl ps and crictl attach.`,
-  portforward: `${onNode} crictl pods and crictl port-forward.`,
+  exec: `${onNode} ${formatForRoot(hostCommand('crictl', 'ps'))} and ${formatForRoot(hostCommand('crictl', 'exec', '-it'))}.`,
+  attach: `${onNode} ${formatForRoot(hostCommand('crictl', 'ps'))} and ${formatForRoot(hostCommand('crictl', 'attach'))}.`,
+  portforward: `${onNode} ${formatForRoot(hostCommand('crictl', 'pods'))} and ${formatForRoot(hostCommand('crictl', 'port-forward'))}.`,
 };
 /** An empty body is a whole message of protobuf, without any fields. */
 const emptyProtobuf = 'application/com.github.proto-openapi.spec.v2.v1.0+protobuf';
@@ -72,15 +76,22 @@ const catalogMs = 5_000;
 export class ApiHandler {
   readonly #options: ApiOptions;
   readonly #live: LiveObjects;
+  readonly #stopListening: () => void;
+  #history = new ServedHistory();
   #catalog: { readonly catalog: Promise<KindCatalog>; readonly readMs: number } | undefined;
   #builtInAliases: Promise<readonly KindAlias[]> | undefined;
 
   constructor(options: ApiOptions) {
     this.#options = options;
     this.#live = new LiveObjects(options.source, options.nowMs);
+    this.#stopListening = options.source.onDiscontinuity((found) => {
+      this.#history = this.#history.end(found);
+      [this.#catalog, this.#builtInAliases] = [undefined, undefined];
+    });
   }
 
   close(): void {
+    this.#stopListening();
     this.#live.close();
   }
 
@@ -104,7 +115,7 @@ export class ApiHandler {
   async #route(request: IncomingMessage, response: ServerResponse, signal: AbortSignal): Promise<void> {
     const url = new URL(request.url ?? '/', 'https://localhost');
     if (request.headers.authorization !== `Bearer ${this.#options.token}`) {
-      throw new ApiError(401, 'Unauthorized', 'Use the kubeconfig that etcdscope kube serve wrote.');
+      throw new ApiError(401, 'Unauthorized', 'Use the kubeconfig that kube serve wrote.');
     }
     const route = parseRoute(url.pathname);
     const { method = '' } = request;
@@ -139,7 +150,10 @@ export class ApiHandler {
 
   async #serveDiscovery(route: Route, request: IncomingMessage, response: ServerResponse): Promise<void> {
     if (route.kind === 'healthy') {
-      addWarning(response, 'this is etcdscope, and no API server was checked: run etcdscope kube triage');
+      addWarning(
+        response,
+        `this is etcdscope, and no API server was checked: run ${renderForCaller(onExamined('kube', 'triage'))}`,
+      );
       response.end('ok');
       return;
     }
@@ -235,7 +249,7 @@ export class ApiHandler {
     const token = parameters.get('continue') ?? '';
     const { text, silentSinceMs } = await openList(
       { source: this.#options.source, live: this.#live },
-      { ...list, matches: filter.matches, limit, token },
+      { ...list, matches: filter.matches, history: this.#history, limit, token },
     );
     if (silentSinceMs !== undefined) {
       addWarning(response, describeSilence(silentSinceMs));
@@ -293,27 +307,31 @@ export class ApiHandler {
     const { range, filter, writer, signal } = list;
     const { source } = this.#options;
     const wantsInitial = parameters.get('sendInitialEvents') === 'true';
-    let revision = Number(parameters.get('resourceVersion') ?? '') || 0;
+    const history = this.#history;
+    let version = parameters.get('resourceVersion') ?? '';
     const send = (event: string): boolean => {
+      if (response.writableEnded) {
+        return false;
+      }
       response.write(event);
       return response.writableLength < unsentBytesMax;
     };
     response.setHeader('Content-Type', 'application/json');
-    if (revision === 0 || wantsInitial) {
-      revision = 0;
+    if (!Number(version) || wantsInitial) {
       for await (const page of source.readPages(range, { signal })) {
-        ({ revision } = page);
+        version = history.formatVersion(page.revision);
         for (const object of page.objects.map((stored) => writer.read(stored)).filter(filter.matches)) {
           send(addedEvent(writer, object));
         }
       }
-      if (filter.failure !== undefined) {
-        response.end(errorEvent(filter.failure));
-        return;
-      }
-      if (wantsInitial) {
-        send(initialEventsEnd(writer, revision));
-      }
+    }
+    const revision = filter.failure ?? history.parseVersion(version);
+    if (revision instanceof ApiError) {
+      response.end(errorEvent(revision));
+      return;
+    }
+    if (wantsInitial) {
+      send(initialEventsEnd(writer, version));
     }
     response.flushHeaders();
     const seconds = Math.min(watchSeconds, Number(parameters.get('timeoutSeconds')) || watchSeconds);
@@ -399,7 +417,7 @@ function sendJson(
 /** kubectl and k9s print it as the log. k9s cuts off the first word, which is a time, and wraps no line. */
 function sendLogNotice(response: ServerResponse, nowMs: number): void {
   response.setHeader('Content-Type', 'text/plain');
-  const where = 'logs are on the node and not in etcd: run crictl ps and crictl logs there';
+  const where = `logs are on the node and not in etcd: run ${formatForRoot(hostCommand('crictl', 'ps'))} and ${formatForRoot(hostCommand('crictl', 'logs'))} there`;
   response.end(`${new Date(nowMs).toISOString()} ${where}\n`);
 }
 
@@ -409,7 +427,7 @@ function describeVersion(version: string): unknown {
 }
 
 const describeSilence = (sinceMs: number): string =>
-  `no member of etcd responds: objects are as of ${new Date(sinceMs).toISOString()}`;
+  `changes in etcd cannot be followed: objects are as of ${new Date(sinceMs).toISOString()}`;
 
 /**
  * Helm silently skips the records that it cannot decode, so masked Secrets would give an empty list. Programs
@@ -425,7 +443,7 @@ function refuseHelm(
     labels.split(',').includes('owner=helm') && !agent.startsWith('kubectl') && !accept.includes('as=Table');
   const isOne = /^helm\b/iu.test(agent) && parseRecordName(name) !== undefined;
   if (kind.directory === 'secrets/' && (isList || isOne)) {
-    const advice = 'start etcdscope kube serve with --show-secrets';
+    const advice = 'start kube serve with --show-secrets';
     throw new ApiError(403, 'Forbidden', `Helm keeps its releases in Secrets, which are masked: ${advice}.`);
   }
 }

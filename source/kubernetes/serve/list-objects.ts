@@ -3,6 +3,7 @@ import type { KubeMap } from '../codec/tree.js';
 import type { ObjectRange, ObjectSource, StoredObject } from '../objects/object-source.js';
 import { type LiveObject, type LiveObjects, liveObjectsMax, type ObjectsNow } from './live-objects.js';
 import type { ObjectWriter } from './object-writer.js';
+import type { ServedHistory } from './served-history.js';
 import { ApiError } from './status.js';
 
 /** A client that names no limit gets all objects of a large kind in one response, written page by page. */
@@ -10,6 +11,8 @@ export interface ListOptions {
   readonly range: ObjectRange;
   readonly matches: (object: KubeMap) => boolean;
   readonly writer: ObjectWriter;
+  /** The history in which the request began. */
+  readonly history: ServedHistory;
   readonly limit: number;
   /** The position at which the previous part of the list ended; empty for the first part. */
   readonly token: string;
@@ -26,7 +29,7 @@ export type ListText = AsyncGenerator<string, void>;
 
 export interface OpenedList {
   readonly text: ListText;
-  /** Since when no member of etcd responds. */
+  /** Since when the watch delivers nothing. */
   readonly silentSinceMs: number | undefined;
 }
 
@@ -35,14 +38,23 @@ interface Position {
   readonly after: ByteString;
 }
 
-const encodePosition = ({ revision, after }: Position): string =>
-  Buffer.from(JSON.stringify([revision, after])).toString('base64url');
+const encodePosition = ({ revision, after }: Position, history: ServedHistory): string =>
+  Buffer.from(JSON.stringify([history.formatVersion(revision), after])).toString('base64url');
 
-function decodePosition(token: string): Position {
+function decodePosition(token: string, history: ServedHistory): Position {
+  const { version, after } = parseToken(token);
+  const revision = history.parseVersion(version);
+  if (revision instanceof ApiError) {
+    throw revision;
+  }
+  return { revision, after };
+}
+
+function parseToken(token: string): { readonly version: string; readonly after: ByteString } {
   try {
-    const [revision, after]: unknown[] = JSON.parse(Buffer.from(token, 'base64url').toString());
-    if (typeof revision === 'number' && typeof after === 'string') {
-      return { revision, after };
+    const [version, after]: unknown[] = JSON.parse(Buffer.from(token, 'base64url').toString());
+    if (/^\d+$/u.test(String(version)) && typeof after === 'string') {
+      return { version: String(version), after };
     }
   } catch {
     // Reported below.
@@ -87,7 +99,7 @@ function writeItems(
 
 async function* writeLiveObjects({ objects, revision }: ObjectsNow, options: ListOptions): ListText {
   const wanted = objects.filter(({ stored }) => isInRange(options.range, stored));
-  yield options.writer.head(String(revision));
+  yield options.writer.head(options.history.formatVersion(revision));
   let separator = '';
   for (let at = 0; at < wanted.length; at += objectsPerTurn) {
     const items = writeItems(wanted.slice(at, at + objectsPerTurn), options);
@@ -101,28 +113,33 @@ async function* writeLiveObjects({ objects, revision }: ObjectsNow, options: Lis
 
 /** A part of a list as long as the client wants, with a token for the next part. */
 async function* writePart(source: ObjectSource, options: ListOptions): ListText {
-  const { range, writer, limit, token, signal } = options;
-  const start = token === '' ? undefined : decodePosition(token);
+  const { range, writer, history, limit, token, signal } = options;
+  const start = token === '' ? undefined : decodePosition(token, history);
   const items: string[] = [];
   let position: Position = start ?? { revision: 0, after: '' };
   let left = 0;
   for await (const { objects, revision, total = 0 } of source.readPages(range, { signal, limit, ...start })) {
+    if (position.revision > 0) {
+      history.throwIfEnded();
+    }
     items.push(writeItems(objects, options));
     left = left === 0 ? total - objects.length : left - objects.length;
     position = { revision, after: objects.at(-1)?.key ?? position.after };
   }
-  const rest = left > 0 ? { token: encodePosition(position), count: left } : undefined;
+  const rest = left > 0 ? { token: encodePosition(position, history), count: left } : undefined;
   const body = items.filter((text) => text !== '').join(',');
-  yield writer.head(String(position.revision), rest) + body + writer.tail;
+  yield writer.head(history.formatVersion(position.revision), rest) + body + writer.tail;
 }
 
 async function* writeAllPages(source: ObjectSource, options: ListOptions): ListText {
-  const { range, writer, signal } = options;
+  const { range, writer, history, signal } = options;
   let separator = '';
   for await (const { objects, revision } of source.readPages(range, { signal })) {
     if (separator === '') {
-      yield writer.head(String(revision));
+      yield writer.head(history.formatVersion(revision));
       separator = ' ';
+    } else {
+      history.throwIfEnded();
     }
     const items = writeItems(objects, options);
     if (items !== '') {

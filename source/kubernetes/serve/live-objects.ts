@@ -1,5 +1,7 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import { sleep } from '../../base/sleep.js';
 import type { KubeMap } from '../codec/tree.js';
+import { Informer, type ObjectUpdate } from '../objects/informer.js';
 import type { ObjectKind } from '../objects/kind.js';
 import type { ObjectSource, StoredObject } from '../objects/object-source.js';
 
@@ -27,132 +29,139 @@ const idleMs = 60_000;
  * list reaches etcd. An object source of a past revision is read once, too.
  */
 class LiveKind {
+  usedMs: number;
+  hasFailed = false;
   readonly #objects = new Map<ByteString, LiveObject>();
   readonly #ending = new AbortController();
+  readonly #informer: Informer;
+  readonly #nowMs: () => number;
+  /** Resolves at the informer's next state, and at its end. */
+  #changed = Promise.withResolvers<void>();
+  #failure: unknown;
   #sorted: readonly LiveObject[] | undefined;
-  #revision = 0;
-  #silentSinceMs: number | undefined;
-  #isLost = false;
+  /** Undefined unless the objects are a complete list of the present history. */
+  #revision: number | undefined;
 
-  get isLost(): boolean {
-    return this.#isLost;
+  constructor(source: ObjectSource, kind: ObjectKind, nowMs: () => number) {
+    [this.#nowMs, this.usedMs] = [nowMs, nowMs()];
+    this.#informer = new Informer({
+      sleep,
+      ...{ source, nowMs, ranges: [{ kind }], signal: this.#ending.signal },
+      list: (signal) => this.#list(source, kind, signal),
+      onUpdate: (update) => this.#apply(update),
+      onGap: () => {
+        this.#revision = undefined;
+        if (this.isIdle) {
+          this.close();
+        }
+      },
+      onState: () => this.#wake(),
+    });
+    this.#informer.run().catch((error: unknown) => {
+      [this.hasFailed, this.#failure] = [true, error];
+      this.close();
+    });
   }
 
-  get now(): ObjectsNow {
+  get isIdle(): boolean {
+    return this.#nowMs() - this.usedMs > idleMs;
+  }
+
+  /** Waits for a list that is due. Undefined if the request must go to etcd. */
+  async read(): Promise<ObjectsNow | undefined> {
+    while (this.#revision === undefined) {
+      if (this.hasFailed) {
+        throw this.#failure;
+      }
+      if (this.#ending.signal.aborted || this.#informer.state.kind === 'cut') {
+        return undefined;
+      }
+      await this.#changed.promise;
+    }
     this.#sorted ??= [...this.#objects.values()].toSorted((one, other) =>
       one.stored.key < other.stored.key ? -1 : 1,
     );
-    return { objects: this.#sorted, revision: this.#revision, silentSinceMs: this.#silentSinceMs };
+    return { objects: this.#sorted, revision: this.#revision, silentSinceMs: this.#informer.cutSinceMs };
   }
 
-  /** False when the kind has too much data to be cached. */
-  async load(source: ObjectSource, kind: ObjectKind, nowMs: () => number): Promise<boolean> {
-    let bytes = 0;
-    for await (const { objects, revision, total = 0 } of source.readPages({ kind })) {
-      this.#revision = revision;
+  close(): void {
+    this.#ending.abort();
+    this.#clear();
+    this.#wake();
+  }
+
+  async #list(source: ObjectSource, kind: ObjectKind, signal: AbortSignal): Promise<number> {
+    this.#clear();
+    let [bytes, listed] = [0, 0];
+    for await (const { objects, revision, total = 0 } of source.readPages({ kind }, { signal })) {
+      listed = revision;
       for (const stored of objects) {
         bytes += stored.value.length;
         this.#objects.set(stored.key, { stored });
       }
       if (total > liveObjectsMax || bytes > liveBytesMax) {
-        return false;
+        this.close();
+        break;
       }
     }
-    source.watch(
-      { kind },
-      this.#revision,
-      (message) => {
-        switch (message.kind) {
-          case 'changes':
-            for (const change of message.changes) {
-              if (change.kind === 'written') {
-                this.#objects.set(change.object.key, { stored: change.object });
-              } else if (change.previous !== undefined) {
-                this.#objects.delete(change.previous.key);
-              }
-            }
-            this.#sorted = undefined;
-            this.#revision = Math.max(this.#revision, message.revision);
-            this.#silentSinceMs = undefined;
-            break;
-          case 'progress':
-            this.#revision = Math.max(this.#revision, message.revision);
-            this.#silentSinceMs = undefined;
-            break;
-          case 'interrupted':
-            this.#silentSinceMs ??= nowMs();
-            break;
-          case 'lost':
-          case 'refused':
-            this.#isLost = true;
-            break;
-        }
-      },
-      this.#ending.signal,
-    );
-    return true;
+    signal.throwIfAborted();
+    this.#revision = listed;
+    return listed;
   }
 
-  close(): void {
-    this.#ending.abort();
+  #apply(update: ObjectUpdate): void {
+    for (const change of update.kind === 'changes' ? update.changes : []) {
+      this.#sorted = undefined;
+      if (change.kind === 'written') {
+        this.#objects.set(change.object.key, { stored: change.object });
+      } else {
+        this.#objects.delete(change.key);
+      }
+    }
+    this.#revision = Math.max(this.#revision ?? 0, update.revision);
   }
-}
 
-interface Entry {
-  readonly live: Promise<LiveKind | undefined>;
-  usedMs: number;
+  #clear(): void {
+    this.#objects.clear();
+    [this.#sorted, this.#revision] = [undefined, undefined];
+  }
+
+  #wake(): void {
+    this.#changed.resolve();
+    this.#changed = Promise.withResolvers();
+  }
 }
 
 /** Caches the kinds that were requested within the last minute. */
 export class LiveObjects {
   readonly #source: ObjectSource;
   readonly #nowMs: () => number;
-  readonly #entries = new Map<string, Entry>();
+  readonly #kinds = new Map<string, LiveKind>();
 
   constructor(source: ObjectSource, nowMs: () => number) {
     this.#source = source;
     this.#nowMs = nowMs;
   }
 
-  /** undefined for a kind that has too many objects to be cached. Rejects with an EtcdError. */
-  async read(kind: ObjectKind): Promise<ObjectsNow | undefined> {
-    this.#dropIdle();
-    const entry = this.#entries.get(kind.directory) ?? this.#open(kind);
-    entry.usedMs = this.#nowMs();
-    const live = await entry.live;
-    if (live?.isLost === true) {
-      this.#drop(kind.directory, entry);
-      return this.read(kind);
-    }
-    return live?.now;
+  /** Undefined if the kind is not cached, for example because it has too many objects. Rejects with an EtcdError. */
+  read(kind: ObjectKind): Promise<ObjectsNow | undefined> {
+    this.#drop((each) => each.isIdle || each.hasFailed);
+    const live = this.#kinds.get(kind.directory) ?? new LiveKind(this.#source, kind, this.#nowMs);
+    this.#kinds.set(kind.directory, live);
+    live.usedMs = this.#nowMs();
+    return live.read();
   }
 
   close(): void {
-    for (const [directory, entry] of this.#entries) {
-      this.#drop(directory, entry);
-    }
+    this.#drop(() => true);
   }
 
-  #open(kind: ObjectKind): Entry {
-    const live = new LiveKind();
-    const loading = live.load(this.#source, kind, this.#nowMs).then((isKept) => (isKept ? live : undefined));
-    const entry: Entry = { live: loading, usedMs: this.#nowMs() };
-    this.#entries.set(kind.directory, entry);
-    loading.catch(() => this.#entries.delete(kind.directory));
-    return entry;
-  }
-
-  #dropIdle(): void {
-    const oldest = this.#nowMs() - idleMs;
-    for (const [directory, entry] of this.#entries) {
-      if (entry.usedMs < oldest) {
-        this.#drop(directory, entry);
+  #drop(isUnwanted: (live: LiveKind) => boolean): void {
+    for (const [directory, live] of this.#kinds) {
+      if (isUnwanted(live)) {
+        this.#kinds.delete(directory);
+        live.close();
       }
     }
-  }
-
-  #drop(directory: string, entry: Entry): void {
-    this.#entries.delete(directory);
-    entry.live.then((live) => live?.close()).catch(() => undefined);
   }
 }

@@ -39,13 +39,13 @@ export interface ObjectWriter {
   /** One object, or the object of an event. */
   single(object: KubeMap): string;
   /** The object of the event that ends the initial events: kubectl 1.36 waits for it. */
-  initialEnd(revision: number): string;
+  initialEnd(version: string): string;
 }
 
 /** An object without anything but the version and the mark that a client waits for. */
-function createBookmark(kind: ObjectKind, revision: number): KubeMap {
+function createBookmark(kind: ObjectKind, version: string): KubeMap {
   const metadata = new Map<string, KubeTree>([
-    ['resourceVersion', String(revision)],
+    ['resourceVersion', version],
     ['annotations', new Map([['k8s.io/initial-events-end', 'true']])],
   ]);
   return new Map<string, KubeTree>([
@@ -64,7 +64,7 @@ export function createListWriter(kind: ObjectKind, options: WriterOptions): Obje
       removeManagedFields(readObject(kind, isLive(object) ? object.stored : object, options.showsSecrets)),
     item: (object) => compactJson(object),
     single: (object) => compactJson(object),
-    initialEnd: (revision) => compactJson(createBookmark(kind, revision)),
+    initialEnd: (version) => compactJson(createBookmark(kind, version)),
     head: (resourceVersion, rest) => {
       const metadata = {
         resourceVersion,
@@ -108,12 +108,12 @@ export function createTableWriter(
       hasColumns = false;
       return compactJson(head.set('rows', [tableRow(kind, table, object, included, options.nowMs())]));
     },
-    initialEnd: (revision) => {
+    initialEnd: (version) => {
       const row = new Map<string, KubeTree>([
         ['cells', table.columns.map(() => '')],
-        ['object', createBookmark(kind, revision)],
+        ['object', createBookmark(kind, version)],
       ]);
-      return compactJson(tableHead(table, String(revision), false).set('rows', [row]));
+      return compactJson(tableHead(table, version, false).set('rows', [row]));
     },
     head: (resourceVersion, rest) => {
       const head = tableHead(table, resourceVersion, true);

@@ -2,6 +2,7 @@ import type { KubeMap, KubeTree } from '../codec/tree.js';
 import type { ObjectChange, ObjectRange, ObjectSource, StoredObject } from '../objects/object-source.js';
 import type { ObjectFilter } from './object-filter.js';
 import type { ObjectWriter } from './object-writer.js';
+import { createExpiredError } from './served-history.js';
 import { ApiError, statusJson } from './status.js';
 
 export interface ObjectWatch {
@@ -23,8 +24,8 @@ const eventJson = (type: string, object: string): string => `{"type":"${type}","
 export const errorEvent = (error: ApiError): string => eventJson('ERROR', statusJson(error));
 
 /** Ends the initial events of a client that asked for them. */
-export const initialEventsEnd = (writer: ObjectWriter, revision: number): string =>
-  eventJson('BOOKMARK', writer.initialEnd(revision));
+export const initialEventsEnd = (writer: ObjectWriter, version: string): string =>
+  eventJson('BOOKMARK', writer.initialEnd(version));
 
 export function addedEvent(writer: ObjectWriter, object: KubeMap): string {
   return eventJson('ADDED', writer.single(object));
@@ -68,7 +69,15 @@ function withVersion(object: KubeMap, revision: number): KubeMap {
   ]);
 }
 
-const expired = new ApiError(410, 'Expired', 'The changes since then were compacted: list again.');
+/** The event of a deletion needs the object. An API server makes its clients list again, too. */
+const bareDeletion = new ApiError(
+  410,
+  'Expired',
+  'List again, because the last state of a deleted object was compacted.',
+);
+
+const findFailure = ({ filter }: ObjectWatch, { kind, previous }: ObjectChange): ApiError | undefined =>
+  kind === 'deleted' && previous === undefined ? bareDeletion : filter.failure;
 
 /** Streams changes until the signal is aborted. */
 export function watchObjects(watch: ObjectWatch): void {
@@ -82,7 +91,7 @@ export function watchObjects(watch: ObjectWatch): void {
           for (const change of message.changes) {
             const event = toEvent(watch, change);
             // An object that became unreadable has not left the selection.
-            const { failure } = watch.filter;
+            const failure = findFailure(watch, change);
             if (failure !== undefined) {
               send(errorEvent(failure));
               end();
@@ -94,8 +103,9 @@ export function watchObjects(watch: ObjectWatch): void {
             }
           }
           return;
-        case 'lost':
-          send(errorEvent(expired));
+        case 'hole':
+        case 'reset':
+          send(errorEvent(createExpiredError(message.kind === 'hole' ? message : message.discontinuity)));
           end();
           return;
         case 'refused':

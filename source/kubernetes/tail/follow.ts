@@ -1,6 +1,7 @@
-import { explainError } from '../../base/errors/explain-error.js';
+import type { HistoryGap } from '../objects/history-gap.js';
+import { Informer, type InformerState, type ObjectUpdate } from '../objects/informer.js';
 import type { ObjectKind } from '../objects/kind.js';
-import type { ObjectPage, ObjectSource, ObjectWatchMessage } from '../objects/object-source.js';
+import type { ObjectPage, ObjectSource } from '../objects/object-source.js';
 import { type BatchedChange, FloodBatches } from './flood-batches.js';
 import { limitOf, TailModel, type TailSelectors, tailedKinds } from './tail-model.js';
 
@@ -11,11 +12,13 @@ export interface ReadCost {
 }
 
 export type TailStream =
-  /** `isAgain`: changes were compacted before they arrived. The old model stays until the new model is complete. */
+  /** `isAgain`: the read follows a gap. The old model stays until the new model is complete. */
   | { readonly kind: 'reading'; readonly objects: number; readonly isAgain: boolean }
   | { readonly kind: 'live' }
   /** The follower retries. `reason` is a sentence. */
   | { readonly kind: 'cut'; readonly reason: string };
+
+export type DatedGap = HistoryGap & { readonly atMs: number };
 
 export interface FollowOptions {
   readonly source: ObjectSource;
@@ -32,7 +35,7 @@ export interface FollowOptions {
   onChange(): void;
 }
 
-const retryMs = 2_000;
+const historyGapsMax = 20;
 
 /** Objects that are decoded before other work gets its turn. */
 const objectsAtOnce = 50;
@@ -51,11 +54,14 @@ export class TailFollower {
   partialModel: TailModel | undefined;
   stream: TailStream = { kind: 'reading', objects: 0, isAgain: false };
   cost: ReadCost = { objects: 0, bytes: 0, ms: 0 };
-  /** How often all objects were read again after a compaction. */
+  /** How often all objects were read again after a gap. */
   rereads = 0;
+  /** The latest gaps, oldest first. */
+  historyGaps: readonly DatedGap[] = [];
   readonly #options: FollowOptions;
-  /** The kinds whose watch is interrupted. */
-  readonly #cutKinds = new Set<ObjectKind>();
+  /** True if the model is of a lost history, from which the next model inherits nothing. */
+  #isBroken = false;
+  readonly #batches = new Map<ObjectKind, FloodBatches>();
   /** Ends when the models may change again. */
   #hold: Promise<void> | undefined;
   /** The changes that have arrived during a hold or in a batch, from `#nextChange` on. */
@@ -64,17 +70,28 @@ export class TailFollower {
 
   constructor(options: FollowOptions) {
     this.#options = options;
+    for (const kind of tailedKinds) {
+      this.#batches.set(
+        kind,
+        new FloodBatches({
+          sleep: options.sleep,
+          onBatch: (changes, receivedMs) => this.#takeBatch(kind, changes, receivedMs),
+        }),
+      );
+    }
   }
 
   /** Runs until the signal is aborted. Rejects if the first read fails, or if etcd refuses a watch. */
-  async run(): Promise<void> {
-    const { signal, sleep } = this.#options;
-    while (!signal.aborted) {
-      const read = await this.read().catch((error: unknown) => this.#failRead(error));
-      await (read === undefined
-        ? sleep(retryMs).catch(() => undefined)
-        : this.#watch(read.model, read.revision));
-    }
+  run(): Promise<void> {
+    const { source, namespace, signal, nowMs, sleep } = this.#options;
+    return new Informer({
+      ...{ source, signal, nowMs, sleep },
+      ranges: tailedKinds.map((kind) => ({ kind, namespace })),
+      list: async (round) => (await this.read(round)).revision,
+      onUpdate: (update, { kind }) => this.#take(kind, update),
+      onGap: (gap) => this.#noteGap(gap),
+      onState: (state) => this.#report(toStream(state)),
+    }).run();
   }
 
   /** Keeps the models as they are until `look` has ended. One call at a time. */
@@ -108,17 +125,22 @@ export class TailFollower {
     this.#options.onChange();
   }
 
-  #failRead(error: unknown): undefined {
-    if (this.model === undefined && !this.#options.signal.aborted) {
-      throw error;
+  #noteGap(gap: HistoryGap): void {
+    for (const batches of this.#batches.values()) {
+      batches.flush();
     }
-    this.#report({ kind: 'cut', reason: explainError(error) });
-    return undefined;
+    this.#isBroken ||= gap.kind === 'broken';
+    this.partialModel = undefined;
+    this.historyGaps = [...this.historyGaps, { ...gap, atMs: this.#options.nowMs() }].slice(-historyGapsMax);
+    this.#options.onChange();
   }
 
   /** Reads all objects at a revision, or at present, into a new model. */
-  async read(atRevision = 0): Promise<{ readonly model: TailModel; readonly revision: number }> {
-    const { source, namespace, selectors, signal, nowMs, sleep } = this.#options;
+  async read(
+    signal: AbortSignal,
+    atRevision = 0,
+  ): Promise<{ readonly model: TailModel; readonly revision: number }> {
+    const { source, namespace, selectors, nowMs, sleep } = this.#options;
     const model = new TailModel(selectors);
     model.isPartial = true;
     const isAgain = this.model !== undefined;
@@ -136,9 +158,13 @@ export class TailFollower {
     while (this.#hold !== undefined || this.#changes.length > 0) {
       await (this.#hold ?? sleep(0));
     }
+    signal.throwIfAborted();
     model.isPartial = false;
-    model.inherit(this.model ?? this.#options.earlier ?? model);
-    [this.model, this.partialModel] = [model, undefined];
+    const earlier = this.model ?? this.#options.earlier;
+    if (earlier !== undefined && !this.#isBroken) {
+      model.inherit(earlier);
+    }
+    [this.model, this.partialModel, this.#isBroken] = [model, undefined, false];
     this.rereads += isAgain ? 1 : 0;
     this.cost = { ...count, ms: nowMs() - startMs };
     this.#report({ kind: 'live' });
@@ -172,74 +198,31 @@ export class TailFollower {
     }
   }
 
-  /** Resolves when changes were lost, or the signal is aborted. */
-  async #watch(model: TailModel, revision: number): Promise<void> {
-    const { source, namespace, signal, sleep } = this.#options;
-    if (signal.aborted) {
-      return;
-    }
-    const ending = new AbortController();
-    const { promise, resolve, reject } = Promise.withResolvers<void>();
-    signal.addEventListener('abort', () => resolve(), { signal: ending.signal });
-    this.#cutKinds.clear();
-    for (const kind of tailedKinds) {
-      const batches = new FloodBatches({
-        sleep,
-        onBatch: (changes, receivedMs) => this.#takeBatch(model, kind, changes, receivedMs),
-      });
-      ending.signal.addEventListener('abort', () => batches.flush());
-      const listener = (message: ObjectWatchMessage): void => {
-        if (message.kind !== 'changes' || !batches.take(message.changes, message.receivedMs)) {
-          this.#take(model, kind, message);
-        }
-        if (message.kind === 'lost') {
-          ending.abort();
-          resolve();
-        } else if (message.kind === 'refused') {
-          reject(message.error);
-        }
-      };
-      source.watch({ kind, namespace }, revision, listener, ending.signal);
-    }
-    await promise.finally(() => ending.abort());
-  }
-
-  #takeBatch(
-    model: TailModel,
-    kind: ObjectKind,
-    changes: readonly BatchedChange[],
-    receivedMs: number,
-  ): void {
+  #takeBatch(kind: ObjectKind, changes: readonly BatchedChange[], receivedMs: number): void {
     for (const change of changes) {
       this.#changes.push(() =>
         typeof change === 'string'
-          ? model.delete(kind, change, receivedMs)
-          : model.put(kind, change.read(), receivedMs, true),
+          ? this.model?.delete(kind, change, receivedMs)
+          : this.model?.put(kind, change.read(), receivedMs, true),
       );
     }
     void this.#catchUp();
   }
 
-  #take(model: TailModel, kind: ObjectKind, message: ObjectWatchMessage): void {
-    if (message.kind === 'changes') {
-      for (const change of message.changes) {
-        this.#changes.push(() =>
-          change.kind === 'written'
-            ? model.put(kind, change.object, message.receivedMs)
-            : model.delete(kind, change.key, message.receivedMs),
-        );
-      }
-      // As many changes leave as have come, so the queue grows only during a hold.
-      if (this.#hold === undefined) {
-        this.#applyChanges(message.changes.length);
-      }
-    } else if (message.kind === 'interrupted') {
-      this.#cutKinds.add(kind);
-      this.#report({ kind: 'cut', reason: message.error.message });
-    } else if (message.kind === 'created' && this.#cutKinds.delete(kind) && this.#cutKinds.size === 0) {
-      this.#report({ kind: 'live' });
-    } else if (message.kind === 'lost') {
-      this.#report({ kind: 'reading', objects: 0, isAgain: true });
+  #take(kind: ObjectKind, update: ObjectUpdate): void {
+    if (update.kind !== 'changes' || this.#batches.get(kind)?.take(update.changes, update.receivedMs)) {
+      return;
+    }
+    for (const change of update.changes) {
+      this.#changes.push(() =>
+        change.kind === 'written'
+          ? this.model?.put(kind, change.object, update.receivedMs)
+          : this.model?.delete(kind, change.key, update.receivedMs),
+      );
+    }
+    // As many changes leave as have come, so the queue grows only during a hold.
+    if (this.#hold === undefined) {
+      this.#applyChanges(update.changes.length);
     }
   }
 
@@ -247,4 +230,13 @@ export class TailFollower {
     this.stream = stream;
     this.#options.onChange();
   }
+}
+
+function toStream(state: InformerState): TailStream {
+  if ('error' in state) {
+    return { kind: 'cut', reason: state.error.message };
+  }
+  return state.kind === 'live'
+    ? { kind: 'live' }
+    : { kind: 'reading', objects: 0, isAgain: state.kind === 'outdated' };
 }

@@ -1,13 +1,14 @@
 import { isLargeRead } from '../../base/large-read.js';
 import { filterInSteps, finishSteps, type Steps, visitInSteps } from '../../base/steps.js';
 import { wrap } from '../../base/text/cells.js';
-import { byteSize, duration, formatCount, formatNumber } from '../../base/text/quantities.js';
+import { byteSize, clockTime, duration, formatCount, formatNumber } from '../../base/text/quantities.js';
 import type { Span } from '../../base/text/row.js';
 import { span } from '../../base/text/rows.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { describeHistoryGap } from '../objects/history-gap.js';
 import { explainNoMatch } from '../objects/list-filter.js';
 import { filterViews } from './filter-views.js';
-import type { TailFollower, TailStream } from './follow.js';
+import type { DatedGap, TailFollower, TailStream } from './follow.js';
 import { recentMs } from './pod-trouble.js';
 import type { TailSelection } from './selection.js';
 import { limitOf, type TailModel } from './tail-model.js';
@@ -60,6 +61,9 @@ export function* surveyModel(model: TailModel, selection: TailSelection, nowMs: 
   };
 }
 
+type Followed = Pick<TailFollower, 'model' | 'stream' | 'cost' | 'rereads'> &
+  Partial<Pick<TailFollower, 'historyGaps'>>;
+
 /** The tail at one moment. It does not change with the model. All its texts are safe for a terminal. */
 export class TailPicture {
   readonly stream: TailStream;
@@ -77,12 +81,13 @@ export class TailPicture {
   readonly isLargeRead: boolean;
   readonly hasPodNames: boolean;
   readonly rereads: number;
+  readonly historyGaps: readonly DatedGap[];
   readonly nowMs: number;
   readonly logLines: ReadonlyMap<string, string>;
   #laidOut: { readonly id: string; readonly layout: TailLayout } | undefined;
 
   constructor(
-    { model, stream, cost, rereads }: Pick<TailFollower, 'model' | 'stream' | 'cost' | 'rereads'>,
+    { model, stream, cost, rereads, historyGaps = [] }: Followed,
     selection: TailSelection,
     nowMs: number,
     logLines: ReadonlyMap<string, string> = new Map(),
@@ -93,13 +98,15 @@ export class TailPicture {
     this.isLargeRead = isLargeRead({ keys: cost.objects, bytes: cost.bytes });
     this.stream = stream;
     this.rereads = rereads;
+    this.historyGaps = historyGaps;
     this.nowMs = nowMs;
     this.views = survey?.views;
     this.gaps = survey?.gaps ?? [];
     this.summary = survey?.summary ?? '';
     this.isLarge = survey?.isLarge ?? false;
     this.hasClock = survey?.hasClock ?? false;
-    const again = rereads === 0 ? '' : ' again after a compaction';
+    const cause = historyGaps.at(-1)?.kind === 'hole' ? ' after a compaction' : '';
+    const again = rereads === 0 ? '' : ` again${cause}`;
     this.cost = `read ${formatCount(cost.objects, 'object')}${again}, ${byteSize(cost.bytes)} in ${duration(cost.ms)}`;
   }
 
@@ -109,7 +116,7 @@ export class TailPicture {
       return stream.kind === 'live' ? span('live', 'ok') : span('▲ cut, reconnecting', 'warning');
     }
     return stream.isAgain
-      ? span('▲ compacted, reading again', 'warning')
+      ? span('▲ outdated, reading again', 'warning')
       : span(`reading, ${formatCount(stream.objects, 'object')} so far`, 'dim');
   }
 
@@ -132,12 +139,22 @@ export class TailPicture {
     return { pinned: [...warnings, ...pinned], lines };
   }
 
+  /** A later compaction does not hide a break. */
+  #describeRecentGap(): readonly string[] {
+    const recent = this.historyGaps.filter(({ atMs }) => this.nowMs - atMs < recentMs);
+    const gap = recent.findLast(({ kind }) => kind === 'broken') ?? recent.at(-1);
+    const outcome = this.stream.kind === 'live' ? ' Pods were reread.' : '';
+    return gap === undefined ? [] : [`${clockTime(gap.atMs)} ${describeHistoryGap(gap)}.${outcome}`];
+  }
+
   #drawWarnings(columns: number): readonly TailLine[] {
     const cut =
       this.stream.kind === 'cut' ? [`${safeText(this.stream.reason)} This view is outdated; retrying.`] : [];
-    return [...cut, ...this.gaps]
-      .flatMap((text) => wrap(`▲ ${text}`, columns).slice(0, 2))
-      .map((text, index) => ({ key: `warning ${index}`, row: [span(text, 'warning')] }));
+    const toLines = (texts: readonly string[], linesMax: number) =>
+      texts.flatMap((text) => wrap(`▲ ${text}`, columns).slice(0, linesMax));
+    return [...toLines(cut, 2), ...toLines(this.#describeRecentGap(), 3), ...toLines(this.gaps, 2)].map(
+      (text, index) => ({ key: `warning ${index}`, row: [span(text, 'warning')] }),
+    );
   }
 
   *#drawViews(room: TailRoom, opened: string | undefined, filter: string): Steps<TailLayout> {

@@ -48,6 +48,8 @@ export interface TailLine {
   readonly workload?: WorkloadView;
   /** The key in etcd of the one object that the line is about. */
   readonly objectKey?: string | undefined;
+  /** For a line about deleted pods: the key that the first of them had. */
+  readonly goneKey?: string | undefined;
 }
 
 export interface TailRoom {
@@ -73,6 +75,7 @@ export interface TailMoment {
 interface Entry {
   readonly key: string;
   readonly objectKey: string | undefined;
+  readonly goneKey?: string | undefined;
   readonly cells: Cells;
   readonly isTrouble: boolean;
   readonly logLine: string | undefined;
@@ -271,6 +274,7 @@ function* createEntry(
     // The cursor stays on a pod whose status changes.
     key: `${view.id} ${only ? identifyPod(only.facts) : id}`,
     objectKey: only?.stage === 'gone' ? undefined : only?.facts.key,
+    goneKey: pods[0]?.stage === 'gone' ? pods[0].facts.key : undefined,
     cells: yield* createCells(view, pods, trouble, nowMs),
     isTrouble: trouble !== undefined,
     logLine: logged && logLines.get(identifyPod(logged.facts)),
@@ -360,7 +364,11 @@ function* pickNews(pods: readonly PodView[], most: number): Steps<readonly PodVi
 /** The beginning of a message in fewer cells says nothing. */
 const noteWidthMin = 20;
 
-function drawEntry(workload: WorkloadView, { key, objectKey, cells, logLine }: Entry, columns: Columns) {
+function drawEntry(
+  workload: WorkloadView,
+  { key, objectKey, goneKey, cells, logLine }: Entry,
+  columns: Columns,
+) {
   const { rows, message } = drawCells(cells, columns);
   const log = logLine === undefined ? [] : [[indent, span('log ', 'dim'), span(logLine)]];
   const toLines = (some: readonly Row[]): readonly TailLine[] =>
@@ -369,6 +377,7 @@ function drawEntry(workload: WorkloadView, { key, objectKey, cells, logLine }: E
       row: cutRow(row, columns.total),
       workload,
       objectKey,
+      goneKey,
     }));
   const last = rows.at(-1) ?? [];
   const hasRoom = message !== '' && columns.total - rowWidth(last) > noteWidthMin;
@@ -378,7 +387,7 @@ function drawEntry(workload: WorkloadView, { key, objectKey, cells, logLine }: E
 
 function drawMessage(
   workload: WorkloadView,
-  { key, objectKey }: Entry,
+  { key, objectKey, goneKey }: Entry,
   message: string,
   columns: number,
   linesMax: number,
@@ -388,6 +397,7 @@ function drawMessage(
     key: `${workload.id} ${key} ${index}`,
     workload,
     objectKey,
+    goneKey,
     row: [indent, span(`${line}${index === linesMax - 1 && lines.length > linesMax ? ' …' : ''}`, 'dim')],
   }));
 }

@@ -1,6 +1,8 @@
 /** Says why a workload lacks pods, and what its trouble holds up. */
 
 import { hourMs } from '../../base/text/quantities.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { onExamined } from '../../messages/typed-command.js';
 import type { PodFacts } from './pod-facts.js';
 import { isOverdue, recentMs, type Trouble } from './pod-trouble.js';
 import type { TailModel } from './tail-model.js';
@@ -33,7 +35,7 @@ export function findWorkloadTrouble(
     ? {
         severity: 'warning',
         cause: 'change not observed by its controller',
-        detail: 'The controller manager may be down; etcdscope kube triage checks it.',
+        detail: `The controller manager may be down; ${renderForCaller(onExamined('kube', 'triage'))} checks it.`,
       }
     : undefined;
 }

@@ -4,6 +4,7 @@ import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bo
 import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { describeTemporary, WriteError } from '../../etcd/files/write-guard.js';
 import { findFreePorts } from '../free-port.js';
 import { makeTemporaryData } from '../temporary-data.js';
 import { LocalCluster, type MemberPorts, placesFile, singleName } from './cluster.js';
@@ -88,6 +89,9 @@ async function startAll(places: readonly MemberPorts[], kept: string | undefined
     return cluster;
   } catch (error) {
     await cluster.close();
-    throw error;
+    // A member reports the system's error only in its log.
+    const isFull = kept === undefined && /ENOSPC|EDQUOT|no space left/iu.test(errorMessage(error));
+    const { subject, advice } = describeTemporary('the data of the local cluster');
+    throw isFull ? new WriteError(subject, 'the disk is full', advice) : error;
   }
 }

@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { prefixEnd, toBytes } from '../../base/bytes/byte-string.js';
+import { allKeys, prefixEnd, toBytes } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { demoMark } from './objects/configuration.js';
 import { type DemoEntry, deriveUid } from './objects/entry.js';
@@ -27,9 +27,8 @@ export interface Demo {
 
 /** Returns whether the demo can be written without harm: nothing is there, or the demo of an earlier time. */
 export async function hasRoomForDemo(client: EtcdClient): Promise<boolean> {
-  const everything = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
   const [any, mark] = await Promise.all([
-    client.kv.range({ ...everything, limit: 1, keysOnly: true }),
+    client.kv.range({ ...allKeys, limit: 1, keysOnly: true }),
     client.kv.range({ key: Buffer.from(demoMark.key) }),
   ]);
   const text = Buffer.from(mark.kvs[0]?.value ?? []).toString();

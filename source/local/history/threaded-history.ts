@@ -53,7 +53,7 @@ export class ThreadedHistory implements OpenedHistory {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#endThread();
+    this.endThread();
   }
 
   async #call<Value>(call: HistoryCall, options: ReadOptions = {}): Promise<Value> {
@@ -73,12 +73,13 @@ export class ThreadedHistory implements OpenedHistory {
     } finally {
       if (thread.isIdle && !thread.hasEnded) {
         clearTimeout(this.#idle);
-        this.#idle = setTimeout(() => this.#endThread(), idleMs).unref();
+        this.#idle = setTimeout(() => this.endThread(), idleMs).unref();
       }
     }
   }
 
-  #endThread(): void {
+  /** Rejects the running calls. The next call looks for the WAL again. */
+  endThread(): void {
     clearTimeout(this.#idle);
     this.#thread?.end(createClosedError());
   }

@@ -1,5 +1,7 @@
 import type { Salvage } from '../../../node-core/offline/open/salvage.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { message } from '../../messages/message.js';
+import { withoutCluster } from '../../messages/typed-command.js';
 import type { Finding } from '../../triage/finding.js';
 import { listGroups, nameGroup, stateNames } from './groups.js';
 import { describeSalvage, showKey, summarizeSalvage, uncertainStates } from './text.js';
@@ -33,7 +35,7 @@ export function judgeSalvage(salvage: Salvage): readonly Finding<'salvage'>[] {
     title: `salvaged from damaged data: ${summarizeSalvage(salvage)}`,
     why: [...damage, ...doubts].join(' '),
     evidence: sources.join(' '),
-    next: 'the files were not changed. etcdscope open FILE | less names all keys that are not proven',
+    next: message`the files were not changed. ${withoutCluster('open', 'FILE')} | less names all keys that are not proven`,
   };
   const states = uncertainStates.filter((state) => salvage.counts[state] > 0);
   return [whole, ...states.map((state) => judgeState(salvage, state))];

@@ -1,11 +1,12 @@
 /** A salvage in words. All text is safe for a terminal. */
 
 import type { KeyState, Salvage, SalvageSource } from '../../../node-core/offline/open/salvage.js';
-import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import { capitalize, dropPeriod } from '../../base/text/sentence.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { withoutCluster } from '../../messages/typed-command.js';
 import {
   findLogWithoutBase,
   isExact,
@@ -59,8 +60,7 @@ export function describeLimits({ counts, isComplete, isRenumbered, lastEntry }: 
  * @param flags the flags that `open` needs for the same salvage
  */
 export function warnOfSalvage(salvage: Salvage, path: string, flags: readonly string[]): readonly string[] {
-  const words = [path, ...flags].map(shellWord).join(' ');
-  const details = safeText(`  etcdscope open ${words} | less names the damage and the keys`);
+  const details = `  ${renderForCaller(withoutCluster('open', path, ...flags))} | less names the damage and the keys`;
   const advice =
     findLogWithoutBase(salvage) === undefined
       ? ''

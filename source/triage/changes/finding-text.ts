@@ -3,7 +3,9 @@
 import { posix } from 'node:path';
 import { formatAge } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { hostCommand, repairCommand, type TypedCommand } from '../../etcd/distributions/typed-command.js';
+import type { Text } from '../../messages/message.js';
+import { joinTexts, listParts, message } from '../../messages/message.js';
+import { hostCommand, onThisHost, repairCommand, type TypedCommand } from '../../messages/typed-command.js';
 import { findDownMember } from '../etcd/down-member.js';
 import { findServingOnHost } from '../etcd/host.js';
 import { locateLines } from '../facts.js';
@@ -200,7 +202,7 @@ function describeRevert({ changedAtMs, lines }: ManifestChange): string {
 function putCorrectionFirst(
   finding: Finding,
   { correction, data }: ManifestChange,
-  second: string,
+  second: Text,
   commands: readonly TypedCommand[],
 ): Finding | undefined {
   // A corrected line would start etcd on other data, which needs a choice.
@@ -211,15 +213,16 @@ function putCorrectionFirst(
 
 /** Offers no revert. The finding's own steps follow a correction. */
 function keepSteps(finding: Finding, change: ManifestChange, { part }: Context): Finding {
-  const second = `if that does not help, ${joinSteps(finding.next)}`;
+  const second = message`if that does not help, ${joinSteps(finding.next)}`;
   return (
     (change.part === part && putCorrectionFirst(finding, change, second, finding.commands ?? [])) || finding
   );
 }
 
-const revertCommand = 'etcdscope repair --revert';
+const revertCommand = onThisHost('repair', '--revert');
 
-export const offersRevert = ({ next }: Finding): boolean => joinSteps(next).includes(revertCommand);
+export const offersRevert = ({ next }: Finding): boolean =>
+  listSteps(next).flatMap(listParts).includes(revertCommand);
 
 function offerRevert(finding: Finding, change: ManifestChange, context: Context, detail?: string): Finding {
   const correlated = correlate(finding, change, context, detail);
@@ -227,8 +230,8 @@ function offerRevert(finding: Finding, change: ManifestChange, context: Context,
   if (verdict === 'upgraded' || verdict === 'outranked') {
     return verdict === 'upgraded' ? keepSteps(correlated, change, context) : correlated;
   }
-  const note = `if the change is the cause, put it back with: ${revertCommand}`;
-  const second = `or, if the edit was a mistake, take it out with: ${revertCommand}`;
+  const note = message`if the change is the cause, put it back with: ${revertCommand}`;
+  const second = message`or, if the edit was a mistake, take it out with: ${revertCommand}`;
   return (
     (change.part === context.part ? putCorrectionFirst(correlated, change, second, []) : undefined) ?? {
       ...correlated,
@@ -258,7 +261,8 @@ function explainByFile(finding: Finding, change: FileChange, context: Context): 
   }
   return {
     ...correlate(finding, change, context, detail),
-    ...(advice && joinAdvice(finding, `if that does not help, ${listSteps(advice.next).join(', and ')}`)),
+    ...(advice &&
+      joinAdvice(finding, message`if that does not help, ${joinTexts(listSteps(advice.next), ', and ')}`)),
   };
 }
 

@@ -3,7 +3,6 @@
 import { minuteMs } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { restartKubeletCommand } from '../../etcd/distributions/steps/pods.js';
-import { hostCommand } from '../../etcd/distributions/typed-command.js';
 import { readFileTimes } from '../../host/file-times.js';
 import { type HostFiles, listNames, readText } from '../../host/host-files.js';
 import { instanceFile } from '../../host/kubelet/kubeadm-paths.js';
@@ -17,6 +16,8 @@ import { restoreText } from '../../host/yaml/restore-text.js';
 import { loadYamlFile } from '../../host/yaml/yaml-file.js';
 import { findYamlValue, itemsOf, textOf, type YamlMap, type YamlValue } from '../../host/yaml/yaml-value.js';
 import { findLineEdits } from '../../keyspace/history/line-edits.js';
+import { message } from '../../messages/message.js';
+import { hostCommand } from '../../messages/typed-command.js';
 import { type Advice, buildStep, joinAdvice } from '../finding.js';
 import { type Comparison, isShortlyBefore, kubeletConfigKey, nodeKey } from './context.js';
 import { listDiffLines, listSedArguments } from './diff-lines.js';
@@ -259,7 +260,7 @@ export async function findMissingSandbox(
         ? adviseEdit(path, text, restored, 'containerd')
         : joinAdvice(
             buildStep(
-              `import ${image} with "ctr -n k8s.io images import", or name a pause image of this host as the sandbox image in ${safeText(path)}`,
+              message`import ${image} with "${hostCommand('ctr', '-n', 'k8s.io', 'images', 'import')}", or name a pause image of this host as the sandbox image in ${safeText(path)}`,
               hostCommand('ctr', '-n', 'k8s.io', 'images', 'list', '-q'),
             ),
             'restart containerd',

@@ -1,12 +1,9 @@
 /** Finds a process that fails because it still uses files that have been replaced, such as renewed certificates. */
 
 import { readFileTimes } from '../../host/file-times.js';
-import { findProcessStart } from '../../host/process-start.js';
+import { findProcessStart, startSlackMs } from '../../host/process-start.js';
 import type { Comparison } from './context.js';
 import type { Part, UnloadedFile } from './evidence.js';
-
-/** The start of a process is known to a second or two. */
-const slackMs = 3_000;
 
 /**
  * Undefined unless the new files are known to be valid, because a restart with invalid files would make the outage
@@ -29,7 +26,7 @@ export async function findUnloadedFile(
   ].flat();
   for (const path of startedAtMs === undefined ? [] : paths) {
     const changedAtMs = (await readFileTimes(host, path))?.editedAtMs ?? 0;
-    if (startedAtMs !== undefined && changedAtMs > startedAtMs + slackMs) {
+    if (startedAtMs !== undefined && changedAtMs > startedAtMs + startSlackMs) {
       return { kind: 'unloaded', part, path, changedAtMs, startedAtMs, lines: [] };
     }
   }

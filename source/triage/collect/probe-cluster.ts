@@ -1,3 +1,4 @@
+import { findDownMember } from '../etcd/down-member.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import { listSplitCandidates } from '../etcd/split-brain.js';
 import { collectEvidence } from './evidence.js';
@@ -31,9 +32,13 @@ export async function probeCluster(
   // The first probe always needs this host's files, so it reads them while it waits for the cluster.
   const report = previous === undefined ? readHost?.() : undefined;
   report?.catch(() => undefined);
-  const probed = await collectEvidence(client, previous, () => ports.nowMs(), ports.signal, isFresh);
+  const collect = () => collectEvidence(client, previous, () => ports.nowMs(), ports.signal, isFresh);
+  const probed = await collect();
   const kept = isFresh ? undefined : previous;
-  const withHost = await addHostReport(probed, kept, report === undefined ? readHost : () => report);
+  const first = await addHostReport(probed, kept, report === undefined ? readHost : () => report);
+  // A member that was just stopping may have applied more after the others were asked.
+  const mayBeAhead = first.host !== kept?.host && findDownMember(first)?.data === 'ahead';
+  const withHost = mayBeAhead ? await addHostReport(await collect(), first, readHost) : first;
   const task = { isThorough: start === 'thorough', signal, onProgress };
   const examined = start === undefined ? withHost : await addStartEvidence(withHost, kept, readHost, task);
   const isSearched =

@@ -1,8 +1,7 @@
 import { collectGaps, describeGaps } from '../../host/probe-budget.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import { findHostEtcd } from '../etcd/host.js';
-import { findRespondingMembers } from '../etcd/responding-members.js';
-import { listSplitCandidates } from '../etcd/split-brain.js';
+import { isClusterResponding, listSplitCandidates } from '../etcd/split-brain.js';
 import { type ReadHost, settleHost } from './host-report.js';
 
 const ageMaxMs = 60_000;
@@ -15,9 +14,8 @@ export async function addSplitEvidence(
   signal: AbortSignal,
 ): Promise<ClusterEvidence> {
   const hasCandidates = findHostEtcd(evidence) !== undefined || listSplitCandidates(evidence).length > 0;
-  const isUp = evidence.membership.known && findRespondingMembers(evidence).length > 0;
   // The search reads the data of this host's member.
-  if (read === undefined || !hasCandidates || !isUp || evidence.host?.hungDisk !== undefined) {
+  if (read === undefined || !hasCandidates || evidence.host?.hungDisk !== undefined) {
     return evidence;
   }
   const { probedAtMs } = evidence;
@@ -49,4 +47,5 @@ export async function addSplitEvidence(
 
 const fingerprint = (evidence: ClusterEvidence): string =>
   [...evidence.members, ...listSplitCandidates(evidence)].map(({ id }) => id).join() +
-  evidence.quorumRead.known;
+  evidence.quorumRead.known +
+  isClusterResponding(evidence);

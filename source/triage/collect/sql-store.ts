@@ -1,6 +1,6 @@
 /** Probes a store without Raft, such as kine. */
 
-import { endOfKeys, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
+import { allKeys } from '../../base/bytes/byte-string.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
 import { findLeaseClock, readLeaseTick } from '../../keyspace/history/moment-clocks.js';
@@ -100,7 +100,7 @@ async function readHistory(context: ProbeContext, newest: number): Promise<KeptH
 
 /** Lists one key. kine then visits the row of each key to count them, and so meets damaged pages. A large store may time out. */
 async function visitAllKeys(context: ProbeContext): Promise<void> {
-  const request = { key: rangeStart(''), rangeEnd: rangeEnd(endOfKeys), keysOnly: true, limit: 1 };
+  const request = { ...allKeys, keysOnly: true, limit: 1 };
   await context.client.kv
     .range(request, callOptions(context))
     .catch((error: unknown) =>

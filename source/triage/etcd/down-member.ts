@@ -1,15 +1,16 @@
 /** Works out the state of this host's member while it does not serve, and whether it may be started. */
 
-import { findRescuedRevision } from '../../../node-core/formats/membership/rescued-cluster.js';
 import { formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import { listStartCommands, listStopCommands } from '../../etcd/distributions/printed-steps.js';
-import { repairCommand, type TypedCommand } from '../../etcd/distributions/typed-command.js';
+import { isAhead } from '../../etcd/identity/choose-side.js';
 import type { ManifestProof } from '../../host/last-run/last-run.js';
+import { repairCommand, type TypedCommand } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence, ProbeFailure } from './evidence.js';
 import { findHostEtcd, findMemberOnHost } from './host.js';
 import { mayAdviseMove } from './manifest-doubt.js';
+import { hasNoWrites } from './own-data.js';
 import type { BrokenPath } from './path-evidence.js';
 import { findFailure, findValue } from './probe-result.js';
 import { findVoters, mayBeHealthy, newestRevision } from './responding-members.js';
@@ -120,17 +121,15 @@ function classifyData(evidence: ClusterEvidence, member: MemberEvidence | undefi
     return 'unlisted';
   }
   // A member that runs may have applied more since the others were asked.
-  const isAhead =
+  const hasLaterWrites =
     evidence.quorumRead.known &&
     host.isListening === false &&
-    (stored.revision ?? 0) > newestRevision(evidence);
-  return isAhead ? 'ahead' : 'intact';
+    isAhead(stored.revision, newestRevision(evidence));
+  return hasLaterWrites ? 'ahead' : 'intact';
 }
 
-export function describeData(
-  { host, clusterId = 0n }: ClusterEvidence,
-  down: Pick<DownMember, 'etcd' | 'data'>,
-): string {
+export function describeData(evidence: ClusterEvidence, down: Pick<DownMember, 'etcd' | 'data'>): string {
+  const { host, clusterId = 0n } = evidence;
   const directory = safeText(down.etcd.dataDirectory ?? '');
   const stored = findValue(host?.stored);
   switch (down.data) {
@@ -143,7 +142,7 @@ export function describeData(
     case 'empty':
       return `${directory} on this host is empty or missing`;
     case 'other-cluster':
-      return `${directory} on this host belongs to cluster ${hexId(stored?.clusterId ?? 0n)}, and cluster ${hexId(clusterId)} responds`;
+      return `${directory} on this host ${hasNoWrites(evidence) ? 'has no keys. It ' : ''}belongs to cluster ${hexId(stored?.clusterId ?? 0n)}, and cluster ${hexId(clusterId)} responds`;
     case 'unlisted':
       return `${directory} on this host belongs to ${stored?.memberId === undefined ? 'a member' : `member ${hexId(stored.memberId)}`}, which the cluster does not list`;
   }
@@ -169,22 +168,4 @@ export function listSafeStartCommands({
   return mayAdviseMove(manifestProof)
     ? listStartCommands(etcd, isRunning ? 'running' : 'down')
     : [repairCommand];
-}
-
-/**
- * Says why the cluster that responds may be the wrong cluster, in sentences. Undefined if this host's data belongs to
- * that cluster, or if a later rescue has replaced this host's data.
- */
-export function describeWrongClusterRisk({ host, clusterId }: ClusterEvidence): string | undefined {
-  const stored = findValue(host?.stored);
-  if (stored?.clusterId === undefined || stored.clusterId === clusterId) {
-    return undefined;
-  }
-  const [own, theirs] = [findRescuedRevision(stored.clusterId), findRescuedRevision(clusterId)];
-  if (own !== undefined && own > (theirs ?? 0)) {
-    return `This host’s member was rescued at revision ${formatNumber(own)}, and that cluster lacks the writes that were made here since the rescue. To keep them, save a snapshot of that cluster, stop it, start the member of this host, and rejoin the others.`;
-  }
-  return theirs === undefined
-    ? 'If nobody has restored that cluster on purpose, it was bootstrapped by accident: stop it, and start the member of this host.'
-    : undefined;
 }

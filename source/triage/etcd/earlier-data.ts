@@ -1,19 +1,32 @@
 /** Finds the newest data of a cluster that another cluster has replaced. */
 
+import { chooseSide } from '../../etcd/identity/choose-side.js';
 import type { ClusterEvidence, OlderData, SeenCluster } from './evidence.js';
-import { newestRevision } from './responding-members.js';
+import { isFromSnapshot, newestRevision } from './responding-members.js';
 import type { UploadedBackup } from './store-evidence.js';
 
 /** A cluster that has run without its earlier data for a week was rebuilt on purpose. */
 export const ageOfDataMaxMs = 7 * 86_400_000;
 
 /** The directory with the highest revision may be from an incident long ago, because a restore can lower the revision. */
-const findLastDirectory = ({ olderData, revision, seenAtMs }: SeenCluster): OlderData | undefined =>
-  olderData.find((data) => data.revision >= revision && data.writtenAtMs >= seenAtMs) ??
+export const findLastDirectory = ({
+  lastCopy,
+  olderData,
+  revision,
+  seenAtMs,
+}: SeenCluster): OlderData | undefined =>
+  lastCopy ??
+  olderData.find((data) =>
+    ['own', 'either'].includes(chooseSide(data, { revision, writtenAtMs: seenAtMs }).keep),
+  ) ??
   olderData
     .filter(({ writtenAtMs }) => writtenAtMs < seenAtMs)
     .toSorted((a, b) => b.writtenAtMs - a.writtenAtMs)[0] ??
   olderData[0];
+
+/** True if somebody has restored the present cluster, so that another restore would give up its writes since then. */
+export const isRestored = (evidence: ClusterEvidence, { restoredData }: SeenCluster): boolean =>
+  restoredData !== undefined || isFromSnapshot(evidence);
 
 export type EarlierCheck = (backup: {
   readonly savedAtMs: number;
@@ -27,7 +40,10 @@ export type EarlierCheck = (backup: {
  */
 export function createEarlierCheck(evidence: ClusterEvidence, seen: SeenCluster): EarlierCheck {
   const last = findLastDirectory(seen);
-  const aliveAtMs = Math.max(seen.seenAtMs, last && last.revision >= seen.revision ? last.writtenAtMs : 0);
+  const aliveAtMs = Math.max(
+    seen.seenAtMs,
+    last && (last === seen.lastCopy || last.revision >= seen.revision) ? last.writtenAtMs : 0,
+  );
   return ({ savedAtMs, revision = 0, clusterId }) =>
     savedAtMs <= aliveAtMs ||
     (savedAtMs < evidence.probedAtMs && revision >= seen.revision && revision > newestRevision(evidence)) ||

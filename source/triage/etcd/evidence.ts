@@ -7,6 +7,7 @@ import type { LoadSample } from '../../etcd/metrics/load-history.js';
 import type { MemberMetrics } from '../../etcd/metrics/member-metrics.js';
 import type { ClockEvidence } from '../../host/clock/judge-clock.js';
 import type { Validity } from '../../host/credentials/validity.js';
+import type { OldWal } from '../../host/member-data/old-wal.js';
 import type { StoredCluster } from '../../host/member-data/stored-cluster.js';
 import type { PlannedMount } from '../../host/mount-tables.js';
 import type { LeaseCount } from '../../keyspace/leases/pile.js';
@@ -100,7 +101,9 @@ export interface ClusterEvidence {
   readonly seenBefore?: SeenCluster | undefined;
   /** The directories on this host that are known to get backups of the cluster. */
   readonly backups?: readonly BackupDirectory[] | undefined;
-  /** The same directories while no member responds, for a distribution's procedure. No rule judges them. */
+  /** The result of reading the damaged files of this host's member. Only `recover` takes the time for it. */
+  readonly salvageTrial?: SalvageTrial | undefined;
+  /** The known directories and the last snapshot, for a recovery guide. No rule judges them. */
   readonly backupsToRestore?: readonly BackupDirectory[] | undefined;
   /** The file of this user's last `snapshot save FILE`. Read only if no directory is known. */
   readonly lastSnapshot?: { readonly path: string; readonly savedAtMs: number } | undefined;
@@ -146,6 +149,10 @@ export interface SeenCluster {
    * newest first.
    */
   readonly olderData: readonly OlderData[];
+  /** The last directory into which its data was restored, and which was then replaced too. */
+  readonly lastCopy?: OlderData | undefined;
+  /** The directory whose keys a restore has copied into the present cluster. */
+  readonly restoredData?: OlderData | undefined;
   /** The peer URLs of its members that the present cluster does not list, without the scheme. Hostile text. */
   readonly absentPeers?: readonly string[];
 }
@@ -168,8 +175,21 @@ export interface BackupDirectory {
   readonly usualGapMs: number | undefined;
   /** The path of a file that is dated in the future. It does not count as the newest. */
   readonly futureDated?: string;
+  /** A damaged backup that is newer than `newest`. `reason` is a clause. */
+  readonly damaged?: { readonly path: string; readonly reason: string };
   /** The reason why the directory cannot be read, as a sentence. */
   readonly problem: string | undefined;
+}
+
+export interface SalvageTrial {
+  /** `complete`: no write is missing. */
+  readonly outcome: 'complete' | 'partial' | 'failed';
+  /** The counts of the keys, or the reason of the failure. Safe text, without a final period. */
+  readonly summary: string;
+  /** The wall time of the last write to the files. */
+  readonly writtenAtMs?: number | undefined;
+  /** The backup that had to be named for this outcome. */
+  readonly base?: string | undefined;
 }
 
 /** A data directory on this host from before the cluster was re-initialized or rolled back. */
@@ -210,10 +230,12 @@ export interface HostEvidence {
   /** Data directories next to the member's that somebody may be about to use. Searched when `stored` is read. */
   readonly newerData?: ProbeResult<readonly NewerData[]> | undefined;
   /**
-   * The volumes for the member's database and WAL that fstab or a mount unit names, but that are not mounted. Hostile
-   * text.
+   * The volumes for the member's database and WAL that fstab, a mount unit or a container runtime names, but that are
+   * not mounted. Hostile text.
    */
   readonly absentMounts?: ProbeResult<readonly PlannedMount[]> | undefined;
+  /** Set if the member has two WALs, and the WAL in its wal-dir does not belong to the last restore. Hostile text. */
+  readonly oldWal?: OldWal | undefined;
   /** True when the member's client port accepts connections. Checked when `stored` is read. */
   readonly isListening?: boolean | undefined;
   /**
@@ -499,6 +521,14 @@ export interface ClusterHistory {
   readonly samples: readonly Sample[];
   /** The sizes of the database files, about once a minute for the last hours. */
   readonly sizes: readonly SizeSample[];
+  readonly lastBreak?: HistoryBreak;
+}
+
+/** A reconnection after which writes that the client had seen were gone. */
+export interface HistoryBreak {
+  readonly atMs: number;
+  readonly seenRevision: number;
+  readonly revision: number;
 }
 
 export interface SizeSample {

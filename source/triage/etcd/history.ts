@@ -51,6 +51,7 @@ export function extendHistory(before: PreviousProbe | undefined, probe: MembersP
     reconnections: [...reconnections, ...findReconnections(members, probe)].slice(-changesMax),
     samples: [...samples, ...sampleOf(probe, statuses)].slice(-samplesMax),
     sizes: [...sizes, ...sizesOf(sizes.at(-1), probe, statuses)].slice(-sizesMax),
+    ...(history?.lastBreak && { lastBreak: history.lastBreak }),
   };
 }
 

@@ -10,7 +10,10 @@ import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import { distributionOf, supervisorOf } from '../../etcd/distributions/registry.js';
 import type { Supervisor } from '../../etcd/distributions/supervisors/supervisor.js';
 import { findUrlHost, isLoopbackUrl, isWildcard } from '../../host/network/address-syntax.js';
+import type { Text } from '../../messages/message.js';
+import { isCommand, joinTexts, listParts, mapProse, message, setting } from '../../messages/message.js';
 import type { ClusterEvidence, MemberEvidence, QuotaEvidence } from './evidence.js';
+import type { PeerPaths } from './path-evidence.js';
 import { findValue } from './probe-result.js';
 
 /**
@@ -88,30 +91,39 @@ export function parseInitialCluster({ settings }: HostEtcd): ReadonlyMap<string,
 
 /** True if a distribution manages this cluster's members. `rescue`, `rejoin` and `repair` then refuse. */
 export const isManagedCluster = (evidence: ClusterEvidence): boolean =>
-  distributionOf(findHostEtcd(evidence)?.installation).isManaged === true;
+  distributionOf(findHostEtcd(evidence)?.installation).isManaged;
+
+/** Returns the probed paths from this host to the other members, whether its own member serves or not. */
+export const findPeerPaths = ({ start, hostChecks }: ClusterEvidence): PeerPaths | undefined =>
+  start?.paths ?? hostChecks?.paths;
 
 /** Commands to type on the hosts of this cluster's members. Safe text. */
 export function commandsOf(
   evidence: ClusterEvidence,
 ): Supervisor['commands'] & Pick<Distribution, 'renewal' | 'quota'> {
   const etcd = findHostEtcd(evidence);
-  const { status, log, restart } = supervisorOf(etcd).commands;
+  const { commands, log: source } = supervisorOf(etcd);
   const { renewal, quota } = distributionOf(etcd?.installation);
   const { file, exceptions } = etcd?.settingPlace ?? {};
   const hasQuotaInFile = file !== undefined && !exceptions?.includes('quota-backend-bytes');
   return {
-    status: safeText(status),
-    log: safeText(log),
-    restart: safeText(restart),
+    ...commands,
+    log: joinTexts(
+      listParts(commands.log).map((part) =>
+        isCommand(part) ? { ...part, log: { name: 'etcd', source } } : part,
+      ),
+    ),
     renewal,
-    quota: safeText(hasQuotaInFile ? `--quota-backend-bytes in ${file}` : quota),
+    quota: mapProse(hasQuotaInFile ? message`${setting('quota-backend-bytes')} in ${file}` : quota, (prose) =>
+      safeText(prose),
+    ),
   };
 }
 
 /** Advises how to check the service and read the log on the host of a member that does not serve. */
-export function describeFirstChecks(evidence: ClusterEvidence): string {
+export function describeFirstChecks(evidence: ClusterEvidence): Text {
   const { status, log } = commandsOf(evidence);
-  return `check etcd: ${status}; read its log: ${log}`;
+  return message`check etcd: ${status}; read its log: ${log}`;
 }
 
 /**

@@ -2,8 +2,7 @@ import { type Chain, findFaults, judgeLink } from '../chain/chain.js';
 import { explainsOtherData } from '../chain/consequences.js';
 import { rankLink } from '../chain/links.js';
 import { adviseClockFirst, findClockProblem } from '../clock.js';
-import { type CodeOf, type Finding, isAbout, runRule } from '../finding.js';
-import { adaptAdvice } from '../setting-advice.js';
+import { type CodeOf, type Finding, isAbout, placeAdvice, runRule } from '../finding.js';
 import { exitCodes, sortWorstFirst, type TriageExitCode, worstSeverity } from '../severity.js';
 import type { ClusterEvidence } from './evidence.js';
 import { findHostEtcd, findServingOnHost } from './host.js';
@@ -109,7 +108,7 @@ export function judgeCluster(evidence: ClusterEvidence): readonly Finding<EtcdRu
   const findings = found.toSorted((a, b) => rankFinding(a, found) - rankFinding(b, found));
   return putMountFirst(
     sortWorstFirst(explainSymptoms(ofRaft, hasResponse ? findings : findings.map(shortenUnknown))),
-  ).map((finding) => adaptAdvice(addSuspects(finding, evidence), findHostEtcd(evidence)));
+  ).map((finding) => placeAdvice(addSuspects(finding, evidence), findHostEtcd(evidence)?.settingPlace));
 }
 
 /** While this host's member serves and has a leader, no fault of this host explains a problem of other members. */

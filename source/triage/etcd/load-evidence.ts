@@ -1,7 +1,7 @@
-import type { TypedCommand } from '../../etcd/distributions/typed-command.js';
 import type { MemberMetrics } from '../../etcd/metrics/member-metrics.js';
 import type { Competitor } from '../../host/load/competitors.js';
 import type { Resource, ResourceUse } from '../../host/load/resources.js';
+import type { TypedCommand } from '../../messages/typed-command.js';
 
 /** A measurement, or the reason why it is missing. */
 type Measured<T> =

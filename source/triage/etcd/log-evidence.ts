@@ -22,6 +22,8 @@ export interface LogEvidence {
   /** Names the cgroup drivers of the kubelet and of containerd if they differ. Only read after a short run was stopped. */
   readonly cgroupConflict?: string | undefined;
   readonly controlLosses?: readonly LoggedLoss[];
+  /** True if etcd-manager has missed its control files during an earlier run. */
+  readonly hasLoggedWipe?: boolean;
   readonly refusals?: readonly LoggedRefusal[];
   readonly clockDrifts?: readonly ClockDrift[];
 }

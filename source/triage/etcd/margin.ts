@@ -1,5 +1,13 @@
-import type { ClusterEvidence } from './evidence.js';
-import { findCutOffVoters, findVoters, isRunning, mayBeHealthy, quorumSize } from './responding-members.js';
+import type { ClusterEvidence, MemberEvidence } from './evidence.js';
+import { findMeasuredMembers, findMembersInContact } from './measured-members.js';
+import {
+  findCutOffVoters,
+  findVoters,
+  isOutOfReach,
+  isRunning,
+  mayBeHealthy,
+  quorumSize,
+} from './responding-members.js';
 
 export interface Margin {
   readonly voters: number;
@@ -21,3 +29,21 @@ export function measureMargin(evidence: ClusterEvidence): Margin {
   ).length;
   return { voters: all.length, responding, needed, spare: responding - needed, unprobed };
 }
+
+/**
+ * True for a member that does not respond here, but runs: others hear from it. Also true when the cluster has
+ * a quorum that the responding members cannot form: some silent members must then be running, and the metrics
+ * may say which.
+ */
+export function mayRun(evidence: ClusterEvidence, { id }: MemberEvidence): boolean {
+  const peers = findMeasuredMembers(evidence).flatMap(({ metrics }) => metrics.readings.at(-1)?.peers ?? []);
+  const mayBeConnected = peers.length === 0 || peers.some((peer) => peer.id === id && peer.isConnected);
+  return (
+    findMembersInContact(evidence, id).length > 0 ||
+    (mayBeConnected && evidence.quorumRead.known && measureMargin(evidence).spare < 0)
+  );
+}
+
+/** Counts the voters behind a tunnel of which not even the peer connection is known. */
+export const countUnseenVoters = (evidence: ClusterEvidence): number =>
+  findVoters(evidence).filter((member) => isOutOfReach(member) && !isRunning(member)).length;

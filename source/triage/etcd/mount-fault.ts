@@ -8,7 +8,7 @@ import { findServingOnHost } from './host.js';
 import { findValue } from './probe-result.js';
 import { findReplacement } from './rules/same-cluster.js';
 import type { Correction } from './start/cause.js';
-import { createMountCause } from './start/mount-cause.js';
+import { createMountCause, isOfContainer } from './start/mount-cause.js';
 
 /**
  * Undefined if nothing suggests that the member has the wrong data, because the entry in fstab may then be obsolete.
@@ -19,7 +19,7 @@ export function findMountFault(evidence: ClusterEvidence): Correction | undefine
     const cause = findDownMember(evidence)?.causes.find(({ id }) => id === 'unmounted-directory');
     return cause && 'next' in cause ? cause : undefined;
   }
-  const sign = absent.length > 0 ? describeOtherData(evidence) : undefined;
+  const sign = absent.every(isOfContainer) ? undefined : describeOtherData(evidence);
   return sign === undefined ? undefined : createMountCause(absent, sign);
 }
 

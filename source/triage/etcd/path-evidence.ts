@@ -72,6 +72,8 @@ export interface PeerPaths {
   readonly broken: readonly BrokenPath[];
   /** The other members that have responded at a peer URL as members of this cluster. Hostile text. */
   readonly proven: readonly string[];
+  /** The members whose peer ports accept no connection from this host. Hostile text. */
+  readonly closed?: readonly string[];
   readonly calls?: OwnCalls | undefined;
   readonly unreached?: readonly UnreachedMember[];
 }

@@ -205,3 +205,10 @@ export const isSilent = (evidence: ClusterEvidence): boolean =>
 /** The newest revision that a member reports; 0 when none responds. */
 export const newestRevision = (evidence: ClusterEvidence): number =>
   Math.max(0, ...listStatuses(evidence).map(({ revision }) => revision));
+
+/**
+ * True if the cluster has provably begun with data, as after a restore: a Raft entry raises the revision by at most one.
+ * Entries that write no key can hide that later.
+ */
+export const isFromSnapshot = (evidence: ClusterEvidence): boolean =>
+  listStatuses(evidence).some(({ revision, raftIndex }) => raftIndex > 0 && revision > raftIndex + 1);

@@ -4,7 +4,7 @@ import { formatList } from '../../base/text/format-list.js';
 import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
-import { etcdscopeCommand, type TypedCommand } from '../../etcd/distributions/typed-command.js';
+import { onExamined, type TypedCommand } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { findRespondingMembers, findVoters, quorumSize } from './responding-members.js';
 import type { ClusterSide, Fork, KeySummary, Rival, SideWrites } from './split-evidence.js';
@@ -19,6 +19,16 @@ export function findSplitBrain({ split }: ClusterEvidence): SplitBrain | undefin
   const rivals = split?.rivals.filter(({ hasQuorum, wiped }) => hasQuorum && wiped === undefined) ?? [];
   return split?.own?.hasQuorum === true && rivals.length > 0 ? { own: split.own, rivals } : undefined;
 }
+
+export const isClusterResponding = (evidence: ClusterEvidence): boolean =>
+  evidence.membership.known && findRespondingMembers(evidence).length > 0;
+
+/** Finds a quorum that this host's data does not belong to, and that was seen only at its peer ports. */
+export const findRivalOfData = ({ split }: ClusterEvidence): Rival | undefined =>
+  split?.own === undefined ? split?.rivals[0] : undefined;
+
+export const describeRunning = (side: ClusterSide): string =>
+  `${nameSide(side)} ${side.running.length === 1 ? 'runs' : 'run'}`;
 
 /** Finds the cluster that still has the data, if the probed cluster has started without it. */
 export function findSurvivingSide({ split }: ClusterEvidence): Rival | undefined {
@@ -140,7 +150,7 @@ export const nameSnapshot = ({ running, revision }: ClusterSide): string =>
 export const saveSideCommand = (side: ClusterSide): TypedCommand | undefined =>
   side.endpoint === undefined
     ? undefined
-    : { ...etcdscopeCommand('snapshot', 'save', nameSnapshot(side)), endpoints: [side.endpoint] };
+    : { ...onExamined('snapshot', 'save', nameSnapshot(side)), endpoints: [side.endpoint] };
 
 /** Returns the evidence without names of keys, which a support report must not have. */
 export function omitKeyNames(evidence: ClusterEvidence): ClusterEvidence {

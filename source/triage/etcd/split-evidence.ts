@@ -1,8 +1,10 @@
 /** Other clusters that present or former members of this cluster run. Names, URLs and keys are hostile text. */
 export interface SplitEvidence {
-  /** Undefined when no other cluster was found. */
+  /** Undefined when no other cluster was found, and when the rivals were compared with this host's data directory. */
   readonly own?: ClusterSide;
   readonly rivals: readonly Rival[];
+  /** The running cluster whose backup this host has restored. It is no rival if the operator wanted a clone. */
+  readonly backupOrigin?: ClusterSide | undefined;
   /** Names a probe that did not finish, so that there may be more clusters than `rivals`. Safe text. */
   readonly unfinished?: string;
 }

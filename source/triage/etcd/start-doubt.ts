@@ -10,7 +10,7 @@ import type { DownMember } from './down-member.js';
 import type { ClusterEvidence, NewerData, OlderData } from './evidence.js';
 import { findFailure, findValue } from './probe-result.js';
 import { isMisdirected } from './start/cause.js';
-import { describeAbsentMounts, describeObsoleteMounts } from './start/mount-cause.js';
+import { describeAbsentMounts, describeObsoleteMounts, isOfContainer } from './start/mount-cause.js';
 
 export const describeDirectory = ({ path, revision, writtenAtMs }: OlderData, nowMs: number): string =>
   `${safeText(path)} (revision ${formatNumber(revision)}, last write ${formatAge(nowMs - writtenAtMs)} ago)`;
@@ -28,7 +28,9 @@ export function explainNewerData(newer: readonly NewerData[], nowMs: number): st
 }
 
 export const explainMountDoubt = (absent: readonly PlannedMount[]): string =>
-  `${describeAbsentMounts(absent)}, so the member’s real data may be on that volume: mount it before etcd starts. ${describeObsoleteMounts(absent)}`;
+  absent.every(isOfContainer)
+    ? `${describeAbsentMounts(absent)}, so etcd does not start on the files that are there now`
+    : `${describeAbsentMounts(absent)}, so the member’s real data may be on that volume: mount it before etcd starts. ${describeObsoleteMounts(absent)}`;
 
 export const explainUnreadData = (directory: string): string =>
   `${safeText(directory)} and the directories next to it were not read in time: check their disks`;

@@ -6,6 +6,7 @@ import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import { findAbsentMounts } from '../../host/absent-mounts.js';
 import { readClock } from '../../host/clock/read-clock.js';
 import type { HostFiles } from '../../host/host-files.js';
+import { findSecondWal } from '../../host/member-data/second-wal.js';
 import { needsDataExamination } from '../collect/host-report.js';
 import { observe, observeOrDefault } from '../collect/observe.js';
 import { buildProbeFailure } from '../collect/requests.js';
@@ -57,9 +58,10 @@ async function examineMember(
   ports: ExaminationPorts,
 ): Promise<Partial<HostEvidence>> {
   const data = needsDataExamination(evidence) ? await examineData(host, etcd, ports) : undefined;
-  const [disks, absentMounts] = await Promise.all([
+  const [disks, absentMounts, oldWal] = await Promise.all([
     readDisks(host, etcd).then((read) => explainFullDisks(host, read)),
     observe({ probe: 'reading the mount tables', hides: 'host' }, findAbsentMounts(host, etcd)),
+    examineWalDirectory(host, etcd),
   ]);
   const silentIds = listLeftOverCandidates(evidence);
   const isRescued = findRescuedRevision(evidence.clusterId) !== undefined;
@@ -68,6 +70,7 @@ async function examineMember(
     ...data,
     disks,
     absentMounts,
+    oldWal,
     leftOver:
       silentIds.length > 0
         ? await (await import('./membership/left-over-members.js')).findLeftOverMembers(host, etcd, silentIds)
@@ -83,6 +86,20 @@ async function examineMember(
         )
       : undefined,
   };
+}
+
+async function examineWalDirectory(
+  host: HostFiles,
+  { dataDirectory, walDirectory }: HostEtcd,
+): Promise<HostEvidence['oldWal']> {
+  if (dataDirectory === undefined || walDirectory === undefined) {
+    return undefined;
+  }
+  const read = async () =>
+    (await findSecondWal(host, dataDirectory, walDirectory)) === undefined
+      ? undefined
+      : (await import('../../host/member-data/old-wal.js')).findOldWal(host, dataDirectory, walDirectory);
+  return observeOrDefault({ probe: 'the search for an old WAL', hides: 'host' }, read(), undefined);
 }
 
 /**
@@ -140,7 +157,7 @@ async function examineData(
   ports: ExaminationPorts,
 ): Promise<Partial<HostEvidence>> {
   const gap = { probe: 'the search for an interrupted swap', hides: 'member' } as const;
-  const message = `a swap of ${etcd.dataDirectory} was interrupted: finish it with the same command, etcdscope rescue or rejoin`;
+  const message = `a swap of ${etcd.dataDirectory} was interrupted: finish it with the same command, rescue or rejoin`;
   // The files are then a mix of the old data and the new, and must not be taken for either.
   const stored = (await observeOrDefault(gap, ports.isSwapInterrupted(host, etcd), false))
     ? buildProbeFailure('failed', message)

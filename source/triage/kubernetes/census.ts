@@ -2,12 +2,11 @@
 
 import { compareTexts } from '../../base/collections.js';
 import { visitInTurns } from '../../base/steps.js';
-import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { ratePod } from '../../kubernetes/objects/tables/pods.js';
-import type { Census, ShortWorkload, UnhealthyNode, UnhealthyPod } from './check.js';
-import { findClusterTime } from './cluster-time.js';
-import { readShortWorkloads } from './collect.js';
+import type { Census, UnhealthyNode, UnhealthyPod, UnreadyWorkload } from './check.js';
+import { readUnreadyWorkloads } from './collect.js';
 import type { KubernetesEvidence, NodeEvidence, ReadObjects } from './evidence.js';
 import { findSuperseded, type NotReadyPod } from './not-ready-pods.js';
 import { Ranking } from './ranking.js';
@@ -87,25 +86,20 @@ export async function countPods(
   return { ...createCensus(reading, ranking.items.map(describeGroup)), unhealthy, superseded };
 }
 
-/** A controller that works creates a pod within a moment. */
-const creationMaxMs = 10_000;
-
-export async function countWorkloads(
-  reader: ObjectReader,
-  evidence: KubernetesEvidence,
-): Promise<Census<ShortWorkload>> {
-  const reading = await readShortWorkloads(reader);
-  const { judgedAtMs } = findClusterTime(evidence);
-  const short = reading.items
-    .filter(({ sinceMs, failure }) => failure !== undefined || judgedAtMs - sinceMs > creationMaxMs)
-    .toSorted((a, b) => a.existing / a.desired - b.existing / b.desired)
-    .map(({ kind, namespace, name, existing, desired, failure }) => ({
+/** Counts as the READY column of kubectl does, so a rollout can lower the count. */
+export async function countWorkloads(reader: ObjectReader): Promise<Census<UnreadyWorkload>> {
+  const reading = await readUnreadyWorkloads(reader);
+  const unready = reading.items
+    .filter(({ ready, desired }) => ready < desired)
+    .toSorted((a, b) => a.ready / a.desired - b.ready / b.desired)
+    .map(({ kind, namespace, name, ready, existing, desired, failure }) => ({
       kind,
       namespace: safeText(namespace),
       name: safeText(name),
-      status: `${formatNumber(existing)} of ${formatCount(desired, 'pod')}${failure ? `, ${safeText(failure.reason)}` : ''}`,
+      lacksPods: existing < desired || failure !== undefined,
+      status: `${formatNumber(ready)}/${formatNumber(desired)} ready${failure ? `, ${safeText(failure.reason)}` : ''}`,
     }));
-  return createCensus(reading, short);
+  return createCensus(reading, unready);
 }
 
 const faultConditions = ['MemoryPressure', 'DiskPressure', 'PIDPressure', 'NetworkUnavailable'];

@@ -8,7 +8,8 @@ import type { Judgements } from './upgrade/explain.js';
 export type KubernetesCheck =
   /** It is not known yet whether an API server keeps anything here. */
   | { readonly kind: 'searching' }
-  | { readonly kind: 'reading' }
+  /** `dropsVerdict` is true after a gap in the history, which makes the earlier verdict void. */
+  | { readonly kind: 'reading'; readonly dropsVerdict?: true }
   /** No API server keeps anything here. */
   | { readonly kind: 'absent' }
   /** `message` is safe text. `isFound` is false if nothing shows that there is a Kubernetes at all. */
@@ -32,8 +33,8 @@ export interface JudgedKubernetes extends Judgement {
   /** The verdict does not wait for nodes and pods: each is undefined until it is counted. */
   readonly nodes: Census<UnhealthyNode> | undefined;
   readonly pods: Census<UnhealthyPod> | undefined;
-  /** A workload counts as unhealthy if it lacks pods. */
-  readonly workloads?: Census<ShortWorkload> | undefined;
+  /** A workload counts as unhealthy if it has fewer ready pods than it wants. */
+  readonly workloads?: Census<UnreadyWorkload> | undefined;
   /** True until the stored values are surveyed, which comes last and may add findings. */
   readonly isReading: boolean;
 }
@@ -60,9 +61,11 @@ export interface UnhealthyNode {
 }
 
 /** All text is safe for a terminal. */
-export interface ShortWorkload extends ObjectName {
+export interface UnreadyWorkload extends ObjectName {
+  /** Otherwise its pods show why it is not ready. */
+  readonly lacksPods: boolean;
   readonly kind: string;
-  /** `0 of 3 pods, FailedCreate` */
+  /** `0/3 ready, FailedCreate` */
   readonly status: string;
 }
 

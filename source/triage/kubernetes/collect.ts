@@ -402,9 +402,16 @@ function readPods(reader: ObjectReader, podsMax: number) {
   );
 }
 
+export const readUnreadyWorkloads = (reader: ObjectReader, namespace?: string, limit?: number) =>
+  readEach(workloadKinds, (kind) => readWorkloads(reader, kind, namespace, limit));
+
+/** Returns the workloads whose pods do not exist. No pod shows that. */
 export async function readShortWorkloads(reader: ObjectReader, namespace?: string, limit?: number) {
-  const reading = await readEach(workloadKinds, (kind) => readWorkloads(reader, kind, namespace, limit));
-  return { ...reading, items: reading.items.filter(({ isUnobserved }) => !isUnobserved) };
+  const reading = await readUnreadyWorkloads(reader, namespace, limit);
+  const items = reading.items
+    .filter(({ isUnobserved, existing, desired }) => !isUnobserved && existing < desired)
+    .map(({ ready: _ready, ...workload }) => workload);
+  return { ...reading, items };
 }
 
 /** Collects the evidence that the inspector's first verdict does not wait for. */

@@ -2,7 +2,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import { controlPlaneOf } from '../../etcd/distributions/registry.js';
 import { matchProgram } from '../../etcd/distributions/steps/pods.js';
 import { showService } from '../../etcd/distributions/supervisors/unit.js';
-import { hostCommand, shellCommand, type TypedCommand } from '../../etcd/distributions/typed-command.js';
+import { hostCommand, shellCommand, type TypedCommand } from '../../messages/typed-command.js';
 import type { HostEvidence } from './evidence.js';
 
 /** @param node undefined if any node of the cluster will do */

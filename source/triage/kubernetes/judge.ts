@@ -12,6 +12,7 @@ import {
 } from '../severity.js';
 import type { KubernetesEvidence } from './evidence.js';
 import type { KubernetesVerdict } from './finding.js';
+import { addKubectlTarget } from './kubectl-target.js';
 import { apiServerLink } from './links/api-server.js';
 import { controllersLink } from './links/controllers.js';
 import { endpointLink } from './links/endpoint.js';
@@ -79,7 +80,7 @@ export function judgeKubernetes(evidence: KubernetesEvidence): readonly Kubernet
       return { place, rank: rankLink(other?.id ?? finding.link), finding: adviseClockFirst(finding, clock) };
     })
     .toSorted((a, b) => a.rank - b.rank || a.place - b.place)
-    .map(({ finding }) => addSuspects(finding, evidence));
+    .map(({ finding }) => addKubectlTarget(addSuspects(finding, evidence), evidence));
   return sortWorstFirst(
     findings.filter(({ rule }) => evidence.unread === undefined || hostRules.includes(rule)),
   );

@@ -7,15 +7,17 @@ import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { distributionOf } from '../../etcd/distributions/registry.js';
 import { restartKubeletCommand } from '../../etcd/distributions/steps/pods.js';
-import { etcdscopeCommand, hostCommand, shellCommand } from '../../etcd/distributions/typed-command.js';
 import {
   defaultCertificateDirectory,
   kubeconfigPath,
   kubeletPairPath,
 } from '../../host/credentials/kubeadm.js';
 import { directoryOf } from '../../host/shell-words.js';
+import { message } from '../../messages/message.js';
+import { hostCommand, shellCommand } from '../../messages/typed-command.js';
 import { signAuthorityAgain } from '../certificate-commands.js';
 import { type Advice, addNote, buildStep, joinAdvice } from '../finding.js';
+import { showObjects } from '../view-commands.js';
 import type { KubeadmNode } from './evidence.js';
 
 const toWord = (text: string): string => shellWord(safeText(text));
@@ -33,7 +35,7 @@ const explainAddress = (node: KubeadmNode | undefined): string =>
 export function rewriteManifest(component: string, node: KubeadmNode | undefined): Advice {
   const read = buildStep(
     'read the ConfigMap kubeadm-config, and save the content of its ClusterConfiguration field, unindented, as cluster.yaml',
-    etcdscopeCommand('kube', 'get', 'cm', 'kubeadm-config', '-n', 'kube-system', '-o', 'yaml'),
+    showObjects('cm', { name: 'kubeadm-config', namespace: 'kube-system' }),
   );
   const regenerate = 'regenerate the manifest with kubeadm';
   const phase = ['kubeadm', 'init', 'phase', 'control-plane', component];
@@ -131,9 +133,9 @@ export function renewKubelet(node: KubeadmNode | undefined): Advice {
   ];
   const first = node.hasAuthorityKey
     ? ''
-    : `. First run this command on a master, and move the new file to this host: ${create}`;
+    : message`. First run this command on a master, and move the new file to this host: ${shellCommand(create)}`;
   return {
-    next: `${guide}${first}. Repeat the openssl check until the kubelet has its new certificate; the node then becomes Ready`,
+    next: message`${guide}${first}. Repeat the openssl check until the kubelet has its new certificate; the node then becomes Ready`,
     commands: steps.map((commands) => shellCommand(commands.join(' && '))),
   };
 }

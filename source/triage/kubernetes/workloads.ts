@@ -1,4 +1,4 @@
-/** Finds Deployments, StatefulSets and DaemonSets with fewer pods than they want. No pod shows that. */
+/** Finds Deployments, StatefulSets and DaemonSets with fewer ready pods than they want. */
 
 import { isBeingDeleted } from '../../kubernetes/codec/deletion.js';
 import { type KubeMap, listAt, textAt } from '../../kubernetes/codec/tree.js';
@@ -26,18 +26,18 @@ export const readWorkloads = (
   kind: WorkloadEvidence['kind'],
   namespace?: string,
   limit = workloadsMax,
-) => reader.read(rangeOf(kind, workloadFields, limit, namespace), readShortWorkload(kind));
+) => reader.read(rangeOf(kind, workloadFields, limit, namespace), readUnreadyWorkload(kind));
 
-/** Returns nothing for a workload that its controller has seen, and that has its pods, ready or not. */
-function readShortWorkload(
+/** Returns nothing for a workload that its controller has seen, and that has its pods ready. */
+function readUnreadyWorkload(
   kind: WorkloadEvidence['kind'],
-): (object: KubeMap, stored: StoredObject) => readonly WorkloadEvidence[] {
+): (object: KubeMap, stored: StoredObject) => readonly (WorkloadEvidence & { readonly ready: number })[] {
   return (object, { namespace, name, revision }) => {
     const status = (field: string): number => numberAt(object, 'status', field);
-    const [existing, desired] =
+    const [existing, ready, desired] =
       kind === 'DaemonSet'
-        ? [status('currentNumberScheduled'), status('desiredNumberScheduled')]
-        : [status('replicas'), numberAt(object, 'spec', 'replicas')];
+        ? [status('currentNumberScheduled'), status('numberReady'), status('desiredNumberScheduled')]
+        : [status('replicas'), status('readyReplicas'), numberAt(object, 'spec', 'replicas')];
     const condition = readConditions(object).find(
       (each) =>
         (each.type === 'ReplicaFailure' && each.status === 'True') || each.reason === 'ReplicaSetCreateError',
@@ -45,14 +45,14 @@ function readShortWorkload(
     const isObserved =
       status('observedGeneration') >= Math.max(1, numberAt(object, 'metadata', 'generation'));
     const isUnobserved = !isObserved && condition === undefined;
-    if ((existing >= desired && !isUnobserved) || isBeingDeleted(object)) {
+    if ((Math.min(existing, ready) >= desired && !isUnobserved) || isBeingDeleted(object)) {
       return [];
     }
     const failure = condition && { reason: condition.reason, message: condition.message };
     const writes = listAt(object, 'metadata', 'managedFields').map((entry) => timeAt(entry, 'time'));
     const writtenMs = writes.filter(Number.isFinite).toSorted((a, b) => b - a)[0];
     const sinceMs = condition?.sinceMs ?? writtenMs ?? Number.NaN;
-    const workload = { kind, namespace, name, existing, desired, sinceMs, failure };
+    const workload = { kind, namespace, name, existing, ready, desired, sinceMs, failure };
     const undated = writes.some(Number.isNaN) && { undatedRevision: revision };
     return [isUnobserved ? { ...workload, isUnobserved, ...undated } : workload];
   };

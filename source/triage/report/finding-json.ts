@@ -1,6 +1,8 @@
 import type { Json } from '../../base/text/json-output.js';
 import { toCommand } from '../../etcd/distributions/steps/remedy-step.js';
-import { type CommandFlags, commandText } from '../../etcd/distributions/typed-command.js';
+import type { CommandFlags } from '../../messages/command-flags.js';
+import { commandText } from '../../messages/command-text.js';
+import { renderText } from '../../messages/render.js';
 import type { Chain } from '../chain/chain.js';
 import { type Finding, type FindingChange, nextText } from '../finding.js';
 import type { AdviceItem, RepairAdvice } from '../repair-advice.js';
@@ -40,7 +42,7 @@ export function findingJson(
 }
 
 export const optionJson = ({ text, commands }: Omit<AdviceItem, 'label'>, flags: CommandFlags) => ({
-  text,
+  text: renderText(text, flags),
   commands: commands.map((command) => commandText(command, flags)),
 });
 
@@ -54,11 +56,15 @@ const changeJson = ({ path, basis, changedAtMs, lines }: FindingChange): Json =>
 export function adviceJson(advice: RepairAdvice, flags: CommandFlags): Json {
   const { code } = advice.finding;
   if ('reason' in advice) {
-    return { code, reason: advice.reason, choices: advice.options.map((each) => optionJson(each, flags)) };
+    return {
+      code,
+      reason: renderText(advice.reason, flags),
+      choices: advice.options.map((each) => optionJson(each, flags)),
+    };
   }
   const steps = advice.steps.map((step) => ({
     text: step.text,
     command: commandText(toCommand(step), flags),
   }));
-  return { code, title: advice.title, steps, doubts: advice.doubts };
+  return { code, title: advice.title, steps, doubts: advice.doubts.map((each) => renderText(each, flags)) };
 }

@@ -4,7 +4,10 @@ import { byteSize, formatCount, formatNumber, hexId } from '../../base/text/quan
 import { safeText } from '../../base/text/safe-text.js';
 import { severitySign } from '../../base/text/severity-sign.js';
 import { programVersion } from '../../base/version.js';
-import { type CommandFlags, commandText, type TypedCommand } from '../../etcd/distributions/typed-command.js';
+import type { CommandFlags } from '../../messages/command-flags.js';
+import { commandText } from '../../messages/command-text.js';
+import type { Text } from '../../messages/message.js';
+import type { TypedCommand } from '../../messages/typed-command.js';
 import { describeMetrics } from '../etcd/describe-metrics.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import { memberLabel } from '../etcd/responding-members.js';
@@ -73,8 +76,8 @@ function describeFinding(finding: Finding, flags: CommandFlags): string {
 }
 
 /** A group of steps ends with the step that has commands. */
-function groupSteps(finding: Finding): readonly { next: string[]; commands: readonly TypedCommand[] }[] {
-  const groups: { next: string[]; commands: readonly TypedCommand[] }[] = [];
+function groupSteps(finding: Finding): readonly { next: Text[]; commands: readonly TypedCommand[] }[] {
+  const groups: { next: Text[]; commands: readonly TypedCommand[] }[] = [];
   for (const { text, commands } of listAdviceItems({ ...finding, change: undefined })) {
     const open = groups.at(-1)?.commands.length === 0 ? groups.pop() : undefined;
     groups.push({ next: [...(open?.next ?? []), text], commands });

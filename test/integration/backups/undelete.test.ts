@@ -60,6 +60,8 @@ for (const size of [
     await client.kv.put({ key, value: configMap('settings', 'green') });
     await client.kv.deleteRange({ key });
     await screen.see(/− configmaps shop\/settings/u);
+    screen.type(' ');
+    await screen.see(/❯.*− configmaps/u);
     screen.type('u');
     await screen.see('the namespace shop, with all that was deleted in it');
     screen.type('\r');

@@ -105,6 +105,8 @@ test('etcd 3.7: elections, leases, users and a restricted tree on the screen', a
     await answer(screen, 'New password of ann', 'hunter2');
     await answer(screen, 'The same again', 'hunter2');
     await confirmPlan(screen, 'Add user ann');
+    await screen.see(/user ann.*\n.*❯ role app/u);
+    screen.type('k');
     await screen.see('ann may read nothing');
     screen.type('a');
     await answer(screen, 'Role for ann', 'app');

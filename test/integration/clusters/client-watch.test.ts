@@ -185,7 +185,8 @@ for (const version of etcdVersions) {
     const proxy = await startProxy(endpoint);
     t.after(proxy.stop);
     const client = connect(t, { endpoints: [proxy.endpoint] });
-    await client.maintenance.status();
+    // This write proves afterwards that the history continues.
+    await client.kv.range({ key: bytes('k7'), keysOnly: true });
     const broken = proxy.breakAfter(3_500_000);
     // From a later revision, etcd 3.4 is asked twice, and the cut could hit the events of the cancelled watch.
     const watch = record(client, { startRevision: 1 });

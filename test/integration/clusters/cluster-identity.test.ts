@@ -71,7 +71,10 @@ test("a twin's backup needs --allow-other-cluster, and the cluster's own backup 
   });
   const rollback = ['kube', 'rollback', 'cm/a', '--file', other];
   await assertRefused(run(...rollback), flag);
-  await assertRefused(run(...rollback, '--allow-other-cluster'), /kube history lists its revisions/u);
+  await assertRefused(
+    run(...rollback, '--allow-other-cluster'),
+    /kube history \S+ .*--file=\S+ .*lists its revisions/u,
+  );
 
   await powerOff();
   const restoreBeside = (backup: string) =>

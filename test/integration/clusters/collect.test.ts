@@ -4,8 +4,9 @@ import { test } from 'node:test';
 import { AlarmRequest_AlarmAction, AlarmType } from '../../../proto/generated/etcdserverpb.js';
 import { checkCompact, checkDefragment, checkWrite } from '../../../source/actions/plans/plan-checks.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
-import { etcdscopeCommand } from '../../../source/etcd/distributions/typed-command.js';
 import { initialMembers, summarizeMembers } from '../../../source/inspector/members/reduce.js';
+import { renderPlain } from '../../../source/messages/render.js';
+import { onExamined } from '../../../source/messages/typed-command.js';
 import { collectEvidence } from '../../../source/triage/collect/evidence.js';
 import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
 import { judgeCluster, triageExitCode } from '../../../source/triage/etcd/judge.js';
@@ -75,7 +76,7 @@ for (const version of etcdVersions) {
       'warning endpoints cluster',
     ]);
     const [again] = judgeCluster(cutOff).find(({ rule }) => rule === 'endpoints')?.commands ?? [];
-    assert.deepEqual(again, { ...etcdscopeCommand(), endpoints: etcd.endpoints.slice(0, 2) });
+    assert.deepEqual(again, { ...onExamined(), endpoints: etcd.endpoints.slice(0, 2) });
 
     await etcd.kill(1);
     const third = await look(client, second);
@@ -155,7 +156,9 @@ for (const version of etcdVersions) {
     );
     assert.deepEqual(problems(findings), ['critical alarms cluster']);
     for (const gates of [checkCompact(evidence), checkDefragment(evidence), checkWrite(evidence, true)]) {
-      assert.ok(gates.some(({ result, text }) => result === 'failed' && text.includes('CORRUPT')));
+      assert.ok(
+        gates.some(({ result, text }) => result === 'failed' && renderPlain(text).includes('CORRUPT')),
+      );
     }
   });
 

@@ -1,6 +1,7 @@
 /** A copy whose source loses its data. The target then has the only copy, and must keep it. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
+import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
@@ -8,6 +9,7 @@ import { canFollow, readPosition } from '../../../source/actions/copy/source-pos
 import { connect } from '../../support/etcd/connect.js';
 import { findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
+import { eventually } from '../../support/eventually.js';
 import { temporaryDirectory } from '../../support/node-core/temporary-backend.js';
 import { runProgram, startProgram } from '../../support/program/run-program.js';
 
@@ -99,7 +101,7 @@ for (const data of ['empty', 'restored'] as const) {
     const { code, stderr } = await copy.running.finished;
     assert.equal(code, 3);
     assert.match(stderr, /the source has lost data or was restored while the copy ran/u);
-    const again = await copy.resume();
+    const again = await copy.resume('--replace');
     assert.equal(again.code, 3);
     assert.match(again.stderr, data === 'empty' ? /went back/u : /5 keys of the target would be lost/u);
     assert.equal(await copy.countOnTarget(), 20);
@@ -123,6 +125,43 @@ test('a running copy follows deletions that were compacted while it was paused',
   assert.equal((await copy.running.finished).code, 0);
   assert.equal(await copy.countOnTarget(), 15);
 });
+
+for (const isCompacted of [false, true]) {
+  test(`a copy deletes nothing after its source's disk went back, ${isCompacted ? 'with' : 'without'} a compaction`, async (t) => {
+    if (!haveEtcd(t, '3.6')) {
+      return;
+    }
+    const { source, running, write, resume, countOnTarget } = await startCopy(t);
+    const [data, image] = [join(source.directory, 'm1'), temporaryDirectory(t)];
+    await cp(data, image, { recursive: true });
+    await write('/app/later', 2);
+    await eventually('the copy', async () => (await countOnTarget()) === 22);
+    running.signal('SIGSTOP');
+    await source.kill();
+    await source.removeData(0);
+    await cp(image, data, { recursive: true });
+    await source.restart();
+    // The revision and the Raft index both pass what the copy has seen.
+    await write('/other', 9);
+    if (isCompacted) {
+      await source.etcdctl('compact', '--physical', '30');
+    }
+    running.signal('SIGCONT');
+    if (isCompacted) {
+      await running.see('The target keeps 2 keys');
+      running.signal('SIGINT');
+    }
+    const { code, stdout, stderr } = await running.finished;
+    assert.equal(code, isCompacted ? 1 : 3);
+    assert.match(
+      isCompacted ? stdout : stderr,
+      isCompacted ? /later0 is gone from the source/u : /was restored while/u,
+    );
+    assert.equal((await resume()).code, 3);
+    assert.equal((await resume('--replace')).code, isCompacted ? 1 : 3);
+    assert.equal(await countOnTarget(), 22);
+  });
+}
 
 test('a busy cluster of three is never taken for a restored one', async (t) => {
   if (!haveEtcd(t, '3.4')) {

@@ -3,11 +3,9 @@ import { type TestContext, test } from 'node:test';
 import { failedChecks } from '../../../source/actions/plans/plan.js';
 import { checkCompact, checkDefragment } from '../../../source/actions/plans/plan-checks.js';
 import type { EtcdClient, WatchMessage } from '../../../source/etcd/client/api.js';
-import {
-  commandText,
-  noCommandFlags,
-  type TypedCommand,
-} from '../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../source/messages/command-flags.js';
+import { commandText } from '../../../source/messages/command-text.js';
+import type { TypedCommand } from '../../../source/messages/typed-command.js';
 import { collectEvidence } from '../../../source/triage/collect/evidence.js';
 import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
 import { judgeCluster, triageExitCode } from '../../../source/triage/etcd/judge.js';

@@ -66,7 +66,8 @@ test("kops' story: the control files are gone, and etcd starts empty", async (t)
   );
   assert.equal(found.finding?.commands[0], `etcdscope open ${trash}/old-token`);
   assert.match(found.finding?.commands[1] ?? '', /^etcdscope recover/u);
-  assert.match(found.finding?.commands[2] ?? '', /^etcdscope triage --accept-cluster/u);
+  assert.equal(found.finding?.commands.length, 2);
+  assert.match(found.finding?.next ?? '', /on purpose, .*etcdscope triage --accept-cluster/u);
   assert.notEqual((await triage()).finding, undefined, 'it is not forgotten');
 
   assert.equal((await triage('--accept-cluster')).finding, undefined);
@@ -202,7 +203,11 @@ test('the snapshots of k3s are found where its configuration puts them', async (
     savedAtMs: 24 * hourMs,
     state: 'not checked',
   };
-  assert.deepEqual(await read(), [{ ...none, newest, usualGapMs: 12 * hourMs }]);
+  const directories = await read();
+  const reason = directories[0]?.damaged?.reason ?? '';
+  assert.match(reason, /incomplete: it has 9000 bytes/u);
+  const damaged = { path: '/data/snapshots/etcd-snapshot-m1-36', reason };
+  assert.deepEqual(directories, [{ ...none, newest, damaged, usualGapMs: 12 * hourMs }]);
 
   // The recovery needs the snapshot when no member responds.
   const local = new LocalEvidence({

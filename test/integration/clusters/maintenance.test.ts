@@ -6,6 +6,7 @@ import { runPlan } from '../../../source/actions/plans/run.js';
 import { prepareCompact, prepareDefragment } from '../../../source/actions/prepare/prepare-plan.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { findOldestReadableRevision } from '../../../source/etcd/client/history-edge.js';
+import { renderPlain } from '../../../source/messages/render.js';
 import { connect } from '../../support/etcd/connect.js';
 import { etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
@@ -28,7 +29,7 @@ async function writeHistory(client: EtcdClient, writes: number): Promise<number>
 }
 
 function planIn(planned: PlanResult) {
-  assert.ok(planned.kind === 'plan', planned.kind === 'refused' ? planned.reason : '');
+  assert.ok(planned.kind === 'plan', renderPlain(planned.kind === 'refused' ? planned.reason : ''));
   return planned.plan;
 }
 
@@ -95,7 +96,7 @@ for (const version of etcdVersions) {
     assert.equal((await prepare(3_600_000)).kind, 'needless');
     assert.equal((await prepare(7_200_000)).kind, 'needless', 'older history is gone already');
     const unknown = await prepare(86_400_000);
-    assert.ok(unknown.kind === 'refused' && /is not known/.test(unknown.reason));
+    assert.ok(unknown.kind === 'refused' && /is not known/.test(renderPlain(unknown.reason)));
   });
 
   test(`etcd ${version}: where history was compacted is found, and it is not compacted again`, async (t) => {
@@ -112,9 +113,9 @@ for (const version of etcdVersions) {
       assert.equal(await findOldestReadableRevision(client, newest), edge);
     }
     const again = await prepareCompact(planning(client), { kind: 'revision', revision: newest }, 'test');
-    assert.ok(again.kind === 'refused' && /compacted already/.test(again.reason));
+    assert.ok(again.kind === 'refused' && /compacted already/.test(renderPlain(again.reason)));
     const future = await prepareCompact(planning(client), { kind: 'revision', revision: newest + 1 }, 'test');
-    assert.ok(future.kind === 'refused' && /does not exist yet/.test(future.reason));
+    assert.ok(future.kind === 'refused' && /does not exist yet/.test(renderPlain(future.reason)));
   });
 
   test(`etcd ${version}: three members are defragmented, leadership moves on the way`, async (t) => {

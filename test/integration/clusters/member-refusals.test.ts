@@ -119,10 +119,13 @@ testWithLogins('a learner waits, and the only voting member stays', async (t, se
     { command: 'member add m3 http://127.0.0.1:2', why: /is being added: start or remove it first/u },
     { command: `member promote ${id}`, why: /the progress of \S+ is not known/u },
     { command: `move-leader ${id}`, why: /does not respond/u },
-    {
-      command: `member add m2 ${free}`,
-      why: new RegExp(`member promote ${setup.user ? '--user=root ' : ''}${id} --wait`, 'u'),
-    },
   ]);
+  const refusal = await etcd.run(['member', 'add', 'm2', free, '--yes', `--endpoints=${etcd.endpoints[0]}`]);
+  assert.notEqual(refusal.code, 0);
+  const hint = /continue with "etcdscope ([^"]+)"/u.exec(refusal.stderr)?.[1] ?? refusal.stderr;
+  assert.ok(hint.startsWith(`member promote ${id} --wait --endpoints=${etcd.endpoints[0]}`), hint);
+  // The same shell still has the login in its variables.
+  const typed = await etcd.run([...hint.split(' '), '--dry-run']);
+  assert.equal(typed.code, 0, typed.stderr);
   assert.equal(await list(etcd), before);
 });

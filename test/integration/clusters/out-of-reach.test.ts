@@ -3,12 +3,12 @@ import { test } from 'node:test';
 import { collectEvidence } from '../../../source/triage/collect/evidence.js';
 import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
 import { judgeCluster } from '../../../source/triage/etcd/judge.js';
-import { joinSteps } from '../../../source/triage/finding.js';
 import { createAuthority, loopbackHosts } from '../../support/etcd/certificates.js';
 import { connect } from '../../support/etcd/connect.js';
 import { etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
+import { stepsText } from '../../support/triage/steps-text.js';
 
 const dayMs = 86_400_000;
 
@@ -50,7 +50,7 @@ for (const version of etcdVersions) {
     });
     const [certificate] = problems(withExpired);
     assert.equal(certificate?.title, 'certificate of m3 expired 3d ago');
-    assert.match(joinSteps(certificate?.next), /renew/u);
+    assert.match(stepsText(certificate?.next), /renew/u);
 
     await etcd.terminate();
     await etcd.restart([`--advertise-client-urls=${m1}`]);
@@ -63,6 +63,6 @@ for (const version of etcdVersions) {
       problems(misled).map(({ code, subject }) => [code, subject]),
       [['loopback-client-url', 'm1, m2 and m3']],
     );
-    assert.match(joinSteps(problems(misled)[0]?.next), /--advertise-client-urls/u);
+    assert.match(stepsText(problems(misled)[0]?.next), /--advertise-client-urls/u);
   });
 }

@@ -91,6 +91,27 @@ test('etcd 3.6: the inspector follows changes of permissions', async (t) => {
     await ann.unsee(/ new +rev 5/u);
   });
 
+  await t.test('Watch and the search cover the readable ranges, and say so', async (sub) => {
+    const second = inspector(sub, endpoint, 'ann');
+    await second.see('this user may not read the rest');
+    second.type('/');
+    await second.see('search in key names');
+    second.type('b');
+    const screen = await second.see('searched all 2 keys');
+    assert.match(screen, /\/pub\/b[\s\S]*covers only what this user may read: \/app\/…/u);
+    second.type('\t');
+    await second.see('No stored value contains this text');
+    second.type('\x7f');
+    await second.see('Type a part of a value');
+    second.type('x');
+    await second.see('/ x');
+    second.type('\r');
+    await second.see(/\/pub\/b[\s\S]*1 match · searched all 2 keys/u);
+    ann.type('3');
+    await ann.see(/Watch ─ only \/app\/….* live[\s\S]*\/pub\/b/u);
+    ann.type('1');
+  });
+
   await t.test('a role that is granted later shows everything, without a key', async () => {
     await etcd.etcdctl('role', 'grant-permission', 'app', 'readwrite', '', '--from-key');
     await ann.see(/\/ops\//u);

@@ -9,7 +9,7 @@ import { prepareAccessChange } from '../../../source/actions/access/prepare-acce
 import { parseArguments } from '../../../source/commands/parse.js';
 import { findCommand } from '../../../source/commands/registry.js';
 import { connectionFlags } from '../../../source/commands/shared/connection-flags.js';
-import { noCommandFlags } from '../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { bytes, connect } from '../../support/etcd/connect.js';
 import { chooseVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';

@@ -12,8 +12,9 @@ import { prefixRange } from '../../../source/commands/shared/key-range.js';
 import { bytes, connect } from '../../support/etcd/connect.js';
 import { chooseVersions, etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type EtcdOptions, startEtcd } from '../../support/etcd/start-etcd.js';
-import { eventually } from '../../support/eventually.js';
+import { eventually, eventuallySucceeds } from '../../support/eventually.js';
 import { freePorts } from '../../support/network/free-ports.js';
+import { startProxy } from '../../support/network/tcp-proxy.js';
 import { longTimeoutVariablesFor } from '../../support/timeouts.js';
 
 interface Script {
@@ -91,6 +92,38 @@ async function openStage(t: TestContext, options: EtcdOptions) {
 
 type Stage = Awaited<ReturnType<typeof openStage>>;
 
+async function openTunnel(t: TestContext, stage: Stage) {
+  const tunnel = await startProxy(stage.etcd.endpoints[0] ?? '');
+  t.after(tunnel.stop);
+  return {
+    flag: `--endpoints=${tunnel.endpoint}`,
+    async compactWhileCut(work?: () => Promise<void>) {
+      await tunnel.cut();
+      await work?.();
+      await stage.client.kv.compact({ revision: await raiseRevision(stage) });
+      await tunnel.restore();
+    },
+  };
+}
+
+/** Leaves no key behind that could tell two stores apart. */
+async function raiseRevision({ client, put }: Stage): Promise<number> {
+  await put('other', 'x');
+  return (await client.kv.deleteRange({ key: bytes('other') })).header?.revision ?? 0;
+}
+
+/** Starts a new store with the same cluster id and a higher revision. */
+async function becomeTwin(stage: Stage, firstKey = 'other'): Promise<void> {
+  const revision = await raiseRevision(stage);
+  await stage.etcd.terminate();
+  await stage.etcd.removeData(0);
+  await stage.etcd.restart();
+  await eventuallySucceeds('the twin responds', stage.read);
+  for (let reached = await stage.put(firstKey, 'production'); reached <= revision; ) {
+    reached = await raiseRevision(stage);
+  }
+}
+
 function testOn(
   options: EtcdOptions,
   name: string,
@@ -107,6 +140,20 @@ const repeat = (count: number, size: number): number[] =>
   Array.from({ length: Math.ceil(count) }, () => size);
 const quotaBytes = 12e6;
 const withQuota = [`--quota-backend-bytes=${quotaBytes}`];
+
+/** etcd compares its quota with the size at the last commit, which a hash forces. */
+async function commitAndMeasure({ client }: Stage): Promise<number> {
+  await client.maintenance.hash();
+  return (await client.maintenance.status()).dbSize;
+}
+
+/** Four committed writes replace the last leaf. */
+async function assertWritable({ client, put }: Stage): Promise<void> {
+  for (let write = 0; write <= 4; write += 1) {
+    await client.maintenance.hash();
+    await put('other', 'still works');
+  }
+}
 
 testOn(
   { version: '3.6' },
@@ -134,8 +181,11 @@ testOn(
 
 for (const version of chooseVersions(etcdVersions)) {
   for (const size of [2_050, 60_000, 400_000]) {
+    // Copies of a leaf of large values exceed the reserve, and depend on when etcd commits and which pages it reuses.
+    // Each import of such values thus gets one commit, and a file without free pages.
+    const isLarge = size === 400_000;
     testOn(
-      { version, flags: withQuota },
+      { version, flags: isLarge ? [...withQuota, '--backend-batch-interval=1h'] : withQuota },
       `imports of ${size} B values use the quota, and never fill it`,
       async (stage) => {
         let round = 0;
@@ -144,12 +194,51 @@ for (const version of chooseVersions(etcdVersions)) {
           const said = await stage.run('import ~/keys.json --yes');
           assert.match(said, /^exit 0|^refused: .*of its quota/u);
           total *= said.startsWith('exit 0') ? 1 : 0.6;
+          if (isLarge) {
+            assert.ok((await commitAndMeasure(stage)) < quotaBytes, said);
+            await stage.client.maintenance.defragment();
+          }
         }
         await stage.put('other', 'still works');
         assert.ok((await stage.client.maintenance.status()).dbSize > 0.8 * quotaBytes);
       },
     );
   }
+
+  for (const size of [700_000, 1_000_000, 1_400_000]) {
+    testOn(
+      { version, flags: withQuota },
+      `single values of ${size} B never fill the quota without a warning`,
+      async (stage) => {
+        const warning = /values this large may fill it/u;
+        let round = 0;
+        const importNext = async (flag: string) => {
+          round += 1;
+          await stage.writeKeys(`/${round}/`, [size]);
+          return stage.run(`import ~/keys.json ${flag}`);
+        };
+        while (!warning.test(await importNext('--dry-run'))) {
+          await stage.succeed('import ~/keys.json --yes');
+          assert.ok((await commitAndMeasure(stage)) < quotaBytes);
+        }
+        await assertWritable(stage);
+        let said = await importNext('--yes');
+        while (said.startsWith('exit 0')) {
+          assert.ok((await commitAndMeasure(stage)) < quotaBytes || warning.test(said), said);
+          said = await importNext('--yes');
+        }
+        assert.match(said, /^refused: .*of its quota/u);
+      },
+    );
+  }
+
+  testOn({ version, flags: withQuota }, 'a large value fits after small values', async (stage) => {
+    await stage.writeKeys('/a/', repeat(700, 10_000));
+    await stage.succeed('import ~/keys.json --yes');
+    await stage.writeKeys('/b/', [1e6]);
+    await stage.succeed('import ~/keys.json --yes');
+    await assertWritable(stage);
+  });
 
   testOn(
     { version, flags: withQuota },
@@ -279,6 +368,65 @@ for (const version of chooseVersions(etcdVersions)) {
       );
       assert.deepEqual(await stage.read(), ['/a/2=production 0']);
       await stage.succeed('put /b 1', { atPrompt: () => restart(false) });
+    },
+  );
+
+  testOn(
+    { version },
+    'a compacted twin is not changed after the prompt, although no key proves it',
+    async (stage, t) => {
+      const tunnel = await openTunnel(t, stage);
+      await stage.put('/a/1', 'staging');
+      const atPrompt = () => tunnel.compactWhileCut(() => becomeTwin(stage));
+      assert.match(
+        await stage.run(`put /b 1 ${tunnel.flag}`, { atPrompt }),
+        /^refused: (nothing was done|stopped before step 1): the plan was made before a reconnection/u,
+      );
+      assert.deepEqual(await stage.read(), []);
+      await stage.put('/a/1', 'production');
+      await stage.succeed(`put /b 1 ${tunnel.flag}`, { atPrompt: () => tunnel.compactWhileCut() });
+    },
+  );
+
+  testOn(
+    { version },
+    'a running change survives a compacted outage, and leaves a twin alone',
+    async (stage, t) => {
+      const tunnel = await openTunnel(t, stage);
+      const interrupt = async (line: string, work?: () => Promise<void>) => {
+        const [created, changed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+        const watch = stage.client.watch(prefixRange(bytes('/a/')), (message) => {
+          created.resolve();
+          if (
+            message.kind === 'events' &&
+            message.events.some(({ kv }) => `${Buffer.from(kv?.key ?? [])}` === '/a/1200')
+          ) {
+            changed.resolve();
+          }
+        });
+        await created.promise;
+        const running = stage.run(`${line} --yes ${tunnel.flag}`);
+        await Promise.race([changed.promise, running]);
+        watch.cancel();
+        await tunnel.compactWhileCut(work);
+        return running;
+      };
+      await stage.writeKeys('/a/', repeat(4_000, 1));
+      assert.match(await interrupt('import ~/keys.json'), /^exit 0/u);
+      // The first batch deletes the newest write that the client has seen.
+      await stage.put('/a/0', 'newest');
+      assert.match(await interrupt('del /a/ --prefix --snapshot ~/one.db'), /^exit 0/u);
+      assert.equal(await stage.count('/a/'), 0);
+
+      assert.match(
+        await interrupt('import ~/keys.json', () => becomeTwin(stage)),
+        /^refused: .*unknown whether/u,
+      );
+      assert.deepEqual(await stage.read(), []);
+      await stage.succeed('import ~/keys.json --yes');
+      const said = await interrupt('del /a/ --prefix --snapshot ~/two.db', () => becomeTwin(stage, '/a/777'));
+      assert.match(said, /^refused: .*unknown whether/u);
+      assert.deepEqual(await stage.read(), ['/a/777=production 0']);
     },
   );
 

@@ -45,6 +45,9 @@ const rareFields: ReadonlySet<string> = new Set([
   ].map((field) => `triage: remedy${field}`),
   // These need a master's mirror pods. The recorded outages validate them.
   ...['number', 'sign', 'text'].map((field) => `Finding: change.lines[].${field}`),
+  // These need a restore. `streams-after-restore.test.ts` checks them.
+  'watch: continuity',
+  'watch: seenRevision',
   'Plan: diff',
   'Key and value: omitted',
   ...['withoutValue', 'undecided'].flatMap((gap) =>

@@ -5,10 +5,12 @@ import { readFile } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
 import { prepareAccessChange } from '../../../source/actions/access/prepare-access.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
-import { noCommandFlags } from '../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../source/messages/command-flags.js';
+import { renderPlain } from '../../../source/messages/render.js';
 import { bytes, connect } from '../../support/etcd/connect.js';
 import { chooseVersions, type EtcdVersion, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
+import { eventually } from '../../support/eventually.js';
 import { JsonReference } from '../../support/program/json-reference.js';
 import { runProgram } from '../../support/program/run-program.js';
 
@@ -76,8 +78,20 @@ const cases: Readonly<
     t.mock.method(client.lease, 'revoke', (id: bigint) =>
       id === 6n ? revoke(id).then(() => revoke(id)) : revoke(id),
     );
-    assert.match((await perform()).message, /^revoked 96 of 99 leases; kept 1 .*; 2 had ended already$/u);
+    assert.match(
+      renderPlain((await perform()).message),
+      /^revoked 96 of 99 leases; kept 1 .*; 2 had ended already$/u,
+    );
     assert.deepEqual(await listIds(), [1, 70, 200]);
+  },
+  async 'a lease that was renewed since the plan stays'({ etcd, client, listIds }) {
+    const perform = await plan(client);
+    const readRemaining = async () => (await client.lease.timeToLive({ id: 7n })).ttl;
+    const planned = await readRemaining();
+    await eventually('the lease has aged', async () => (await readRemaining()) <= planned - 3);
+    await etcd.etcdctl('lease', 'keep-alive', '--once', '7');
+    assert.match(renderPlain((await perform()).message), /kept 1 .*leader change/u);
+    assert.deepEqual(await listIds(), [1, 7]);
   },
   async 'the short lease of a live session stays'({ client, listIds }) {
     await client.lease.grant({ id: 200n, ttl: 299 });
@@ -101,7 +115,7 @@ const cases: Readonly<
     const stopped = await (await plan(client))(true);
     const left = (await listIds()).length;
     assert.ok(left > 1 && left < 100);
-    assert.match(stopped.message, new RegExp(`^stopped .* ${100 - left} of 99 `, 'u'));
+    assert.match(renderPlain(stopped.message), new RegExp(`^stopped .* ${100 - left} of 99 `, 'u'));
     const perform = await plan(client);
     const { timeToLive } = client.lease;
     t.mock.method(client.lease, 'timeToLive', () => timeToLive({}, { signal: AbortSignal.abort() }));

@@ -3,9 +3,9 @@ import { readFile, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { PutRequest, RequestOp } from '../../../proto/generated/etcdserverpb.js';
+import { selectPrefix } from '../../../source/actions/edit/selection.js';
 import { countDeletion, planDeletion } from '../../../source/actions/keys/delete-plan.js';
 import type { KeysPorts } from '../../../source/actions/keys/read-keys.js';
-import { selectPrefix } from '../../../source/actions/keys/selection.js';
 import { prepareTransfer } from '../../../source/actions/keys/transfer-plan.js';
 import type { KeysOutcome, PlanResult } from '../../../source/actions/plans/plan.js';
 import { fromBytes, toBytes } from '../../../source/base/bytes/byte-string.js';
@@ -14,8 +14,8 @@ import type { CommandIo } from '../../../source/commands/shared/command.js';
 import { prefixRange } from '../../../source/commands/shared/key-range.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { UnknownOutcomeError } from '../../../source/etcd/client/errors.js';
-import { noCommandFlags } from '../../../source/etcd/distributions/typed-command.js';
 import { createPacedReads } from '../../../source/keyspace/paced-reads.js';
+import { renderPlain } from '../../../source/messages/render.js';
 import { emptyFolder } from '../../support/empty-folder.js';
 import { bytes, connect } from '../../support/etcd/connect.js';
 import { chooseVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
@@ -165,7 +165,6 @@ const cases: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
     const planned = await planDeletion(ports, counted, {
       snapshotPath: undefined,
       contextName: 'c',
-      commandFlags: noCommandFlags,
     });
     const later = { '/a/1070': 'changed', '/a/1070x': 'new' };
     await stage.put(later);
@@ -408,7 +407,7 @@ const cases: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
         await stage.client.kv.put({ key: bytes(`/flood/${round}`), value: Buffer.alloc(100_000) });
       }
     }, /NOSPACE/u);
-    assert.match((await apply(moving)).message, /^0 of 1 key moved.*NOSPACE/u);
+    assert.match(renderPlain((await apply(moving)).message), /^0 of 1 key moved.*NOSPACE/u);
     const { stdout } = await stage.run('del /flood/ --prefix --snapshot ~/full.db --yes');
     assert.deepEqual(await stage.read(), { '/kept': 'k' });
     const [, reclaim = ''] = /^etcdscope (reclaim .*) --endpoints/mu.exec(stdout) ?? [];

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomInt } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
@@ -14,6 +13,7 @@ import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { encryptValue, testKey, writeConfiguration } from '../../support/kubernetes/encryption.js';
 import { field, stored } from '../../support/kubernetes/wire-writer.js';
 import { runCommandWith } from '../../support/program/run-command.js';
+import { testSeed } from '../../support/seeded-random.js';
 
 interface Stage {
   readonly client: EtcdClient;
@@ -62,7 +62,7 @@ async function openStage(t: TestContext, version: EtcdVersion): Promise<Stage> {
 const object = (kind: string, metadata: object, spec?: object) =>
   JSON.stringify({ apiVersion: 'v1', kind, metadata, spec });
 
-const seed = Number(process.env['ETCDSCOPE_SEED'] ?? randomInt(2 ** 31));
+const seed = Number(process.env['ETCDSCOPE_SEED'] ?? testSeed());
 
 for (const version of etcdVersions) {
   describe(`etcd ${version}: undelete`, () => {

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { PutRequest, RequestOp } from '../../../proto/generated/etcdserverpb.js';
+import { type KeySelection, selectPrefix } from '../../../source/actions/edit/selection.js';
 import { countDeletion, planDeletion } from '../../../source/actions/keys/delete-plan.js';
 import { prepareImport } from '../../../source/actions/keys/import-plan.js';
 import { parseKeyFile } from '../../../source/actions/keys/key-file.js';
 import type { KeysPorts } from '../../../source/actions/keys/read-keys.js';
-import { type KeySelection, selectPrefix } from '../../../source/actions/keys/selection.js';
 import { prepareTransfer } from '../../../source/actions/keys/transfer-plan.js';
 import {
   auditPath,
@@ -24,8 +24,8 @@ import { undoCommand } from '../../../source/commands/change/undo.js';
 import type { CommandIo } from '../../../source/commands/shared/command.js';
 import { prefixRange } from '../../../source/commands/shared/key-range.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
-import { noCommandFlags } from '../../../source/etcd/distributions/typed-command.js';
 import { createPacedReads } from '../../../source/keyspace/paced-reads.js';
+import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { collectEvidence } from '../../../source/triage/collect/evidence.js';
 import { connect } from '../../support/etcd/connect.js';
 import { chooseVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
@@ -105,7 +105,7 @@ class Stage {
     const collect = () => collectEvidence(client, undefined, Date.now);
     const { outcome } = await runPlan(
       planned.plan,
-      { ...shared, collect, audit: { path, append }, actor: machineActor({}) },
+      { ...shared, commandFlags: noCommandFlags, collect, audit: { path, append }, actor: machineActor({}) },
       stop.signal,
       () => {},
     );

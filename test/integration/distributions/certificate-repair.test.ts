@@ -8,7 +8,7 @@ import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { eventually } from '../../support/eventually.js';
 import { haveKubernetes, kubernetesBinary } from '../../support/kubernetes/api-server.js';
 import type { TriageFinding } from '../../support/triage/run-triage.js';
-import { createHosts } from './namespace-hosts.js';
+import { createHosts, parseJson } from './namespace-hosts.js';
 
 const dayMs = 86_400_000;
 const api = 'apiVersion: kubeadm.k8s.io/v1beta4';
@@ -32,12 +32,11 @@ async function createMaster(t: TestContext) {
   host.start(String.raw`exec $(sed -n 's/^    - \(etcd\|--.*\)$/\1/p' /etc/kubernetes/manifests/etcd.yaml)`);
   await eventually('etcd serves', async () => (await host.start('etcdscope status').ended).code === 0);
   /** Runs etcdscope with a clock that is wrong by so many days. */
-  const run = async (line: string, days = 0) => {
+  const runShifted = (line: string, days = 0) => {
     const shift = `const{now}=Date;Date.now=()=>now()+${days * dayMs}`;
-    return (await host.start(`export NODE_OPTIONS='--import=data:text/javascript,${shift}'; ${line}`).ended)
-      .output;
+    return host.start(`export NODE_OPTIONS='--import=data:text/javascript,${shift}'; ${line}`).ended;
   };
-  return { host, init, run };
+  return { host, init, runShifted };
 }
 
 interface Plan {
@@ -50,14 +49,13 @@ test('certificates of a master without an API server', async (t) => {
   if (!haveKubernetes(t) || !haveEtcd(t, '3.6')) {
     return;
   }
-  const { host, init, run } = await createMaster(t);
+  const { host, init, runShifted } = await createMaster(t);
+  const run = async (line: string, days = 0) => (await runShifted(line, days)).output;
   const pki = '/etc/kubernetes/pki';
   const plan = async (days = 0): Promise<Plan> =>
-    JSON.parse(await run('etcdscope repair --dry-run -o json 2>/dev/null', days));
-  const triage = async (days: number): Promise<readonly TriageFinding[]> => {
-    const report = JSON.parse(await run('etcdscope triage --kubernetes -o json 2>/dev/null', days));
-    return report.findings;
-  };
+    parseJson(await runShifted('etcdscope repair --dry-run -o json', days));
+  const triage = async (days: number): Promise<readonly TriageFinding[]> =>
+    parseJson(await runShifted('etcdscope triage --kubernetes -o json', days)).findings;
   /** Types kubeadm's part of the plan, and checks that the undo knows each file that has changed. */
   const type = async ({ sameAs, undoCommands }: Plan) => {
     const hash = async () =>
@@ -100,6 +98,22 @@ test('certificates of a master without an API server', async (t) => {
     assert.match(await run('etcdscope kube triage', -1_100), /\[clock-behind\]/u);
     assert.match(await run('etcdscope kube triage -o json', -1_100), /"kube-clock-wrong"/u);
     await host.run('rm -r /run/systemd');
+  });
+
+  await t.test('a late check of the certificates is repeated, and named if it is always late', async () => {
+    /** Timers whose `ms` meets the condition expire at once, as in a process that has stalled. */
+    const triageLate = async (condition: string) => {
+      const script = `const wait = setTimeout;
+        globalThis.setTimeout = (call, ms, ...args) =>
+          ${condition} ? (queueMicrotask(() => call(...args)), wait(() => {})) : wait(call, ms, ...args);`;
+      await writeFile(join(host.root, 'late.cjs'), script);
+      return runShifted('NODE_OPTIONS+=" -r ./late.cjs" etcdscope triage --kubernetes -o json', -1_100);
+    };
+    // Each check has 5 s at the first attempt.
+    assert.equal(parseJson(await triageLate('ms === 5000')).findings[0]?.code, 'clock-behind');
+    const { code, output } = await triageLate('ms >= 5000');
+    assert.equal(code, 3);
+    assert.match(output, /the check of the configuration did not finish.*check this machine's clock/su);
   });
 
   await t.test('a renewal keeps key types and lifetimes, also through a linked directory', async () => {

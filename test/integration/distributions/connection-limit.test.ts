@@ -5,7 +5,6 @@ import { once } from 'node:events';
 import { createConnection } from 'node:net';
 import type { TestContext } from 'node:test';
 import { judgeCluster } from '../../../source/triage/etcd/judge.js';
-import { joinSteps } from '../../../source/triage/finding.js';
 import { isProblem } from '../../../source/triage/severity.js';
 import { connect } from '../../support/etcd/connect.js';
 import { chooseVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
@@ -13,6 +12,7 @@ import { eventually } from '../../support/eventually.js';
 import { createServiceHost } from '../../support/hosts/service-host.js';
 import { clusterOf, hostOf, withMetrics } from '../../support/triage/cluster-evidence.js';
 import { aloneAndDown, withStartCause } from '../../support/triage/start-causes.js';
+import { stepsText } from '../../support/triage/steps-text.js';
 import { test } from '../../support/untimed-test.js';
 
 /** Returns the function that closes the connections. */
@@ -64,7 +64,7 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
         );
         assert.match(first?.title ?? '', /110 come from 127\.0\.0\.9/u);
         assert.doesNotMatch(
-          joinSteps(first?.title, first?.next),
+          stepsText(first?.title, first?.next),
           /firewall|restart|recover|does not start/iu,
         );
         assert.deepEqual(first?.commands ?? [], []);

@@ -67,7 +67,7 @@ test('k0s: triage, defrag and member replace work on a controller that can ask o
     return /^Member +(\w+) added/mu.exec(output)?.[1];
   });
   await third.run('mv /var/lib/k0s/etcd /var/lib/k0s/etcd.before');
-  startMember(third, 'existing');
+  const replaced = startMember(third, 'existing');
   await eventually('c3 is promoted', () => succeeds(`${etcdctl} member promote ${id}`));
   assert.equal((await replacing.ended).code, 0, replacing.output());
   await here.run('etcdscope triage');
@@ -77,4 +77,14 @@ test('k0s: triage, defrag and member replace work on a controller that can ask o
   assert.match(output, /^[✖▲] .*\bc1\b/mu);
   assert.doesNotMatch(output, /quorum-lost/u);
   assert.notEqual(code, 0);
+
+  await members[1]?.kill();
+  await replaced.kill();
+  startMember(here);
+  const alone = await eventually('c1 waits for a quorum', async () => {
+    const { output } = await type('etcdscope triage');
+    return /c1 runs on this host/iu.test(output) ? output : undefined;
+  });
+  assert.match(alone, /\[quorum-lost\].*etcdscope recover/su);
+  assert.doesNotMatch(alone, /systemctl stop/u);
 });

@@ -6,12 +6,10 @@ import { cp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
-import {
-  commandText,
-  noCommandFlags,
-  type TypedCommand,
-} from '../../../source/etcd/distributions/typed-command.js';
 import { machineHostFiles } from '../../../source/host/host-files.js';
+import { noCommandFlags } from '../../../source/messages/command-flags.js';
+import { commandText } from '../../../source/messages/command-text.js';
+import type { TypedCommand } from '../../../source/messages/typed-command.js';
 import { readKubernetesHost } from '../../../source/triage/kubernetes/host/read-host.js';
 import {
   renewKubelet,

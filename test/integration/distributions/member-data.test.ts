@@ -12,7 +12,7 @@ import {
   type TestConfiguration,
   testKey,
 } from '../../support/kubernetes/encryption.js';
-import { createHosts } from './namespace-hosts.js';
+import { createHosts, parseJson } from './namespace-hosts.js';
 
 interface Finding {
   readonly code: string;
@@ -49,7 +49,7 @@ async function createMember(t: TestContext) {
       return etcd;
     },
     triage: async (): Promise<readonly Finding[]> =>
-      JSON.parse(await host.run('etcdscope triage -w json 2>/dev/null || true')).findings,
+      parseJson(await host.start('etcdscope triage -w json').ended).findings,
     /** Without a terminal, a plan that could run exits with code 64, and names the flag that confirms it. */
     plan: async (command: string) => {
       const { code, output } = await type(`etcdscope ${command}`);

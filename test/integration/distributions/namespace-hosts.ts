@@ -1,5 +1,6 @@
 /** Hosts with their own network, /etc, /run and /var/lib. Each has two networks, and the default route is in the other one. */
 
+import assert from 'node:assert/strict';
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -14,10 +15,17 @@ import { kubernetesBinary } from '../../support/kubernetes/api-server.js';
 import { bundle } from '../../support/program/bundle.js';
 import { longTimeoutVariables } from '../../support/timeouts.js';
 
+interface Ended {
+  readonly code: number | null;
+  /** stdout and stderr. */
+  readonly output: string;
+  readonly stdout: string;
+}
+
 export interface Typed {
   /** stdout and stderr so far. */
   output(): string;
-  readonly ended: Promise<{ readonly code: number | null; readonly output: string }>;
+  readonly ended: Promise<Ended>;
   kill(): Promise<unknown>;
 }
 
@@ -113,14 +121,21 @@ export async function setUpLogin(host: NamespaceHost, { user }: LoginRun): Promi
   }
 }
 
+/** Parses stdout. If it is empty, the test fails with the exit code and stderr. */
+export function parseJson({ code, output, stdout }: Ended) {
+  assert.notEqual(stdout, '', `the command printed no JSON, and exited with code ${code}:\n${output}`);
+  return JSON.parse(stdout);
+}
+
 function watch(child: ChildProcess): Typed {
-  let output = '';
+  let [output, stdout] = ['', ''];
   for (const stream of [child.stdout, child.stderr]) {
     stream?.on('data', (chunk) => {
       output += chunk;
+      stdout += stream === child.stdout ? chunk : '';
     });
   }
-  const ended = once(child, 'close').then(() => ({ code: child.exitCode, output }));
+  const ended = once(child, 'close').then(() => ({ code: child.exitCode, output, stdout }));
   return { output: () => output, ended, kill: () => kill(child) };
 }
 

@@ -7,7 +7,7 @@ import { type TestContext, test } from 'node:test';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { eventually } from '../../support/eventually.js';
 import { haveKubernetes } from '../../support/kubernetes/api-server.js';
-import { createHosts, type NamespaceHost } from './namespace-hosts.js';
+import { createHosts, type NamespaceHost, parseJson } from './namespace-hosts.js';
 
 const ordinals = [1, 2, 3];
 
@@ -66,18 +66,18 @@ const etcdscope = (host: NamespaceHost, words: string) =>
   host.start(`unset \${!ETCDCTL_@}; etcdscope ${words}`).ended;
 
 async function triage(host: NamespaceHost) {
-  const { output } = await etcdscope(host, 'triage -w json 2>/dev/null');
+  const ended = await etcdscope(host, 'triage -w json');
   const findings: readonly { code: string; evidence: string; commands?: string[] }[] =
-    JSON.parse(output).findings;
+    parseJson(ended).findings;
   const leadsToRecover = findings.some(({ commands }) => commands?.includes('etcdscope recover'));
   return { code: findings[0]?.code, evidence: findings[0]?.evidence ?? '', leadsToRecover };
 }
 
 async function expectFault(host: NamespaceHost, code: string, evidence: RegExp): Promise<void> {
-  const [found, recover] = await Promise.all([triage(host), etcdscope(host, 'recover -w json 2>/dev/null')]);
+  const [found, recover] = await Promise.all([triage(host), etcdscope(host, 'recover -w json')]);
   assert.deepEqual([found.code, found.leadsToRecover], [code, false], found.evidence);
   assert.match(found.evidence, evidence);
-  assert.deepEqual(JSON.parse(recover.output).ways, []);
+  assert.deepEqual(parseJson(recover).ways, []);
 }
 
 const filter = (...rules: readonly string[]) =>

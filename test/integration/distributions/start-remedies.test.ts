@@ -10,7 +10,7 @@ import { parse } from 'yaml';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { eventually } from '../../support/eventually.js';
 import { haveKubernetes } from '../../support/kubernetes/api-server.js';
-import { createHosts, type NamespaceHost, type Typed } from './namespace-hosts.js';
+import { createHosts, type NamespaceHost, parseJson, type Typed } from './namespace-hosts.js';
 
 const manifest = '/etc/kubernetes/manifests/etcd.yaml';
 const pki = '/etc/kubernetes/pki/etcd';
@@ -26,9 +26,10 @@ interface Finding {
 
 /** Runs triage, and returns a function that finds a cause in its findings. */
 async function runTriage(host: NamespaceHost): Promise<(code: string) => Finding> {
-  const output = await host.run('etcdscope triage -w json 2>/dev/null || test $? = 2');
-  const findings: readonly Finding[] = JSON.parse(output).findings;
-  return (code) => findings.find((finding) => finding.code === code) ?? assert.fail(output);
+  const ended = await host.start('etcdscope triage -w json').ended;
+  assert.ok(ended.code === 0 || ended.code === 2, ended.output);
+  const findings: readonly Finding[] = parseJson(ended).findings;
+  return (code) => findings.find((finding) => finding.code === code) ?? assert.fail(ended.output);
 }
 
 /** Does the work of the kubelet. */

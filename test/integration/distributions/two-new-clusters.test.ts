@@ -4,7 +4,8 @@ import assert from 'node:assert/strict';
 import { existsSync, rmSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { TestContext } from 'node:test';
+import { type TestContext, test } from 'node:test';
+import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type LoginRun, testWithLogins } from '../../support/etcd/logins.js';
 import { eventually, eventuallySucceeds } from '../../support/eventually.js';
 import { createHosts, type NamespaceHost, setUpLogin } from './namespace-hosts.js';
@@ -22,18 +23,22 @@ const listFlags = (n: number): string =>
 
 const startEtcd = (host: NamespaceHost) => host.start(`exec etcd ${listFlags(Number(host.address.at(-1)))}`);
 
+async function installUnit(host: NamespaceHost): Promise<void> {
+  await mkdir(join(host.root, 'bin'));
+  await writeFile(join(host.root, 'bin/systemctl'), systemctl, { mode: 0o755 });
+  await mkdir(join(host.root, 'etc/systemd/system'), { recursive: true });
+  await writeFile(
+    join(host.root, 'etc/systemd/system/etcd.service'),
+    `[Service]\nExecStart=/usr/bin/etcd ${listFlags(Number(host.address.at(-1)))}\n`,
+  );
+}
+
 /** Returns m2 and m3, whose etcd is stopped. m1 cannot be reached. */
 async function loseQuorum(t: TestContext, setup: LoginRun): Promise<readonly [NamespaceHost, NamespaceHost]> {
   const [, second, third] = await createHosts(t, 3, setup);
   assert.ok(second && third);
-  for (const [index, host] of [second, third].entries()) {
-    await mkdir(join(host.root, 'bin'));
-    await writeFile(join(host.root, 'bin/systemctl'), systemctl, { mode: 0o755 });
-    await mkdir(join(host.root, 'etc/systemd/system'), { recursive: true });
-    await writeFile(
-      join(host.root, 'etc/systemd/system/etcd.service'),
-      `[Service]\nExecStart=/usr/bin/etcd ${listFlags(index + 2)}\n`,
-    );
+  for (const host of [second, third]) {
+    await installUnit(host);
     await host.run('ip route add unreachable 10.9.0.1');
   }
   const members = [second, third].map(startEtcd);
@@ -111,4 +116,55 @@ testWithLogins('a repair does not start rescued data while another new cluster r
   await rival.kill();
   const alone = await repair(second, '');
   assert.ok(alone.startsEtcd, alone.output());
+});
+
+testWithLogins(
+  'a repair does not start a restored member while the old members have a quorum',
+  async (t, setup) => {
+    const [first, second, third] = await createHosts(t, 3, setup);
+    assert.ok(first && second && third);
+    await installUnit(first);
+    const members = [second, third].map(startEtcd);
+    await eventuallySucceeds('the cluster takes a write', () => second.run('etcdctl put kept yes'));
+    await setUpLogin(second, setup);
+    await first.run('etcdctl --endpoints 10.9.0.2:2379 snapshot save night.db');
+    await first.run(
+      'etcdscope utl snapshot restore night.db --data-dir /var/lib/etcd --name m1 --initial-cluster m1=http://10.9.0.1:2380 --initial-advertise-peer-urls http://10.9.0.1:2380',
+    );
+    const { output } = await first.start('etcdscope triage; etcdscope recover').ended;
+    assert.match(output, /\[(members-in-|data-of-)?other-cluster\]/u);
+    assert.doesNotMatch(output, /systemctl (re)?start/u);
+    await assertGivesWay(first, /repair --join http/u, '');
+
+    await Promise.all(members.map((member) => member.kill()));
+    const alone = await repair(first, '');
+    assert.ok(alone.startsEtcd, alone.output());
+  },
+);
+
+test('a member that was added, and started with the state new, joins the cluster that has the keys', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const [first, second, third] = await createHosts(t, 3);
+  assert.ok(first && second && third);
+  await installUnit(third);
+  for (const [index, host] of [first, second].entries()) {
+    host.start(`exec etcd ${listFlags(index + 1).replace(/,m3=\S+/u, '')}`);
+  }
+  await eventuallySucceeds('m3 is added', () =>
+    first.run('etcdctl put kept yes && etcdctl member add m3 --peer-urls http://10.9.0.3:2380'),
+  );
+  const stray = startEtcd(third);
+  await eventually('the others refuse m3', () => stray.output().includes('ID mismatch'));
+  await stray.kill();
+  const { output } = await third.start('PATH=$PWD/bin:$PATH; etcdscope triage; etcdscope recover').ended;
+  assert.match(output, /\[other-cluster\]/u);
+  assert.doesNotMatch(output, /accident|--join/u);
+
+  const run = await repair(third, '');
+  assert.ok(run.startsEtcd, run.output());
+  startEtcd(third);
+  assert.equal((await run.ended).code, 0, run.output());
+  assert.match(await third.run('etcdctl get kept'), /yes/u);
 });

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomInt } from 'node:crypto';
 import { test } from 'node:test';
 import { diffCommand } from '../../../source/commands/read/diff.js';
 import { historyCommand } from '../../../source/commands/read/history.js';
@@ -11,6 +10,7 @@ import { etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { portsOf, randomFrom } from '../../support/etcd/fake-range.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { runCommand, runCommandWith } from '../../support/program/run-command.js';
+import { testSeed } from '../../support/seeded-random.js';
 
 const rangeOf =
   (client: EtcdClient): RangeFunction =>
@@ -63,7 +63,7 @@ for (const version of etcdVersions) {
     const etcd = await startEtcd({ version });
     t.after(etcd.stop);
     const client = connect(t, { endpoints: etcd.endpoints });
-    const seed = randomInt(2 ** 31);
+    const seed = testSeed();
     t.diagnostic(`seed ${seed}`);
     const expected = await live(client, randomFrom(seed), 60);
     const history = new KeyHistory({ key: 'k', requestsMax: 5_000 }, portsOf(rangeOf(client)));

@@ -6,10 +6,11 @@ import { test } from 'node:test';
 import { createEtcdClient } from '../../../source/etcd/client/client.js';
 import { systemEnvironment } from '../../../source/etcd/client/environment.js';
 import { localConnection } from '../../../source/etcd/connect/options.js';
-import { commandText, noCommandFlags } from '../../../source/etcd/distributions/typed-command.js';
 import { machineHostFiles } from '../../../source/host/host-files.js';
 import { createKeyring } from '../../../source/kubernetes/encryption/create-keyring.js';
 import { EtcdObjects } from '../../../source/kubernetes/objects/etcd-objects.js';
+import { noCommandFlags } from '../../../source/messages/command-flags.js';
+import { commandText } from '../../../source/messages/command-text.js';
 import { nextText } from '../../../source/triage/finding.js';
 import { collectKubernetesEvidence } from '../../../source/triage/kubernetes/collect.js';
 import type { KubernetesFinding } from '../../../source/triage/kubernetes/judge.js';
@@ -283,6 +284,8 @@ test('each fault of a control plane is found, also when no API server runs any m
     );
     const deadlock = find(await look(), 'webhook-unavailable', /pods\.guard\.acme\.io/u);
     const patch = deadlock.commands?.find(({ words }) => words[0] === 'kubectl')?.words.slice(1) ?? [];
+    // This master is only a tree of files, so the test's kubectl has its own kubeconfig.
+    assert.equal(patch.pop(), '--kubeconfig=/etc/kubernetes/admin.conf');
     await api.kubectl(patch);
     await eventually('its own pods can be created again', () =>
       createGuard().then(

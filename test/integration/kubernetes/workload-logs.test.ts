@@ -110,4 +110,21 @@ test('kube logs of a workload', async (t) => {
     ];
     assert.deepEqual([code, stdout], [0, lines.map((text) => `[pod/web-${text}\n`).join('')]);
   });
+
+  await t.test('reports a restore, and finds the pods of the new history', async (st) => {
+    await etcd.etcdctl('snapshot', 'save', `${root}/snapshot.db`);
+    await put(pod('web-3-a', 'web', 'cp1'));
+    await log('web-3-a', 'lost');
+    const program = startProgram(`logs deploy/web -n shop -f --endpoints ${endpoint}`.split(' '), options);
+    st.after(() => program.signal('SIGINT'));
+    await program.see('lost');
+    await etcd.restore(`${root}/snapshot.db`);
+    await program.see('the revision went back from', 'stderr');
+    const restored = clientOf(endpoint);
+    st.after(() => restored.close());
+    const { key, value } = pod('web-4-a', 'web', 'cp1');
+    await restored.kv.put({ key: Buffer.from(key), value });
+    await log('web-4-a', 'restored');
+    await program.see('restored');
+  });
 });

@@ -1,7 +1,7 @@
 /** `--keep` with several writers and several clusters in one place. */
 
 import assert from 'node:assert/strict';
-import { readdir } from 'node:fs/promises';
+import { readdir, stat, truncate } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { Command } from '../../../source/commands/shared/command.js';
@@ -86,6 +86,21 @@ test('retention in a shared place', { skip: s3Skip }, async (t) => {
       }
     },
   );
+
+  await t.test('a backup that has lost a page is reported, and pushes out no intact backup', async () => {
+    for (const job of listJobs()) {
+      const host = createHost(t, pg, s3.environment);
+      await host.save(0, ...job);
+      const { path } = await host.save(hour, ...job);
+      const [stored, copy] = [path.replace('s3://', 's3:'), join(temporaryDirectory(t), 'copy')];
+      await s3.rclone('copyto', stored, copy);
+      await truncate(copy, (await stat(copy)).size - 4096);
+      await s3.rclone('copyto', copy, stored);
+      const { code, removed, problems } = await host.save(2 * hour, ...job, '--keep', '2');
+      assert.deepEqual([code, removed], [2, []], path);
+      assert.ok(problems.join().includes(`truncated backup, such as ${path}`), problems.join());
+    }
+  });
 
   await t.test("a twin's snapshot is no way back from a deletion", async () => {
     const path = join(temporaryDirectory(t), 'before.db');

@@ -13,6 +13,7 @@ import { snapshotCommand } from '../../../source/commands/snapshot/snapshot.js';
 import { localConnection } from '../../../source/etcd/connect/options.js';
 import { openBucket } from '../../../source/etcd/s3/open-bucket.js';
 import { formatBackupName } from '../../../source/etcd/snapshots/backup-name.js';
+import { renderPlain } from '../../../source/messages/render.js';
 import { collectEvidence } from '../../../source/triage/collect/evidence.js';
 import { LocalEvidence } from '../../../source/triage/host-probes/backups/local-evidence.js';
 import { StoreChecks } from '../../../source/triage/host-probes/backups/stores/store-checks.js';
@@ -179,10 +180,9 @@ describe('triage and the store', { skip: s3Skip }, () => {
       metricsUrls: [],
       quotaBytes: undefined,
     } as const;
-    const advice = await describeUploadedBackup(
-      { etcd, peerUrls: [] },
-      { environment: env, nowMs: Date.now },
-    );
+    const advice = (
+      await describeUploadedBackup({ etcd, peerUrls: [] }, { environment: env, nowMs: Date.now })
+    ).map(renderPlain);
     assert.ok(advice[0]?.includes(`s3://${name}/prod/${other}`), advice.join());
     assert.ok(advice[1]?.endsWith(`--cluster-reset-restore-path=${other}`), advice.join());
     const { problems } = await findBackups({ etcd, peerUrls: [], stored: undefined }, undefined, {
@@ -419,10 +419,12 @@ describe('triage and the store', { skip: s3Skip }, () => {
       'released versions take it for a directory',
     );
 
-    const [newest] = await describeUploadedBackup(
-      { etcd: undefined, peerUrls: [k3sPeerUrl] },
-      { environment, nowMs: Date.now },
-    );
+    const [newest] = (
+      await describeUploadedBackup(
+        { etcd: undefined, peerUrls: [k3sPeerUrl] },
+        { environment, nowMs: Date.now },
+      )
+    ).map(renderPlain);
     assert.ok(newest?.includes(path), newest);
 
     let nowMs = Date.now();

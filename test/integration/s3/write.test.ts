@@ -132,7 +132,7 @@ test('snapshot save into S3, and with age', { skip: s3Skip }, async (t) => {
       env,
     });
     assert.notEqual(ctl.code, 0);
-    assert.match(ctl.stderr, /save to S3 with etcdscope snapshot save/u);
+    assert.match(ctl.stderr, /save to S3 with etcdscope snapshot save '?s3:.+ --endpoints=/u);
     const said = await runCommandWith(env, reclaimCommand, etcd, '--snapshot', url, '--dry-run').then(
       ({ stdout, stderr }) => stdout + stderr,
       String,

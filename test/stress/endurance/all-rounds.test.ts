@@ -1,4 +1,4 @@
-/** Runs the unit tests that `npm test` shortens with `scaleRounds`, at their full length. */
+/** Runs the random unit tests with this run's seed, and with the rounds that `scaleRounds` leaves out of `npm test`. */
 
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
@@ -11,11 +11,11 @@ process.env['ETCDSCOPE_ALL_ROUNDS'] = '1';
 const unit = path.join(import.meta.dirname, '../../unit');
 const files = globSync('**/*.test.{ts,tsx}', { cwd: unit })
   .map((file) => path.join(unit, file))
-  .filter((file) => readFileSync(file, 'utf8').includes('scaleRounds('))
+  .filter((file) => /(scaleRounds|testSeed)\(/u.test(readFileSync(file, 'utf8')))
   .sort();
 const loads = await Promise.allSettled(files.map((file) => import(pathToFileURL(file).href)));
 
-test('every file with scaled rounds has loaded to its end', () => {
+test('every file with random tests has loaded to its end', () => {
   assert.ok(files.length > 0);
   assert.deepEqual(
     loads.filter(({ status }) => status === 'rejected'),

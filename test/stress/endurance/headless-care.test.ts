@@ -104,7 +104,7 @@ for (const version of chooseVersions(oldestAndNewest)) {
     );
     const deleted = await runProgram(['del', 'fill/0', '--yes', ...at(etcd)], { env });
     assert.equal(deleted.code, 0, deleted.stderr);
-    assert.match(deleted.stdout, /Undo\n.*the NOSPACE alarm must be gone/u);
+    assert.match(deleted.stdout, /Undo\n.*while the NOSPACE alarm is active/u);
   });
 
   test(`etcd ${version}: compaction, planned, refused and done`, async (t) => {

@@ -6,8 +6,9 @@ import { encode, Gateway } from './checks/gateway.js';
 import { Host } from './hosts/host.js';
 import { createBridge, plugIn } from './hosts/network.js';
 import type { Supervisor } from './hosts/supervisor.js';
-import { readEtcdCertificate } from './layouts/kubeadm.js';
+import type { Setup } from './layouts/layout.js';
 import { waitUntil } from './limits.js';
+import { password, passwordPath } from './places/login.js';
 import type { Scenario } from './scenario.js';
 
 const setupLimitMs = 60_000;
@@ -28,8 +29,9 @@ export async function createHost(
   number: number,
   mounts: Record<string, string>,
   program: string,
+  name = `m${number}`,
 ): Promise<Host> {
-  const host = await Host.create(number, {
+  const host = await Host.create(number, name, {
     ...mounts,
     '/usr/local/bin/node': process.execPath,
     '/opt/etcdscope': dirname(program),
@@ -50,7 +52,8 @@ export function requireEtcd(version: EtcdVersion): EtcdBinaries {
 type ClusterShape = Pick<
   Scenario,
   'layout' | 'version' | 'voters' | 'hasLearner' | 'isDataMounted' | 'takesSnapshots'
->;
+> &
+  Pick<Setup, 'flags'>;
 
 /** Creates the machines and adds them to `machines` one by one, so that a failure can show their logs. */
 export async function startCluster(
@@ -59,7 +62,7 @@ export async function startCluster(
   machines: Machine[],
   prepare?: (host: Host) => Promise<void> | undefined,
 ): Promise<void> {
-  const { layout, version, voters, hasLearner, isDataMounted, takesSnapshots } = shape;
+  const { layout, version, voters, hasLearner, isDataMounted, takesSnapshots, flags = {} } = shape;
   const etcd = requireEtcd(version);
   await createBridge();
   const mounts = { ...layout.listMounts(etcd), '/usr/local/bin/etcdctl': etcd.etcdctl };
@@ -76,14 +79,20 @@ export async function startCluster(
       );
     }
     const cluster = hosts.slice(0, Math.max(founders, index + 1));
-    const setup = { etcd, cluster, takesSnapshots, isJoining: index >= founders, first: hosts[0] ?? host };
+    const setup = {
+      etcd,
+      cluster,
+      takesSnapshots,
+      flags,
+      isJoining: index >= founders,
+      first: hosts[0] ?? host,
+    };
     const supervisor = await layout.install(host, setup);
     await prepare?.(host);
-    const certificate = layout.scheme === 'https' ? readEtcdCertificate(host) : undefined;
     machines.push({
       host,
       supervisor,
-      gateway: new Gateway(host.address, certificate),
+      gateway: new Gateway(host.address, layout.readCertificate?.(host)),
       isLearner: index >= voters,
     });
   }
@@ -92,6 +101,23 @@ export async function startCluster(
   }
   for (const [index, machine] of machines.entries()) {
     await (index < founders ? awaitStart(machine) : join(machine, machines[0] ?? machine, layout.scheme));
+  }
+}
+
+/** Enables authentication. The login tells the result, because a request that timed out may have been applied. */
+export async function requireLogin(machines: readonly Machine[]): Promise<void> {
+  const user = { name: 'root', password };
+  const first = machines[0]?.gateway;
+  await insist('enabling authentication', async () => {
+    await first?.call('auth/user/add', user);
+    await first?.call('auth/role/add', { name: 'root' });
+    await first?.call('auth/user/grant', { user: 'root', role: 'root' });
+    await first?.call('auth/enable', {});
+    return first?.call('auth/authenticate', user);
+  });
+  for (const { host, gateway } of machines) {
+    host.write(passwordPath, password);
+    gateway.user = user;
   }
 }
 

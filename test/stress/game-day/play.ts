@@ -4,11 +4,14 @@ import { Diagnoses } from './checks/diagnoses.js';
 import { KeptWrites } from './checks/kept-writes.js';
 import { Referee } from './checks/referee.js';
 import { Writer } from './checks/writer.js';
-import { type Machine, startCluster } from './cluster.js';
+import { type Machine, requireLogin, startCluster } from './cluster.js';
 import { Sabotage } from './faults/sabotage.js';
 import { waitUntil } from './limits.js';
 import { Operator } from './operator/operator.js';
+import { Shell } from './operator/shell.js';
 import { Typist } from './operator/typist.js';
+import { setUpLaptop } from './places/laptop.js';
+import { addUser } from './places/user.js';
 import { chooseScenario, type Scenario } from './scenario.js';
 import { readSeedArguments, reportSeed } from './seed-process.js';
 import { Transcript } from './transcript.js';
@@ -23,13 +26,13 @@ const diagnoses = new Diagnoses(transcript);
 const allMachines: Machine[] = [];
 
 async function causeFaults(scenario: Scenario, writer: Writer, keptWrites: KeptWrites): Promise<Sabotage> {
-  const { dice, layout, voters, fault } = scenario;
+  const { dice, layout, login, voters, fault } = scenario;
   const candidates = allMachines.filter(({ isLearner }) => !isLearner);
   const own = dice.pick(candidates);
   const others = dice.shuffle(candidates.filter((machine) => machine !== own));
   const learner = allMachines.find(({ isLearner }) => isLearner);
   const act = new Sabotage(
-    { layout, writer, keptWrites, diagnoses, transcript },
+    { layout, login, writer, keptWrites, diagnoses, transcript },
     learner !== undefined && dice.isOneIn(3) ? learner : own,
   );
   await act.write(own);
@@ -42,6 +45,31 @@ async function causeFaults(scenario: Scenario, writer: Writer, keptWrites: KeptW
   }
   diagnoses.hasFailingStart = scenario.hasFailingStart;
   return act;
+}
+
+/** The operator begins at the seed's place. The rounds on the hosts then do what is left. */
+async function playOpening(
+  operator: Operator,
+  shell: Shell,
+  own: Machine,
+  scenario: Scenario,
+): Promise<void> {
+  const { place } = scenario;
+  const { errand, causes, criticalRule } = diagnoses.trouble ?? {};
+  const isAway = place === 'laptop' || place === 'tunnel';
+  const laptop = isAway ? await setUpLaptop(scenario, program, allMachines, own) : undefined;
+  if (laptop !== undefined) {
+    await shell.addLaptop(laptop);
+  }
+  // Only root on the host can name the cause, and only until something is changed.
+  if (place !== 'member' && (causes ?? criticalRule) !== undefined) {
+    await operator.examine(own);
+  }
+  for (const words of [errand, place === 'member' ? undefined : 'triage']) {
+    if (words !== undefined && transcript.violations.length === 0) {
+      await operator.playOpening(laptop ?? own, words);
+    }
+  }
 }
 
 /** After the first round, the operator goes where a member does not work, as an alert would tell. */
@@ -64,9 +92,9 @@ async function playRounds(
     const isCareless = round < carelessRounds;
     transcript.note(`round ${round + 1} on ${machine.host.name}${isCareless ? ', careless' : ''}`);
     visits.push(...(isCareless ? [] : [machine]));
-    const suggested: Machine | undefined = await operator.playRound(machine, isCareless);
+    const { quorumMachine: suggested, isIdle } = await operator.playRound(machine, isCareless);
     await waitUntil(restartLimitMs, () => machines.every(({ supervisor }) => !supervisor.isRestarting));
-    if (!isCareless) {
+    if (!isCareless || isIdle) {
       await act.letTimePass();
     }
     const working = await referee.findWorking();
@@ -75,16 +103,24 @@ async function playRounds(
     // A host with a working member comes last: triage there may know what to do about the others.
     const helpers = down.length > 0 ? working.slice(0, 1) : [];
     const open = [...down, ...helpers].toSorted((one, other) => countVisits(one) - countVisits(other));
-    const next = [...(suggested === undefined ? [] : [suggested]), ...open].find(
+    const next: Machine | undefined = [...(suggested === undefined ? [] : [suggested]), ...open].find(
       (each) => countVisits(each) < countAllowed(each),
     );
-    machine = next ?? (isCareless ? machine : undefined);
+    machine = next ?? (isCareless && !isIdle ? machine : undefined);
   }
 }
 
 /** Returns the names of the hosts for whose member the program offered nothing. */
 async function play(scenario: Scenario): Promise<readonly string[]> {
-  await startCluster(scenario, program, allMachines, (host) => scenario.fault.prepare?.(host, scenario));
+  const { fault, login, place } = scenario;
+  const flags = { ...(login !== 'none' && { 'bcrypt-cost': '4' }), ...fault.flags };
+  await startCluster({ ...scenario, flags }, program, allMachines, (host) => fault.prepare?.(host, scenario));
+  if (login !== 'none') {
+    await requireLogin(allMachines);
+  }
+  if (place === 'user') {
+    await Promise.all(allMachines.map(({ host }) => addUser(host)));
+  }
   const writer = new Writer(scenario.layout.keyPrefix, transcript);
   const keptWrites = new KeptWrites(writer, transcript);
   for (const machine of allMachines) {
@@ -94,17 +130,20 @@ async function play(scenario: Scenario): Promise<readonly string[]> {
   const machines = allMachines.filter(({ host }) => host.link !== 'gone');
   const referee = new Referee(machines, writer, keptWrites, diagnoses, transcript);
   const typist = new Typist(referee, transcript);
+  const shell = new Shell(scenario, typist, transcript);
   // No operator is there before the election that follows a fault.
   await referee.findWorking();
   const operator = new Operator({
     machines,
-    typist,
+    shell,
     referee,
     diagnoses,
     transcript,
     dice: scenario.dice,
     usesRepair: scenario.usesRepair,
+    letTimePass: () => act.letTimePass(),
   });
+  await playOpening(operator, shell, act.operatorMachine, scenario);
   await playRounds(operator, referee, machines, act, scenario);
   // A violation ends the rounds early, so the state that is left would only repeat it.
   if (transcript.violations.length > 0) {

@@ -87,7 +87,8 @@ export async function playSeed(
     'game-day',
     ...node,
   ];
-  const child = spawn('setpriv', args, { stdio: ['ignore', 'pipe', 'pipe'] });
+  // Linux shares the CPU between sessions. In one session, all seeds together would get as much as one typed command.
+  const child = spawn('setpriv', args, { detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
   const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr)]);
   try {
     const result = JSON.parse(stdout) as SeedResult;

@@ -11,7 +11,10 @@ const seeds = Array.from({ length: 12 }, (_, index) => index + 1);
 
 test('the first dozen seeds cover all layouts, versions and shapes, and each kind of fault', () => {
   const scenarios = seeds.map((seed) => chooseScenario(seed));
-  assert.deepEqual(new Set(scenarios.map(({ layout }) => layout)), new Set(layouts));
+  assert.deepEqual(
+    new Set(scenarios.map(({ layout }) => layout.name)),
+    new Set(layouts.map(({ name }) => name)),
+  );
   assert.deepEqual(new Set(scenarios.map(({ version }) => version)), new Set(versions));
   assert.deepEqual(new Set(scenarios.map(({ voters }) => voters)), new Set([1, 3, 5]));
   for (const kind of [outageFaults, damageFaults, membershipFaults, hostFaults]) {
@@ -36,4 +39,11 @@ test('seeds in a row give each fault each layout and version that it fits', () =
       );
     }
   }
+});
+
+test('a campaign has each of the four places with and without TLS, and with and without a login', () => {
+  const kinds = Array.from({ length: 150 }, (_, index) => chooseScenario(index + 1)).map(
+    ({ place, layout, login }) => `${place} ${layout.scheme} ${login === 'none'}`,
+  );
+  assert.equal(new Set(kinds).size, 4 * 2 * 2);
 });

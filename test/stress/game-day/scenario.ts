@@ -4,9 +4,10 @@ import type { EtcdVersion } from '../../support/etcd/etcd-binaries.js';
 import { Dice, pickInTurn } from './dice.js';
 import type { Fault } from './faults/fault.js';
 import { faults } from './faults/fault-list.js';
-import { configFileLayout, unitLayout, walDirLayout } from './layouts/debian.js';
+import { addTls, configFileLayout, unitLayout, walDirLayout } from './layouts/debian.js';
 import { externalLayout, stackedLayout } from './layouts/kubeadm.js';
 import type { Layout } from './layouts/layout.js';
+import type { Login } from './places/login.js';
 
 export const layouts: readonly Layout[] = [
   stackedLayout,
@@ -16,6 +17,13 @@ export const layouts: readonly Layout[] = [
   walDirLayout,
 ];
 export const versions: readonly EtcdVersion[] = ['3.4', '3.5', '3.6', '3.7'];
+
+const places = {
+  member: "as root on a member's host",
+  user: 'as a user without root',
+  laptop: 'from a laptop with a context',
+  tunnel: 'through one tunnel',
+};
 
 export interface Scenario {
   readonly layout: Layout;
@@ -35,6 +43,9 @@ export interface Scenario {
   readonly usesRepair: boolean;
   /** True if each host has a backup from before the faults. */
   readonly hasBackups: boolean;
+  readonly login: Login;
+  /** The place where the operator begins. */
+  readonly place: keyof typeof places;
   /** For the choices that follow. */
   readonly dice: Dice;
 }
@@ -44,6 +55,20 @@ const pairs = Array.from({ length: layouts.length * versions.length }, (_, turn)
   layout: pickInTurn(layouts, turn),
   version: pickInTurn(versions, turn),
 }));
+
+/** These choices have their own dice, so that they change no other choice of a seed. */
+function chooseAccess(seed: number, layout: Layout): Pick<Scenario, 'layout' | 'login' | 'place'> {
+  const dice = new Dice(seed + 2 ** 30);
+  const place = dice.pick(['member', 'member', 'user', 'laptop', 'tunnel'] as const);
+  // kubeadm always sets up TLS, and an API server cannot log in with a password.
+  return layout.scheme === 'https'
+    ? { place, layout, login: 'none' }
+    : {
+        place,
+        layout: dice.isOneIn(3) ? addTls(layout) : layout,
+        login: dice.pick(['none', 'none', 'typed password', 'password file'] as const),
+      };
+}
 
 export function chooseScenario(seed: number, faultName?: string): Scenario {
   const dice = new Dice(seed);
@@ -59,6 +84,7 @@ export function chooseScenario(seed: number, faultName?: string): Scenario {
   const voters = dice.pick(fault.shapes);
   return {
     ...pair,
+    ...chooseAccess(seed, pair.layout),
     fault,
     voters,
     hasLearner: dice.isOneIn(4) && voters < 5,
@@ -79,6 +105,9 @@ export function describeScenario(scenario: Scenario): string {
     scenario.layout.name,
     `etcd ${scenario.version}`,
     `voters: ${scenario.voters}`,
+    places[scenario.place],
+    ...(scenario.layout.scheme === 'https' ? ['TLS'] : []),
+    ...(scenario.login === 'none' ? [] : [`a ${scenario.login}`]),
     ...(scenario.hasLearner ? ['a learner'] : []),
     ...(scenario.isDataMounted ? ['data on a mount point'] : []),
     ...(scenario.takesSnapshots ? ['Raft snapshots'] : []),

@@ -16,7 +16,7 @@ export function readSeedArguments(): { seed: number; program: string; faultName:
 }
 
 async function failLate(): Promise<never> {
-  await waitUntil(seedLimitMs, () => false);
+  await waitUntil(seedLimitMs, () => false, 1_000);
   throw new Error('the seed did not end');
 }
 

@@ -8,6 +8,9 @@ export type Invariant =
   | 'honest-health'
   | 'right-cause'
   | 'progress'
+  | 'bystander'
+  | 'typeable'
+  | 'no-circle'
   | 'no-leak';
 
 export interface Violation {

@@ -125,7 +125,7 @@ export class UpgradePlay {
       const [headline] = listProblems(diagnosis);
       const isUnexplained =
         host === upgraded && (headline?.code ?? 'upgrade-under-way') !== 'upgrade-under-way';
-      // Until the first new pod is ready, other masters cannot tell the upgrade from a fault. They must repair nothing.
+      // While no new pod is ready, other masters cannot tell the upgrade from a fault. They must repair nothing.
       const isUnaware =
         host !== upgraded &&
         upgraded === this.#hosts[0] &&

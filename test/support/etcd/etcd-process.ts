@@ -71,8 +71,9 @@ function waitUntilReady(child: ChildProcess, log: () => string, readyText: strin
     const done = afterTimeout((waited) => fail(`was not ready after ${waited}`));
     child.once('error', (error) => fail(`cannot be run: ${error.message}`));
     child.once('exit', (code, signal) => fail(`ended with ${signal ?? code} before it was ready`));
-    child.stderr?.on('data', () => {
-      if (log().includes(readyText)) {
+    // This runs before the log is trimmed, because one chunk can be longer than the part that is kept.
+    child.stderr?.prependListener('data', (text: string) => {
+      if ((log() + text).includes(readyText)) {
         done();
         resolve();
       }

@@ -60,6 +60,8 @@ export interface RunningEtcd {
   restartMember(member: number, flags?: readonly string[]): Promise<void>;
   /** Deletes the data of a member that does not run. */
   removeData(member: number): Promise<void>;
+  /** Kills all members, and starts them on a snapshot with their old flags, so that the cluster keeps its id. */
+  restore(snapshot: string, restoreFlags?: readonly string[]): Promise<void>;
   /** Deletes a member's data, and starts it again as a separate cluster. */
   secede(member: number): Promise<void>;
   /** Runs etcdctl of the same version against all endpoints, and returns its stdout. */
@@ -140,6 +142,23 @@ async function startOnce(options: EtcdOptions, binaries: EtcdBinaries): Promise<
       }
     },
     removeData,
+    restore: async (snapshot, restoreFlags = []) => {
+      await end('SIGKILL');
+      for (const [index, member] of members.entries()) {
+        await removeData(index);
+        const flags = memberFlags(member, members, directory, options).filter((flag) =>
+          /^--(name|data-dir|initial-)/u.test(flag),
+        );
+        await run(binaries.etcdutl ?? binaries.etcdctl, [
+          'snapshot',
+          'restore',
+          snapshot,
+          ...flags,
+          ...restoreFlags,
+        ]);
+      }
+      await start(options.flags ?? []);
+    },
     secede: async (index) => {
       const member = members[index];
       if (member === undefined) {

@@ -4,6 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { machineActor, machineFiles, openAuditLog } from '../../../source/actions/plans/audit-file.js';
 import type { MaintenancePorts } from '../../../source/actions/plans/run.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
+import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { collectEvidence } from '../../../source/triage/collect/evidence.js';
 import { emptyFolder } from '../empty-folder.js';
 
@@ -12,6 +13,7 @@ export async function portsFor(t: TestContext, client: EtcdClient): Promise<Main
   const directory = await emptyFolder(t);
   return {
     client,
+    commandFlags: noCommandFlags,
     collect: () => collectEvidence(client, undefined, Date.now),
     audit: openAuditLog(join(directory, 'audit.log'), machineFiles),
     actor: machineActor({}),

@@ -14,6 +14,7 @@ import type {
   WatchSubscription,
 } from '../../../source/etcd/client/api.js';
 import { type Capabilities, etcdCapabilities } from '../../../source/etcd/client/capabilities.js';
+import type { Discontinuity } from '../../../source/etcd/client/continuity/discontinuity.js';
 import { EtcdError } from '../../../source/etcd/client/errors.js';
 import { refuseStream } from '../network/refuse-stream.js';
 import { type FakeCluster, FakeStore, type FakeValue } from './fake-cluster.js';
@@ -62,6 +63,7 @@ export class FakeClient implements EtcdClient {
   connection: ConnectionState = { kind: 'connecting' };
   readonly #cluster: FakeCluster;
   readonly #listeners = new Set<(state: ConnectionState) => void>();
+  readonly #historyListeners = new Set<(found: Discontinuity) => void>();
   readonly #watchers = new Set<Watcher>();
 
   constructor(cluster: FakeCluster) {
@@ -95,6 +97,20 @@ export class FakeClient implements EtcdClient {
   onConnection(listener: (state: ConnectionState) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
+  }
+
+  onDiscontinuity(listener: (found: Discontinuity) => void): () => void {
+    this.#historyListeners.add(listener);
+    return () => this.#historyListeners.delete(listener);
+  }
+
+  /** Reports a reconnection after which the history is not proven to continue. */
+  reset(discontinuity: Discontinuity): void {
+    for (const listener of [...this.#historyListeners]) {
+      listener(discontinuity);
+    }
+    this.tell({ kind: 'reset', discontinuity });
+    this.tell({ kind: 'created', revision: discontinuity.revision, endpoint: this.endpoints[0] ?? '' });
   }
 
   watch(options: WatchOptions, listener: (message: WatchMessage) => void): WatchSubscription {

@@ -172,7 +172,10 @@ export async function lookAtFake(
       environment: {},
       observeHost: async () => ({}),
     },
-    source: new EtcdObjects({ kv, watch: client.watch }, '/registry/'),
+    source: new EtcdObjects(
+      { kv, watch: client.watch, onDiscontinuity: () => () => undefined },
+      '/registry/',
+    ),
     probeStorage: createStorageProbe(
       { ...batchPortsOf(kv.range), root: '/registry/' },
       async () => createFakeKeyring(kubernetes),

@@ -13,11 +13,13 @@ export interface TcpProxy {
   freeze(): void;
   /** Breaks all connections after clients have received this many more bytes. Resolves when it has. */
   breakAfter(bytes: number): Promise<void>;
+  /** Breaks all connections, and leads new ones to another server, like a tunnel that is opened again. */
+  pointTo(target: string): void;
   stop(): Promise<void>;
 }
 
 export async function startProxy(target: string): Promise<TcpProxy> {
-  const { hostname, port } = new URL(target);
+  let { hostname, port } = new URL(target);
   const sockets = new Set<Socket>();
   let bytesLeft = Number.POSITIVE_INFINITY;
   let broken = () => {};
@@ -73,6 +75,10 @@ export async function startProxy(target: string): Promise<TcpProxy> {
       return new Promise((resolve) => {
         broken = resolve;
       });
+    },
+    pointTo: (other) => {
+      ({ hostname, port } = new URL(other));
+      breakAll();
     },
     stop: cut,
   };

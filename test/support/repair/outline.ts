@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { basename } from 'node:path';
 import type { Refusal, Remedy, RemedyStep } from '../../../source/actions/repair/remedy.js';
+import type { TypedCommand } from '../../../source/messages/typed-command.js';
 
 type Answer = Remedy | Refusal | undefined;
 
@@ -32,8 +33,14 @@ export const outlineSteps = (steps: readonly RemedyStep[]): readonly string[] =>
 
 export const outline = (answer: Answer): readonly string[] => outlineSteps(toRemedy(answer).steps);
 
+/** A command for the examined cluster has only its arguments. */
+export const listWords = (command: TypedCommand): readonly string[] =>
+  command.program === 'etcdscope' && command.target !== 'examined'
+    ? ['etcdscope', ...command.words]
+    : command.words;
+
 const listCommands = (items: Remedy['afterwards'] = []): readonly string[] =>
-  items.flatMap(({ commands }) => commands.map(({ words }) => shorten(words)));
+  items.flatMap(({ commands }) => commands.map((each) => shorten(listWords(each))));
 
 export const listOptions = (answer: Answer): readonly string[] => listCommands(toRefusal(answer).options);
 

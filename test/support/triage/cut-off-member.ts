@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { failedChecks } from '../../../source/actions/plans/plan.js';
 import { prepareDefragment } from '../../../source/actions/prepare/prepare-plan.js';
+import { renderPlain } from '../../../source/messages/render.js';
 import { connect } from '../etcd/connect.js';
 import type { EtcdVersion } from '../etcd/etcd-binaries.js';
 import { startEtcd } from '../etcd/start-etcd.js';
@@ -48,7 +49,10 @@ export async function findCutOffMember(t: TestContext, version: EtcdVersion): Pr
   const planned = await prepareDefragment({ client, nowMs: Date.now }, 'test');
   assert.ok(planned.kind === 'plan');
   const reasons = failedChecks(planned.plan.checks).map(({ text }) => text);
-  assert.ok(reasons.includes(`m${index + 1} has no contact with the leader`), reasons.join('; '));
+  assert.ok(
+    reasons.includes(`m${index + 1} has no contact with the leader`),
+    reasons.map(renderPlain).join('; '),
+  );
 
   for (const proxy of proxies) {
     proxy.unblock();

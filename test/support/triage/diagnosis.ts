@@ -1,6 +1,6 @@
 import { cellWidth } from '../../../source/base/text/cells.js';
 import { listAll, listMain } from '../../../source/commands/diagnose/diagnosis-text.js';
-import { noCommandFlags } from '../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import type { Diagnosis } from '../../../source/triage/chain/diagnosis.js';
 import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
 import type { KubernetesEvidence } from '../../../source/triage/kubernetes/evidence.js';

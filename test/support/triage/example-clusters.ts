@@ -1,6 +1,7 @@
 import { createRescuedClusterId } from '../../../node-core/formats/membership/rescued-cluster.js';
-import { hostCommand } from '../../../source/etcd/distributions/typed-command.js';
 import type { StoredCluster } from '../../../source/host/member-data/stored-cluster.js';
+import { message } from '../../../source/messages/message.js';
+import { hostCommand } from '../../../source/messages/typed-command.js';
 import type {
   ClusterEvidence,
   HostChecks,
@@ -630,7 +631,7 @@ function withCertificateFile(daysLeft: number): ClusterEvidence {
     subject: 'CN=m1',
     validFromMs: probedAtMs + (daysLeft - 365) * dayMs,
     validToMs: probedAtMs + daysLeft * dayMs,
-    renewal: 'kubeadm certs renew etcd-server',
+    renewal: message`${hostCommand('kubeadm', 'certs', 'renew', 'etcd-server')}`,
   };
   const certificateFiles = { certificates: [certificate], problems: [], readAtMs: probedAtMs };
   return clusterOf(membersOf(3), { certificateFiles });

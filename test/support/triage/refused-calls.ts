@@ -6,12 +6,14 @@ import { metricsOf } from './load-evidence.js';
 /** Numbers of calls by method and code, such as `Range OK`. */
 export type Calls = Readonly<Record<string, number>>;
 
+const streamTypes: Readonly<Record<string, string>> = { Watch: 'bidi_stream', RangeStream: 'server_stream' };
+
 /** The counters of a member that has handled all these calls. */
 export function toCounters(all: readonly Calls[]): Readonly<Record<string, number>> {
   const values: Record<string, number> = { 'grpc_server_msg_received_total{grpc_method="Status"}': 1 };
   for (const [kind, count] of all.flatMap((calls) => Object.entries(calls))) {
-    const [method, code] = kind.split(' ');
-    const labels = `grpc_method="${method}",grpc_type="${method === 'Watch' ? 'bidi_stream' : 'unary'}"`;
+    const [method = '', code] = kind.split(' ');
+    const labels = `grpc_method="${method}",grpc_type="${streamTypes[method] ?? 'unary'}"`;
     for (const name of [
       `grpc_server_msg_received_total{${labels}}`,
       `grpc_server_handled_total{grpc_code="${code}",${labels}}`,

@@ -3,6 +3,7 @@ import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { failedChecks } from '../../../source/actions/plans/plan.js';
 import { prepareDefragment } from '../../../source/actions/prepare/prepare-plan.js';
+import { renderPlain } from '../../../source/messages/render.js';
 import { connect } from '../etcd/connect.js';
 import type { EtcdVersion } from '../etcd/etcd-binaries.js';
 import { eventually } from '../eventually.js';
@@ -76,6 +77,8 @@ export async function waitBeforeDefragmenting(t: TestContext): Promise<void> {
     process.kill(pid, 'SIGCONT');
     const planned = await planning;
     const reasons = planned.kind === 'plan' ? failedChecks(planned.plan.checks) : [];
-    return reasons.some(({ text }) => new RegExp(`^m${index + 1} .* behind the leader`, 'u').test(text));
+    return reasons.some(({ text }) =>
+      new RegExp(`^m${index + 1} .* behind the leader`, 'u').test(renderPlain(text)),
+    );
   });
 }

@@ -1,6 +1,6 @@
 /** Evidence of a host whose member m1 does not start. */
 
-import { hostCommand } from '../../../source/etcd/distributions/typed-command.js';
+import { hostCommand } from '../../../source/messages/typed-command.js';
 import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
 import { correctBy, type StartCause } from '../../../source/triage/etcd/start/cause.js';
 import {

@@ -31,14 +31,17 @@ export interface NodeCoreProcess {
   stop(): Promise<void>;
 }
 
-export async function startNodeCore(flags: readonly string[] = []): Promise<NodeCoreProcess> {
+export async function startNodeCore(
+  flags: readonly string[] = [],
+  nodeFlags: readonly string[] = [],
+): Promise<NodeCoreProcess> {
   const directory = await mkdtemp(join(tmpdir(), 'etcdscope-node-'));
   const dataDirectory = join(directory, 'data');
   const [clientPort, peerPort] = await freePorts(2);
   const url = `http://127.0.0.1:${clientPort}`;
   const peerUrl = `http://127.0.0.1:${peerPort}`;
   const args = [
-    ...[bundle, 'node'],
+    ...[...nodeFlags, bundle, 'node'],
     '--name=m1',
     `--data-dir=${dataDirectory}`,
     `--listen-client-urls=${url}`,

@@ -5,25 +5,25 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { after, test } from 'node:test';
-import { describeRecovery, recoveryLines } from '../../../source/actions/recovery/guide.js';
+import { recoveryLines } from '../../../source/actions/recovery/render-guide.js';
 import { addSudo } from '../../../source/base/sudo/add-sudo.js';
-import { addSudoInText, addSudoToScript } from '../../../source/base/sudo/embedded-commands.js';
 import { commandFlagsOf } from '../../../source/commands/shared/command-flags.js';
 import type { Installation } from '../../../source/etcd/distributions/installation.js';
 import { describeNewHost } from '../../../source/etcd/distributions/new-member.js';
 import { findRecoveryProcedure, supervisorOf } from '../../../source/etcd/distributions/registry.js';
-import {
-  commandText,
-  etcdscopeCommand,
-  hostCommand,
-  noCommandFlags,
-} from '../../../source/etcd/distributions/typed-command.js';
 import { findSudo } from '../../../source/local/find-sudo.js';
+import { noCommandFlags } from '../../../source/messages/command-flags.js';
+import { commandText } from '../../../source/messages/command-text.js';
+import { message } from '../../../source/messages/message.js';
+import { renderText } from '../../../source/messages/render.js';
+import { comment, fileLine, type Script } from '../../../source/messages/script.js';
+import { hostCommand, onExamined, shellCommand } from '../../../source/messages/typed-command.js';
 import { judgeCluster } from '../../../source/triage/etcd/judge.js';
 import { nextText } from '../../../source/triage/finding.js';
 import { exampleFaults } from '../../support/kubernetes/example-faults.js';
 import { judgeFake } from '../../support/kubernetes/fake-kubernetes.js';
 import { nowMs } from '../../support/kubernetes/objects.js';
+import { printGuide, printScript } from '../../support/printed-plans.js';
 import { exampleClusters } from '../../support/triage/example-clusters.js';
 
 const sudo = { etcdscope: 'etcdscope', uid: 1000, gid: 1000 };
@@ -54,29 +54,29 @@ const type = (lines: readonly string[]): readonly string[] =>
     .filter(Boolean);
 
 test('each part of a command runs as root, and kubectl stays the user’s', () => {
-  const cases: readonly (readonly [string[], string[]])[] = [
+  const cases: readonly (readonly [Script, string[]])[] = [
     [['tool a && tool b || tool c; tool d'], ['root [a]', 'root [b]', 'root [d]']],
     [['tool bin/ku*'], ['root [bin/kubectl]']],
     [[`tool "$(tool 'a")' && tool b)"`], ['root [a")]', 'root [b]', 'root [from-root', 'from-root]']],
-    [
-      ['V=$(tool a) && \\', 'tool "$V"'],
-      ['root [a]', 'root [from-root]'],
-    ],
-    [
-      ['{ ! tool a || \\', '  tool b; } && \\', 'tool \\', '  c'],
-      ['root [a]', 'root [b]', 'root [c]'],
-    ],
+    [['V=$(tool a) && \\\ntool "$V"'], ['root [a]', 'root [from-root]']],
+    [['{ ! tool a || \\\n  tool b; } && \\\ntool \\\n  c'], ['root [a]', 'root [b]', 'root [c]']],
     [['type tool >/dev/null && V=1 tool a'], ['root [a]']],
     [
-      ['# a comment', 'ETCD_NAME=m1', '', 'kubectl get && tool a'],
+      [comment('a comment'), fileLine('ETCD_NAME=m1'), '', 'kubectl get && tool a'],
       ['user kubectl get', 'root [a]'],
     ],
     [['kubectl --kubeconfig=/etc/a get'], ['root kubectl --kubeconfig=/etc/a get']],
   ];
   for (const [lines, expected] of cases) {
-    const rewritten = addSudoToScript(lines, sudo);
+    const rewritten = printScript(lines, flags);
     assert.deepEqual(type(rewritten), expected, rewritten.join('\n'));
-    assert.deepEqual(addSudoToScript(rewritten, sudo), rewritten);
+    assert.deepEqual(
+      printScript(
+        lines.map((line) => printScript([line], flags).join('\n')),
+        flags,
+      ),
+      rewritten,
+    );
   }
 });
 
@@ -138,7 +138,7 @@ test('this program is named by its path unless the next sudo finds it', (t) => {
 test('commands repeat the connection that sudo passed on in variables, without its password', () => {
   const env = { SUDO_USER: 'ada', ETCDCTL_ENDPOINTS: 'db:2379', ETCDCTL_USER: 'ada:secret' };
   const given = commandFlagsOf({ flags: new Map(), shell: env, env, defaults: undefined });
-  assert.match(commandText(etcdscopeCommand('defrag'), given), / defrag --endpoints=db:2379 --user=ada$/u);
+  assert.match(commandText(onExamined('defrag'), given), / defrag --endpoints=db:2379 --user=ada$/u);
   assert.equal(
     commandText({ program: 'etcdctl', words: ['defrag'] }, given),
     'sudo ETCDCTL_ENDPOINTS=db:2379 ETCDCTL_USER=ada etcdctl defrag',
@@ -165,7 +165,7 @@ const hostWith = (installation: Installation) => ({
   quotaBytes: undefined,
 });
 
-function listProcedureLines(installation: Installation): readonly string[] {
+function listProcedureLines(installation: Installation): Script {
   const etcd = hostWith(installation);
   const join = describeNewHost(etcd, { member: member(2), cluster: [], otherHost: 'm1', version: undefined });
   const steps = [undefined, 'BACKUP', '/old'].flatMap(
@@ -189,8 +189,8 @@ const findings = [
 test('behind sudo, every example finding, guide and procedure parses, and runs only clients as the user', () => {
   const script = [
     ...findings.flatMap(({ commands = [] }) => commands.map((command) => commandText(command, flags))),
-    ...clusters.flatMap((cluster) => recoveryLines(describeRecovery(cluster, flags))),
-    ...installations.flatMap((installation) => addSudoToScript(listProcedureLines(installation), sudo)),
+    ...clusters.flatMap((cluster) => recoveryLines(printGuide(cluster, flags))),
+    ...installations.flatMap((installation) => printScript(listProcedureLines(installation), flags)),
   ].join('\n');
   assert.equal(spawnSync('sh', ['-n'], { input: script }).status, 0);
   const quoted = /(?:'[^']*'|\\')+/gu;
@@ -214,26 +214,28 @@ test('behind sudo, every example finding, guide and procedure parses, and runs o
 test('behind sudo, no advice names a command that needs root without sudo', () => {
   const texts = [
     ...findings.map((finding) => nextText({ ...finding, commands: [] }, flags)),
-    ...clusters.flatMap((cluster) => describeRecovery(cluster, flags).first),
+    ...clusters.flatMap((cluster) => printGuide(cluster, flags).first),
     ...[undefined, ...installations].map((installation) => {
       const { status, log, restart } = supervisorOf(installation && { installation }).commands;
-      return addSudoInText(`check etcd: ${status}; read its log: ${log}. Restart it: ${restart}`, sudo);
+      return renderText(message`check etcd: ${status}; read its log: ${log}. Restart it: ${restart}`, flags);
     }),
   ];
   const bare =
     /(?<!sudo |sh -c '\(?|&& )(?<![\w/])(?:(?:journalctl|systemctl|\S*crictl|docker|swapoff|iptables|pkill|chmod) |tail -|kubeadm certs|etcdscope (?:triage|recover|rescue|rejoin|repair|snapshot|member ))/u;
-  assert.deepEqual([...new Set(texts.filter((text) => bare.test(text)))], []);
-  assert.deepEqual(
-    texts.map((text) => addSudoInText(text, sudo)),
-    texts,
-  );
+  // Everything in a root shell runs as root, also a command substitution.
+  const rootShell = /sudo sh -c (?:'[^']*'|\\')+/gu;
+  assert.deepEqual([...new Set(texts.filter((text) => bare.test(text.replaceAll(rootShell, ''))))], []);
+  assert.doesNotMatch(texts.join('\n'), /sudo sudo/u);
   assert.equal(
-    addSudoInText('read its log: tail -n 9 /var/log/pods/*/0.log. Then run etcdscope with sudo', sudo),
+    renderText(
+      message`read its log: ${shellCommand('tail -n 9 /var/log/pods/*/0.log')}. Then run etcdscope with sudo`,
+      flags,
+    ),
     "read its log: sudo sh -c 'tail -n 9 /var/log/pods/*/0.log'. Then run etcdscope with sudo",
   );
 });
 
 test('the commands of Talos get no sudo, because they are typed on a workstation', () => {
   const lines = listProcedureLines({ kind: 'talos' });
-  assert.deepEqual(addSudoToScript(lines, sudo), lines);
+  assert.deepEqual(printScript(lines, flags), printScript(lines));
 });

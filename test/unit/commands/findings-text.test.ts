@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { etcdscopeCommand, hostCommand } from '../../../source/etcd/distributions/typed-command.js';
+import { hostCommand, onExamined } from '../../../source/messages/typed-command.js';
 import { joinJudgements } from '../../../source/triage/chain/diagnosis.js';
 import type { Finding, FindingCode } from '../../../source/triage/finding.js';
 import type { RuleId } from '../../../source/triage/rule-id.js';
@@ -72,7 +72,7 @@ test('triage prints no command that gives up writes', () => {
   const finding = findingOf('lost', 'critical', { link: 'consensus' });
   const options = [[], ['--new-cluster'], ['--from', 'BACKUP']].map((flags) => ({
     text: 'a choice',
-    commands: [etcdscopeCommand('repair', ...flags)],
+    commands: [onExamined('repair', ...flags)],
   }));
   const lines = print([finding], { advice: { finding, reason: 'the quorum is lost', options } });
   assert.deepEqual(
@@ -92,7 +92,7 @@ test('the default view leaves the steps to repair, but keeps its warnings', () =
 });
 
 test('a remark that waits for the operator has its command, however many remarks there are', () => {
-  const commands = [etcdscopeCommand('member', 'promote', '7')];
+  const commands = [onExamined('member', 'promote', '7')];
   const lines = print([
     ...repeat(20, (at) => findingOf(`remark-${at}`, 'ok', { why: 'because', next: 'do', commands })),
     findingOf('learner-ready', 'ok', { why: 'because', next: 'promote it', commands, awaitsOperator: true }),

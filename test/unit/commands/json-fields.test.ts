@@ -85,7 +85,7 @@ const names: readonly (readonly [line: string, fields: string])[] = [
   ['context use prod', ''],
   ['context list', 'current contexts[] contexts[]: name endpoints[]'],
   ['context show', 'name current endpoints[]'],
-  ['compact 6 --dry-run', 'action title happens[] sameAs[] checks[] undo checks[]: result text'],
+  ['compact 6 --dry-run', 'action title clusterId happens[] sameAs[] checks[] undo checks[]: result text'],
   [
     'check perf --duration 1s --yes',
     `passed load message writes writesPerSecond medianMs p99Ms slowestMs deviationMs checks[] members[] limit

@@ -4,7 +4,8 @@ import { formatPatch } from '../../../source/actions/plans/file-edit.js';
 import type { MaintenancePlan } from '../../../source/actions/plans/plan.js';
 import { cautionCheck, doubtCheck, passCheck } from '../../../source/actions/plans/plan-checks.js';
 import { type PlanView, planText } from '../../../source/commands/change/plan-text.js';
-import { hostCommand, noCommandFlags } from '../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../source/messages/command-flags.js';
+import { hostCommand } from '../../../source/messages/typed-command.js';
 
 const editOf = (count: number) => ({
   path: '/etc/kubernetes/manifests/etcd.yaml',
@@ -45,7 +46,7 @@ test('at the prompt, a revert fits the screen and ends with its lines', () => {
     const shown = lines.filter((line) => /^ +- {2}- --f/u.test(line)).length;
     const last = shown === count ? `--f${count - 1}$` : `and ${count - shown} more lines: --dry-run`;
     assert.match(lines.at(-1) ?? '', new RegExp(last, 'u'));
-    assert.match(text, /^The title\n.*The finding.*3\. Three.*passed/su);
+    assert.match(text, /^The title \(m1, cluster 0*1\)\n.*The finding.*3\. Three.*passed/su);
   }
 });
 
@@ -56,7 +57,7 @@ test('a dry run has everything, and a run that asks nothing has every line', () 
 });
 
 test('the commands that undo a repair come first, and the lack of a way back stays next to the question', () => {
-  assert.match(print({}), /^The title\n {2}Undo\n.*passed\n$/su);
+  assert.match(print({}), /^The title \(m1, cluster 0*1\)\n {2}Undo\n.*passed\n$/su);
   assert.doesNotMatch(print({}), /by-hand/u);
   assert.match(print({ undo: 'No way back.', undoCommands: [] }), /No way back\.\n$/u);
 });

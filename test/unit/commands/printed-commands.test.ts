@@ -1,16 +1,28 @@
-/** Operators type what a message prints, so each command and flag in the source's strings must exist. */
+/** Operators type what a message prints, so each command must exist, have its flags, and know its cluster. */
 
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import ts from 'typescript';
+import type { AuditEntry } from '../../../source/actions/plans/audit.js';
+import type { Json } from '../../../source/base/text/json-output.js';
 import { listAcceptedFlags } from '../../../source/commands/aliases/global-flags.js';
 import { listFlags } from '../../../source/commands/choose-command.js';
 import type { CommandTable } from '../../../source/commands/etcdctl/command-line/command-table.js';
 import { etcdctlTable } from '../../../source/commands/etcdctl/table.js';
 import { etcdutlTable } from '../../../source/commands/etcdutl/table.js';
 import { commandEntries, findCommand, loadInspector } from '../../../source/commands/registry.js';
+import { type CommandFlags, noCommandFlags } from '../../../source/messages/command-flags.js';
+import { message } from '../../../source/messages/message.js';
+import { renderText } from '../../../source/messages/render.js';
+import {
+  type EtcdscopeCommand,
+  onExamined,
+  onOtherHost,
+  onThisHost,
+  withoutCluster,
+} from '../../../source/messages/typed-command.js';
 
 const root = join(import.meta.dirname, '../../..');
 
@@ -22,33 +34,92 @@ function readLiteral(node: ts.Node): string | undefined {
   return ts.isStringLiteralLike(node) ? node.text : undefined;
 }
 
-function listTexts(node: ts.Node, texts: string[] = []): string[] {
-  const text = readLiteral(node) ?? readCall(node);
-  texts.push(...(text === undefined ? [] : [text]));
-  node.forEachChild((child) => void listTexts(child, texts));
+interface SourceText {
+  readonly text: string;
+  /** Prose is every string outside help fields and typed commands. */
+  readonly kind: 'prose' | 'help' | 'argument';
+  readonly command?: EtcdscopeCommand;
+}
+
+const builders = new Map(
+  Object.entries({ onExamined, onThisHost, onOtherHost, withoutCluster, createKeysCommand: onExamined }),
+);
+
+const readCallee = (node: ts.Node): string =>
+  ts.isCallExpression(node) && ts.isIdentifier(node.expression) ? node.expression.text : '';
+
+const readFieldName = (node: ts.Node): string =>
+  (ts.isPropertyAssignment(node) || ts.isVariableDeclaration(node)) && ts.isIdentifier(node.name)
+    ? node.name.text
+    : '';
+
+const helpField = /^(?:\w*[eE]xamples|description|summary|actionSummaries|meaning)$/u;
+
+function listTexts(
+  node: ts.Node,
+  kind: SourceText['kind'],
+  hasHelp: boolean,
+  texts: SourceText[] = [],
+): SourceText[] {
+  const text = readLiteral(node);
+  texts.push(...(text === undefined ? readCall(node) : [{ text, kind }]));
+  const field = readFieldName(node);
+  const isCommand = field === 'command' || /^(?:host|shell)Command$/u.test(readCallee(node));
+  const inner = hasHelp && helpField.test(field) ? 'help' : isCommand ? 'argument' : kind;
+  node.forEachChild((child) => void listTexts(child, inner, hasHelp, texts));
   return texts;
 }
 
 /** Turns a call that builds a command into a sentence. A computed argument gives all flags that it may have. */
-function readCall(node: ts.Node): string | undefined {
-  const name = ts.isCallExpression(node) && ts.isIdentifier(node.expression) ? node.expression.text : '';
-  if (!ts.isCallExpression(node) || !['etcdscopeCommand', 'commandElsewhere', 'hostCommand'].includes(name)) {
-    return undefined;
+function readCall(node: ts.Node): readonly SourceText[] {
+  const name = readCallee(node);
+  if (
+    !ts.isCallExpression(node) ||
+    !(builders.has(name) || /^(?:host|shell|formatOwn)Command$/u.test(name))
+  ) {
+    return [];
   }
   const words = node.arguments.flatMap(
-    (each) => readLiteral(each) ?? ['X', ...listTexts(each).filter((text) => text.startsWith('--'))],
+    (each) =>
+      readLiteral(each) ?? [
+        'X',
+        ...listTexts(each, 'argument', false).flatMap(({ text }) => (text.startsWith('--') ? text : [])),
+      ],
   );
-  const line = name === 'hostCommand' ? words : ['etcdscope', ...words];
-  return line[0] === 'etcdscope' ? `run ${line.join(' ')}` : undefined;
+  const command =
+    name === 'formatOwnCommand'
+      ? (words[0] === 'none' ? withoutCluster : onThisHost)(...words.slice(1))
+      : builders.get(name)?.(...words);
+  if (command === undefined) {
+    return words[0] === 'etcdscope' ? [{ text: `run ${words.join(' ')}`, kind: 'argument' }] : [];
+  }
+  return [{ text: `run etcdscope ${command.words.join(' ')}`, kind: 'argument', command }];
 }
 
+/** The usual commands that need root, by their program and first argument. */
+const rootCommand =
+  /(?<![\w.-])(?:(?:systemctl|journalctl|crictl|swapoff|ss|pgrep|pkill|chown) -|systemctl (?:status|start|stop|restart|enable|disable|reset-failed|daemon-reload)|(?:crictl|docker|podman|nerdctl) (?:ps|pods|logs|stop|restart)\b|kubeadm (?:certs|kubeconfig user|init phase)|(?:k3s|rke2) certificate )/u;
+
 const sources = globSync('{source,node-core}/**/*.{ts,tsx}', { cwd: root });
+const commandOrFlag = new RegExp(
+  [`etcdscope[ ']|--[a-z]|formatOwnCommand`, ...builders.keys(), rootCommand.source].join('|'),
+  'u',
+);
 const messages = sources.flatMap((file) => {
   const source = readFileSync(join(root, file), 'utf8');
-  const texts = /etcdscope|commandElsewhere|--[a-z]/u.test(source)
-    ? listTexts(ts.createSourceFile(file, source, ts.ScriptTarget.Latest))
-    : [];
-  return texts.filter((text) => text.includes(' ')).map((text) => ({ file, text }));
+  // Parsing takes most of the time, so it skips imports, comments, and files without a command or flag.
+  const code = source.replaceAll(/^import [^;]*;|^ *(?:\/\*\*[\s\S]*?\*\/|\/\/.*)/gmu, '');
+  if (!commandOrFlag.test(code)) {
+    return [];
+  }
+  const kind = /^source\/commands\/program\/(?:help|manual)/u.test(file) ? 'help' : 'prose';
+  return listTexts(
+    ts.createSourceFile(file, code, ts.ScriptTarget.Latest),
+    kind,
+    file.startsWith('source/commands/'),
+  )
+    .filter(({ text }) => text.includes(' '))
+    .map((each) => ({ file, ...each }));
 });
 
 const listTableFlags = ({ flags = [], commands = [] }: CommandTable): readonly { name: string }[] => [
@@ -101,6 +172,85 @@ test('each printed command exists, and has its flags', async () => {
   assert.ok(printed.length > 300, 'the search finds the commands');
   assert.deepEqual(wrong, []);
 });
+
+/** These commands reach no existing cluster, and need no root. */
+const standaloneCommands = ['local', 'node', 'decode', 'completion', 'manual', 'version'];
+
+/** The scripts of distributions get their sudo line by line. Unlike a sentence, a line begins with its command. */
+const isShellCode = (file: string, text: string): boolean =>
+  /^source\/etcd\/distributions\/|-commands\.ts$/u.test(file) &&
+  /^$|^\(|\$\($/u.test(text.slice(0, text.search(rootCommand)));
+
+test('no plain string has a command, because it would lack its cluster and sudo', () => {
+  const names = commandEntries
+    .flatMap(({ name, aliases }) => [name, ...aliases])
+    .filter((name) => !standaloneCommands.includes(name));
+  const ownCommand = new RegExp(
+    String.raw`(?<![\w/.-])etcdscope (?:--|X |(?:${names.join('|')})(?![\w-]))`,
+    'u',
+  );
+  const helpPointer = /usage: .*|etcdscope (?:\S+ ){0,2}--help/gu;
+  const wrong = messages.filter(
+    ({ file, text, kind, command }) =>
+      (kind !== 'help' && command === undefined && ownCommand.test(text.replaceAll(helpPointer, ''))) ||
+      (kind === 'prose' && rootCommand.test(text) && !isShellCode(file, text)),
+  );
+  assert.deepEqual(
+    wrong.map(({ file, text }) => `${file}: ${text}`),
+    [],
+  );
+});
+
+const login = ['--user=app', '--password-file=pw'];
+const keyring = ['--encryption-provider-config=keys.yaml', '--token-file=token'];
+const clusterSession: CommandFlags = {
+  ...noCommandFlags,
+  etcdscope: ['--context=staging', '--endpoints=staging:2379', ...login],
+  login,
+  keyring,
+};
+const fileSession: CommandFlags = {
+  ...noCommandFlags,
+  etcdscope: ['--file=old.db', '--identity=age.key'],
+  keyring,
+};
+
+test('each typed command accepts the flags that its target adds', async () => {
+  const wrong: string[] = [];
+  const typed = messages.flatMap(({ file, command }) =>
+    command && command.words[0] !== 'X' ? { file, command } : [],
+  );
+  for (const { file, command } of typed) {
+    const known = await listKnownFlags(command.words[0] ?? '', command.words[1]);
+    for (const line of [clusterSession, fileSession].map((flags) => renderText(command, flags))) {
+      wrong.push(
+        ...findFlags(line).flatMap((flag) => (known.includes(flag) ? [] : `${file}: ${flag} in ${line}`)),
+      );
+    }
+  }
+  assert.ok(typed.length > 200, 'the search finds the commands');
+  assert.deepEqual(wrong, []);
+});
+
+test('a command about a file reads that file if it can, and never goes to the default address', async () => {
+  for (const { name, load } of commandEntries) {
+    const { flags, actionSummaries = { '': '' } } = await load();
+    const file = name === 'put' ? undefined : flags.find((flag) => flag.name === 'file');
+    for (const action of Object.keys(actionSummaries)) {
+      const readsFile = file !== undefined && file.actions?.includes(action) !== false;
+      assert.match(
+        renderText(onExamined(name, action), fileSession),
+        readsFile ? / --file=old\.db/u : / --endpoints=URL/u,
+      );
+    }
+  }
+});
+
+const unrendered = message`run ${onExamined('triage')}`;
+// @ts-expect-error The JSON printer takes only rendered text.
+unrendered satisfies Json;
+// @ts-expect-error So does the audit log.
+unrendered satisfies AuditEntry['details'][string];
 
 /** Flags that a sentence clearly gives to another program or command, by the end of the file's path. */
 const foreignFlags: Readonly<Record<string, RegExp>> = {

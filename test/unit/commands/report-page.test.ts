@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { safeText } from '../../../source/base/text/safe-text.js';
-import { noCommandFlags } from '../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { judgeCluster } from '../../../source/triage/etcd/judge.js';
 import type { Report } from '../../../source/triage/report/report.js';
 import { reportPage } from '../../../source/triage/report/report-page.js';

@@ -49,6 +49,13 @@ const scripts: Files = {
   [`docker run -v /outside:/in etcd ${save} /in/a.db`]: '/outside?',
   [`${save} $UNKNOWN/b/a.db; ${save} $(mktemp -d)/b/a.db`]: '',
   [`# ${save} /b/a.db\necho ${save} /b/a.db; ssh m2 ${save} /b/a.db; consul snapshot save /b/a`]: '',
+  [`if [ $1 = h ]; then D=/h; else D=/d; fi; ${save} $D/a.db`]: '/d /h',
+  [`case $1 in\n--h) D=/h;;\nd) D=/d;;\n*) D=/w;;\nesac\nD=$D/e; F=$D/a.db; ${save} $F`]: '/w/e /d/e /h/e',
+  [`R=/a; S=x; test -d /b && R=/b; true || S=y; ${save} $R/$S/a.db`]: '/b/y /a/y /b/x /a/x',
+  [`h() { D=/h; }\nfunction d {\nD=/d\n}\n$1; ${save} $D/a.db`]: '/d /h',
+  [`if true; then cd /h; else cd /d; fi; ${save} a.db`]: '/d /h',
+  [`D=/default; case $o in d) D=$OPTARG;; esac; ${save} $D/a.db`]: '/default?',
+  [`if true; then D=/old; fi; D=/new; ${save} $D/a.db`]: '/new',
   'etcdscope snapshot save --dir s3://bucket/b': '',
   [`A=x\n${'A=$A$A$A$A\n'.repeat(99)}/opt/job.sh; . /opt/job.sh`]: '',
 };
@@ -82,6 +89,28 @@ test('a timer leads to each command of its service', async () => {
   };
   assert.equal(await find(files), '/b?');
   assert.equal(await find({ ...files, '/etc/systemd/system/timers.target.wants/nightly.timer': '' }), '/b');
+});
+
+test('a timer must leave a recent backup only if it fires at least once a week', async () => {
+  for (const [timer, dropIn, expected] of [
+    ['OnUnitActiveSec=30d', '', '/b?'],
+    ['OnUnitActiveSec=1M', '', '/b?'],
+    ['OnUnitInactiveSec=1w 2days', '', '/b?'],
+    ['OnBootSec=5min', '', '/b?'],
+    ['OnCalendar=*-*~1', '', '/b?'],
+    ['OnCalendar=daily', 'OnCalendar=\nOnCalendar=monthly', '/b?'],
+    ['OnCalendar=monthly', 'OnCalendar=Sun 02:00', '/b'],
+    ['OnBootSec=5min\nOnUnitActiveSec=1h30m', '', '/b'],
+    ['OnUnitActiveSec=604800', '', '/b'],
+  ]) {
+    const found = await find({
+      '/etc/systemd/system/job.timer': `[Timer]\n${timer}\n`,
+      '/etc/systemd/system/job.timer.d/override.conf': `[Timer]\n${dropIn}\n`,
+      '/etc/systemd/system/job.service': `[Service]\nExecStart=${save} /b/a.db\n`,
+      '/etc/systemd/system/timers.target.wants/job.timer': '',
+    });
+    assert.equal(found, expected, timer);
+  }
 });
 
 test('a garbled script gives absolute paths or none', async () => {

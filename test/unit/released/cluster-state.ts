@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { selectPrefix } from '../../../source/actions/edit/selection.js';
 import { recallDeletion } from '../../../source/actions/keys/delete-plan.js';
 import { findClusterOfRun, findLoggedRuns } from '../../../source/actions/keys/earlier-runs.js';
-import { selectPrefix } from '../../../source/actions/keys/selection.js';
 import { readAuditLog } from '../../../source/actions/plans/audit-file.js';
 import { findRememberedMembers } from '../../../source/actions/plans/new-member-log.js';
 import { KnownClusters } from '../../../source/triage/host-probes/membership/known-clusters.js';

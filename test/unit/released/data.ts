@@ -102,7 +102,13 @@ export const checkBackup: Check = async (release, file, t) => {
   assert.deepEqual(JSON.parse(await home.run([...save, ...member, ...rootLogin])).removed, [backup]);
 };
 
-export const checkExport: Check = async (release, file) => {
+/** Releases that wrote the same bytes need only one import. */
+const importedTexts = new Set<string>();
+
+async function assertImportsWhole(release: Release, file: string): Promise<void> {
+  if (importedTexts.has(release.read(file))) {
+    return;
+  }
   const home = release.makeHome();
   const empty = release.newMember;
   await home.run(['ctl', 'del', '/config/', '--prefix', ...empty]);
@@ -112,8 +118,14 @@ export const checkExport: Check = async (release, file) => {
     listPairs(await home.run(['ctl', 'get', '/config/', '--prefix', '-wjson', ...empty])),
     listPairs(release.read(file)),
   );
+  importedTexts.add(release.read(file));
+}
+
+export const checkExport: Check = async (release, file) => {
+  await assertImportsWhole(release, file);
 
   // Scripts read exports, too.
+  const home = release.makeHome();
   const exported = join(home.directory, file);
   await home.run(['export', '/config/', exported, ...(await release.startStoredMember()), ...rootLogin]);
   assert.partialDeepStrictEqual(parseKeys(readFileSync(exported, 'utf8')), parseKeys(release.read(file)));

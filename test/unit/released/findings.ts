@@ -37,12 +37,15 @@ const listNames = (triage: Triage): readonly string[] => [
   ...triage.chain.map(({ link }) => `link ${link}`),
 ];
 
+/** The present output is the same for every release that it is compared with. */
+let presentTriage: Promise<string> | undefined;
+
 export const checkTriage: Check = async (release, file) => {
   const member = release.newMember;
   // A slow disk of the test machine is a warning or a critical finding.
-  const json = await release.makeHome().run(['triage', '--all', '-w', 'json', ...member], [0, 1, 2]);
+  presentTriage ??= release.makeHome().run(['triage', '--all', '-w', 'json', ...member], [0, 1, 2]);
   const released: Triage = JSON.parse(release.read(file));
-  const written = new Set(listNames(JSON.parse(json)));
+  const written = new Set(listNames(JSON.parse(await presentTriage)));
   assert.deepEqual(
     [...new Set(listNames(released))].filter((name) => !written.has(name)),
     [],

@@ -13,7 +13,7 @@ import {
 import { findUndo, predictProgress } from '../../../source/actions/repair/undo.js';
 import { readUnfinishedRepair } from '../../../source/actions/repair/unfinished.js';
 import { listStepEffects } from '../../../source/etcd/distributions/steps/remedy-step.js';
-import { formatForRoot } from '../../../source/etcd/distributions/typed-command.js';
+import { formatForRoot } from '../../../source/messages/command-text.js';
 import type { Check } from './release.js';
 
 export const checkRepairJournal: Check = async (release, file) => {

@@ -10,7 +10,6 @@ import { findJournal, readJournal } from '../../../source/actions/repair/journal
 import { listFilesToKeep } from '../../../source/actions/repair/kept-files.js';
 import { focusOnKubernetes } from '../../../source/commands/kube/triage.js';
 import { discover } from '../../../source/etcd/connect/discovery/discover.js';
-import { hostCommand } from '../../../source/etcd/distributions/typed-command.js';
 import { dropIfUnread, ignoreFailedReads, tryRead } from '../../../source/host/failed-reads.js';
 import { machineHostFiles, oncePerHost, readText } from '../../../source/host/host-files.js';
 import { findProcesses } from '../../../source/host/kernel-files.js';
@@ -18,6 +17,7 @@ import { listMovedManifests } from '../../../source/host/manifests/moved-copies.
 import { readRaftSnapshot } from '../../../source/host/member-data/membership.js';
 import { listListeningSockets } from '../../../source/host/network/sockets.js';
 import { collectGaps } from '../../../source/host/probe-budget.js';
+import { hostCommand } from '../../../source/messages/typed-command.js';
 import { listGaps } from '../../../source/triage/gaps.js';
 import { examineSetup } from '../../../source/triage/host-probes/configuration/examine-configuration.js';
 import { readDataDirectories } from '../../../source/triage/host-probes/data-directories/older-data.js';

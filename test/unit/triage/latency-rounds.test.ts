@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { setImmediate } from 'node:timers/promises';
+import { setImmediate, setTimeout } from 'node:timers/promises';
 import { collectEvidenceRepeatedly } from '../../../source/triage/collect/collect-repeatedly.js';
 import { judgeCluster } from '../../../source/triage/etcd/judge.js';
 import { demoCluster } from '../../support/inspector/demo-cluster.js';
@@ -36,6 +36,9 @@ async function collect(t: TestContext, delayMs: (atMs: number) => number) {
   for (await setImmediate(); !isDone; await setImmediate()) {
     if (clock.pendingTimers > 0) {
       clock.fireNext(Infinity);
+    } else {
+      // A request waits for its real timeout.
+      await setTimeout(10);
     }
   }
   const evidence = await finished;

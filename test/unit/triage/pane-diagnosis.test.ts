@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { rowText } from '../../../source/base/text/rows.js';
-import { etcdscopeCommand } from '../../../source/etcd/distributions/typed-command.js';
 import { listShownCommands, selectAdvice } from '../../../source/inspector/triage/advice.js';
 import { listItems, selectDiagnosis } from '../../../source/inspector/triage/diagnosis.js';
 import {
@@ -13,6 +12,7 @@ import {
   type TriageState,
 } from '../../../source/inspector/triage/reduce.js';
 import { triagePane } from '../../../source/inspector/triage/view/pane.js';
+import { onExamined } from '../../../source/messages/typed-command.js';
 import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
 import { buildEtcdChain } from '../../../source/triage/etcd/judge.js';
 import {
@@ -42,7 +42,7 @@ const problem = (code: string, severity: 'critical' | 'warning', link?: Finding[
   addTraits(
     toFinding(
       { id: code as RuleId },
-      { ...reportOk(code), code: code as FindingCode, severity, commands: [etcdscopeCommand('status')] },
+      { ...reportOk(code), code: code as FindingCode, severity, commands: [onExamined('status')] },
       link,
     ),
   );
@@ -108,7 +108,7 @@ test('a remark is neither green nor bold', () => {
 
 const stopped = problem('kubelet', 'critical', 'host');
 const asked = after([check({ kind: 'absent' }), judgeEtcd([stopped], onHost)]);
-const join = etcdscopeCommand('rejoin');
+const join = onExamined('rejoin');
 const found = { finding: stopped, reason: 'choose', options: [{ text: 'join again', commands: [join] }] };
 const advised = after([{ type: 'advice-found', found, nowMs: 1_000 }], asked);
 

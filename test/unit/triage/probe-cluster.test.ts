@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { EtcdError } from '../../../source/etcd/client/errors.js';
+import type { HostReport } from '../../../source/triage/collect/host-report.js';
 import { probeCluster } from '../../../source/triage/collect/probe-cluster.js';
+import { findDownMember } from '../../../source/triage/etcd/down-member.js';
 import { demoCluster } from '../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../support/inspector/fake-client.js';
 import { test } from '../../support/untimed-test.js';
@@ -13,4 +16,27 @@ test('the first probe reads this host once, before the cluster responds, and rep
   assert.equal(readHost.mock.callCount(), 1);
   assert.equal(hostFiles?.known, false);
   assert.equal(membership.known, true);
+});
+
+test('a member that stops during a probe is ahead only if the cluster then lacks its revision', async (t) => {
+  const classify = async (isReplicated: boolean) => {
+    const client = new FakeClient(demoCluster).up();
+    const own = client.endpoints[2] ?? '';
+    t.mock.method(client.maintenance, 'status', async ({ endpoint = '' }) =>
+      endpoint === own
+        ? Promise.reject(new EtcdError('unreachable', 'refused', ''))
+        : client.store.status(endpoint),
+    );
+    const etcd = { dataDirectory: '/data', clientUrls: [own], peerUrls: [own.replace(':2379', ':2380')] };
+    const examineHost = async (_: unknown, configured: object) => {
+      const stored = { known: true, value: { revision: client.store.revision + 1 } };
+      if (isReplicated) {
+        client.write('/last', 'write', 0);
+      }
+      return { ...configured, stored, isListening: false };
+    };
+    const readHost = async () => ({ etcd, examineHost }) as unknown as HostReport;
+    return findDownMember(await probeCluster({ client, readHost, nowMs: () => 1_000 }))?.data;
+  };
+  assert.deepEqual([await classify(true), await classify(false)], ['intact', 'ahead']);
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { noCommandFlags } from '../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { joinJudgements } from '../../../source/triage/chain/diagnosis.js';
 import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
 import { type Finding, nextText, reportOk, toFinding } from '../../../source/triage/finding.js';

@@ -1,7 +1,8 @@
 /** Reads the default view of all recorded outages and example clusters. */
 
 import assert from 'node:assert/strict';
-import { commandText, noCommandFlags } from '../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../source/messages/command-flags.js';
+import { commandText } from '../../../source/messages/command-text.js';
 import type { Finding } from '../../../source/triage/finding.js';
 import { listDetailLines } from '../../../source/triage/finding-details.js';
 import type { RepairAdvice } from '../../../source/triage/repair-advice.js';

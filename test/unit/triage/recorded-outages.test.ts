@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { chmod } from 'node:fs/promises';
 import type { TestContext } from 'node:test';
 import { formatPatch } from '../../../source/actions/plans/file-edit.js';
-import { describeRecovery, recoveryLines } from '../../../source/actions/recovery/guide.js';
+import { recoveryLines } from '../../../source/actions/recovery/render-guide.js';
 import { findRepairAdvice } from '../../../source/actions/repair/advice.js';
 import { noChoices } from '../../../source/actions/repair/choices.js';
 import { chooseRemedy, prepareRepair } from '../../../source/actions/repair/choose-remedy.js';
@@ -13,10 +13,8 @@ import { planRepair } from '../../../source/actions/repair/repair-plan.js';
 import type { RepairPorts } from '../../../source/actions/repair/run-step.js';
 import { rowText } from '../../../source/base/text/rows.js';
 import { focusOnKubernetes } from '../../../source/commands/kube/triage.js';
-import { commandText, noCommandFlags } from '../../../source/etcd/distributions/typed-command.js';
 import { machineHostFiles } from '../../../source/host/host-files.js';
-import type { Gap } from '../../../source/host/probe-budget.js';
-import { collectGaps, scaleTimeout } from '../../../source/host/probe-budget.js';
+import { collectGaps, type Gap, scaleTimeout } from '../../../source/host/probe-budget.js';
 import { selectTabs } from '../../../source/inspector/app/layout/tabs.js';
 import { selectStatus, statusRows } from '../../../source/inspector/app/screen/status-rows.js';
 import type { PaneContent } from '../../../source/inspector/components/pane-model.js';
@@ -35,9 +33,11 @@ import {
 import { step } from '../../../source/inspector/state/step.js';
 import { findSelected } from '../../../source/inspector/triage/reduce.js';
 import { triagePane } from '../../../source/inspector/triage/view/pane.js';
+import { noCommandFlags } from '../../../source/messages/command-flags.js';
+import { commandText } from '../../../source/messages/command-text.js';
+import { renderPlain } from '../../../source/messages/render.js';
 import { formatChain } from '../../../source/triage/chain/format-chain.js';
-import type { LinkId } from '../../../source/triage/chain/links.js';
-import { isKubernetesLink } from '../../../source/triage/chain/links.js';
+import { isKubernetesLink, type LinkId } from '../../../source/triage/chain/links.js';
 import { createExplainer } from '../../../source/triage/changes/diagnose.js';
 import { explainDiagnosis } from '../../../source/triage/changes/explain.js';
 import { etcdJudge } from '../../../source/triage/etcd/judge.js';
@@ -47,6 +47,7 @@ import { listRepairItems } from '../../../source/triage/repair-advice.js';
 import { adviceJson, findingJson } from '../../../source/triage/report/finding-json.js';
 import { isProblem, worstSeverity } from '../../../source/triage/severity.js';
 import { createHostTree } from '../../support/hosts/host-tree.js';
+import { printGuide } from '../../support/printed-plans.js';
 import { JsonReference } from '../../support/program/json-reference.js';
 import { machineRules, outages } from '../../support/real-hosts/outages.js';
 import { type Recording, readRecordings } from '../../support/real-hosts/recording.js';
@@ -86,7 +87,7 @@ async function planOnFiles(t: TestContext, examined: Examined, { files }: Record
   const commands = steps.map((step) => ('command' in step ? step.command : ''));
   return {
     advice,
-    firstCode: /\[(\S+)\]$/u.exec(found?.[0] ?? '')?.[1],
+    firstCode: /\[(\S+)\]$/u.exec(renderPlain(found?.[0] ?? ''))?.[1],
     commands,
     diff: edits?.flatMap(formatPatch),
   };
@@ -216,7 +217,9 @@ for (const [name, recording] of recordings) {
       // A path that the finding has named is abbreviated in its steps.
       const steps = (advice === undefined ? [] : listRepairItems(advice, true)).flatMap(
         ({ text, remedy, commands }) => [
-          ...(remedy ?? text).slice(1).split(/\/\S+/u),
+          ...renderPlain(remedy ?? text)
+            .slice(1)
+            .split(/\/\S+/u),
           ...(remedy === undefined
             ? commands.map((each) => commandText(each, noCommandFlags))
             : ['R shows the plan']),
@@ -427,9 +430,7 @@ test('the recovery guide of the inspector has the choices of repair', async (t) 
   const effect = reduceApp(advised.state, { to: 'actions', event: { type: 'show-recovery' } }).effects[0]
     ?.effect;
   assert.ok(effect?.type === 'describe-recovery');
-  const text = recoveryLines(describeRecovery(effect.evidence, effect.commandFlags, effect.advice)).join(
-    '\n',
-  );
+  const text = recoveryLines(printGuide(effect.evidence, noCommandFlags, effect.advice)).join('\n');
   assert.match(text, /^# etcdscope repair --new-cluster$/mu);
   assert.doesNotMatch(text, /etcdscope rescue/u);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { noCommandFlags } from '../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { judgeCluster } from '../../../source/triage/etcd/judge.js';
 import { collectReport, type ReportPorts } from '../../../source/triage/report/report.js';
 import { reportJson } from '../../../source/triage/report/report-json.js';

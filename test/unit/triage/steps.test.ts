@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { describeRecovery } from '../../../source/actions/recovery/guide.js';
-import { hostCommand, noCommandFlags } from '../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../source/messages/command-flags.js';
+import { renderPlain } from '../../../source/messages/render.js';
+import { hostCommand } from '../../../source/messages/typed-command.js';
 import { judgeCluster } from '../../../source/triage/etcd/judge.js';
 import {
   addNote,
@@ -19,6 +20,7 @@ import { listAdviceItems, listDetailLines } from '../../../source/triage/finding
 import { exampleFaults } from '../../support/kubernetes/example-faults.js';
 import { judgeFake } from '../../support/kubernetes/fake-kubernetes.js';
 import { nowMs } from '../../support/kubernetes/objects.js';
+import { printGuide } from '../../support/printed-plans.js';
 import { exampleClusters } from '../../support/triage/example-clusters.js';
 
 const clusters = Object.values(exampleClusters).flat();
@@ -72,13 +74,13 @@ test('a condition and a note get no number of their own', () => {
 });
 
 test('in all examples, no numbered step is empty or an alternative', () => {
-  const lists = findings.filter(({ next }) => typeof next !== 'string');
-  assert.ok(lists.filter(({ next }) => next.length > 1).length > 30);
+  const lists = findings.filter(({ next }) => Array.isArray(next));
+  assert.ok(lists.filter(({ next }) => listSteps(next).length > 1).length > 30);
   for (const finding of lists) {
     const items = listAdviceItems(finding);
     assert.notEqual(items.length, 0, finding.code);
     for (const { text } of items) {
-      assert.doesNotMatch(text, /^(?:$|\W*(?:otherwise|or|then)\b|[\s.,;])/iu, finding.code);
+      assert.doesNotMatch(renderPlain(text), /^(?:$|\W*(?:otherwise|or|then)\b|[\s.,;])/iu, finding.code);
     }
   }
 });
@@ -87,7 +89,7 @@ test('in all examples, no text has a list that a template string has joined with
   const texts = [
     ...findings.flatMap((finding) => print({ ...finding, evidence: '', commands: [] })),
     ...findings.map(({ next }) => nextText({ next }, noCommandFlags)),
-    ...clusters.flatMap((cluster) => describeRecovery(cluster, noCommandFlags).first),
+    ...clusters.flatMap((cluster) => printGuide(cluster, noCommandFlags).first),
   ];
   // "remount,rw" is an option of mount.
   assert.deepEqual(

@@ -3,12 +3,12 @@ import type { TestContext } from 'node:test';
 import { listV2Content } from '../../../node-core/formats/v2-store.js';
 import { machineHostFiles } from '../../../source/host/host-files.js';
 import type { ClusterEvidence, MemberStatus } from '../../../source/triage/etcd/evidence.js';
-import { joinSteps } from '../../../source/triage/finding.js';
 import { collectUpgradeEvidence, unread } from '../../../source/triage/upgrade/collect.js';
 import { parseTarget } from '../../../source/triage/upgrade/evidence.js';
 import { findUpgradeVerdict, judgeUpgrade } from '../../../source/triage/upgrade/judge.js';
 import { tree } from '../../support/hosts/searching.js';
 import { clusterOf, silentMember, withStatus } from '../../support/triage/cluster-evidence.js';
+import { stepsText } from '../../support/triage/steps-text.js';
 import { test } from '../../support/untimed-test.js';
 
 async function check(
@@ -38,7 +38,7 @@ const listen = '--listen-client-urls=http://10.0.0.1:2379';
 async function checkFlags(t: TestContext, version: string, files: Readonly<Record<string, string>>) {
   const findings = (await check(t, version, files)).filter(({ rule }) => rule === 'flags');
   return findings
-    .map(({ severity, evidence, next }) => `${severity}: ${evidence}: ${joinSteps(next)}`)
+    .map(({ severity, evidence, next }) => `${severity}: ${evidence}: ${stepsText(next)}`)
     .join('\n');
 }
 
@@ -77,7 +77,7 @@ test("the versions of the members are judged as etcd's upgrade guides ask", asyn
   const judge = async (target: string, ...statuses: readonly Partial<MemberStatus>[]) =>
     (await check(t, target, {}, clusterOf(statuses.map((status, index) => withStatus(index + 1, status)))))
       .filter(({ rule, severity }) => severity !== 'ok' && ['version-step', 'patch-release'].includes(rule))
-      .map(({ severity, code, next }) => `${severity}: ${code}: ${joinSteps(next)}`)
+      .map(({ severity, code, next }) => `${severity}: ${code}: ${stepsText(next)}`)
       .join();
   assert.equal(await judge('3.6', { version: '3.5.32' }), '');
   assert.match(await judge('3.7', { version: '3.6.10' }), /^warning: upgrade-patch-required: .*3\.6\.11/u);

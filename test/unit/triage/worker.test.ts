@@ -9,6 +9,7 @@ import { diagnoseWorker } from '../../../source/triage/kubernetes/worker/judge.j
 import { observeWorker } from '../../../source/triage/kubernetes/worker/observe.js';
 import { createAuthority } from '../../support/etcd/certificates.js';
 import { createHostTree } from '../../support/hosts/host-tree.js';
+import { stepsText } from '../../support/triage/steps-text.js';
 
 const authority = await createAuthority();
 after(authority.remove);
@@ -136,7 +137,7 @@ test('an expired certificate is replaced from a master', async (t) => {
   });
   assert.match(headline?.title ?? '', /certificate has expired/u);
   const renewal = findings.find(({ code }) => code === 'kube-certificate-expired');
-  assert.match(String(renewal?.next), /on a master.*system:node:w1/u);
+  assert.match(stepsText(renewal?.next), /on a master.*system:node:w1/u);
   assert.doesNotMatch(JSON.stringify(renewal?.commands), /kubeadm|repair/u);
 });
 

@@ -50,7 +50,7 @@ export async function requireCurrent(
     return requireRecent(log, directory, ports);
   }
   const applied = { index: first.raftAppliedIndex, term: first.raftTerm };
-  const advice = `etcdscope --file ${shellWord(directory.replace(/\/member\/wal$/u, ''))}`;
+  const advice = `--file ${shellWord(directory.replace(/\/member\/wal$/u, ''))}`;
   const hasApplied = () => follow(log, directory, applied) >= applied.index;
   if (!(await becomesTrue(hasApplied, ports))) {
     throw new StaleLogError(

@@ -1,5 +1,7 @@
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { findProbeKey } from '../../../etcd/client/probe-key.js';
+import type { CommandFlags } from '../../../messages/command-flags.js';
+import { renderText } from '../../../messages/render.js';
 import { captureResult } from '../../../triage/collect/requests.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/etcd/evidence.js';
 import { failedChecks, type PlanCheck } from '../plan.js';
@@ -15,7 +17,7 @@ export class CheckFailure extends ExpectedError {
   override readonly name = 'CheckFailure';
 }
 
-type Ports = CheckPorts & { pause(ms: number): Promise<void> };
+type Ports = CheckPorts & { readonly commandFlags: CommandFlags; pause(ms: number): Promise<void> };
 
 /** A member's size includes a write only after its next commit. etcd commits ten times a second. */
 const commitMs = 300;
@@ -24,6 +26,8 @@ const measureEveryMs = 250;
 const statusTimeoutMs = 1_000;
 /** A silent member is asked less often, because each request waits for its timeout. */
 const silentPauseMs = 10_000;
+/** Near a limit, a step waits for a measurement rather than stop on an estimate. */
+const silentAttemptsMax = 10;
 
 /** Repeats the checks of a step between its batches, with measured sizes in place of the plan's estimate. */
 export class BatchChecks {
@@ -50,7 +54,7 @@ export class BatchChecks {
   async check(batch: WriteVolume): Promise<void> {
     const [failed] = [...(await this.#checkWayBack()), ...(await this.#checkRoom(batch))];
     if (failed !== undefined) {
-      throw new CheckFailure(failed.text);
+      throw new CheckFailure(renderText(failed.text, this.#ports.commandFlags));
     }
     this.#written = addVolumes(this.#written, batch);
     this.#recent.push({ atMs: this.#ports.nowMs(), volume: batch });
@@ -67,17 +71,27 @@ export class BatchChecks {
 
   async #checkRoom(batch: WriteVolume): Promise<readonly PlanCheck[]> {
     if (this.#ports.nowMs() - this.#measuredAtMs >= measureEveryMs) {
-      await this.#measure();
+      await this.#measure(commitMs);
     }
-    // Estimates count twice. Near a limit, each batch is thus judged by a measurement of all before it.
-    const recent = sumVolumes(this.#recent.map(({ volume }) => volume));
-    if (this.#findShortage(sumVolumes([recent, recent, batch]), false).length === 0) {
+    if (this.#findShortage(this.#addRecent(batch), false).length === 0) {
       return [];
     }
+    return this.#checkAfterCommit(batch, silentAttemptsMax);
+  }
+
+  async #checkAfterCommit(batch: WriteVolume, attempts: number): Promise<readonly PlanCheck[]> {
     await this.#ports.pause(commitMs);
-    await this.#measure();
-    this.#recent = [];
-    return this.#findShortage(batch, true);
+    await this.#measure(0);
+    const shortage = this.#findShortage(this.#addRecent(batch), true);
+    return shortage.length > 0 && this.#areAllSilent() && attempts > 1
+      ? this.#checkAfterCommit(batch, attempts - 1)
+      : shortage;
+  }
+
+  /** Estimates count twice. Near a limit, each batch is thus judged by a measurement of all before it. */
+  #addRecent(batch: WriteVolume): WriteVolume {
+    const recent = sumVolumes(this.#recent.map(({ volume }) => volume));
+    return sumVolumes([recent, recent, batch]);
   }
 
   #findShortage(next: WriteVolume, countsFreePages: boolean): readonly PlanCheck[] {
@@ -91,17 +105,25 @@ export class BatchChecks {
     return failedChecks(checkRoom({ ...this.#evidence, members }, this.#disks, effect, next));
   }
 
-  async #measure(): Promise<void> {
+  /** @param lagMs the sizes may lack the batches that have ended within this time */
+  async #measure(lagMs: number): Promise<void> {
     const startMs = this.#ports.nowMs();
     this.#readDisks ??= await locateMemberDisks(this.#evidence, this.#ports);
     this.#disks = await this.#readDisks();
     const members = await Promise.all(this.#evidence.members.map((member) => this.#measureMember(member)));
     this.#evidence = { ...this.#evidence, members };
-    // The last batch may have taken long, and been applied only now.
-    this.#recent = this.#recent.filter(
-      (_, index, all) => (all[index + 1]?.atMs ?? startMs) > startMs - commitMs,
-    );
+    // A slow commit also holds up the status, and the last sizes then lack the batches.
+    if (!this.#areAllSilent()) {
+      // The last batch may have taken long, and been applied only now.
+      this.#recent = this.#recent.filter(
+        (_, index, all) => (all[index + 1]?.atMs ?? startMs) > startMs - lagMs,
+      );
+    }
     this.#measuredAtMs = this.#ports.nowMs();
+  }
+
+  #areAllSilent(): boolean {
+    return this.#silentAtMs.size >= this.#evidence.members.filter(({ status }) => status.known).length;
   }
 
   /** A member that does not respond keeps its last sizes. */
@@ -111,8 +133,7 @@ export class BatchChecks {
     if (endpoint === undefined || !status.known) {
       return member;
     }
-    const isLast = this.#silentAtMs.size >= this.#evidence.members.filter((each) => each.status.known).length;
-    if (!isLast && nowMs - (this.#silentAtMs.get(endpoint) ?? -Infinity) < silentPauseMs) {
+    if (!this.#areAllSilent() && nowMs - (this.#silentAtMs.get(endpoint) ?? -Infinity) < silentPauseMs) {
       return member;
     }
     const read = await captureResult(

@@ -1,7 +1,8 @@
+import { placeSettings } from '../../../messages/render.js';
 import { addHostReport } from '../../../triage/collect/host-report.js';
 import { MetricsReader } from '../../../triage/collect/metrics-reader.js';
-import type { MaintenancePlan, PlanCheck } from '../plan.js';
-import { canRun, failedChecks } from '../plan.js';
+import { findHostEtcd } from '../../../triage/etcd/host.js';
+import { canRun, failedChecks, type MaintenancePlan, type PlanCheck } from '../plan.js';
 import { listEffects, type StepEffect } from '../step-kinds.js';
 import { addQuotas, type CheckPorts, deriveChecks, deriveHostChecks } from './derive-checks.js';
 import type { KeysEffect } from './effect.js';
@@ -22,7 +23,12 @@ export async function checkPlan(given: MaintenancePlan, ports: CheckPorts): Prom
     listEffects(first, plan),
     effects,
   );
-  return addChecks(plan, derived, [...derived, ...plan.checks]);
+  const place = findHostEtcd(evidence)?.settingPlace;
+  const all = [...derived, ...plan.checks].map((check) => ({
+    ...check,
+    text: placeSettings(check.text, place),
+  }));
+  return addChecks(plan, derived, all);
 }
 
 /** The part of `checkPlan` that needs no cluster. The result has no `host`, so these checks are made once. */
@@ -47,7 +53,7 @@ function addChecks(
   all: readonly PlanCheck[],
 ): MaintenancePlan {
   // A plan of several steps also predicts the state for the later steps, partly with the same checks.
-  const checks = new Map(all.map((check) => [check.text, check]));
+  const checks = new Map(all.map((check) => [JSON.stringify(check.text), check]));
   const { next: _, ...withoutNext } = plan;
   // The lines that follow a successful run must not be taken for the remedy of a failed check.
   const isRefusedHere = canRun(plan) && failedChecks(derived).length > 0;

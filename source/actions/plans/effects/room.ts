@@ -4,8 +4,10 @@ import { walSegmentBytes } from '../../../../node-core/formats/wal/segment-size.
 import { formatList } from '../../../base/text/format-list.js';
 import { byteSize, percent } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { adaptSettings } from '../../../etcd/distributions/setting-forms.js';
 import { databaseStepBytes } from '../../../etcd/files/reserve.js';
+import { message, setting, type Text } from '../../../messages/message.js';
+import { placeSettings } from '../../../messages/render.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, DiskEvidence } from '../../../triage/etcd/evidence.js';
 import { findHostEtcd } from '../../../triage/etcd/host.js';
 import {
@@ -35,6 +37,9 @@ export const notableBytes = 10_000;
 const scaleReserve = (reserveBytes: number, { storedBytes }: WriteVolume): number =>
   Math.min(reserveBytes, 100 * storedBytes);
 
+const adviseOnQuota = (evidence: ClusterEvidence): Text =>
+  message`${placeSettings(message`raise ${setting('quota-backend-bytes')}`, findHostEtcd(evidence)?.settingPlace)}, or free space with ${onExamined('reclaim')}`;
+
 /** @param next the part of the effect's volume that the evidence does not include yet */
 export function checkRoom(
   evidence: ClusterEvidence,
@@ -45,25 +50,32 @@ export function checkRoom(
   const needsQuota = !hasAlarm(evidence, 'NOSPACE');
   const quotas = needsQuota
     ? findRespondingMembers(evidence).flatMap((each) =>
-        effect.kind === 'writes-keys' ? [checkQuota(each, effect, next)] : checkDeletion(each, effect, next),
+        effect.kind === 'writes-keys'
+          ? [checkQuota(each, effect, next, () => adviseOnQuota(evidence))]
+          : checkDeletion(each, effect, next),
       )
     : [];
   const [worst] = (['failed', 'caution', 'passed'] as const).flatMap((result) =>
     quotas.filter((check) => check.result === result),
   );
-  return [
-    ...(worst === undefined ? [] : [{ ...worst, text: adaptSettings(worst.text, findHostEtcd(evidence)) }]),
-    ...checkDisks(evidence, disks, effect, next),
-  ].filter(({ result }) => result === 'failed' || effect.volume.storedBytes >= notableBytes);
+  return [...(worst === undefined ? [] : [worst]), ...checkDisks(evidence, disks, effect, next)].filter(
+    ({ result }) => result === 'failed' || effect.volume.storedBytes >= notableBytes,
+  );
 }
 
 /**
  * Returns the size of the database file after the writes. Each commit copies the last leaf, which has up to four records
  * and needs adjacent pages. Free pages may be too scattered for it.
+ * @param leafBytesMax by default, the copies hold only the records of this change
  */
-function predictFileBytes({ status }: RespondingMember, { volume }: KeysEffect, next: WriteVolume): number {
+function predictFileBytes(
+  { status }: RespondingMember,
+  { volume }: KeysEffect,
+  next: WriteVolume,
+  leafBytesMax = volume.storedBytes,
+): number {
   const { dbSize, dbSizeInUse = dbSize } = status;
-  const leafBytes = Math.min(volume.storedBytes, 8 * Math.max(volume.largestBytes, next.largestBytes));
+  const leafBytes = Math.min(leafBytesMax, 8 * Math.max(volume.largestBytes, next.largestBytes));
   return Math.max(dbSize, dbSizeInUse + next.storedBytes) + leafBytes;
 }
 
@@ -77,12 +89,17 @@ function checkDeletion(
     ? []
     : [
         cautionCheck(
-          `deletions take space, too, and these may fill the quota of ${memberLabel(responding.member)}: run etcdscope reclaim right afterwards`,
+          message`deletions take space, too, and these may fill the quota of ${memberLabel(responding.member)}: run ${onExamined('reclaim')} right afterwards`,
         ),
       ];
 }
 
-function checkQuota(responding: RespondingMember, effect: KeysEffect, next: WriteVolume): PlanCheck {
+function checkQuota(
+  responding: RespondingMember,
+  effect: KeysEffect,
+  next: WriteVolume,
+  advise: () => Text,
+): PlanCheck {
   const name = memberLabel(responding.member);
   const use = measureQuotaUse(responding);
   if (use === undefined) {
@@ -96,7 +113,11 @@ function checkQuota(responding: RespondingMember, effect: KeysEffect, next: Writ
     return failCheck(`${text}: choose a smaller load or a shorter duration, or free space first`);
   }
   if (share > 1 - scaleReserve(quotaReserveShare * use.bytes, effect.volume) / use.bytes) {
-    return failCheck(`${text}: raise --quota-backend-bytes, or free space with etcdscope reclaim`);
+    return failCheck(message`${text}: ${advise()}`);
+  }
+  // The leaf may also hold earlier values of this size. That is not known, so it is no reason to refuse.
+  if (predictFileBytes(responding, effect, next, Infinity) >= use.bytes) {
+    return cautionCheck(message`${text}, but etcd's copies of values this large may fill it: ${advise()}`);
   }
   return use.assumed || share > muchShare ? cautionCheck(text) : passCheck(text);
 }

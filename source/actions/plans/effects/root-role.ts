@@ -23,7 +23,7 @@ export function checkRootRole({ client, signal }: Ports): Promise<readonly PlanC
       }
       const reason = dropPeriod(safeText(error.message));
       return isAccessRefusal(error)
-        ? [failCheck(`this needs the role root, but ${reason}`)]
+        ? [failCheck(`this needs the role root (choose a user with --user), but ${reason}`)]
         : [cautionCheck(`it is unknown whether this client has the rights for this change: ${reason}`)];
     },
   );

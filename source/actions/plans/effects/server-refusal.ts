@@ -6,6 +6,7 @@ import { byteSize, formatNumber, hexLease } from '../../../base/text/quantities.
 import { keyText } from '../../../base/text/safe-text.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
+import { message, setting } from '../../../messages/message.js';
 import type { PlanCheck } from '../plan.js';
 import { failCheck } from '../plan-checks.js';
 import type { KeysEffect } from './effect.js';
@@ -43,7 +44,7 @@ export async function checkLimits(
     const subject = key === undefined ? '' : ` for ${keyText(typeof key === 'string' ? toBytes(key) : key)}`;
     return [
       failCheck(
-        `the request${subject} has ${byteSize(largestBytes)}, and would exceed the member's --max-request-bytes (1.5 MiB unless changed): write less at once, or raise that limit`,
+        message`the request${subject} has ${byteSize(largestBytes)}, and would exceed the member's ${setting('max-request-bytes')} (1.5 MiB unless changed): write less at once, or raise that limit`,
       ),
     ];
   }
@@ -51,7 +52,7 @@ export async function checkLimits(
     ? []
     : [
         failCheck(
-          `a transaction of ${formatNumber(operations)} operations would exceed the member's --max-txn-ops (128 unless changed): send fewer at once`,
+          message`a transaction of ${formatNumber(operations)} operations would exceed the member's ${setting('max-txn-ops')} (128 unless changed): send fewer at once`,
         ),
       ];
 }

@@ -6,6 +6,8 @@ import type { EtcdClient } from '../../../etcd/client/api.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
 import { findProbeKey } from '../../../etcd/client/probe-key.js';
 import { isCompacted, isDenied, isRevisionGone } from '../../../etcd/client/read-failure.js';
+import { message } from '../../../messages/message.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import type { PlanCheck, PlanMember } from '../plan.js';
 import { failCheck } from '../plan-checks.js';
 import type { PromisedSnapshot } from './effect.js';
@@ -34,7 +36,7 @@ export async function checkHistory(
       failCheck(
         isCompacted(error)
           ? `${rev} was compacted after the plan, so its undo no longer works: plan again`
-          : `the cluster went back before ${rev} after the plan: run etcdscope triage`,
+          : message`the cluster went back before ${rev} after the plan: run ${onExamined('triage')}`,
       ),
     ];
   }

@@ -1,5 +1,7 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, percent, shortDuration } from '../../../base/text/quantities.js';
+import { message, setting, type Text } from '../../../messages/message.js';
+import { onExamined, shellCommand } from '../../../messages/typed-command.js';
 import { diskGuidanceMs } from '../../../triage/etcd/slowness/disk-delay.js';
 import type { LoadFigures } from './load-figures.js';
 
@@ -43,7 +45,7 @@ export interface LoadLimit {
   /** Safe text. */
   readonly text: string;
   /** Advice, most useful first. */
-  readonly help: readonly string[];
+  readonly help: readonly Text[];
 }
 
 const { walFsync: logMaxMs, backendCommit: databaseMaxMs } = diskGuidanceMs;
@@ -71,8 +73,8 @@ export function findLimit(load: MeasuredLoad): LoadLimit {
   return elections === 0 ? limit : { ...limit, help: [...limit.help, adviseElections(elections)] };
 }
 
-const adviseElections = (elections: number): string =>
-  `the cluster lost its leader ${formatCount(elections, 'time')} under this load. A longer --election-timeout on all members tolerates such pauses, but then it also takes longer to replace a leader that is gone`;
+const adviseElections = (elections: number): Text =>
+  message`the cluster lost its leader ${formatCount(elections, 'time')} under this load. A longer ${setting('election-timeout')} on all members tolerates such pauses, but then it also takes longer to replace a leader that is gone`;
 
 function findSlowestPart({ figures, members, path, isPassed }: MeasuredLoad): LoadLimit {
   if (!isPassed && figures.busy > busyMax) {
@@ -110,11 +112,11 @@ function findSlowDisk(members: readonly MemberSpeed[]): LoadLimit | undefined {
     help: [
       'give etcd a faster disk (SSD), or a disk that no other program uses. No setting makes up for a slow disk',
       ...(isLogSlow
-        ? ['put the WAL on a dedicated disk: --wal-dir']
+        ? [message`put the WAL on a dedicated disk: ${setting('wal-dir')}`]
         : [
             'commit less often: a longer --backend-batch-interval than the default 100ms (YAML needs it in nanoseconds)',
           ]),
-      'if it must share the disk, raise its I/O priority: ionice -c2 -n0 -p $(pgrep -x etcd)',
+      message`if it must share the disk, raise its I/O priority: ${shellCommand('ionice -c2 -n0 -p $(pgrep -x etcd)')}`,
     ],
   };
 }
@@ -131,7 +133,7 @@ function findSlowNetwork({ medianMs }: LoadFigures, path: WritePath | undefined)
     help: [
       ...(isNearer
         ? [
-            `let ${nearest.name} lead, with etcdscope move-leader: it reaches a majority in ${shortDuration(nearest.roundTripMs)}`,
+            message`let ${nearest.name} lead, because it reaches a majority in ${shortDuration(nearest.roundTripMs)}: ${onExamined('move-leader', nearest.name)}`,
           ]
         : []),
       'put the members closer together, in one data center',
@@ -144,9 +146,9 @@ function findSlowNetwork({ medianMs }: LoadFigures, path: WritePath | undefined)
 const usualHeartbeatMs = 100;
 
 /** The heartbeat should be about a round trip, and the election timeout ten times as long. */
-function adviseTimes(roundTripMs: number): string {
+function adviseTimes(roundTripMs: number): Text {
   const heartbeatMs = Math.min(5_000, Math.ceil(roundTripMs / 10) * 10);
-  return `to avoid needless elections (it does not lower latency), start all members with --heartbeat-interval=${heartbeatMs} and --election-timeout=${heartbeatMs * 10}`;
+  return message`to avoid needless elections (it does not lower latency), start all members with ${setting('heartbeat-interval', String(heartbeatMs))} and ${setting('election-timeout', String(heartbeatMs * 10))}`;
 }
 
 function findSlowWay({ medianMs }: LoadFigures, members: readonly MemberSpeed[]): LoadLimit | undefined {

@@ -14,10 +14,10 @@ import {
   restartPods,
   waitWithKubelet,
 } from '../../../etcd/distributions/steps/pods.js';
-import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { readKubeconfig } from '../../../host/credentials/kubeconfig.js';
 import { HostReader } from '../../../host/host-reader.js';
 import { isThisMachine } from '../../../host/programs.js';
+import { hostCommand, onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import { findDownMember, isListComplete } from '../../../triage/etcd/down-member.js';
 import { findHostEtcd, findMemberOnHost, listOutdatedPeerUrls } from '../../../triage/etcd/host.js';
 import { findValue } from '../../../triage/etcd/probe-result.js';
@@ -144,7 +144,7 @@ async function keepData(
       options: [
         {
           text: 'Here: see what else is wrong. Both --join and --from also move the host',
-          commands: [etcdscopeCommand('triage')],
+          commands: [onExamined('triage')],
         },
       ],
     };
@@ -154,7 +154,7 @@ async function keepData(
   }
   const update = {
     text: 'Write the new peer URL into the member list',
-    command: etcdscopeCommand('member', 'update', hexId(listed.id), peerUrls.join()),
+    command: onExamined('member', 'update', hexId(listed.id), peerUrls.join()),
   };
   const updates = peerUrls.join() === listed.peerUrls.join() ? [] : [update];
   const move = [
@@ -172,15 +172,15 @@ function offerQuorumChoices(own: Moves, { etcd: { host } }: RemedyContext): Refu
     options: [
       {
         text: 'If most hosts have their old addresses or can get them back, bring their members back first. Nothing is lost then. Then run here',
-        commands: [etcdscopeCommand('repair')],
+        commands: [onExamined('repair')],
       },
       {
         text: `If most hosts have moved, start a new cluster on one host only: the host with the highest revision${revision === undefined ? '' : `; this host has ${formatNumber(revision)}`}. Writes that only the others have are lost. If it is this host, run here`,
-        commands: [etcdscopeCommand('repair', '--new-cluster')],
+        commands: [onExamined('repair', '--new-cluster')],
       },
       {
         text: 'If another host has started the new cluster already, do not start a second cluster. Join it here, at the new peer URL of that host',
-        commands: [etcdscopeCommand('repair', '--join', 'PEER_URL')],
+        commands: [onExamined('repair', '--join', 'PEER_URL')],
       },
     ],
   };
@@ -199,7 +199,7 @@ async function finishMaster(
   const wait = waitWithKubelet('Wait for the API server', untilReady);
   const forMasters = {
     text: 'On each other master that has kept its address, if there is any',
-    commands: [hostCommand('etcdscope', 'repair')],
+    commands: [onOtherHost('repair')],
   };
   const forNodes = [
     ...(hasChoice(choices) ? [] : [forMasters]),

@@ -6,7 +6,7 @@ import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import { listStopCommands } from '../../../etcd/distributions/printed-steps.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { restartPods, waitWithKubelet } from '../../../etcd/distributions/steps/pods.js';
-import { etcdscopeCommand, repairCommand } from '../../../etcd/distributions/typed-command.js';
+import { onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import { findDownMember, isListComplete } from '../../../triage/etcd/down-member.js';
 import { findHostEtcd } from '../../../triage/etcd/host.js';
 import { hasQuorum } from '../../../triage/etcd/rules/quorum.js';
@@ -50,7 +50,7 @@ export const findCertificateRemedy: FindRemedy = async (finding, context) => {
   const hasExpired = signings.length > 0 || replaced.some(({ state }) => state === 'expired');
   const forOthers = {
     text: 'The certificates of the other masters probably expire at the same time. On each of them, run',
-    commands: [repairCommand],
+    commands: [onOtherHost('repair')],
   };
   const later = {
     text: 'When the cluster works again, let the kubelet rotate its certificate',
@@ -147,6 +147,6 @@ function refuseUnsafeStart({ etcd }: RemedyContext): Refusal | undefined {
     : refuse(
         'with corrected files, etcd would start without the data of this cluster, or with force-new-cluster',
         'Stop etcd first, and repair again',
-        [...listStopCommands(down.etcd), etcdscopeCommand('repair')],
+        [...listStopCommands(down.etcd), onExamined('repair')],
       );
 }

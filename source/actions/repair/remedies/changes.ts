@@ -13,13 +13,12 @@ import {
   endProgram,
   restartPods,
 } from '../../../etcd/distributions/steps/pods.js';
-import { hostCommand, repairCommand, shellCommand } from '../../../etcd/distributions/typed-command.js';
 import { readText } from '../../../host/host-files.js';
 import { isThisMachine } from '../../../host/programs.js';
 import { findLineEdits } from '../../../keyspace/history/line-edits.js';
+import { hostCommand, onThisHost, shellCommand } from '../../../messages/typed-command.js';
 import { formatHunks, listDiffLines, listSedArguments } from '../../../triage/changes/diff-lines.js';
-import type { ManifestChange } from '../../../triage/changes/evidence.js';
-import { judgeRevert } from '../../../triage/changes/evidence.js';
+import { judgeRevert, type ManifestChange } from '../../../triage/changes/evidence.js';
 import { findHostEtcd } from '../../../triage/etcd/host.js';
 import { findVoters } from '../../../triage/etcd/responding-members.js';
 import { hasQuorum } from '../../../triage/etcd/rules/quorum.js';
@@ -89,7 +88,7 @@ function offerChoices(change: ManifestChange): Refusal {
   const { finished } = change;
   const choose = (text: string, flag: string) => ({
     text,
-    commands: [hostCommand(...repairCommand.words, flag)],
+    commands: [onThisHost('repair', flag)],
   });
   const revert = choose(`Here: put ${nameFile(change)} back all the same`, '--revert');
   if (finished === undefined) {
@@ -289,7 +288,9 @@ function listRestarts(
   const ofEtcd = changes.find(({ part }) => part === 'etcd');
   if (ofEtcd === undefined) {
     const hasApiServer = changes.some(({ part }) => part === 'kube-apiserver');
-    return hasApiServer ? waitAtEnd(restartPods(['kube-apiserver']), { kind: 'api-server-ready' }) : [];
+    return hasApiServer
+      ? waitAtEnd(restartPods(['kube-apiserver']), { kind: 'api-server-ready' }).map(markForSpeed)
+      : [];
   }
   const etcd = findHostEtcd(evidence);
   const until: Condition = {
@@ -297,12 +298,16 @@ function listRestarts(
   };
   // After a switch of the data directory, the whole control plane restarts, because its caches hold the objects of the
   // other data.
-  const programs = ofEtcd.data?.present !== undefined ? controlPlane : ['kube-apiserver'];
+  const isSwitch = ofEtcd.data?.present !== undefined;
+  const programs = isSwitch ? controlPlane : ['kube-apiserver'];
   const end = etcd?.settings?.has('data-dir')
     ? [{ ...endProgram('etcd'), command: endEtcdCommand(etcd) }]
     : [];
-  return [...end, ...waitAtEnd(restartPods(programs), until)];
+  const steps = [...end, ...waitAtEnd(restartPods(programs), until)];
+  return isSwitch ? steps : steps.map(markForSpeed);
 }
+
+const markForSpeed = (step: RemedyStep): RemedyStep => ({ ...step, isOnlyForSpeed: true });
 
 const waitAtEnd = (steps: readonly RemedyStep[], until: Condition): readonly RemedyStep[] =>
   steps.map((step, index) => (index === steps.length - 1 ? { ...step, until } : step));

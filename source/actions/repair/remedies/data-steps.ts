@@ -5,12 +5,8 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { controlPlane } from '../../../etcd/distributions/steps/pods.js';
-import {
-  etcdscopeCommand,
-  hostCommand,
-  type TypedCommand,
-} from '../../../etcd/distributions/typed-command.js';
 import { findManifestDirectory } from '../../../host/manifests/directory.js';
+import { onExamined, onOtherHost, type TypedCommand } from '../../../messages/typed-command.js';
 import { findDownMember } from '../../../triage/etcd/down-member.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import { findHostEtcd, findMemberOnHost } from '../../../triage/etcd/host.js';
@@ -79,10 +75,7 @@ export async function swapData(
   const listed = { clusterId: evidence.clusterId ?? 0n, memberId: findMemberOnHost(evidence)?.id ?? 0n };
   const { clusterId, memberId } = (await readIds(host, etcd)) ?? listed;
   const doneIf = { kind: 'data-replaced', clusterId: hexId(clusterId), memberId: hexId(memberId) } as const;
-  const command = etcdscopeCommand(
-    ...words,
-    ...(choices.allowsOtherCluster ? ['--allow-other-cluster'] : []),
-  );
+  const command = onExamined(...words, ...(choices.allowsOtherCluster ? ['--allow-other-cluster'] : []));
   return [...supervisorOf(etcd).stop(), { text, command, doneIf }];
 }
 
@@ -97,5 +90,4 @@ export async function startWithControlPlane(
 }
 
 /** The command for another host finds its cluster there, so it gets only the session's login. */
-export const buildJoinCommand = (peerUrl: string): TypedCommand =>
-  hostCommand('etcdscope', 'repair', '--join', peerUrl);
+export const buildJoinCommand = (peerUrl: string): TypedCommand => onOtherHost('repair', '--join', peerUrl);

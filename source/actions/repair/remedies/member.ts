@@ -4,19 +4,25 @@ import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
-import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import {
   describeData,
-  describeWrongClusterRisk,
   findDownMember,
   listRejoinFlags,
   needsClusterData,
 } from '../../../triage/etcd/down-member.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/etcd/evidence.js';
 import { findMemberOnHost, findServingOnHost, sharesUrl } from '../../../triage/etcd/host.js';
+import { describeWrongClusterRisk, hasNoWrites } from '../../../triage/etcd/own-data.js';
 import { findRespondingMembers, namesOf } from '../../../triage/etcd/responding-members.js';
 import { hasQuorum } from '../../../triage/etcd/rules/quorum.js';
-import { describeSide, listNames, nameSide } from '../../../triage/etcd/split-brain.js';
+import {
+  describeRunning,
+  describeSide,
+  findRivalOfData,
+  listNames,
+  nameSide,
+} from '../../../triage/etcd/split-brain.js';
 import type { ClusterSide } from '../../../triage/etcd/split-evidence.js';
 import { describeJoinObstacle, listWorkingVoters } from '../../../triage/etcd/start/join-obstacle.js';
 import { type FindRemedy, type Refusal, type Remedy, type RemedyContext, refuse } from '../remedy.js';
@@ -91,14 +97,15 @@ function refuseEmptyCluster(evidence: ClusterEvidence, etcd: HostEtcd, peerUrl: 
 function offerSideChoices(evidence: ClusterEvidence, etcd: HostEtcd): Refusal | undefined {
   const compare = {
     text: 'Here: compare the data of both sides, and see how to keep the data of this host',
-    commands: [etcdscopeCommand('recover')],
+    commands: [onExamined('recover')],
   };
   const offer = (name: string, peerUrl = 'PEER_URL') => ({
     text: `Here: give up the data of this host, and join ${name}`,
-    commands: [etcdscopeCommand('repair', '--join', peerUrl)],
+    commands: [onExamined('repair', '--join', peerUrl)],
   });
   const down = findDownMember(evidence);
-  if (hasQuorum(evidence) && (down?.data === 'other-cluster' || down?.data === 'ahead')) {
+  const isEmpty = down !== undefined && (down.data === 'empty' || hasNoWrites(evidence));
+  if (hasQuorum(evidence) && !isEmpty && (down?.data === 'other-cluster' || down?.data === 'ahead')) {
     const [first] = findRespondingMembers(evidence).filter(({ member }) => !member.isLearner);
     const doubt = describeWrongClusterRisk(evidence);
     return {
@@ -107,11 +114,18 @@ function offerSideChoices(evidence: ClusterEvidence, etcd: HostEtcd): Refusal | 
       isDecided: down.data === 'other-cluster' && doubt === undefined && listSides(evidence).length === 0,
     };
   }
+  const rival = findRivalOfData(evidence);
+  if (rival !== undefined && !hasQuorum(evidence)) {
+    return {
+      reason: `only you can choose which cluster continues, because ${describeRunning(rival)} in another cluster`,
+      options: [compare, offer(nameSide(rival), rival.running[0]?.peerUrl)],
+    };
+  }
   const others = listSides(evidence).filter(
     (side) => side.hasQuorum && !runsAt(side, etcd.peerUrls) && !isWithoutData(evidence, side),
   );
   // A member without data has nothing to lose, so it needs a choice only between several other clusters.
-  return others.length > (down?.data === 'empty' ? 1 : 0) && listSides(evidence).length > 1
+  return others.length > (isEmpty ? 1 : 0) && listSides(evidence).length > 1
     ? {
         reason: `the members run as several clusters, and only you can choose which continues: ${listSides(evidence).map(describeSide).join('; ')}`,
         options: [compare, ...others.map((side) => offer(nameSide(side), side.running[0]?.peerUrl))],
@@ -146,7 +160,7 @@ async function planJoin(context: RemedyContext, etcd: HostEtcd): Promise<Remedy 
     return refuse(
       `this host’s member cannot join, because ${obstacle}`,
       'Here: see where the path is broken, and correct that first',
-      [etcdscopeCommand('triage', '--all')],
+      [onExamined('triage', '--all')],
     );
   }
   const name = safeText(etcd.name ?? 'this host’s member');
@@ -169,7 +183,7 @@ async function planJoin(context: RemedyContext, etcd: HostEtcd): Promise<Remedy 
         : await startWithControlPlane(context, etcd, until)),
       {
         text: `Promote ${name} once it has caught up`,
-        command: etcdscopeCommand('member', 'promote', peerUrl, '--wait'),
+        command: onExamined('member', 'promote', peerUrl, '--wait'),
         until: { kind: 'member-serves' },
       },
     ],

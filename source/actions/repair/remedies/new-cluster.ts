@@ -3,8 +3,9 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import { capitalize } from '../../../base/text/sentence.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
-import { adaptSettings } from '../../../etcd/distributions/setting-forms.js';
-import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { editProse } from '../../../messages/message.js';
+import { placeSettings } from '../../../messages/render.js';
+import { onExamined, onOtherHost, onThisHost } from '../../../messages/typed-command.js';
 import {
   findDownMember,
   isAlone,
@@ -76,7 +77,7 @@ function offerDataChoices(evidence: ClusterEvidence): Refusal | undefined {
     return refuse(
       'this host’s member does not find its WAL',
       'Here: stop etcd, move the WAL, and start the member',
-      [...walMove, etcdscopeCommand('repair')],
+      [...walMove, onExamined('repair')],
     );
   }
   const refusal = findLoginRefusal(evidence);
@@ -84,29 +85,36 @@ function offerDataChoices(evidence: ClusterEvidence): Refusal | undefined {
     return refuse(
       `the state of the cluster is unknown, because ${refusal}`,
       'Here: log in as a user with the role root',
-      [hostCommand('etcdscope', 'repair', '--user=root')],
+      [onThisHost('repair', '--user=root')],
     );
   }
   const silent = listOthers(evidence).filter((each) => !isRunning(each));
   const start = {
     text: `On ${isListComplete(evidence) && silent.length > 0 ? nameHosts(silent) : 'each other host of the cluster'}: start the member, if its data still exists. Nothing is lost then`,
-    commands: [hostCommand('etcdscope', 'repair')],
+    commands: [onOtherHost('repair')],
   };
   const awaited = listRequiredUnstartedVoters(evidence);
   const first =
     awaited.length === 0
       ? start
-      : { text: capitalize(adaptSettings(describeFirstStart(awaited), evidence.host?.etcd)), commands: [] };
+      : {
+          text: editProse(
+            placeSettings(describeFirstStart(awaited), evidence.host?.etcd?.settingPlace),
+            0,
+            capitalize,
+          ),
+          commands: [],
+        };
   const salvage = isDamaged(down) ? ', as far as it can be salvaged' : '';
   const newCluster = {
     text: isOnlyCopy
       ? 'Here: continue with what can be salvaged. The plan shows what comes back, and the damaged files are kept'
       : `Here, only if the other members are lost permanently and none has newer data: continue alone with the data of this host${salvage}. The last writes may be missing`,
-    commands: [etcdscopeCommand('repair', '--new-cluster')],
+    commands: [onExamined('repair', '--new-cluster')],
   };
   const backup = {
     text: 'Here: go back to a backup. All later writes are lost',
-    commands: [etcdscopeCommand('repair', '--from', 'BACKUP')],
+    commands: [onExamined('repair', '--from', 'BACKUP')],
   };
   const state = down?.data === 'empty' ? 'has no data' : 'cannot start on its data';
   return {
@@ -126,7 +134,7 @@ function refuseSecondCluster({ etcd: evidence, choices }: RemedyContext): Refusa
     return refuse(
       'a second cluster takes writes, and must be stopped or joined first',
       'Here: compare both clusters',
-      [etcdscopeCommand('recover')],
+      [onExamined('recover')],
     );
   }
   if (!hasQuorum(evidence)) {
@@ -135,7 +143,7 @@ function refuseSecondCluster({ etcd: evidence, choices }: RemedyContext): Refusa
       : refuse(
           'the path to the other members is broken, so they may still run, and you would have two clusters',
           'Here: see where the path is broken, and correct that first',
-          [etcdscopeCommand('triage')],
+          [onExamined('triage')],
         );
   }
   if (choices.backup === undefined) {

@@ -3,8 +3,8 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { enableUnit } from '../../../etcd/distributions/supervisors/unit.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { isUnitDisabled } from '../../../host/units.js';
+import { onOtherHost } from '../../../messages/typed-command.js';
 import { type DownMember, findDownMember, listBrokenVoterPaths } from '../../../triage/etcd/down-member.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import { findHostEtcd } from '../../../triage/etcd/host.js';
@@ -153,7 +153,7 @@ async function planStart(
         : [
             {
               text: `On the ${silent.length === 1 ? 'host' : 'hosts'} of ${namesOf(silent)}: repair the member there`,
-              commands: [hostCommand('etcdscope', 'repair')],
+              commands: [onOtherHost('repair')],
             },
           ],
   };

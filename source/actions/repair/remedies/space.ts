@@ -1,8 +1,9 @@
 import { join } from 'node:path';
 import { capitalize } from '../../../base/text/sentence.js';
-import { adaptSettings } from '../../../etcd/distributions/setting-forms.js';
-import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
 import { leaseBytes } from '../../../keyspace/leases/pile.js';
+import { message, setting } from '../../../messages/message.js';
+import { placeSettings } from '../../../messages/render.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import { describeFillingLeases, revokeUnusedAdvice } from '../../../triage/etcd/lease-space.js';
 import { findValue } from '../../../triage/etcd/probe-result.js';
 import { findRespondingMembers } from '../../../triage/etcd/responding-members.js';
@@ -20,15 +21,15 @@ export const findSpaceRemedy: FindRemedy = (finding, context) => {
   switch (finding?.code) {
     case 'nospace-alarm': {
       if (leases !== undefined && areLeasesOverQuota(context)) {
-        const again = { text: 'Then free the space', commands: [etcdscopeCommand('repair')] };
+        const again = { text: 'Then free the space', commands: [onExamined('repair')] };
         return { reason: `leases alone fill the quota: ${leases}`, options: [revoke, again] };
       }
-      const command = etcdscopeCommand('reclaim', '--snapshot', join(context.directory, 'before-reclaim.db'));
+      const command = onExamined('reclaim', '--snapshot', join(context.directory, 'before-reclaim.db'));
       const steps = [{ text: 'Free space, and disarm the alarm', command }];
       return { title: 'Free space, so that the cluster accepts writes again', steps, afterwards };
     }
     case 'stale-nospace-alarm': {
-      const steps = [{ text: 'Disarm the alarm', command: etcdscopeCommand('disarm', 'NOSPACE') }];
+      const steps = [{ text: 'Disarm the alarm', command: onExamined('disarm', 'NOSPACE') }];
       return { title: 'Disarm NOSPACE, so that the cluster accepts writes again', steps, afterwards };
     }
     default:
@@ -50,7 +51,7 @@ function adviseCompaction({ etcd, kubernetes }: RemedyContext): NonNullable<Reme
     ? []
     : [
         {
-          text: `On each member’s host: turn on auto-compaction, unless a client compacts. Otherwise the history fills the database again. Set ${adaptSettings('--auto-compaction-retention=1h', etcd.host?.etcd)}, and restart one member at a time`,
+          text: message`On each member’s host: turn on auto-compaction, unless a client compacts. Otherwise the history fills the database again. Set ${placeSettings(message`${setting('auto-compaction-retention', '1h')}`, etcd.host?.etcd?.settingPlace)}, and restart one member at a time`,
           commands: [],
         },
       ];

@@ -1,7 +1,6 @@
 import type { RangeResponse } from '../../../../proto/generated/etcdserverpb.js';
-import { fromBytes } from '../../../base/bytes/byte-string.js';
+import { allKeys, fromBytes } from '../../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
-import { everyKey } from '../../../local/served-data.js';
 import { type KeyAt, readStoredKeys, readStoredMap } from '../past-keys.js';
 import { createUndeletePorts, type UndeletePorts } from '../ports.js';
 
@@ -42,8 +41,8 @@ export async function findSharedRevision(
 /** Lists the keys that were written last, newest first. */
 async function listNewest({ kv }: EtcdClient, signal: AbortSignal) {
   let newest: (KeyAt & { readonly modRevision: number })[] = [];
-  for (let from: Uint8Array | undefined = everyKey.key; from !== undefined; ) {
-    const request = { ...everyKey, key: from, limit: witnesses.pageKeys, keysOnly: true };
+  for (let from: Uint8Array | undefined = allKeys.key; from !== undefined; ) {
+    const request = { ...allKeys, key: from, limit: witnesses.pageKeys, keysOnly: true };
     const { kvs, more }: RangeResponse = await kv.range(request, { signal });
     newest = [
       ...newest,

@@ -8,9 +8,7 @@ import { takeClusterLock } from '../../../actions/repair/cluster-lock.js';
 import { explainGaps } from '../../../actions/repair/gaps.js';
 import type { Choices } from '../../../actions/repair/remedy.js';
 import type { Repair } from '../../../actions/repair/repair-plan.js';
-import { hasRivalQuorum } from '../../../actions/repair/resume.js';
 import { createClaim, isClusterVisible } from '../../../actions/rescue/cluster-claim.js';
-import { describeOtherQuorum, findOtherQuorum } from '../../../actions/rescue/other-quorum.js';
 import { listHostMembers, locateMember } from '../../../actions/rescue/situation.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { duration, minuteMs } from '../../../base/text/quantities.js';
@@ -18,6 +16,9 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { openHost } from '../../../host/host-files.js';
+import { renderForCaller } from '../../../messages/caller.js';
+import { onThisHost } from '../../../messages/typed-command.js';
+import { hasRivalQuorum } from '../../../triage/etcd/rival-quorum.js';
 import type { Invocation } from '../../shared/command.js';
 import { ProgressLine } from '../../shared/progress.js';
 import type { RepairSession } from './session.js';
@@ -66,15 +67,11 @@ export async function claimAgain(session: RepairSession, choices: Choices): Prom
   } finally {
     claim.release();
   }
-  if (hasRivalQuorum((await session.diagnose()).etcd)) {
+  const { etcd } = await session.diagnose();
+  if (hasRivalQuorum(etcd) || (etcd.split?.backupOrigin !== undefined && !choices.allowsOtherCluster)) {
     throw new ExpectedError(
-      'nothing was done, because another cluster has started since the plan was made; run the command again',
+      `nothing was done, because former members run another cluster, and there must never be two; join that cluster with ${renderForCaller(onThisHost('rejoin'))}, or stop it and run the command again`,
     );
-  }
-  // Triage misses a cluster that refuses the login, or whose client URL must not get the password.
-  const rival = await findOtherQuorum(member, choices.allowsOtherCluster === true, { environment, signal });
-  if (rival !== undefined) {
-    throw new ExpectedError(`nothing was done, because ${describeOtherQuorum(rival)}`);
   }
 }
 
@@ -98,7 +95,7 @@ export async function checkAgain(
   const change = isNeedless ? 'no link is broken any more' : obstacle?.text;
   if (change !== undefined) {
     throw new ExpectedError(
-      `nothing was done, because the state has changed since the plan was made: ${dropPeriod(change)}; run the command again`,
+      `nothing was done, because the state has changed since the plan was made: ${dropPeriod(renderForCaller(change))}; run the command again`,
     );
   }
 }

@@ -12,6 +12,8 @@ import { InvariantError } from '../../../base/errors/invariant-error.js';
 import { byteSize, duration, minuteMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
+import type { Text } from '../../../messages/message.js';
+import { renderText } from '../../../messages/render.js';
 import { listAcceptedFlags } from '../../aliases/global-flags.js';
 import { parseArguments } from '../../parse.js';
 import type { ProgramCommands } from '../../program/program-commands.js';
@@ -76,17 +78,18 @@ export class NestedCommands {
     { stop, onWait }: StepTask,
     onBegin: () => void,
   ): Promise<string> {
+    const render = (text: Text) => renderText(text, ports.commandFlags);
     if (planned.kind === 'needless') {
-      return planned.reason;
+      return render(planned.reason);
     }
     if (planned.kind === 'refused') {
-      throw new ExpectedError(planned.reason);
+      throw new ExpectedError(render(planned.reason));
     }
     const { plan } = planned;
-    const failed = failedChecks(plan.checks).map(({ text }) => dropPeriod(text));
+    const failed = failedChecks(plan.checks).map(({ text }) => dropPeriod(render(text)));
     const obstacle = failed.join('; ') || explainUnconfirmed(plan, previewed);
     if (obstacle !== undefined) {
-      throw new ExpectedError(obstacle);
+      throw new ExpectedError(render(obstacle));
     }
     onBegin();
     const line = new ProgressLine(this.#request.io);

@@ -19,7 +19,10 @@ import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
-import { type CommandFlags, etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
+import { renderForCaller } from '../../../messages/caller.js';
+import type { CommandFlags } from '../../../messages/command-flags.js';
+import { renderText } from '../../../messages/render.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import { listConsequences } from '../../../triage/chain/consequences.js';
 import { hasQuorum } from '../../../triage/etcd/rules/quorum.js';
 import type { Finding } from '../../../triage/finding.js';
@@ -132,14 +135,19 @@ export function reportNoRemedy(
     return printOutcome({ outcome: 'needless', message, findings, next: [] }, flags, invocation);
   }
   const isLeftToDistribution = hasChoice(choices) && distributionOf(etcd.host?.etcd?.installation).isManaged;
-  const advice = headline === undefined ? 'run etcdscope triage' : 'follow the steps of the finding';
+  const advice =
+    headline === undefined
+      ? `run ${renderText(onExamined('triage'), flags)}`
+      : 'follow the steps of the finding';
   const why = explainNoRepair(diagnosis) ?? explainNoRemedy(headline, choices);
   const member = explainNoRepair(diagnosis) === undefined ? etcd.host?.etcd : undefined;
   const limit =
     member && !supervisorOf(member).isRepairable
       ? ', and cannot stop or start an etcd without a unit or manifest'
       : '';
-  const reason = refusal?.reason ?? `${why}${limit}; ${isLeftToDistribution ? distributionAdvice : advice}`;
+  const reason =
+    refusal?.reason ??
+    `${why}${limit}; ${isLeftToDistribution ? renderForCaller(distributionAdvice) : advice}`;
   // The options of a refusal replace the advice of its finding.
   const shown =
     refusal?.options.length && headline
@@ -179,7 +187,7 @@ export async function reportInterruption(
           {
             text: 'To see the state of this host',
             runsHere: 'triage' as const,
-            commands: [etcdscopeCommand('triage')],
+            commands: [onExamined('triage')],
           },
         ]
       : []),
@@ -188,10 +196,7 @@ export async function reportInterruption(
       runsHere: 'repair' as const,
       // With the flags, a much later run would replace the data a second time.
       commands: [
-        etcdscopeCommand(
-          'repair',
-          ...(remedy.steps.slice(step).some(replacesData) ? formatChoices(choices) : []),
-        ),
+        onExamined('repair', ...(remedy.steps.slice(step).some(replacesData) ? formatChoices(choices) : [])),
       ],
     },
     ...(await adviseWayBack(session, journal)),
@@ -221,7 +226,7 @@ export async function finishRepair(
     const check = {
       text: 'All steps are done. To check the result',
       runsHere: 'repair' as const,
-      commands: [etcdscopeCommand('repair')],
+      commands: [onExamined('repair')],
     };
     const message = `all steps of “${remedy.title}” are done, but the result is not checked`;
     const next = [check, ...(remedy.afterwards ?? []), ...(await adviseUndo())];
@@ -241,7 +246,7 @@ export async function finishRepair(
     const again = {
       text: 'To repair the next problem, if repair has a remedy',
       runsHere: 'repair' as const,
-      commands: [etcdscopeCommand('repair')],
+      commands: [onExamined('repair')],
     };
     const message = `“${remedy.title}” is done, but another problem is left: ${critical.title}`;
     return printOutcome(
@@ -254,7 +259,7 @@ export async function finishRepair(
     const check = {
       text: 'New pods may not start yet. To check again',
       runsHere: 'triage' as const,
-      commands: [etcdscopeCommand('kube', 'triage')],
+      commands: [onExamined('kube', 'triage')],
     };
     const message = `done on this host: ${remedy.title}. Not seen to work yet: ${formatList(awaited)}`;
     return printOutcome({ ...common, outcome: 'done', message, next: [check, ...next] }, flags, invocation);

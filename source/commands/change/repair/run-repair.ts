@@ -9,18 +9,16 @@ import { checkGaps, listOpenGaps, refuseGaps } from '../../../actions/repair/gap
 import { lockRepairs } from '../../../actions/repair/host-lock.js';
 import { type Journal, readJournal, removeJournal } from '../../../actions/repair/journal.js';
 import { keepFiles, listFilesToKeep } from '../../../actions/repair/kept-files.js';
+import { omitNeedlessRestarts } from '../../../actions/repair/needless-restarts.js';
 import type { Choices, RemedyContext, RepairContext } from '../../../actions/repair/remedy.js';
 import { addKeptData, type Repair } from '../../../actions/repair/repair-plan.js';
-import {
-  explainStale,
-  hasRivalQuorum,
-  isNewClusterPending,
-  listRemainingSteps,
-} from '../../../actions/repair/resume.js';
+import { explainStale, isNewClusterPending, listRemainingSteps } from '../../../actions/repair/resume.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { isOnWorker } from '../../../etcd/connect/connection-error.js';
-import { commandText, etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
 import { collectFailedReads } from '../../../host/failed-reads.js';
+import { commandText } from '../../../messages/command-text.js';
+import { onExamined } from '../../../messages/typed-command.js';
+import { hasRivalQuorum } from '../../../triage/etcd/rival-quorum.js';
 import type { ProgramCommands } from '../../program/program-commands.js';
 import type { Invocation } from '../../shared/command.js';
 import { type ConnectionTarget, withClient } from '../../shared/connection.js';
@@ -78,7 +76,7 @@ async function repair(
   });
   const { chosen, fresh, earlier } = value;
   const doubts = checkGaps(diagnosis, failed);
-  const remaining = earlier === undefined ? [] : await listRemainingSteps(earlier, session);
+  const remaining = earlier === undefined ? [] : await listStepsToResume(earlier, session, diagnosis);
   const stale =
     earlier &&
     explainStale(earlier, remaining, {
@@ -90,11 +88,10 @@ async function repair(
     });
   const resumed = stale === undefined ? earlier : undefined;
   if (resumed !== undefined && remaining.length === 0) {
-    await write(io.stderr, `All steps of the unfinished repair are done: ${resumed.remedy.title}\n`);
+    await write(io.stderr, `The unfinished repair needs no further step: ${resumed.remedy.title}\n`);
     return finishRepair(session, resumed, undefined, commandFlags);
   }
-  const again =
-    earlier && commandText(etcdscopeCommand('repair', ...formatChoices(earlier.choices)), commandFlags);
+  const again = earlier && commandText(onExamined('repair', ...formatChoices(earlier.choices)), commandFlags);
   const replaces = `this replaces the unfinished repair “${earlier?.remedy.title}” (${again})${stale === undefined ? '' : `: ${stale}`}`;
   // After a failure, the host may have another fault than before. The same choice must not be carried out twice.
   const order =
@@ -123,6 +120,14 @@ async function repair(
   }
   return confirmAndRun(session, planned, { client, target, diagnosis });
 }
+
+const listStepsToResume = async (journal: Journal, session: RepairSession, diagnosis: RemedyContext) =>
+  omitNeedlessRestarts(
+    journal,
+    await listRemainingSteps(journal, session),
+    diagnosis,
+    session.invocation.io.now(),
+  );
 
 const isUnattended = ({ flags }: Invocation): boolean =>
   flags.has('yes') && !flags.has('confirm') && !flags.has('dry-run');
@@ -195,7 +200,9 @@ async function planFirst(
 ): Promise<(Repair & { readonly plan: MaintenancePlan }) | undefined> {
   const plans = [];
   for (const journal of journals) {
-    const steps = await listRemainingSteps(journal, session);
+    const steps = await (journal === resumed
+      ? listStepsToResume(journal, session, diagnosis)
+      : listRemainingSteps(journal, session));
     const preview = await session.preview(journal, steps);
     const repair = { journal: addKeptData(journal, preview), isResumed: journal === resumed, steps, preview };
     const checks = [

@@ -16,7 +16,6 @@ import type {
   RepairContext,
 } from '../../../actions/repair/remedy.js';
 import { findPreviewedStep, planRepair, type Repair } from '../../../actions/repair/repair-plan.js';
-import { checkRescuedStart } from '../../../actions/repair/rescued-start.js';
 import type { RepairPorts } from '../../../actions/repair/run-step.js';
 import { findWaitObstacle } from '../../../actions/repair/wait-obstacle.js';
 import { openHost } from '../../../host/host-files.js';
@@ -106,8 +105,7 @@ export class RepairSession {
     checks: readonly PlanCheck[],
   ): Promise<MaintenancePlan> {
     const { signal, now: nowMs } = this.invocation.io;
-    const all = [...checks, ...(await checkRescuedStart(repair, diagnosis, signal))];
-    return checkHostSteps(planRepair(repair, diagnosis, all, this.createPorts(repair.preview)), {
+    return checkHostSteps(planRepair(repair, diagnosis, checks, this.createPorts(repair.preview)), {
       signal,
       nowMs,
     });

@@ -3,7 +3,7 @@ import { listChanged } from '../../../actions/repair/kept-files.js';
 import { isEtcdLeftStopped, replacesData } from '../../../actions/repair/resume.js';
 import { findUndo, type Undo } from '../../../actions/repair/undo.js';
 import { filterAsync } from '../../../base/collections.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import type { RepairSession } from './session.js';
 
 /** Says where a repair has left this host, and how to go back. It reads the host, because a step may be half done. */

@@ -11,8 +11,10 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import { localConnection } from '../../../etcd/connect/options.js';
 import { listStepEffects } from '../../../etcd/distributions/steps/remedy-step.js';
-import { formatForRoot } from '../../../etcd/distributions/typed-command.js';
 import { openHost } from '../../../host/host-files.js';
+import { formatForRoot } from '../../../messages/command-text.js';
+import { renderText } from '../../../messages/render.js';
+import { onThisHost } from '../../../messages/typed-command.js';
 import { isProblem } from '../../../triage/severity.js';
 import { examineWorker } from '../../diagnose/triage-worker.js';
 import type { CommandIo, Invocation } from '../../shared/command.js';
@@ -44,7 +46,7 @@ export async function repairWorker(
     const message =
       outcome === 'needless'
         ? 'nothing to repair on this worker; etcd and the control plane were not checked'
-        : `nothing was done: on a worker, repair only starts a stopped service; ${headline === undefined ? 'run etcdscope triage' : 'follow the steps of the finding'}`;
+        : `nothing was done: on a worker, repair only starts a stopped service; ${headline === undefined ? `run ${renderText(onThisHost('triage'), commandFlags)}` : 'follow the steps of the finding'}`;
     const findings = listProblems(examined);
     return printOutcome({ outcome, message, findings, headline, next: [] }, commandFlags, invocation);
   }

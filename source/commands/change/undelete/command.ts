@@ -16,13 +16,15 @@ import { isCompacted } from '../../../etcd/client/read-failure.js';
 import { readIncidents } from '../../../keyspace/history/timeline/incidents/read-incidents.js';
 import { createPacedReads } from '../../../keyspace/paced-reads.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
+import { renderForCaller } from '../../../messages/caller.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import { registryFlag, searchRoot } from '../../kube/open-objects.js';
 import { fetcherOf } from '../../shared/backup-fetcher.js';
 import { type Command, type FlagSpec, type Invocation, UsageError } from '../../shared/command.js';
 import { type ConnectionTarget, withClient } from '../../shared/connection.js';
 import { fileFlag, identityFlag } from '../../shared/file-flag.js';
 import { parseKeyOperand } from '../../shared/key-range.js';
-import { keyringFlags, tokenFlag } from '../../shared/keyring-flags.js';
+import { formatFileFlags, keyringFlags, tokenFlag } from '../../shared/keyring-flags.js';
 import { findRevision, momentFlags, parseMomentFlags } from '../../shared/moment-flags.js';
 import { parseCountFlag } from '../../shared/numbers.js';
 import { otherClusterFlag } from '../../shared/other-cluster-flag.js';
@@ -190,16 +192,18 @@ function validateArguments(invocation: Invocation): void {
   }
   if (flags.has('namespace') && operand !== undefined) {
     throw new UsageError(
-      'give either KEY or -n NAMESPACE; for one object, use etcdscope kube undelete KIND/NAME -n NAMESPACE',
+      `give either KEY or -n NAMESPACE; for one object, use ${renderForCaller(onExamined('kube', 'undelete', 'KIND/NAME', '-n', 'NAMESPACE'))}`,
     );
   }
   if (!namesKeys(invocation) && (isChosen || flags.has('save') || flags.has('keys'))) {
     throw new UsageError(
-      'name what was deleted: a KEY, KEY with --prefix, -n NAMESPACE or --incident REVISION; etcdscope undelete lists the incidents',
+      `name what was deleted: a KEY, KEY with --prefix, -n NAMESPACE or --incident REVISION; ${renderForCaller(onExamined('undelete'))} lists the incidents`,
     );
   }
   if (operand === '' && !flags.has('prefix')) {
-    throw new UsageError('etcd has no empty key; for all keys: etcdscope undelete --prefix ""');
+    throw new UsageError(
+      `etcd has no empty key; for all keys: ${renderForCaller(onExamined('undelete', '--prefix', ''))}`,
+    );
   }
   if (flags.has('save') && flags.has('dry-run')) {
     throw new UsageError('--save writes a file; leave out --dry-run');
@@ -251,7 +255,7 @@ function printNotes(deletion: FoundDeletion, { flags, io }: Invocation): Promise
     ...describeLacks(deletion),
     ...leftOut,
   ];
-  return write(io.stderr, linesText(notes));
+  return write(io.stderr, linesText(notes.map(renderForCaller)));
 }
 
 async function writeKeys(
@@ -261,9 +265,18 @@ async function writeKeys(
   invocation: Invocation,
 ): Promise<number> {
   const { flags, io } = invocation;
-  const options = { withNeedless: flags.has('all'), dropsLeases: flags.has('drop-leases') };
+  const options = {
+    withNeedless: flags.has('all'),
+    dropsLeases: flags.has('drop-leases'),
+    isFromFile: flags.has(fileFlag.name),
+  };
   const planned = await prepareUndelete(
-    { client, signal: io.signal, nowMs: io.now, openKeyring: target.openKeyring },
+    {
+      client,
+      signal: io.signal,
+      nowMs: io.now,
+      openKeyring: target.openKeyring,
+    },
     deletion,
     options,
     target.contextName,
@@ -290,7 +303,8 @@ function findDeletion(cluster: Source, invocation: Invocation): Promise<FoundDel
   return withClient({ ...invocation, flags, checksWholeLog: true }, async (client, target) => {
     const file = openSource(client, target, invocation);
     await requireSameCluster(file, cluster, invocation);
-    return searchSource(file, cluster.ports, invocation);
+    const fileFlags = formatFileFlags([fileFlag, identityFlag], flags);
+    return { ...(await searchSource(file, cluster.ports, invocation)), fileFlags };
   });
 }
 
@@ -334,7 +348,7 @@ async function searchSource(
     result = await search(true);
   }
   if (result.kind !== 'found') {
-    throw new ExpectedError(result.kind === 'refused' ? result.reason : result.cost);
+    throw new ExpectedError(result.kind === 'refused' ? renderForCaller(result.reason) : result.cost);
   }
   if (wanted.kind === 'key' && !flags.has('dry-run') && !flags.has('all')) {
     refuseLeftOut(result, flags.has('keys'));

@@ -4,16 +4,16 @@ import { wrap } from '../../../base/text/cells.js';
 import { bytesField } from '../../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
-import {
-  type CommandFlags,
-  commandText,
-  etcdscopeCommand,
-} from '../../../etcd/distributions/typed-command.js';
 import { definitionResource } from '../../../keyspace/history/timeline/incidents/containers.js';
 import type { Incident } from '../../../keyspace/history/timeline/incidents/incident.js';
 import { readIncidents } from '../../../keyspace/history/timeline/incidents/read-incidents.js';
 import { formatBounds } from '../../../keyspace/history/timeline/time-bounds.js';
 import type { IncidentMark } from '../../../keyspace/history/timeline/timeline.js';
+import { renderForCaller } from '../../../messages/caller.js';
+import type { CommandFlags } from '../../../messages/command-flags.js';
+import { commandText } from '../../../messages/command-text.js';
+import { describeKubectlTarget } from '../../../messages/kubectl.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import { boundsJson } from '../../read/timeline/json.js';
 import type { Invocation } from '../../shared/command.js';
 import type { ConnectionTarget } from '../../shared/connection.js';
@@ -33,10 +33,13 @@ export async function listIncidents(
   const flags = addPastFlags(target.commandFlags, invocation.flags);
   const shown = marks.filter(({ isMinor }) => !isMinor);
   const more = marks.length - shown.length;
-  const all = commandText(etcdscopeCommand('timeline', '--limit=0'), flags);
+  const all = commandText(onExamined('timeline', '--limit=0'), flags);
   const { columns = Number.POSITIVE_INFINITY } = io.stdout;
   const notes = [
     ...(marks.length === 0 ? ['No deletion was found.'] : []),
+    ...(shown.some(({ incident }) => incident.deletions.some(({ place }) => place !== undefined))
+      ? [describeKubectlTarget(flags)]
+      : []),
     ...extent,
     'Routine deletions are not listed, such as replaced pods, finished Jobs and expired keys.',
     ...(more === 0 ? [] : [`To also see ${formatCount(more, 'less important incident')}, run:`]),
@@ -63,7 +66,7 @@ const savedResources = [definitionResource, 'secrets', 'persistentvolumeclaims',
 
 function suggestRestore({ fromRevision, deletions, root }: Incident, flags: CommandFlags): string {
   const format = (...more: readonly string[]): string =>
-    commandText(etcdscopeCommand('undelete', `--incident=${fromRevision}`, ...more), flags);
+    commandText(onExamined('undelete', `--incident=${fromRevision}`, ...more), flags);
   const needsFile = deletions.some(
     ({ place, relations }) =>
       savedResources.includes(place?.resource ?? '') || relations?.release !== undefined,
@@ -106,7 +109,7 @@ export async function findIncident(
   }
   throw new ExpectedError(
     revision < fromRevision
-      ? `${name} is older than the history; a snapshot may have the keys: etcdscope undelete --file SNAPSHOT. ${extent.join(' ')}`
-      : `no incident begins at ${name}; etcdscope undelete lists the incidents`,
+      ? `${name} is older than the history; a snapshot may have the keys: ${renderForCaller(onExamined('undelete', '--file', 'SNAPSHOT'))}. ${extent.join(' ')}`
+      : `no incident begins at ${name}; ${renderForCaller(onExamined('undelete'))} lists the incidents`,
   );
 }

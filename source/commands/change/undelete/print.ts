@@ -31,6 +31,8 @@ import { isSecretKind, maskSecrets } from '../../../kubernetes/codec/mask.js';
 import { kubectlJson } from '../../../kubernetes/codec/print-json.js';
 import type { KubeTree } from '../../../kubernetes/codec/tree.js';
 import { findSudo } from '../../../local/find-sudo.js';
+import { readCallerFlags, renderForCaller } from '../../../messages/caller.js';
+import { describeKubectlTarget } from '../../../messages/kubectl.js';
 import { boundsJson } from '../../read/timeline/json.js';
 import type { Invocation } from '../../shared/command.js';
 import { formatFlag } from '../../shared/output/format.js';
@@ -77,7 +79,12 @@ export async function printRestoration(deletion: FoundDeletion, { flags, io }: I
       ? 'add --save FILE to get the file and its kubectl command'
       : describeApplying(restoration, command);
   const lines = [
-    ...(objects.length === 0 ? [] : [`${countKinds(objects.map(({ kind }) => kind))}; ${next}`]),
+    ...(objects.length === 0
+      ? []
+      : [
+          `${countKinds(objects.map(({ kind }) => kind))}; ${next}`,
+          describeKubectlTarget(readCallerFlags()),
+        ]),
     ...(withheld === 0
       ? []
       : [
@@ -101,15 +108,16 @@ function describeApplying({ objects, terminating }: Restoration, command: string
 const chooseExitCode = (deletion: FoundDeletion): number =>
   deletion.restoration.unreadable.length === 0 ? chooseSearchCode(deletion) : 1;
 
-const describeNotes = (deletion: FoundDeletion, hasCommand = false): readonly string[] => [
-  ...describeIncidents(deletion),
-  ...describeSources(deletion),
-  ...describeGap(deletion.found),
-  ...describeRemarks(deletion.restoration, hasCommand),
-  ...describeLeftOut(deletion.restoration),
-  ...describeOtherKeys(deletion.restoration),
-  ...describeLacks(deletion),
-];
+const describeNotes = (deletion: FoundDeletion, hasCommand = false): readonly string[] =>
+  [
+    ...describeIncidents(deletion),
+    ...describeSources(deletion),
+    ...describeGap(deletion.found),
+    ...describeRemarks(deletion.restoration, hasCommand),
+    ...describeLeftOut(deletion.restoration),
+    ...describeOtherKeys(deletion.restoration),
+    ...describeLacks(deletion),
+  ].map(renderForCaller);
 
 /** Names the keys that are not in the YAML, and how to bring them back. */
 function describeOtherKeys({ unreadable, plain }: Restoration): readonly string[] {

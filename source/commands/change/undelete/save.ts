@@ -9,12 +9,10 @@ import type { FoundDeletion } from '../../../actions/undelete/search-result.js';
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import {
-  type CommandFlags,
-  commandText,
-  etcdscopeCommand,
-} from '../../../etcd/distributions/typed-command.js';
 import { writeCallerFile } from '../../../etcd/files/caller-file.js';
+import type { CommandFlags } from '../../../messages/command-flags.js';
+import { commandText } from '../../../messages/command-text.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import { requireYes } from '../../shared/ask-line.js';
 import type { FlagSpec, Invocation } from '../../shared/command.js';
 import { keyringFlags } from '../../shared/keyring-flags.js';
@@ -36,7 +34,7 @@ export async function saveKeys(
   const entries = keys.map((stored, index) => formatFileKey({ ...stored, version: 0 }, index));
   const pieces = [formatFileStart(findLastRevision(found)), ...entries, formatFileEnd(keys.length)];
   await writeCallerFile(resolve(file), 'new', pieces, commandFlags.sudo);
-  const command = commandText(etcdscopeCommand('import', file), commandFlags);
+  const command = commandText(onExamined('import', file), commandFlags);
   const saved = `saved ${formatCount(keys.length, 'key')} to ${safeText(file)}`;
   await write(io.stderr, `${saved}; to write them back: ${command}\n`);
 }
@@ -81,7 +79,7 @@ export async function offerToSave(
     flags.set('rev', String(found.revision));
   }
   const saving = { ...invocation, flags };
-  const command = etcdscopeCommand(...repeatArguments('undelete', specs, saving));
+  const command = onExamined(...repeatArguments('undelete', specs, saving));
   await write(
     io.stderr,
     linesText([`▲ ${warning} To save now:`, `    ${commandText(command, commandFlags)}`]),

@@ -3,6 +3,9 @@ import { ConnectionError } from '../../../etcd/connect/connection-error.js';
 import type { ConnectionDefaults } from '../../../etcd/connect/flags.js';
 import type { ConnectOptions, UserCredentials } from '../../../etcd/connect/options.js';
 import { parseConnection, parseEndpoint } from '../../../etcd/connect/parse-connection.js';
+import { setResolvedFlags } from '../../../messages/caller.js';
+import { fullCommandFlags } from '../../shared/command-flags.js';
+import type { FlagName } from '../../shared/flag-name.js';
 import type { Call } from '../command-line/command-table.js';
 import { badArguments, ExitError, exitCodes } from '../exit-error.js';
 import { quote } from '../go/format.js';
@@ -92,9 +95,9 @@ function refuseSettings(error: unknown): never {
 
 type FlagPrefix = '' | 'dest-';
 
-function readTlsFlags({ flags }: Call, prefix: FlagPrefix): Map<string, string> {
-  const given = new Map<string, string>();
-  for (const name of ['cert', 'key', 'cacert']) {
+function readTlsFlags({ flags }: Call, prefix: FlagPrefix): Map<FlagName, string> {
+  const given = new Map<FlagName, string>();
+  for (const name of ['cert', 'key', 'cacert'] as const) {
     const file = flags.string(prefix + name);
     if (file !== '') {
       given.set(name, file);
@@ -109,7 +112,7 @@ async function completeSettings(
   call: Call,
   prefix: FlagPrefix,
   endpoints: readonly string[],
-  tlsFlags: ReadonlyMap<string, string>,
+  tlsFlags: ReadonlyMap<FlagName, string>,
   defaults?: ConnectionDefaults,
 ): Promise<Settings> {
   const { flags, io } = call;
@@ -120,6 +123,12 @@ async function completeSettings(
     readFile: (path) => readBoundedFile(path, smallFileBytesMax, io.signal),
     nowMs: io.now(),
   }).catch(refuseSettings);
+  const named = new Map(tlsFlags).set('endpoints', endpoints.join());
+  if (flags.string(`${prefix}user`) !== '') {
+    named.set('user', flags.string(`${prefix}user`));
+  }
+  const commandFlags = fullCommandFlags({ flags: named, shell: io.env, env: {}, defaults });
+  setResolvedFlags(commandFlags);
   /** 0 means no limit. */
   const readMs = (name: string) => Math.min(Math.max(flags.duration(name), 0) || int32Max, int32Max);
   return {
@@ -127,6 +136,7 @@ async function completeSettings(
     isSecure: options.tls !== undefined || !flags.bool(`${prefix}insecure-transport`),
     options: {
       ...options,
+      commandFlags,
       isVerbatim: true,
       user: await readUser(call, prefix),
       dialTimeoutMs: Math.min(readMs('dial-timeout'), longTimeoutMs),

@@ -8,6 +8,8 @@ import {
 } from '../../../actions/plans/load/load-size.js';
 import { writeLoad } from '../../../actions/plans/load/write-load.js';
 import { createSeriesParser } from '../../../etcd/metrics/parse-series.js';
+import { renderForCaller } from '../../../messages/caller.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import { type KeyRange, prefixRange } from '../../shared/key-range.js';
 import { withProgress } from '../../shared/progress.js';
 import type { Cluster } from '../cluster/cluster.js';
@@ -47,9 +49,13 @@ async function prepareTest(context: Context): Promise<Test> {
     'half-minute',
   );
   if (kvs.length > 0) {
+    const removal =
+      context.connection === undefined
+        ? `'etcdctl del --prefix ${prefix}'`
+        : `"${renderForCaller(onExamined('del', '--prefix', prefix))}"`;
     throw new ExitError(
       exitCodes.invalidInput,
-      `prefix ${quote(prefix)} has keys. Delete with 'etcdctl del --prefix ${prefix}' first`,
+      `prefix ${quote(prefix)} has keys. Delete with ${removal} first`,
     );
   }
   await confirmWrites(cluster, [range], context.io);

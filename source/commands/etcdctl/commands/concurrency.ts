@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
+import { describeDiscontinuity } from '../../../etcd/client/continuity/discontinuity.js';
 import { campaign, type Holding, observe } from '../../../etcd/concurrency/queue.js';
 import { openSession, SessionExpiredError } from '../../../etcd/concurrency/session.js';
 import { argumentBytes } from '../../shared/argument-bytes.js';
@@ -40,7 +41,7 @@ export async function elect(context: Context): Promise<void> {
   if (value !== undefined) {
     return holdFirstPlace(context, { name, value, ttl: 0, expiry: 'elect: session expired' });
   }
-  const cluster = await context.connect();
+  const cluster = await connectWithWarnings(context);
   const key = argumentBytes(`${name}/`);
   await cluster.request(
     (client, options) => client.kv.range({ key, countOnly: true }, options),
@@ -49,6 +50,15 @@ export async function elect(context: Context): Promise<void> {
   for await (const response of observe(cluster.client, argumentBytes(name), context.io.signal)) {
     await context.print(context.printer.get(response));
   }
+}
+
+/** The client of the drop-in reports no discontinuity, so the drop-in stays as silent as etcdctl. */
+async function connectWithWarnings(context: Context) {
+  const cluster = await context.connect();
+  cluster.client.onDiscontinuity(
+    (found) => void context.warn(`Warning: ${describeDiscontinuity(found)}`).catch(() => undefined),
+  );
+  return cluster;
 }
 
 interface Place {
@@ -67,7 +77,7 @@ async function holdFirstPlace(
   work?: (holding: Holding) => Promise<void>,
 ): Promise<void> {
   const { signal } = context.io;
-  const cluster = await context.connect();
+  const cluster = await connectWithWarnings(context);
   const failWaiting = (error: unknown): never => {
     throw signal.aborted
       ? new ExitError(exitCodes.error, 'context canceled', { cause: signal.reason })

@@ -2,6 +2,7 @@ import { WatchResponse } from '../../../../proto/generated/etcdserverpb.js';
 import { Event_EventType } from '../../../../proto/generated/mvccpb.js';
 import { fromBytes, toBytes } from '../../../base/bytes/byte-string.js';
 import type { WatchMessage, WatchSubscription } from '../../../etcd/client/api.js';
+import { describeDiscontinuity } from '../../../etcd/client/continuity/discontinuity.js';
 import { showLine, splitLine } from '../../../etcd/txn-text/split-line.js';
 import { argumentByteString } from '../../shared/argument-bytes.js';
 import { prefixRange } from '../../shared/key-range.js';
@@ -131,6 +132,8 @@ async function startWatch(request: WatchRequest, context: Context): Promise<Runn
   const onMessage = (message: WatchMessage): void => {
     if (message.kind === 'created') {
       created.resolve();
+    } else if (message.kind === 'reset') {
+      enqueue(() => context.warn(`Warning: ${describeDiscontinuity(message.discontinuity)}`));
     } else if (message.kind === 'interrupted' && message.error.kind !== 'no-leader') {
       enqueue(() => context.warn(`Warning: ${message.error.message}`));
     } else if ('error' in message && isLoginFailure(message.error)) {

@@ -1,11 +1,12 @@
 /** Says why this host has no logs, and what to run instead. */
 
 import { safeText } from '../../../base/text/safe-text.js';
-import { formatForRoot, hostCommand } from '../../../etcd/distributions/typed-command.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { listRunFiles } from '../../../host/logs/follow/container-follower.js';
 import { listContainers, type PodLogRequest } from '../../../host/logs/follow/pod-follower.js';
 import { findPodDirectory, listLoggedPods } from '../../../host/logs/pod-log.js';
+import { formatForRoot } from '../../../messages/command-text.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import { UsageError } from '../../shared/command.js';
 
 const suggestionsMax = 12;

@@ -1,14 +1,12 @@
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
+import { sleep } from '../../../base/sleep.js';
 import { mergeSelections, selectFields } from '../../../kubernetes/codec/field-selection.js';
 import { textAt } from '../../../kubernetes/codec/tree.js';
 import { UnreadableTally } from '../../../kubernetes/codec/unreadable-tally.js';
-import type {
-  ObjectRange,
-  ObjectSource,
-  ObjectWatchMessage,
-  StoredObject,
-} from '../../../kubernetes/objects/object-source.js';
+import type { HistoryGap } from '../../../kubernetes/objects/history-gap.js';
+import { Informer, type ObjectUpdate } from '../../../kubernetes/objects/informer.js';
+import type { ObjectRange, ObjectSource, StoredObject } from '../../../kubernetes/objects/object-source.js';
 import type { Selector } from '../../../kubernetes/objects/selectors.js';
 import { isSelected, readObject } from '../read-objects.js';
 
@@ -28,7 +26,7 @@ export class SelectedPods {
   readonly #range: ObjectRange;
   readonly #selector: Selector;
   #pods = new Map<ByteString, SelectedPod>();
-  #revision = 0;
+  readonly #gaps: HistoryGap[] = [];
   #problem: string | undefined;
 
   constructor(source: ObjectSource, range: ObjectRange, selector: Selector) {
@@ -46,46 +44,51 @@ export class SelectedPods {
     return this.#problem;
   }
 
-  async read(signal: AbortSignal): Promise<void> {
+  /** Returns the gaps since the last call. */
+  takeGaps(): readonly HistoryGap[] {
+    return this.#gaps.splice(0);
+  }
+
+  /** Returns the revision of the pods. */
+  async read(signal: AbortSignal): Promise<number> {
     const pods = new Map<ByteString, SelectedPod>();
+    let listed = 0;
     for await (const { objects, revision } of this.#source.readPages(this.#range, { signal })) {
-      this.#revision = revision;
+      listed = revision;
       for (const stored of objects) {
         this.#update(pods, stored);
       }
     }
     this.#pods = pods;
+    return listed;
   }
 
-  /** Continues after `read`, until the signal is aborted. A failure ends up in `problem`. */
-  async follow(signal: AbortSignal): Promise<void> {
-    try {
-      while (!signal.aborted) {
-        const lost = new AbortController();
-        const either = AbortSignal.any([signal, lost.signal]);
-        await new Promise<void>((resolve, reject) => {
-          either.addEventListener('abort', () => resolve());
-          const listen = (message: ObjectWatchMessage): void => {
-            if (message.kind === 'refused') {
-              reject(message.error);
-            } else if (message.kind === 'lost') {
-              lost.abort();
-            } else {
-              this.#apply(message);
-            }
-          };
-          this.#source.watch(this.#range, this.#revision, listen, either);
-        });
-        await this.read(signal);
-      }
-    } catch (error) {
-      this.#problem = signal.aborted ? undefined : explainError(error);
-    }
+  /** Settles with the first read, and continues until the signal is aborted. A later failure ends up in `problem`. */
+  follow(signal: AbortSignal, nowMs: () => number): Promise<void> {
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    new Informer({
+      sleep,
+      ...{ source: this.#source, ranges: [this.#range], signal, nowMs },
+      list: (round) => this.read(round),
+      onUpdate: (update) => this.#apply(update),
+      onGap: (gap) => this.#gaps.push(gap),
+      onState: (state) => {
+        this.#problem = state.kind === 'cut' ? `${state.error.message} Retrying …` : undefined;
+        if (state.kind === 'live') {
+          resolve();
+        }
+      },
+    })
+      .run()
+      .then(resolve, (error: unknown) => {
+        this.#problem = explainError(error);
+        reject(error);
+      });
+    return promise;
   }
 
-  #apply(message: ObjectWatchMessage): void {
-    this.#problem = message.kind === 'interrupted' ? `${message.error.message} Retrying …` : undefined;
-    for (const change of message.kind === 'changes' ? message.changes : []) {
+  #apply(update: ObjectUpdate): void {
+    for (const change of update.kind === 'changes' ? update.changes : []) {
       if (change.kind === 'deleted') {
         this.#pods.delete(change.key);
       } else {

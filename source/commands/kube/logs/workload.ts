@@ -8,6 +8,7 @@ import { openHost } from '../../../host/host-files.js';
 import { type PodLogRequest, pollMs } from '../../../host/logs/follow/pod-follower.js';
 import { type LoggedPod, listLoggedPods } from '../../../host/logs/pod-log.js';
 import { KindCatalog } from '../../../kubernetes/objects/catalog.js';
+import { describeHistoryGap } from '../../../kubernetes/objects/history-gap.js';
 import type { ObjectRange, ObjectSource } from '../../../kubernetes/objects/object-source.js';
 import { readPodSelector, selectsPods } from '../../../kubernetes/objects/pod-selector.js';
 import { parseLabelSelector } from '../../../kubernetes/objects/selectors.js';
@@ -39,9 +40,12 @@ export async function printWorkload(
   await withDecryptedObjects({ ...invocation, canReadFile: false }, async ({ source }) => {
     const selector = await readSelector(source, { kind, namespace, name }, io.signal);
     const pods = new SelectedPods(source, { kind: podKind, namespace }, selector);
-    await pods.read(io.signal);
+    const ended = new AbortController();
+    await (follows ? pods.follow(AbortSignal.any([io.signal, ended.signal]), io.now) : pods.read(io.signal));
     isRead = true;
-    await new WorkloadLogs(io, request, pods, follows).run();
+    if (!io.signal.aborted) {
+      await new WorkloadLogs(io, request, pods, follows).run().finally(() => ended.abort());
+    }
     return 0;
   }).catch(async (error: unknown) => {
     if (isRead || !(error instanceof ExpectedError) || error instanceof UsageError || io.signal.aborted) {
@@ -121,27 +125,20 @@ class WorkloadLogs {
   /** Each pod prints one block in its turn. New pods are also found while another pod writes without a pause. */
   async #follow(): Promise<void> {
     const { signal, now } = this.#io;
-    const ended = new AbortController();
-    const following = this.#pods.follow(AbortSignal.any([signal, ended.signal]));
     let refreshedMs = now();
-    try {
-      while (!signal.aborted) {
-        let isBusy = false;
-        for (const printer of this.#printers.values()) {
-          isBusy = (await printer.printBlock()) || isBusy;
-        }
-        await this.#warn();
-        if (!isBusy) {
-          await sleep(pollMs, undefined, { signal }).catch(() => undefined);
-        }
-        if (!isBusy || now() - refreshedMs > pollMs) {
-          await this.#refresh();
-          refreshedMs = now();
-        }
+    while (!signal.aborted) {
+      let isBusy = false;
+      for (const printer of this.#printers.values()) {
+        isBusy = (await printer.printBlock()) || isBusy;
       }
-    } finally {
-      ended.abort();
-      await following;
+      await this.#warn();
+      if (!isBusy) {
+        await sleep(pollMs, undefined, { signal }).catch(() => undefined);
+      }
+      if (!isBusy || now() - refreshedMs > pollMs) {
+        await this.#refresh();
+        refreshedMs = now();
+      }
     }
   }
 
@@ -205,6 +202,9 @@ class WorkloadLogs {
 
   /** Prints each warning once, when it becomes true. */
   async #warn(): Promise<void> {
+    for (const gap of this.#pods.takeGaps()) {
+      await this.#note(`${describeHistoryGap(gap)}; the pods are read again`);
+    }
     const { problem, unchecked } = this.#pods;
     const isIdle = this.#follows && this.#printers.size === 0;
     const warnings = [

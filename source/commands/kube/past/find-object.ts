@@ -12,6 +12,8 @@ import { KindCatalog } from '../../../kubernetes/objects/catalog.js';
 import { EtcdObjects, keysOf } from '../../../kubernetes/objects/etcd-objects.js';
 import { findNamespacesOf } from '../../../kubernetes/objects/guess-keys.js';
 import { readCatalog } from '../../../kubernetes/objects/read-catalog.js';
+import { renderForCaller } from '../../../messages/caller.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import type { Invocation } from '../../shared/command.js';
 import type { ConnectionTarget } from '../../shared/connection.js';
 import { CommandPast } from '../../shared/past.js';
@@ -47,7 +49,7 @@ export async function findObject(
   }
   if (!isOneObject(object)) {
     throw new ExpectedError(
-      'a Helm release is not one object: use helm history and helm rollback, or etcdscope undelete after an uninstall',
+      `a Helm release is not one object: use helm history and helm rollback, or ${renderForCaller(onExamined('undelete'))} after an uninstall`,
     );
   }
   return { object, root, key: keysOf(root, object).from, past };

@@ -1,6 +1,7 @@
 import { formatNumber } from '../../../base/text/quantities.js';
-import type { CommandFlags } from '../../../etcd/distributions/typed-command.js';
 import { revisionOf } from '../../../keyspace/history/step-revision.js';
+import type { CommandFlags } from '../../../messages/command-flags.js';
+import { describeKubectlTarget } from '../../../messages/kubectl.js';
 import { showHistory, stepsMaxDefault } from '../../read/history.js';
 import type { Invocation } from '../../shared/command.js';
 import { withClient } from '../../shared/connection.js';
@@ -41,11 +42,16 @@ function suggestNext(
   if (newest.kind === 'deleted') {
     // With a file, undelete restores the keys of one revision.
     const moment = isFile ? ['--rev', String(newest.revision - 1)] : [];
-    return ['To create it again:', `  ${formatUndelete(object, flags, ...moment)}`];
+    return [
+      describeKubectlTarget(flags),
+      'To create it again:',
+      `  ${formatUndelete(object, flags, ...moment)}`,
+    ];
   }
   return earlier === undefined
     ? []
     : [
+        describeKubectlTarget(flags),
         `To undo the change of rev ${formatNumber(revisionOf(change))} (an earlier --rev goes back further):`,
         `  ${formatRollback(object, revisionOf(earlier), flags)}`,
       ];

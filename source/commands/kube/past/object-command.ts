@@ -1,13 +1,11 @@
 /** The commands that are suggested for one object. */
 
-import {
-  type CommandFlags,
-  commandText,
-  etcdscopeCommand,
-} from '../../../etcd/distributions/typed-command.js';
 import { qualifiedPlural } from '../../../kubernetes/objects/kind.js';
 import type { ObjectRange } from '../../../kubernetes/objects/object-source.js';
 import { isOfHelm } from '../../../kubernetes/objects/tables/helm.js';
+import type { CommandFlags } from '../../../messages/command-flags.js';
+import { commandText } from '../../../messages/command-text.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import type { Invocation } from '../../shared/command.js';
 import { addPastFlags } from '../../shared/past.js';
 
@@ -18,7 +16,7 @@ export const isOneObject = (range: ObjectRange | undefined): range is OneObject 
   range?.name !== undefined && !isOfHelm(range.kind);
 
 /** `etcdscope kube ACTION deploy/web -n shop`, for the caller's shell. */
-function formatObjectCommand(
+export function formatObjectCommand(
   action: string,
   { kind, namespace, name }: OneObject,
   flags: CommandFlags,
@@ -27,7 +25,7 @@ function formatObjectCommand(
   const isUnique = kind.definition === undefined && kind.earlierVersions === undefined;
   const type = isUnique ? (kind.shortNames[0] ?? kind.singular) : qualifiedPlural(kind);
   const place = namespace === undefined ? [] : ['-n', namespace];
-  return commandText(etcdscopeCommand('kube', action, `${type}/${name}`, ...place, ...more), flags);
+  return commandText(onExamined('kube', action, `${type}/${name}`, ...place, ...more), flags);
 }
 
 /** A pipe needs `--show-secrets` for a Secret that etcd has encrypted. The terminal shows nothing of it. */

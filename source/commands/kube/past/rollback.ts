@@ -3,13 +3,14 @@ import type { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { CommandFlags } from '../../../etcd/distributions/typed-command.js';
 import { findStoredForm } from '../../../kubernetes/codec/decryption-record.js';
 import { describeValue, type KubeObject } from '../../../kubernetes/codec/describe.js';
 import { explainUnreadable } from '../../../kubernetes/codec/explain-unreadable.js';
 import { maskSecrets } from '../../../kubernetes/codec/mask.js';
 import { describeProblems } from '../../../kubernetes/codec/object-text.js';
 import { toRollbackForm } from '../../../kubernetes/objects/rollback-form.js';
+import type { CommandFlags } from '../../../messages/command-flags.js';
+import { describeKubectlTarget } from '../../../messages/kubectl.js';
 import { requireSameCluster } from '../../change/undelete/same-cluster.js';
 import type { Invocation } from '../../shared/command.js';
 import { withClient } from '../../shared/connection.js';
@@ -23,7 +24,13 @@ import { describeMissing } from '../get.js';
 import { type FoundObject, findObject, suggestNamespace } from './find-object.js';
 import { findLastChange } from './last-change.js';
 import { describeMirrorPod } from './mirror-pod.js';
-import { addKubeFlags, formatRollback, formatUndelete, type OneObject } from './object-command.js';
+import {
+  addKubeFlags,
+  formatObjectCommand,
+  formatRollback,
+  formatUndelete,
+  type OneObject,
+} from './object-command.js';
 import { parseObjectName, toKeyInvocation } from './request.js';
 
 /** The object and its earlier state, from the history of the cluster or from a file. */
@@ -53,7 +60,9 @@ export function runRollback(typed: Invocation): Promise<number> {
     const present = await readKey(found, 0, io.signal);
     if (present === undefined) {
       const undelete = formatUndelete(found.object, addKubeFlags(target.commandFlags, invocation));
-      const advice = (await suggestNamespace(found, io.signal)) ?? `if it was deleted, run: ${undelete}`;
+      const advice =
+        (await suggestNamespace(found, io.signal)) ??
+        `if it was deleted, point kubectl to this cluster and run: ${undelete}`;
       throw new ExpectedError(`${describeMissing(found.object)}; ${advice}`);
     }
     const earlier = hasFile
@@ -101,7 +110,7 @@ async function readEarlier(
   if (kv === undefined) {
     throw new ExpectedError(
       chosen
-        ? `${describeMissing(object)} at rev ${formatNumber(chosen)}; etcdscope kube history lists its revisions`
+        ? `${describeMissing(object)} at rev ${formatNumber(chosen)}; ${formatObjectCommand('history', object, addKubeFlags(past.commandFlags, invocation))} lists its revisions`
         : `no earlier state was found that differs in more than the status; ${last?.end}. To take the state from a backup, add --file SNAPSHOT`,
     );
   }
@@ -145,7 +154,7 @@ async function printRollback(
   if (immutablePaths.length > 0) {
     const undelete = formatUndelete(object, commandFlags, '--rev', String(revision));
     throw new ExpectedError(
-      `Kubernetes does not allow an update of ${listPaths(immutablePaths)}. To get that state, delete the object with kubectl, then run: ${undelete}`,
+      `Kubernetes does not allow an update of ${listPaths(immutablePaths)}. ${describeKubectlTarget(commandFlags)} To get that state, delete the object with kubectl, then run: ${undelete}`,
     );
   }
   const manifest = { ...past, tree };
@@ -168,7 +177,11 @@ async function printRollback(
   await write(io.stdout, text);
   const effect = changedPaths.length === 0 ? 'is the present state' : `changes ${listPaths(changedPaths)}`;
   const next = isTerminal
-    ? ['Nothing was changed. To roll back, run:', `  ${formatRollback(object, revision, commandFlags)}`]
+    ? [
+        describeKubectlTarget(commandFlags),
+        'Nothing was changed. To roll back, run:',
+        `  ${formatRollback(object, revision, commandFlags)}`,
+      ]
     : [];
   const lines = [
     `The state of rev ${formatNumber(revision)} ${effect}.`,

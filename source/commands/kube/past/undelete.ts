@@ -1,5 +1,6 @@
-import { commandText, etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
 import { KindCatalog } from '../../../kubernetes/objects/catalog.js';
+import { commandText } from '../../../messages/command-text.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import { undeleteCommand } from '../../change/undelete/command.js';
 import type { UndeleteInvocation } from '../../change/undelete/key-operand.js';
 import type { Invocation } from '../../shared/command.js';
@@ -36,7 +37,7 @@ export function runKubeUndelete(typed: Invocation): Promise<number> {
         elsewhere === undefined ? '' : `${describeMissing(found.object)}; ${elsewhere}\n`,
       );
       if (kind === 'CustomResourceDefinition') {
-        const list = commandText(etcdscopeCommand('undelete'), addPastFlags(target.commandFlags, flags));
+        const list = commandText(onExamined('undelete'), addPastFlags(target.commandFlags, flags));
         await write(
           io.stderr,
           `This is only the definition. To get its resources too, choose its incident from: ${list}\n`,

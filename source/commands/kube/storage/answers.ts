@@ -2,7 +2,6 @@ import { shellWord } from '../../../../node-core/shared/shell-word.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
-import { commandText } from '../../../etcd/distributions/typed-command.js';
 import type { KeyUse } from '../../../keyspace/storage/key-use.js';
 import {
   countChecked,
@@ -14,6 +13,10 @@ import {
 } from '../../../keyspace/storage/kind-storage.js';
 import type { KeyringOrigin } from '../../../kubernetes/encryption/keyring.js';
 import { newestMinor } from '../../../kubernetes/objects/versions/kind-releases.js';
+import { renderForCaller } from '../../../messages/caller.js';
+import { commandText } from '../../../messages/command-text.js';
+import { describeKubectlTarget } from '../../../messages/kubectl.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import { formatNames } from '../../../triage/kubernetes/finding.js';
 import { describeObstacles, formatKey } from '../../../triage/kubernetes/rules/storage/encryption.js';
 import { formatKeys, formatResource, listLiveKinds } from '../../../triage/kubernetes/rules/storage/kinds.js';
@@ -38,7 +41,9 @@ function adviseRewrite(
   const warning =
     'That drops the fields that the current version lacks, unless a conversion webhook moves them. So save a snapshot first, and keep it:';
   const save = { command: commandText(saveBefore(change, survey.revision), commandFlags) };
-  return commands.length === 0 ? [] : [`${intro} ${warning}`, save, ...commands];
+  return commands.length === 0
+    ? []
+    : [`${intro} ${warning}`, save, ...commands, describeKubectlTarget(commandFlags)];
 }
 
 /** Lists the values that were not read, or that an API server cannot read. */
@@ -58,7 +63,7 @@ export function listDamage({ survey }: StorageReport): Answer {
     ...(count === 0
       ? []
       : [
-          `${formatCount(count, 'value')} cannot be decoded: ${formatKeys(keys, count)}. "etcdscope damaged" says how to repair each.`,
+          `${formatCount(count, 'value')} cannot be decoded: ${formatKeys(keys, count)}. "${renderForCaller(onExamined('damaged'))}" says how to repair each.`,
         ]),
   ];
 }
@@ -201,7 +206,7 @@ export function answerUpgrade(report: StorageReport): Answer {
     ...doubts,
     ...(lines.length > 0 ? lines : [`${subject} is read up to Kubernetes 1.${newestMinor}.`]),
     ...(oldVersions.some(({ isUnreadable }) => isUnreadable)
-      ? ['"etcdscope damaged" says how to repair the unreadable ones.']
+      ? [`"${renderForCaller(onExamined('damaged'))}" says how to repair the unreadable ones.`]
       : []),
     ...adviseRewrite(
       report,

@@ -1,4 +1,3 @@
-import type { CommandFlags } from '../../../etcd/distributions/typed-command.js';
 import { type BackupSurvey, isCovered, type KeyUse } from '../../../keyspace/storage/key-use.js';
 import {
   isPlain,
@@ -7,6 +6,7 @@ import {
   sumCounts,
 } from '../../../keyspace/storage/kind-storage.js';
 import type { OldVersion } from '../../../keyspace/storage/old-versions.js';
+import type { CommandFlags } from '../../../messages/command-flags.js';
 
 export interface StorageReport {
   readonly survey: StorageSurvey;

@@ -3,6 +3,7 @@ import type { Json } from '../../../base/text/json-output.js';
 import { clockTime, formatCount } from '../../../base/text/quantities.js';
 import { rowText } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { describeHistoryGap } from '../../../kubernetes/objects/history-gap.js';
 import type { PodView } from '../../../kubernetes/tail/pod-view.js';
 import type { TailPicture } from '../../../kubernetes/tail/tail-picture.js';
 import { identifyPod, isQuiet, type WorkloadView } from '../../../kubernetes/tail/workload-view.js';
@@ -49,6 +50,7 @@ export class TailJournal {
   #notes: readonly string[] = [];
   #isCut = false;
   #rereads = -1;
+  #historyGaps: TailPicture['historyGaps'] = [];
 
   /** @param listsAll false to sum up the quiet workloads of the first picture */
   constructor(io: CommandIo, isJson: boolean, listsAll: boolean) {
@@ -107,9 +109,15 @@ export class TailJournal {
 
   /** The state of the connection goes to stderr, or into the JSON Lines, as in `etcdscope watch`. */
   async #printStream(
-    { stream, rereads, cost, gaps, views = [] }: TailPicture,
+    { stream, rereads, cost, gaps, historyGaps, views = [] }: TailPicture,
     isPast: boolean,
   ): Promise<void> {
+    const unreported = historyGaps.filter((gap) => !this.#historyGaps.includes(gap));
+    this.#historyGaps = historyGaps;
+    await write(
+      this.#io.stderr,
+      linesText(unreported.map((gap) => `${describeHistoryGap(gap)}; all objects are read again`)),
+    );
     const records: { readonly json: Json; readonly note: string }[] = [];
     if (stream.kind === 'cut' && !this.#isCut) {
       records.push({

@@ -1,9 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
 import { type Event, Event_EventType } from '../../../../proto/generated/mvccpb.js';
-import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
+import { allKeys, type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
 import { secondMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { EtcdClient, WatchMessage } from '../../../etcd/client/api.js';
+import { type Discontinuity, describeDiscontinuity } from '../../../etcd/client/continuity/discontinuity.js';
 import type { ChangeTimes } from '../../../keyspace/history/change-times.js';
 import { readWriteTime } from '../../../keyspace/history/log/write-time.js';
 import type { Moment } from '../../../keyspace/history/moment.js';
@@ -49,7 +50,7 @@ const findStepMs = ({ pods }: TailModel): number => Math.max(secondMs, 2 * pods.
 
 /** Prints the workloads as they were at the start, and then their changes up to the newest revision. */
 export class TailReplay {
-  /** False after a hole in the history. */
+  /** False after a hole or a discontinuity in the history. */
   isComplete = true;
   readonly #replay: Replay;
   readonly #follower: TailFollower;
@@ -70,13 +71,38 @@ export class TailReplay {
     this.#nowMs = past.start.time?.atMs;
   }
 
-  /** Returns the model at the newest revision. */
-  async run(): Promise<TailModel> {
+  /** Returns the model at the newest revision. Undefined after a break, because that revision may never come. */
+  async run(): Promise<TailModel | undefined> {
+    const { past, io } = this.#replay;
+    const broken = new AbortController();
+    const found: Discontinuity[] = [];
+    const stopListening = past.client.onDiscontinuity((each) => {
+      found.push(each);
+      if (each.kind === 'broken') {
+        broken.abort();
+      }
+    });
+    const model = await this.#printPast(AbortSignal.any([io.signal, broken.signal]))
+      .catch((error: unknown) => (broken.signal.aborted ? undefined : Promise.reject(error)))
+      .finally(stopListening);
+    for (const each of found) {
+      this.isComplete = false;
+      await writeHint(
+        io,
+        `${describeDiscontinuity(each)}; the past may be incomplete, and the present follows\n`,
+      );
+    }
+    return broken.signal.aborted ? undefined : model;
+  }
+
+  async #printPast(signal: AbortSignal): Promise<TailModel> {
     const { past, io } = this.#replay;
     // An empty store is at revision 1, and 0 would be the present.
-    const { model, revision } = await this.#follower.read(Math.max(1, past.start.revision));
+    const { model, revision } = await this.#follower.read(signal, Math.max(1, past.start.revision));
     this.#nowMs ??= (await past.times.dateRevisions([revision]))[0];
-    for await (const { message } of revision < past.newest ? receiveChanges(past.client, revision, io) : []) {
+    for await (const { message } of revision < past.newest
+      ? receiveChanges(past.client, revision, signal)
+      : []) {
       await this.#take(model, message);
       if (findReachedRevision(message) >= past.newest) {
         break;
@@ -149,11 +175,10 @@ export class TailReplay {
 }
 
 /** One watch of all keys keeps the kinds in order, and reaches the newest revision whatever that changed. */
-const receiveChanges = (client: EtcdClient, after: number, { signal }: CommandIo) =>
+const receiveChanges = (client: EtcdClient, after: number, signal: AbortSignal) =>
   queueMessages<WatchMessage>(
     (listener, pace) => {
-      const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
-      const watch = client.watch({ ...all, startRevision: after + 1, withTimes: true, pace }, listener);
+      const watch = client.watch({ ...allKeys, startRevision: after + 1, withTimes: true, pace }, listener);
       return () => watch.cancel();
     },
     (message) => (message.kind === 'events' ? message.events.length : 0),

@@ -1,9 +1,10 @@
 import { Readable, Writable } from 'node:stream';
-import { setTimeout as pause } from 'node:timers/promises';
 import type { Member } from '../../../../proto/generated/etcdserverpb.js';
 import { userHome } from '../../../base/files/user-home.js';
 import { hexId } from '../../../base/text/quantities.js';
 import { contextsPath, readContexts } from '../../../etcd/connect/contexts/contexts-file.js';
+import { scaleTimeout } from '../../../host/probe-budget.js';
+import { observe } from '../../../triage/collect/observe.js';
 import { inspectFlags } from '../../inspect-flags.js';
 import type { CommandIo, FlagValues } from '../../shared/command.js';
 import { withClient } from '../../shared/connection.js';
@@ -28,8 +29,10 @@ export function openVocabulary(commands: ProgramCommands, io: CommandIo): Vocabu
     findCommand: (name) => describeCommand(name, commands),
     commonFlags: [...inspectFlags, ...connectionFlags, ...informationFlags],
     listContexts: () => listContexts(io).catch(() => []),
-    listMembers: (flags) =>
-      Promise.race([listMembers(flags, io).catch(() => []), pause(clusterTimeoutMs, [])]),
+    listMembers: async (flags) => {
+      const members = await observe('listing the members', listMembers(flags, io), clusterTimeoutMs);
+      return members.known ? members.value : [];
+    },
   };
 }
 
@@ -56,7 +59,7 @@ async function listContexts({ env }: CommandIo): Promise<readonly Suggestion[]> 
 
 /** Lists the members without printing anything, and without asking for a password. */
 async function listMembers(typed: FlagValues, io: CommandIo): Promise<readonly Suggestion[]> {
-  const timeout = `${clusterTimeoutMs}ms`;
+  const timeout = `${scaleTimeout(clusterTimeoutMs)}ms`;
   const flags = new Map<string, string | boolean>([
     ['dial-timeout', timeout],
     ['command-timeout', timeout],

@@ -1,4 +1,4 @@
-import { nameKey } from '../../../actions/keys/selection.js';
+import { nameKey } from '../../../actions/edit/selection.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { byteSize, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { createPacedReads } from '../../../keyspace/paced-reads.js';

@@ -1,4 +1,4 @@
-import { nameKey } from '../../../actions/keys/selection.js';
+import { nameKey } from '../../../actions/edit/selection.js';
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { isLargeRead } from '../../../base/large-read.js';
 import { byteSize, duration, formatCount, formatNumber, percent } from '../../../base/text/quantities.js';
@@ -6,12 +6,6 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { findBytesInUse } from '../../../etcd/client/capabilities.js';
 import { findOldestReadableRevision } from '../../../etcd/client/history-edge.js';
-import {
-  type CommandFlags,
-  commandText,
-  createKeysCommand,
-  etcdscopeCommand,
-} from '../../../etcd/distributions/typed-command.js';
 import {
   describeLeaseSpace,
   isMostlyUnused,
@@ -22,6 +16,9 @@ import { readFillingLeases } from '../../../keyspace/leases/survey.js';
 import { bytesText, samplingWords, sumOfRows } from '../../../keyspace/search/describe-usage.js';
 import type { UsageRow } from '../../../keyspace/search/usage.js';
 import type { UsageSurvey } from '../../../keyspace/search/usage-groups.js';
+import type { CommandFlags } from '../../../messages/command-flags.js';
+import { commandText } from '../../../messages/command-text.js';
+import { createKeysCommand, onExamined } from '../../../messages/typed-command.js';
 import { countChanges } from '../../watch/count-changes.js';
 import { nameBytes } from '../../watch/top-options.js';
 
@@ -109,7 +106,7 @@ export function describeFlood(
     return `Most of this is below ${nameKey(path)}. If it is a flood, delete these objects with kubectl.\n`;
   }
   const [advice, command] = isAboveKinds
-    ? ['See which kind of Kubernetes it is', etcdscopeCommand('du', '--by', 'kind')]
+    ? ['See which kind of Kubernetes it is', onExamined('du', '--by', 'kind')]
     : [
         'If it is a flood, see what a deletion would do',
         createKeysCommand('del', [path], '--prefix', '--dry-run'),
@@ -137,7 +134,7 @@ export async function describeRest(
   if (leases !== undefined && !(leases instanceof Error)) {
     return describeLeases(leases, usedBytes, flags);
   }
-  const command = commandText(etcdscopeCommand('du', '--by', 'key'), flags);
+  const command = commandText(onExamined('du', '--by', 'key'), flags);
   const doubt = leases === undefined ? '' : `, leases (not counted: ${safeText(leases.message)})`;
   return usedBytes < Math.max(notableBytes, 2 * (bytes + errorBytes + keys * keyOverheadBytes))
     ? ''
@@ -145,7 +142,7 @@ export async function describeRest(
 }
 
 function describeLeases(leases: LeaseCount, usedBytes: number, flags: CommandFlags): string {
-  const command = commandText(etcdscopeCommand(...revokeUnusedCommand.words, '--dry-run'), flags);
+  const command = commandText(onExamined(...revokeUnusedCommand.words, '--dry-run'), flags);
   const advice = isMostlyUnused(leases) ? ` See what revoking them would do:\n  ${command}` : '';
   return `${describeLeaseSpace(leases, usedBytes)}.${advice}\n`;
 }

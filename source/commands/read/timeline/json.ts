@@ -1,14 +1,12 @@
 import type { Json } from '../../../base/text/json-output.js';
 import { minuteMs } from '../../../base/text/quantities.js';
-import {
-  type CommandFlags,
-  commandText,
-  etcdscopeCommand,
-} from '../../../etcd/distributions/typed-command.js';
 import { describeTimes } from '../../../keyspace/history/timeline/describe-timeline.js';
 import { countChanges, countSlices, cutSlices, findAxis } from '../../../keyspace/history/timeline/slices.js';
 import { boundRevisions } from '../../../keyspace/history/timeline/time-bounds.js';
 import type { TimeBounds, Timeline, TimelineMark } from '../../../keyspace/history/timeline/timeline.js';
+import type { CommandFlags } from '../../../messages/command-flags.js';
+import { commandText } from '../../../messages/command-text.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import type { Finding } from '../../../triage/finding.js';
 import { findingJson } from '../../../triage/report/finding-json.js';
 
@@ -37,7 +35,7 @@ function markJson(
     text,
     ...others,
     atLeast: isAtLeast,
-    command: command && commandText(etcdscopeCommand(...command), flags),
+    command: command && commandText(onExamined(...command), flags),
   };
 }
 

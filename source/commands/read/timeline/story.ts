@@ -7,11 +7,6 @@ import { rowText } from '../../../base/text/rows.js';
 import { capitalize } from '../../../base/text/sentence.js';
 import { wrapCommand } from '../../../base/text/wrap-command.js';
 import {
-  type CommandFlags,
-  commandText,
-  etcdscopeCommand,
-} from '../../../etcd/distributions/typed-command.js';
-import {
   describeScale,
   drawAxis,
   drawBars,
@@ -27,6 +22,9 @@ import {
   formatDatedTime,
 } from '../../../keyspace/history/timeline/time-bounds.js';
 import type { Timeline, TimelineMark } from '../../../keyspace/history/timeline/timeline.js';
+import type { CommandFlags } from '../../../messages/command-flags.js';
+import { commandText } from '../../../messages/command-text.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import type { Finding } from '../../../triage/finding.js';
 import { findingText } from '../../shared/output/findings.js';
 import { indent } from '../../shared/output/indent.js';
@@ -113,7 +111,7 @@ function selectMarks({ marks }: Timeline, marksMax: number): readonly TimelineMa
 const findDayMs = ({ time }: TimelineMark): number | undefined => time.earliestMs ?? time.latestMs;
 
 const formatCommand = ({ command }: TimelineMark, flags: CommandFlags): string =>
-  command === undefined ? '' : commandText(etcdscopeCommand(...command), flags);
+  command === undefined ? '' : commandText(onExamined(...command), flags);
 
 function formatMarks(timeline: Timeline, view: StoryView): readonly string[] {
   const marks = selectMarks(timeline, view.marksMax);

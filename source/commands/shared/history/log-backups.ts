@@ -9,10 +9,12 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { BackupFetcher } from '../../../etcd/backup-store/backup-fetcher.js';
 import type { LocalBackup } from '../../../etcd/backup-store/local-backup.js';
 import { unpackPrivately } from '../../../etcd/snapshots/unpack.js';
+import { renderForCaller } from '../../../messages/caller.js';
+import { withoutCluster } from '../../../messages/typed-command.js';
 import type { FoundSources } from './sources.js';
 
 const reasons: Readonly<Record<BackupFault['reason'], string>> = {
-  unreadable: 'it cannot be read as a snapshot; etcdscope snapshot verify says why',
+  unreadable: 'it cannot be read as a snapshot',
   foreign: 'it belongs to another cluster, is from before a restore, or is damaged',
   damaged: 'it is cut off, or does not match the SHA-256 at its end; use another copy',
   unchecked: 'it has no SHA-256, so a damaged value in it would not be noticed',
@@ -72,8 +74,9 @@ export class LogBackups {
     const backup = this.#unreported.get(path);
     if (backup !== undefined && (backup.isGiven || (reason !== 'foreign' && reason !== 'unreadable'))) {
       this.#unreported.delete(path);
+      const verify = renderForCaller(withoutCluster('snapshot', 'verify', backup.name));
       this.#warn(
-        `The history ${reason === 'unchecked' ? 'cannot check' : 'does not use'} ${safeText(backup.name)}: ${reasons[reason]}.`,
+        `The history ${reason === 'unchecked' ? 'cannot check' : 'does not use'} ${safeText(backup.name)}: ${reasons[reason]}${reason === 'unreadable' ? `; ${verify} says why` : ''}.`,
       );
     }
   }

@@ -18,6 +18,8 @@ export interface HistoryRequest extends Pick<Invocation, 'flags' | 'io'> {
 export interface HistoryAttempt {
   /** Rejects only with errors of the client, and with defects. */
   readonly result: ReturnType<OpenHistory>;
+  /** Drops all that was read of the WAL. */
+  reset(): void;
   close(): Promise<void>;
 }
 
@@ -56,5 +58,5 @@ export function openHistory(
       return { reason: `${capitalize(dropPeriod(safeText(error.message)))}.` };
     },
   );
-  return { result, close };
+  return { result, reset: () => history.endThread(), close };
 }

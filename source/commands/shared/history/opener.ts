@@ -1,4 +1,5 @@
 import type { EtcdClient } from '../../../etcd/client/api.js';
+import type { Discontinuity } from '../../../etcd/client/continuity/discontinuity.js';
 import type { OpenHistory } from '../../../keyspace/history/log/open-history.js';
 import type { HistoryAttempt, HistoryRequest } from './open.js';
 import type { LogPlace } from './sources.js';
@@ -7,7 +8,17 @@ import type { LogPlace } from './sources.js';
 export function createHistoryOpener(place: LogPlace, invocation: HistoryRequest): OpenHistory {
   let current: Promise<HistoryAttempt> | undefined;
   let listener: ((sentence: string) => void) | undefined;
+  let discontinuity: Discontinuity | undefined;
+  let stopListening: (() => void) | undefined;
   const open = async (storedClient: EtcdClient) => {
+    // A restored member has another WAL, in which the same revisions are other changes.
+    stopListening ??= storedClient.onDiscontinuity((found) => {
+      discontinuity = found;
+      void current?.then(
+        ({ reset }) => reset(),
+        () => undefined,
+      );
+    });
     const attempt =
       current ??
       import('./open.js').then(({ openHistory }) =>
@@ -24,6 +35,8 @@ export function createHistoryOpener(place: LogPlace, invocation: HistoryRequest)
     }
   };
   const close = async (): Promise<void> => {
+    stopListening?.();
+    stopListening = undefined;
     const closing = current;
     current = undefined;
     await (await closing?.catch(() => undefined))?.close();
@@ -37,5 +50,5 @@ export function createHistoryOpener(place: LogPlace, invocation: HistoryRequest)
   const onWarning: OpenHistory['onWarning'] = (next) => {
     listener = next;
   };
-  return Object.assign(open, { prepare, onWarning, close });
+  return Object.assign(open, { prepare, onWarning, close, getDiscontinuity: () => discontinuity });
 }

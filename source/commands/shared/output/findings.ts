@@ -1,6 +1,6 @@
 import type { Json } from '../../../base/text/json-output.js';
 import { duration, formatCount } from '../../../base/text/quantities.js';
-import type { CommandFlags } from '../../../etcd/distributions/typed-command.js';
+import type { CommandFlags } from '../../../messages/command-flags.js';
 import { type Finding, findShownCode, findSign, isNamed, nextText } from '../../../triage/finding.js';
 import { listDetailLines } from '../../../triage/finding-details.js';
 import { isPassed } from '../../../triage/passed-checks.js';

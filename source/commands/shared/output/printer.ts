@@ -1,6 +1,7 @@
 /** Commands describe a result once, and the printer of the `--write-out` format picks the view to print. */
 
 import { type Json, jsonText } from '../../../base/text/json-output.js';
+import type { Text } from '../../../messages/message.js';
 import type { Output } from '../../etcdctl/printers/output.js';
 import type { Printer as EtcdctlFormat } from '../../etcdctl/printers/printer.js';
 import type { CommandIo, Invocation } from '../command.js';
@@ -22,7 +23,7 @@ export interface Result {
   /** For `fields` and `protobuf`. Defaults to `text`, as in etcdctl where it has no form for a result. */
   readonly etcdctl?: (printer: EtcdctlFormat) => Output | Promise<Output>;
   /** Follows `text`, on stderr. */
-  readonly notes?: () => string | Promise<string>;
+  readonly notes?: () => Text | Promise<Text>;
 }
 
 /** The views of a list that is printed while it is read. In JSON it is `{…head, "name": [items], …tail}`. */
@@ -68,7 +69,7 @@ export interface Printer {
   beginList<Item>(list: List<Item>): Promise<ListPrinter<Item>>;
   formatManifests(manifests: Manifests): readonly string[];
   /** Writes to stderr, unless a program reads the output. */
-  hint(text: string): Promise<void>;
+  hint(text: Text): Promise<void>;
 }
 
 class SimplePrinter implements Printer {
@@ -109,7 +110,7 @@ class SimplePrinter implements Printer {
     return yaml();
   }
 
-  hint(text: string): Promise<void> {
+  hint(text: Text): Promise<void> {
     return writeHint(this.io, text);
   }
 }

@@ -1,3 +1,5 @@
+import { renderForCaller } from '../../../messages/caller.js';
+import { withoutCluster } from '../../../messages/typed-command.js';
 import { ConnectionError } from '../connection-error.js';
 import { type ConnectionDefaults, type ConnectionFlagName, connectionFlags } from '../flags.js';
 
@@ -39,7 +41,7 @@ export function findContext({ contexts }: SavedContexts, name: string): SavedCon
   if (context === undefined) {
     const saved = contexts.size === 0 ? 'none is' : `there are ${[...contexts.keys()].join(', ')}`;
     throw new ConnectionError(
-      `no context ${JSON.stringify(name)} is saved (${saved}): see "etcdscope context list".`,
+      `no context ${JSON.stringify(name)} is saved (${saved}): see "${renderForCaller(withoutCluster('context', 'list'))}".`,
     );
   }
   return context;

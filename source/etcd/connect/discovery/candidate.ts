@@ -1,5 +1,6 @@
 import type { HostFiles } from '../../../host/host-files.js';
 import type { MemberSetup } from '../../../host/launch.js';
+import type { Text } from '../../../messages/message.js';
 import type { HostEtcd, Installation } from '../../distributions/installation.js';
 import type { HostSqlStore } from '../../distributions/sql-store.js';
 
@@ -10,7 +11,7 @@ export interface ClientPair {
   readonly certificate: string;
   readonly key: string;
   /** The command line that renews an expired certificate. */
-  readonly renewal?: string | undefined;
+  readonly renewal?: Text | undefined;
   /** Set if no client is known to use it. `guess`: only its name fits. `member`: it is the member's own pair. */
   readonly origin?: 'guess' | 'member';
 }

@@ -4,6 +4,7 @@ import { validityOf } from '../../../host/credentials/certificates.js';
 import type { Validity } from '../../../host/credentials/validity.js';
 import { dropIfUnread } from '../../../host/failed-reads.js';
 import type { HostFiles } from '../../../host/host-files.js';
+import type { Text } from '../../../messages/message.js';
 import { ConnectionError } from '../connection-error.js';
 import { parseCertificates, readNamedFile } from '../pem-files.js';
 import type { Candidate } from './candidate.js';
@@ -27,7 +28,7 @@ export interface CertificateFiles {
 export interface DiskCertificate extends Validity {
   readonly path: string;
   /** The command line that renews it, when it is known. */
-  readonly renewal?: string | undefined;
+  readonly renewal?: Text | undefined;
   /** The path of a client's key. */
   readonly key?: string;
   readonly isAuthority?: boolean;

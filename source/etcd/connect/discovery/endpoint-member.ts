@@ -10,8 +10,7 @@ import type { ConnectionFlagName } from '../flags.js';
 import { parseEndpoint } from '../parse-connection.js';
 import { formatFlags } from './discover.js';
 import type { CertificateFiles } from './disk-certificates.js';
-import { splitUrls } from './etcd-server.js';
-import { listManagers } from './kops/managers.js';
+import { findClientAddress, listManagers } from './kops/managers.js';
 import { readKopsMember } from './kops/member.js';
 import { findFirst, ignoreUnreadable } from './optional-files.js';
 import { findCandidate } from './running/instance.js';
@@ -85,7 +84,7 @@ async function findContainer(
 const findManaged = (host: HostFiles, endpoints: readonly string[], { readFlag }: GivenConnection) =>
   findFirst(listManagers(host), async (manager): Promise<EndpointMember | undefined> => {
     const name = /^etcd-([\w-]+)$/u.exec(manager.settings.get('cluster-name') ?? '')?.[1];
-    const served = parseEndpointUrl(splitUrls(manager.settings.get('client-urls') ?? '')[0] ?? '');
+    const served = findClientAddress(manager);
     const domain = manager.settings.get('dns-suffix')?.replace(/^\.?/u, '.');
     const isOfCluster = (url: string) => {
       const address = parseEndpointUrl(url);
@@ -96,7 +95,7 @@ const findManaged = (host: HostFiles, endpoints: readonly string[], { readFlag }
     if (name === undefined || served === undefined || !endpoints.some(isOfCluster)) {
       return undefined;
     }
-    const clientUrls = [formatEndpointUrl({ ...served, host: '127.0.0.1' })];
+    const clientUrls = [formatEndpointUrl(served)];
     const files = (['cacert', 'cert', 'key'] as const).flatMap((flag) => {
       const path = readFlag(flag);
       return path === undefined ? [] : [[flag, safeText(path)] as const];

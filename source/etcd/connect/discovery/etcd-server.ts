@@ -6,6 +6,9 @@ import type { MemberSetup } from '../../../host/launch.js';
 import { isLoopbackUrl, isWildcard } from '../../../host/network/address-syntax.js';
 import { findSettingPlace } from '../../../host/setting-place.js';
 import type { Settings } from '../../../host/settings.js';
+import type { Text } from '../../../messages/message.js';
+import { message } from '../../../messages/message.js';
+import { shellCommand } from '../../../messages/typed-command.js';
 import { defaultQuotaBytes, type HostEtcd, type Installation } from '../../distributions/installation.js';
 import { distributionOf } from '../../distributions/registry.js';
 import { formatEndpointUrl, parseEndpointUrl } from '../endpoint.js';
@@ -116,12 +119,14 @@ function listOwnPairs(settings: Settings, { hostPath, installation }: ServerCont
  * Says how to renew a client certificate. `name` is kubeadm's name for it. undefined: the tool that made it
  * is unknown.
  */
-export function clientRenewal(installation: Installation, name?: string): string | undefined {
+export function clientRenewal(installation: Installation, name?: string): Text | undefined {
   const distribution = distributionOf(installation);
   const { isManaged, describeRenewal } = distribution;
   const renewal = distribution.clientRenewal ?? distribution.renewal;
   if (isManaged) {
-    return renewal.command === undefined ? renewal.text : `${renewal.text}: "${renewal.command}"`;
+    return renewal.command === undefined
+      ? renewal.text
+      : message`${renewal.text}: "${shellCommand(renewal.command)}"`;
   }
   return name === undefined ? undefined : describeRenewal?.(name);
 }

@@ -24,6 +24,7 @@ export function defineK0s(installation: Extract<Installation, { readonly kind: '
       nodeMarkers: [pki],
       masterMarkers: [pki],
       kubeconfigs: [`${pki}/admin.conf`],
+      adminKubeconfig: `${pki}/admin.conf`,
       listCertificateDirectories: async () => [pki],
       unit,
       agentUnit: 'k0sworker',

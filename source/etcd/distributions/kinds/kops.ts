@@ -1,7 +1,9 @@
+import { message } from '../../../messages/message.js';
+import { hostCommand, shellCommand } from '../../../messages/typed-command.js';
 import type { Distribution, Renewal } from '../distribution.js';
 import type { ManagerSettings } from '../installation.js';
 import { listManagedClusters, locateManagerLog } from '../manager-store.js';
-import { describeKopsRecovery } from '../procedures/kops.js';
+import { describeKopsRecovery, kopsApiServer } from '../procedures/kops.js';
 import { describeKopsJoin, endManager, locateManagerKeys } from '../procedures/kops-join.js';
 import { controlPlane } from '../steps/pods.js';
 import { noSteps } from '../supervisors/supervisor.js';
@@ -23,9 +25,9 @@ export const defineKops = (settings: ManagerSettings): Distribution => ({
   supervise: () => ({
     ...noSteps,
     commands: {
-      status: 'pgrep -ax etcd',
-      log: `tail -n 100 ${locateManagerLog(settings.cluster?.name)}`,
-      restart: endManager(settings.cluster?.name),
+      status: hostCommand('pgrep', '-ax', 'etcd'),
+      log: shellCommand(`tail -n 100 ${locateManagerLog(settings.cluster?.name)}`),
+      restart: shellCommand(endManager(settings.cluster?.name)),
     },
     log: { kind: 'file', path: locateManagerLog(settings.cluster?.name) },
     kubelet: { unit: 'kubelet' },
@@ -39,12 +41,15 @@ export const defineKops = (settings: ManagerSettings): Distribution => ({
   controlPlane: {
     ...plainControlPlane,
     nodeMarkers: [locateManagerKeys()],
+    masterMarkers: [...plainControlPlane.masterMarkers, locateManagerKeys()],
+    apiServer: kopsApiServer,
     listCertificateDirectories: async () => certificateDirectories,
     renewal: replaceMachines,
   },
-  quota: 'ETCD_QUOTA_BACKEND_BYTES in spec.etcdClusters[].manager.env: kops edit cluster',
+  quota: message`ETCD_QUOTA_BACKEND_BYTES in spec.etcdClusters[].manager.env: ${hostCommand('kops', 'edit', 'cluster')}`,
   // etcd-manager mounts a volume for each cluster.
   dataPlaces: ['/mnt/*/data/*', '/mnt/disks/*/data/*'],
+  trashPlaces: ['/mnt/*/data-trashcan/*', '/mnt/disks/*/data-trashcan/*'],
   // The checks of the stores would offer the backups of `main` to any cluster.
   ...(settings.cluster === undefined && { uploader: 'kops' }),
   describeJoin: (host) => describeKopsJoin(host, settings.cluster?.name),

@@ -2,6 +2,8 @@ import { findCertificateDirectory } from '../../../host/credentials/directory.js
 import { kubeconfigPath, pairPath } from '../../../host/credentials/kubeadm.js';
 import { flagsFile } from '../../../host/kubelet/kubeadm-paths.js';
 import { manifestDirectory } from '../../../host/manifests/directory.js';
+import { message } from '../../../messages/message.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import type { ControlPlane, Distribution } from '../distribution.js';
 import { describeExternalJoin, describeMasterJoin } from '../procedures/kubeadm.js';
 import { defineStaticPod, usualEtcdManifest, usualKubeconfigs } from './static-pod.js';
@@ -19,7 +21,7 @@ export const defineKubeadm = (manifest = usualEtcdManifest, isExternal = false):
     command:
       "kubeadm certs renew all && pkill --ns 1 --nslist net -x 'etcd|kube-apiserver|kube-controller|kube-scheduler'",
   },
-  describeRenewal: (name) => `renew it with "kubeadm certs renew ${name}"`,
+  describeRenewal: (name) => message`renew it with "${hostCommand('kubeadm', 'certs', 'renew', name)}"`,
   canIssueCertificates: true,
   hasStrictCertificates: true,
   restoreWarning:
@@ -33,6 +35,7 @@ const controlPlane: ControlPlane = {
   nodeMarkers: [flagsFile, kubeconfigPath('controller-manager')],
   masterMarkers: [kubeconfigPath('controller-manager'), `${manifestDirectory}/kube-apiserver.yaml`],
   kubeconfigs: usualKubeconfigs,
+  adminKubeconfig: kubeconfigPath('admin'),
   hasKubeletFiles: true,
   listCertificateDirectories: async ({ files }) => [await findCertificateDirectory(files)],
   async findExpectedManifest({ files }, program) {

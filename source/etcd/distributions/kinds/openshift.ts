@@ -1,3 +1,5 @@
+import { message } from '../../../messages/message.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import type { Distribution } from '../distribution.js';
 import { describeOpenShiftJoin, describeOpenShiftRecovery } from '../procedures/openshift.js';
 import { observePod } from '../supervisors/static-pod.js';
@@ -14,15 +16,15 @@ export const openShiftDistribution: Distribution = {
     text: 'OpenShift renews it by itself; see why it did not',
     command: 'oc get clusteroperator etcd',
   },
-  quota: 'backendQuotaGiB: oc edit etcd cluster',
-  forcedClusterAdvice:
-    'do not edit the manifest: quorum-restore.sh sets force-new-cluster, and the etcd operator then replaces that manifest. Wait for it: oc adm wait-for-stable-cluster',
+  quota: message`backendQuotaGiB, where oc is logged in to this cluster: ${hostCommand('oc', 'edit', 'etcd', 'cluster')}`,
+  forcedClusterAdvice: message`do not edit the manifest: quorum-restore.sh sets force-new-cluster, and the etcd operator then replaces that manifest. Wait for it: ${hostCommand('oc', 'adm', 'wait-for-stable-cluster')}`,
   describeJoin: describeOpenShiftJoin,
   describeRecovery: describeOpenShiftRecovery,
   controlPlane: {
     nodeMarkers: [resources],
     masterMarkers: [`${resources}/kube-apiserver-certs`],
     kubeconfigs: [`${secrets}/node-kubeconfigs/localhost.kubeconfig`],
+    adminKubeconfig: `${secrets}/node-kubeconfigs/localhost.kubeconfig`,
     listCertificateDirectories: async (host) =>
       (await host.list(secrets)).map((name) => `${secrets}/${name}`),
     renewal: {

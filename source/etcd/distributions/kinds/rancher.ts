@@ -35,6 +35,7 @@ function defineRancher(installation: Rancher) {
       nodeMarkers: [`${data}/agent`],
       masterMarkers: [`${data}/server`],
       kubeconfigs: [`/etc/rancher/${kind}/${kind}.yaml`],
+      adminKubeconfig: `/etc/rancher/${kind}/${kind}.yaml`,
       listCertificateDirectories: async () => [`${data}/server/tls`, `${data}/agent`],
       agentUnit: `${kind}-agent`,
     },

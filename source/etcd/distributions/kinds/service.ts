@@ -1,3 +1,6 @@
+import { message, setting } from '../../../messages/message.js';
+import { renderPlain } from '../../../messages/render.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import type { Distribution } from '../distribution.js';
 import { observeUnit, superviseUnit } from '../supervisors/unit.js';
 import { remoteSupervisor, superviseUnknown } from '../supervisors/unknown.js';
@@ -5,24 +8,29 @@ import { remoteSupervisor, superviseUnknown } from '../supervisors/unknown.js';
 export const renewByHand = 'renew it with the tool that created it, then restart etcd';
 
 export function defineService(unit: string | undefined): Distribution {
-  // KubeKey's timer saves a backup here every day.
-  const plain = { backupDirectory: '/var/backups/kube_etcd', quota: '--quota-backend-bytes' };
+  const plain = {
+    isManaged: false,
+    // KubeKey's timer saves a backup here every day.
+    backupDirectory: '/var/backups/kube_etcd',
+    quota: message`${setting('quota-backend-bytes')}`,
+  };
   if (unit === undefined) {
     return { ...plain, supervise: superviseUnknown, renewal: { text: renewByHand } };
   }
   return {
     ...plain,
     supervise: (member) => superviseUnit(unit, member),
-    renewal: { text: renewByHand, command: observeUnit(unit, {}).commands.restart },
-    quota: `--quota-backend-bytes of ${unit}.service`,
+    renewal: { text: renewByHand, command: renderPlain(observeUnit(unit, {}).commands.restart) },
+    quota: message`${setting('quota-backend-bytes')} of ${unit}.service`,
     canMove: true,
   };
 }
 
 export const remoteDistribution: Distribution = {
   supervise: () => remoteSupervisor,
+  isManaged: false,
   renewal: {
-    text: 'renew it with the tool that created it (kubeadm certs renew all on a kubeadm master), then restart etcd',
+    text: message`renew it with the tool that created it (${hostCommand('kubeadm', 'certs', 'renew', 'all')} on a kubeadm master), then restart etcd`,
   },
-  quota: '--quota-backend-bytes',
+  quota: message`${setting('quota-backend-bytes')}`,
 };

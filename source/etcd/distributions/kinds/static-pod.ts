@@ -1,6 +1,7 @@
 import { kubeconfigPath } from '../../../host/credentials/kubeadm.js';
 import { manifestDirectory } from '../../../host/manifests/directory.js';
 import { directoryOf } from '../../../host/shell-words.js';
+import { message, setting } from '../../../messages/message.js';
 import type { ControlPlane, Distribution } from '../distribution.js';
 import { endAnyEtcd, superviseStaticPod } from '../supervisors/static-pod.js';
 import { renewByHand } from './service.js';
@@ -10,8 +11,9 @@ export const usualKubeconfigs = ['scheduler', 'admin', 'super-admin'].map(kubeco
 
 export const defineStaticPod = (manifest = usualEtcdManifest): Distribution => ({
   supervise: (member) => superviseStaticPod(manifest, member),
+  isManaged: false,
   renewal: { text: renewByHand, command: endAnyEtcd },
-  quota: `--quota-backend-bytes in ${manifest}`,
+  quota: message`${setting('quota-backend-bytes')} in ${manifest}`,
 });
 
 export const plainControlPlane: ControlPlane = {

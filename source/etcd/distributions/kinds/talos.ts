@@ -1,3 +1,5 @@
+import { message } from '../../../messages/message.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import type { Distribution } from '../distribution.js';
 import { describeTalosJoin, describeTalosRecovery } from '../procedures/talos.js';
 import { noSteps } from '../supervisors/supervisor.js';
@@ -5,12 +7,16 @@ import { noSteps } from '../supervisors/supervisor.js';
 export const talosDistribution: Distribution = {
   supervise: () => ({
     ...noSteps,
-    commands: { status: 'talosctl service etcd', log: 'talosctl logs etcd', restart: 'talosctl reboot' },
+    commands: {
+      status: hostCommand('talosctl', 'service', 'etcd'),
+      log: hostCommand('talosctl', 'logs', 'etcd'),
+      restart: hostCommand('talosctl', 'reboot'),
+    },
     log: { kind: 'file', path: '/var/log/etcd.log' },
   }),
   isManaged: true,
   renewal: { text: 'Talos renews it by itself; see why it did not', command: 'talosctl logs etcd' },
-  quota: 'quota-backend-bytes in cluster.etcd.extraArgs: talosctl edit machineconfig',
+  quota: message`quota-backend-bytes in cluster.etcd.extraArgs: ${hostCommand('talosctl', 'edit', 'machineconfig')}`,
   describeJoin: describeTalosJoin,
   describeRecovery: describeTalosRecovery,
 };

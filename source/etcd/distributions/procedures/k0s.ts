@@ -1,6 +1,9 @@
 /** The procedures of k0s. It has no reset, so even the survivor's own data is restored as a backup. */
 
 import { safeText } from '../../../base/text/safe-text.js';
+import { message } from '../../../messages/message.js';
+import { comment, type Script } from '../../../messages/script.js';
+import { withoutCluster } from '../../../messages/typed-command.js';
 import type { MemberAddress } from '../etcd-settings.js';
 import { hiddenSetting, type Installation } from '../installation.js';
 import {
@@ -26,7 +29,9 @@ type K0s = Extract<Installation, { readonly kind: 'k0s' }>;
 
 export const usualK0sUnit = 'k0scontroller';
 
-const manual = 'https://docs.k0sproject.io/stable';
+const referTo = (page: string) =>
+  mentionUntested('k0s', `https://docs.k0sproject.io/stable/${page}/`, 'cluster with workers');
+
 const snapshotName = 'etcd-snapshot.db';
 const tokenFile = '/etc/k0s/join-token';
 
@@ -58,17 +63,19 @@ function saveOwnData(k0s: K0s, lost: LostQuorum, directory: string): ProcedureSt
       ),
       `mkdir -p -m 700 ${directory}`,
       systemctl('stop', k0s),
-      `etcdscope snapshot save ${snapshot} --file ${toWord(`${findDirectory(k0s)}/etcd`)}`,
+      message`${withoutCluster('snapshot', 'save')} ${snapshot} --file ${toWord(`${findDirectory(k0s)}/etcd`)}`,
     ),
   };
 }
 
 /** `k0s restore` needs only the snapshot and k0s.yaml, and skips what else an archive lacks (k0s: pkg/backup). */
-function restore(k0s: K0s, directory: string): readonly string[] {
+function restore(k0s: K0s, directory: string): Script {
   const config = findFlag(k0s, 'config') ?? usualConfig;
   const copy = `${directory}/k0s.yaml`;
   return [
-    '# The certificates in pki/ stay as they are. If they were lost too, restore an archive of "k0s backup" instead.',
+    comment(
+      'The certificates in pki/ stay as they are. If they were lost too, restore an archive of "k0s backup" instead.',
+    ),
     ...chain(
       requireSnapshot(`${directory}/${snapshotName}`),
       // k0s runs with its defaults if the usual file is missing.
@@ -105,9 +112,9 @@ export function describeK0sRecovery(k0s: K0s, lost: LostQuorum): Procedure {
     title:
       source === undefined
         ? `Restore the data of ${safeText(lost.survivor.name)}, then have the other controllers join it`
-        : nameRestore(source),
+        : nameRestore(lost),
     manual: 'k0s, "Backup/Restore"',
-    steps: beginWith(mentionUntested('k0s', `${manual}/backup/`), [
+    steps: beginWith(referTo('backup'), [
       ...prepareSource(lost, `${directory}/${snapshotName}`),
       ...lost.others.map((other) => stopOther(k0s, lost, other)),
       ...(source === undefined ? [saveOwnData(k0s, lost, directory)] : []),
@@ -126,8 +133,8 @@ export function describeK0sRecovery(k0s: K0s, lost: LostQuorum): Procedure {
   };
 }
 
-const createToken = (k0s: K0s, { name }: MemberAddress): readonly string[] => [
-  `# Copy the output to ${tokenFile}.new on the host of ${safeText(name)}.`,
+const createToken = (k0s: K0s, { name }: MemberAddress): Script => [
+  comment(`Copy the output to ${tokenFile}.new on the host of ${safeText(name)}.`),
   `k0s token create ${formatDirectoryFlag(k0s)} --role=controller --expiry=1h`,
 ];
 
@@ -144,15 +151,26 @@ function keepVariables({ unit = usualK0sUnit }: K0s): readonly string[] {
 }
 
 /** The copied token is removed, so that the step does nothing when it is typed again, or on another host. */
-function join(k0s: K0s): readonly string[] {
+function join(k0s: K0s): Script {
   const { unitFlags = [] } = k0s;
+  // A controller that is stopped while it waits for etcd leaves a failed unit, which `k0s start` refuses.
+  const start = `systemctl start ${usualK0sUnit}`;
   return [
-    '# It needs the same k0s version and k0s.yaml as this host, with its own addresses. Old data is kept aside.',
-    '# So is pki/: if k0s.yaml names files of your own in there, copy them elsewhere and correct their paths first.',
-    '# A drop-in keeps the variables of its unit, such as a proxy. On a new host, give them to "k0s install" as --env.',
+    comment(
+      'It needs the same k0s version and k0s.yaml as this host, with its own addresses. Old data is kept aside.',
+    ),
+    comment(
+      'So is pki/: if k0s.yaml names files of your own in there, copy them elsewhere and correct their paths first.',
+    ),
+    comment(
+      'A drop-in keeps the variables of its unit, such as a proxy. On a new host, give them to "k0s install" as --env.',
+    ),
     ...mentionFlags(unitFlags.filter(([, value]) => value === hiddenSetting)),
     ...chain(
-      `test -s ${tokenFile}.new`,
+      requireThat(
+        `test -s ${tokenFile}.new`,
+        `This host has no new token. If this step has used it, only this is left: ${start}`,
+      ),
       // `k0s install` enables its own unit, which may have another name.
       `{ ! ${systemctl('cat', k0s)} >/dev/null 2>&1 || ${systemctl('disable --now', k0s)}; }`,
       keepVariables(k0s),
@@ -166,21 +184,21 @@ function join(k0s: K0s): readonly string[] {
       moveAside(k0s, 'etcd'),
       moveAside(k0s, 'pki'),
       `rm ${tokenFile}.new`,
-      'k0s start',
+      start,
     ),
   ];
 }
 
 /** Follows "Remove or replace a controller" and "Manual Install". */
-export function describeK0sJoin(k0s: K0s, { member }: NewHost): readonly string[] {
+export function describeK0sJoin(k0s: K0s, { member }: NewHost): Script {
   const kubectl = `k0s kubectl ${formatDirectoryFlag(k0s)}`;
   return [
-    mentionUntested('k0s', `${manual}/remove_controller/`),
-    '# On a controller that works. LOST-NODE is the controller that was lost, if there is one:',
+    referTo('remove_controller'),
+    comment('On a controller that works. LOST-NODE is the controller that was lost, if there is one:'),
     `${kubectl} delete --ignore-not-found node LOST-NODE`,
     `${kubectl} delete controlnode.autopilot.k0sproject.io LOST-NODE`,
     ...createToken(k0s, member),
-    `# ${onHostOf(member)}:`,
+    comment(`${onHostOf(member)}:`),
     ...join(k0s),
   ];
 }

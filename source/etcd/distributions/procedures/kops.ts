@@ -1,6 +1,10 @@
 /** The procedure of kops. Its etcd-manager restores only from its store, so other data becomes a backup there first. */
 
 import { safeText } from '../../../base/text/safe-text.js';
+import { findParkingPath, manifestDirectory } from '../../../host/manifests/directory.js';
+import { joinTexts, type Text } from '../../../messages/message.js';
+import { comment, type Script } from '../../../messages/script.js';
+import { commandUnless, hostCommand, onOtherHost, withoutCluster } from '../../../messages/typed-command.js';
 import type { ManagerSettings } from '../installation.js';
 import {
   findManagerStore,
@@ -9,16 +13,10 @@ import {
   locateManagerLog,
   type ManagerStore,
 } from '../manager-store.js';
-import { endManager, kopsManual } from './kops-join.js';
-import {
-  chain,
-  type LostQuorum,
-  mentionUntested,
-  onSurvivor,
-  type Procedure,
-  type ProcedureStep,
-  toWord,
-} from './script.js';
+import { endProgramCommand } from '../steps/pods.js';
+import { endManager, kopsManual, kopsUntested } from './kops-join.js';
+import { chain, type LostQuorum, onSurvivor, type Procedure, type ProcedureStep, toWord } from './script.js';
+import { listBaseFlags } from './source.js';
 
 const [dataFile, metaFile] = ['etcd.backup.gz', '_etcd_backup.meta'];
 const atStore = 'Where etcd-manager-ctl can reach the state store';
@@ -26,12 +24,35 @@ const atStore = 'Where etcd-manager-ctl can reach the state store';
 const formatControl = ({ url }: ManagerStore, ...words: readonly string[]): string =>
   ['etcd-manager-ctl', `--backup-store=${url}`, ...words].map(toWord).join(' ');
 
-const formatRestart = (container: string): string => `crictl stop $(crictl ps -q --name '^${container}$')`;
+const apiManifest = `${manifestDirectory}/kube-apiserver.manifest`;
+const parkedApiManifest = findParkingPath(apiManifest);
+/** From 1.34 on, kops installs no crictl by default. */
+const endApiServer = endProgramCommand('kube-apiserver');
+
+export const kopsApiServer = {
+  stop: [hostCommand('mv', apiManifest, parkedApiManifest), endApiServer],
+  start: commandUnless(['test', '-e', apiManifest], ['mv', parkedApiManifest, apiManifest]),
+};
+
+/**
+ * Builds a command for any control plane host, where etcdscope finds only the main cluster by itself.
+ * @param expanded arguments that the shell expands
+ */
+const addCluster = (
+  { cluster }: ManagerSettings,
+  words: readonly string[],
+  ...expanded: readonly string[]
+): Text =>
+  joinTexts(
+    cluster === undefined
+      ? [onOtherHost(...words), ...expanded]
+      : [withoutCluster(...words), ...expanded, cluster.flags],
+    ' ',
+  );
 
 export function describeKopsRecovery(settings: ManagerSettings, lost: LostQuorum): Procedure {
   const { source, hasQuorum, nowMs = Date.now() } = lost;
   const { cluster } = settings;
-  const flags = cluster === undefined ? '' : ` ${cluster.flags}`;
   const includesEvents = !hasQuorum && cluster === undefined;
   const [store, events] = [
     findManagerStore(settings, cluster?.name ?? 'main'),
@@ -42,7 +63,7 @@ export function describeKopsRecovery(settings: ManagerSettings, lost: LostQuorum
   const name = isStored ? directory : `${new Date(nowMs).toISOString().slice(0, 19)}Z-000099`;
   const keep = {
     text: 'Here: save the present data, because the restore replaces it',
-    lines: [`etcdscope snapshot save /root/etcd-before-restore-$(date +%s).db${flags}`],
+    lines: [addCluster(settings, ['snapshot', 'save'], '/root/etcd-before-restore-$(date +%s).db')],
   };
   const ofEvents = {
     text: `${atStore}: request the restore of the cluster for events. EVENTS-BACKUP is the last name of the list`,
@@ -52,20 +73,23 @@ export function describeKopsRecovery(settings: ManagerSettings, lost: LostQuorum
     title: `Have etcd-manager restore ${safeText(source ?? `the data of ${lost.survivor.name}`)}`,
     manual: `kOps, "etcd backup, restore and encryption": ${kopsManual}`,
     steps: [
-      hasQuorum ? keep : describeMajority(store, flags),
-      ...(isStored ? [] : [describeUpload(store, name, lost, flags)]),
+      hasQuorum ? keep : describeMajority(store, settings),
+      ...(isStored ? [] : [describeUpload(store, name, lost, settings)]),
       { text: `${atStore}: request the restore`, lines: requestRestore(store, name) },
       ...(includesEvents ? [ofEvents] : []),
       {
         text: 'On every control plane host: restart etcd-manager. It moves the present data to data-trashcan, and restores',
-        lines: [cluster === undefined ? formatRestart('etcd-manager') : endManager(cluster.name)],
+        lines: [endManager(cluster?.name), ...(includesEvents ? [endManager('events')] : [])],
       },
       describeWait(includesEvents ? [store, events] : [store], locateManagerLog(cluster?.name)),
       {
-        text: 'On every control plane host, after the restore: restart the API server, which serves its old cache until then. If you have stopped it, start it',
+        text: 'On every control plane host, after the restore: restart the API server, which serves its old cache until then. If you have stopped it, move its manifest back',
         lines: [
-          formatRestart('kube-apiserver'),
-          '# Controllers and kubelets have caches, too. To replace all nodes: kops rolling-update cluster --force',
+          endApiServer,
+          kopsApiServer.start,
+          comment(
+            'Controllers and kubelets have caches, too. To replace all nodes: kops rolling-update cluster --force',
+          ),
         ],
       },
       ...(cluster === undefined ? [leaseRemoval] : []),
@@ -76,24 +100,31 @@ export function describeKopsRecovery(settings: ManagerSettings, lost: LostQuorum
 const leaseRemoval: ProcedureStep = {
   text: 'On a control plane host: delete the leases of API servers that no longer exist',
   lines: [
-    'etcdscope get /registry/masterleases/ --prefix --keys-only',
-    'etcdscope del /registry/masterleases/OLD-ADDRESS --bypass-kubernetes',
+    onOtherHost('get', '/registry/masterleases/', '--prefix', '--keys-only'),
+    onOtherHost('del', '/registry/masterleases/OLD-ADDRESS', '--bypass-kubernetes'),
   ],
 };
 
-const describeMajority = (store: ManagerStore, flags: string): ProcedureStep => ({
-  text: 'On the control plane hosts: start a majority of them, with new volumes where the old volumes are lost. etcd-manager restores nothing before that. If a quorum works then, stop here',
+const describeMajority = (store: ManagerStore, settings: ManagerSettings): ProcedureStep => ({
+  text: 'On the control plane hosts: start a majority of them (four of five), with new volumes where the old volumes are lost. etcd-manager restores nothing before that. If a quorum works then, stop here',
   lines: [
-    mentionUntested('kops', kopsManual),
-    '# Before you start a host, withdraw any restore that this lists (see below). It would roll the cluster back.',
+    kopsUntested,
+    comment(
+      'Before you start a host, withdraw any restore that this lists (see below). It would roll the cluster back.',
+    ),
     formatControl(store, 'list-commands'),
-    '# Once the hosts run:',
-    `etcdscope triage${flags}`,
+    comment('Once the hosts run:'),
+    addCluster(settings, ['triage']),
   ],
 });
 
 /** The meta file comes last, because it makes etcd-manager list the backup. */
-function describeUpload(store: ManagerStore, name: string, lost: LostQuorum, flags: string): ProcedureStep {
+function describeUpload(
+  store: ManagerStore,
+  name: string,
+  lost: LostQuorum,
+  settings: ManagerSettings,
+): ProcedureStep {
   const { source, isSurvivorHere, dataDirectory } = lost;
   const file = `/root/etcd-${name}.db`;
   // A member that has restarted without a quorum serves no snapshot, and `--file` refuses a directory that is in use.
@@ -103,7 +134,9 @@ function describeUpload(store: ManagerStore, name: string, lost: LostQuorum, fla
   const from = live === undefined ? source : copy;
   const save = [
     ...(live === undefined ? [] : [`cp -aT ${toWord(live)} ${copy}`]),
-    `etcdscope snapshot save ${file}${from === undefined ? flags : ` --file ${toWord(from)}`}`,
+    from === undefined
+      ? addCluster(settings, ['snapshot', 'save', file])
+      : withoutCluster('snapshot', 'save', file, '--file', from, ...listBaseFlags(lost)),
     `gzip -f ${file}`,
   ];
   const last = `${toWord(locateInStore(store, ''))}"$(${formatControl(store, 'list-backups')} | tail -n 1)"/${metaFile}`;
@@ -114,20 +147,24 @@ function describeUpload(store: ManagerStore, name: string, lost: LostQuorum, fla
     lines: [
       ...(store.url.startsWith('file:')
         ? []
-        : ['# This step was never run on a real kops cluster with a cloud store.']),
+        : [comment('This step was never run on a real kops cluster with a cloud store.')]),
       ...(from === undefined
         ? [
-            '# If the member serves no snapshot, copy its directory in /mnt/*/data/, and add --file with that copy.',
+            comment(
+              'If the member serves no snapshot, copy its directory in /mnt/*/data/, and add --file with that copy.',
+            ),
           ]
         : []),
       ...(upload === undefined || copyMeta === undefined
         ? [
             ...chain(...save),
-            `# Upload ${file}.gz as ${safeText(locateInStore(store, `${name}/${dataFile}`))}`,
-            `# Then copy ${metaFile} of the last backup next to it.`,
+            comment(`Upload ${file}.gz as ${safeText(locateInStore(store, `${name}/${dataFile}`))}`),
+            comment(`Then copy ${metaFile} of the last backup next to it.`),
           ]
         : chain(...save, `cat ${file}.gz | ${upload}`, copyMeta)),
-      `# If the store has no other backup, write ${metaFile} as {"etcdVersion":"VERSION"}, with the version in control/etcd-cluster-spec.`,
+      comment(
+        `If the store has no other backup, write ${metaFile} as {"etcdVersion":"VERSION"}, with the version in control/etcd-cluster-spec.`,
+      ),
     ],
   };
 }
@@ -136,7 +173,7 @@ function describeUpload(store: ManagerStore, name: string, lost: LostQuorum, fla
  * `restore-backup` takes any name, and etcd-manager empties the cluster before it looks for the backup. A request that
  * is queued twice would run twice.
  */
-const requestRestore = (store: ManagerStore, name: string): readonly string[] =>
+const requestRestore = (store: ManagerStore, name: string): Script =>
   chain(
     `${formatControl(store, 'list-backups')} | grep -Fx -e ${toWord(name)}`,
     formatControl(store, 'delete-command', name),
@@ -148,8 +185,12 @@ const describeWait = (stores: readonly ManagerStore[], log: string): ProcedureSt
   text: `${atStore}: repeat this until no request is listed. ${log} of the leading etcd-manager shows the progress`,
   lines: [
     ...stores.map((store) => formatControl(store, 'list-commands')),
-    '# A request stays queued until it has run, and then also rolls back a cluster that has recovered.',
-    '# To withdraw it, type this with the name of its backup, and then restart every etcd-manager that runs:',
-    ...stores.map((store) => `#   ${formatControl(store, 'delete-command', 'NAME')}`),
+    comment(
+      'A request stays queued until it has run, and then also rolls back a cluster that has recovered.',
+    ),
+    comment(
+      'To withdraw it, type this with the name of its backup, and then restart every etcd-manager that runs:',
+    ),
+    ...stores.map((store) => comment(`  ${formatControl(store, 'delete-command', 'NAME')}`)),
   ],
 });

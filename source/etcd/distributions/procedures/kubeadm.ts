@@ -1,18 +1,21 @@
 import { isIP } from 'node:net';
 import { safeText } from '../../../base/text/safe-text.js';
+import { comment, type Script } from '../../../messages/script.js';
 import type { Setting } from '../etcd-settings.js';
 import { chain, continueLines, type NewHost, onHostOf, peerAddressOf, toWord } from './script.js';
 
 /** Follows "Creating Highly Available Clusters with kubeadm". `kubeadm join` refuses a host with old data. */
-export function describeMasterJoin({ member }: NewHost): readonly string[] {
+export function describeMasterJoin({ member }: NewHost): Script {
   const address = peerAddressOf(member);
   return [
-    '# On a master that works. It prints the command that lets another master join:',
-    'kubeadm token create --print-join-command --certificate-key \\',
-    '  "$(kubeadm init phase upload-certs --upload-certs | tail -n 1)"',
+    comment('On a master that works. It prints the command that lets another master join:'),
+    ...chain([
+      'kubeadm token create --print-join-command --certificate-key \\',
+      '  "$(kubeadm init phase upload-certs --upload-certs | tail -n 1)"',
+    ]),
     // Without the flag, kubeadm takes the address of the default route, which may be in another network.
-    `# ${onHostOf(member)}: type the command that was printed, and add:`,
-    `#   --apiserver-advertise-address=${isIP(address) === 0 ? 'ADDRESS' : address}`,
+    comment(`${onHostOf(member)}: type the command that was printed, and add:`),
+    comment(`  --apiserver-advertise-address=${isIP(address) === 0 ? 'ADDRESS' : address}`),
   ];
 }
 
@@ -28,15 +31,15 @@ export function describeExternalJoin(
   { member }: NewHost,
   settings: readonly Setting[],
   manifest: string,
-): readonly string[] {
+): Script {
   const data = settings.find(([name]) => name === 'data-dir')?.[1] ?? '/var/lib/etcd';
   const lines = formatConfiguration(member.name, peerAddressOf(member), data, settings);
   return [
-    '# The manual: Kubernetes, "Set up a High Availability etcd Cluster with kubeadm".',
-    `# ${onHostOf(member)}, with the same kubeadm and the same kubelet configuration as here`,
-    '# (/etc/systemd/system/kubelet.service.d/), and with a copy of ca.crt and ca.key',
-    `# in ${pki}. It does nothing on a host with a manifest or old data.`,
-    '# kubeadm before 1.31 needs v1beta3, where extraArgs is a map.',
+    comment('The manual: Kubernetes, "Set up a High Availability etcd Cluster with kubeadm".'),
+    comment(`${onHostOf(member)}, with the same kubeadm and the same kubelet configuration as here`),
+    comment('(/etc/systemd/system/kubelet.service.d/), and with a copy of ca.crt and ca.key'),
+    comment(`in ${pki}. It does nothing on a host with a manifest or old data.`),
+    comment('kubeadm before 1.31 needs v1beta3, where extraArgs is a map.'),
     ...chain(
       `test ! -e ${toWord(manifest)}`,
       `test ! -e ${toWord(`${data}/member`)}`,
@@ -51,8 +54,10 @@ export function describeExternalJoin(
       ),
       `kubeadm init phase etcd local ${config}`,
     ),
-    '# Then remove the copy of ca.key there. If the address is new, write it in --etcd-servers of each',
-    `# API server and in the ConfigMap kubeadm-config: ${safeText(member.clientUrls.join())}`,
+    comment(
+      'Then remove the copy of ca.key there. If the address is new, write it in --etcd-servers of each',
+    ),
+    comment(`API server and in the ConfigMap kubeadm-config: ${safeText(member.clientUrls.join())}`),
   ];
 }
 

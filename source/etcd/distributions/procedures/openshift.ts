@@ -1,6 +1,9 @@
 /** The procedure of OpenShift, whose operator adds and removes the members. */
 
 import { safeText } from '../../../base/text/safe-text.js';
+import { message } from '../../../messages/message.js';
+import { comment, type Script } from '../../../messages/script.js';
+import { onOtherHost } from '../../../messages/typed-command.js';
 import {
   beginWith,
   chain,
@@ -27,7 +30,7 @@ import {
 } from './source.js';
 
 const script = (name: string): string => `sudo -E /usr/local/bin/${name}.sh`;
-const admin = 'Where oc is logged in as cluster-admin';
+const admin = 'Where oc is logged in to this cluster as cluster-admin';
 
 const setOverrides = (value: string): string =>
   `oc patch etcd/cluster --type=merge -p '{"spec":{"unsupportedConfigOverrides":${value}}}'`;
@@ -46,7 +49,7 @@ export const describeOpenShiftRecovery = (lost: LostQuorum): Procedure =>
   lost.source === undefined
     ? restoreQuorum(lost)
     : {
-        title: nameRestore(lost.source),
+        title: nameRestore(lost),
         manual: 'OpenShift, "Restoring to a previous cluster state"',
         steps: beginWith(untested, restoreSource(lost, lost.source)),
       };
@@ -78,11 +81,11 @@ function restoreSource(lost: LostQuorum, source: string): readonly ProcedureStep
     'This version needs more steps: follow its manual.',
   );
   return [
-    ...beginWith(`# ${origin}`, prepareSource(lost, snapshot, [command])),
+    ...beginWith(comment(origin), prepareSource(lost, snapshot, [command])),
     ...lost.others.map((other) => ({
       text: `${onHostOf(other)}, if it still runs: stop etcd, and keep a copy of its data`,
       lines: [
-        '# Open SSH sessions to all control plane hosts first, because the API stops.',
+        comment('Open SSH sessions to all control plane hosts first, because the API stops.'),
         ...chain(script('disable-etcd'), copyData),
       ],
     })),
@@ -121,7 +124,9 @@ function restoreQuorum(lost: LostQuorum): Procedure {
       {
         text: `${admin}: delete and create again each machine that is offline, one at a time, never that of ${name}`,
         lines: [
-          '# Without the Machine API: "oc delete node NODE", then install the host as it was installed before.',
+          comment(
+            'Without the Machine API: "oc delete node NODE", then install the host as it was installed before.',
+          ),
           'oc get machines -n openshift-machine-api -o wide',
           'oc delete machine -n openshift-machine-api OFFLINE-MACHINE',
         ],
@@ -133,12 +138,19 @@ function restoreQuorum(lost: LostQuorum): Procedure {
       {
         text: `On the control plane hosts, only if ${name} has no quorum-restore.sh or its data is damaged: restore a backup`,
         lines: [
-          '# Follow "Restoring to a previous cluster state" of your version: older ones have more steps.',
-          '# DIRECTORY needs both files of cluster-backup.sh, from the same z-stream release, under their names:',
-          '# snapshot_*.db and static_kuberesources_*.tar.gz. Open SSH sessions to all hosts first.',
-          `#   on each host:  ${script('disable-etcd')} && ${copyData}`,
-          `#   on ${name}:  ${script('cluster-restore')} /home/core/DIRECTORY`,
-          ...awaitRestore.map((line) => `#   ${line}`),
+          comment(
+            message`If its data is damaged, first run ${onOtherHost('recover')} on its host, which may salvage the later writes.`,
+          ),
+          comment(
+            'Follow "Restoring to a previous cluster state" of your version: older ones have more steps.',
+          ),
+          comment(
+            'DIRECTORY needs both files of cluster-backup.sh, from the same z-stream release, under their names:',
+          ),
+          comment('snapshot_*.db and static_kuberesources_*.tar.gz. Open SSH sessions to all hosts first.'),
+          comment(`  on each host:  ${script('disable-etcd')} && ${copyData}`),
+          comment(`  on ${name}:  ${script('cluster-restore')} /home/core/DIRECTORY`),
+          ...awaitRestore.map((line) => comment(`  ${line}`)),
         ],
       },
     ]),
@@ -146,13 +158,17 @@ function restoreQuorum(lost: LostQuorum): Procedure {
 }
 
 /** Follows "Replacing an unhealthy etcd member whose etcd pod is crashlooping". */
-export function describeOpenShiftJoin({ member }: NewHost): readonly string[] {
+export function describeOpenShiftJoin({ member }: NewHost): Script {
   // `mkdir` fails if the commands are typed again.
   const kept = '/var/lib/etcd.before-$(date +%F)';
   return [
     untested,
-    `# If the machine of ${safeText(member.name)} is lost or new, create it as that page says. The operator adds the member.`,
-    '# If only its etcd fails, keep the machine. As root on that host, stop the pod and keep its data aside:',
+    comment(
+      `If the machine of ${safeText(member.name)} is lost or new, create it as that page says. The operator adds the member.`,
+    ),
+    comment(
+      'If only its etcd fails, keep the machine. As root on that host, stop the pod and keep its data aside:',
+    ),
     ...chain(
       requireThat(
         `ip -o address | grep -qF ${toWord(` ${peerAddressOf(member)}/`)}`,
@@ -161,11 +177,13 @@ export function describeOpenShiftJoin({ member }: NewHost): readonly string[] {
       `mkdir -m 700 ${kept}`,
       `mv /etc/kubernetes/manifests/etcd-pod.yaml /var/lib/etcd/* ${kept}`,
     ),
-    `# ${admin}, have the operator deploy that pod again:`,
+    comment(`${admin}, have the operator deploy that pod again:`),
     disableQuorumGuard,
-    ...continueLines(
-      'oc delete secret -n openshift-etcd',
-      ['peer', 'serving', 'serving-metrics'].map((role) => toWord(`etcd-${role}-${member.name}`)),
+    ...chain(
+      continueLines(
+        'oc delete secret -n openshift-etcd',
+        ['peer', 'serving', 'serving-metrics'].map((role) => toWord(`etcd-${role}-${member.name}`)),
+      ),
     ),
     `oc patch etcd/cluster --type=merge -p '{"spec":{"forceRedeploymentReason":"recovery-'"$(date +%s)"'"}}'`,
     setOverrides('null'),

@@ -2,9 +2,11 @@
 
 import { posix } from 'node:path';
 import { safeText } from '../../../base/text/safe-text.js';
+import { message } from '../../../messages/message.js';
+import { comment, type Script } from '../../../messages/script.js';
+import { type HostCommand, hostCommand, onOtherHost } from '../../../messages/typed-command.js';
 import type { MemberAddress } from '../etcd-settings.js';
 import { hiddenSetting, type Installation, type RancherServer, type UnitFlag } from '../installation.js';
-import { type HostCommand, hostCommand } from '../typed-command.js';
 import {
   beginWith,
   chain,
@@ -71,7 +73,7 @@ export function describeRancherRecovery(installation: RancherInstallation, lost:
     title:
       source === undefined
         ? `Reset the cluster to ${safeText(survivor.name)}, then have the other servers join it`
-        : nameRestore(source),
+        : nameRestore(lost),
     manual: `${name}, "Snapshot Restore Steps"`,
     steps: beginWith(mentionUntested(name, restore), [
       ...prepareSource(lost, snapshot),
@@ -160,29 +162,31 @@ function describeReset(rancher: Rancher, lost: LostQuorum): ProcedureStep {
       ...(files.length === 0
         ? []
         : [
-            `# First remove the key "server" from ${safeText(files.join(' and '))}: the reset refuses to run with it.`,
+            comment(
+              `First remove the key "server" from ${safeText(files.join(' and '))}: the reset refuses to run with it.`,
+            ),
           ]),
       ...(lost.isSurvivorHere
         ? []
         : [
-            '# The flags are derived from this host. "etcdscope recover" on that host prints those of its unit.',
+            comment(
+              message`The flags are derived from this host. "${onOtherHost('recover')}" on that host prints the flags of its unit.`,
+            ),
           ]),
       ...mentionFlags(flags.filter(([, value]) => value === hiddenSetting)),
       ...(lost.source === undefined
         ? []
         : [
-            '# The restore needs the server token from the time of that data. If it has changed, set the key "token".',
+            comment(
+              'The restore needs the server token from the time of that data. If it has changed, set the key "token".',
+            ),
           ]),
       ...reset(rancher, lost, flags),
     ],
   };
 }
 
-function reset(
-  rancher: Rancher,
-  { survivor, source }: LostQuorum,
-  flags: readonly UnitFlag[],
-): readonly string[] {
+function reset(rancher: Rancher, { survivor, source }: LostQuorum, flags: readonly UnitFlag[]): Script {
   const { kind, unit, db } = rancher;
   const data = toWord(`${db}/etcd`);
   // A reset renames the member and writes reset-flag before it starts etcd. Both would prevent a retry.
@@ -230,18 +234,22 @@ const checkServerKey = ({ configFile }: Rancher): readonly string[] =>
     `${toWord(configFile)} ${toWord(`${configFile}.d`)}`,
   ]);
 
-function describeServerKey(rancher: Rancher, host: string): readonly string[] {
+function describeServerKey(rancher: Rancher, host: string): Script {
   const { configFile, filesWithServer, dataDirectory } = rancher;
   const others = filesWithServer.filter((file) => file !== configFile);
   return [
-    `# First set these keys in ${safeText(configFile)}, each on a line of its own. Nothing starts without "server".`,
-    `#   server: ${safeText(formatJoinUrl(rancher, host))}`,
-    `#   token: the text of ${safeText(dataDirectory)}/server/token on a server that works`,
-    `# A "server" in ${safeText(others.join(', ') || `${configFile}.d/`)} or a --server in the unit overrides it: change that too.`,
+    comment(
+      `First set these keys in ${safeText(configFile)}, each on a line of its own. Nothing starts without "server".`,
+    ),
+    comment(`  server: ${safeText(formatJoinUrl(rancher, host))}`),
+    comment(`  token: the text of ${safeText(dataDirectory)}/server/token on a server that works`),
+    comment(
+      `A "server" in ${safeText(others.join(', ') || `${configFile}.d/`)} or a --server in the unit overrides it: change that too.`,
+    ),
   ];
 }
 
-const moveData = (rancher: Rancher, member: MemberAddress): readonly string[] =>
+const moveData = (rancher: Rancher, member: MemberAddress): Script =>
   chain(
     ...checkMember(rancher, member),
     checkServerKey(rancher),
@@ -250,13 +258,13 @@ const moveData = (rancher: Rancher, member: MemberAddress): readonly string[] =>
     `mv ${toWord(rancher.db)} ${newDirectory(rancher.db)}`,
   );
 
-const describeRejoin = (rancher: Rancher, member: MemberAddress, host: string): readonly string[] => [
+const describeRejoin = (rancher: Rancher, member: MemberAddress, host: string): Script => [
   ...describeServerKey(rancher, host),
   ...moveData(rancher, member),
   ...chain(checkServerKey(rancher), `systemctl start ${toWord(rancher.unit)}`),
 ];
 
-export function describeRancherJoin(installation: RancherInstallation, host: NewHost): readonly string[] {
+export function describeRancherJoin(installation: RancherInstallation, host: NewHost): Script {
   const rancher = addDefaults(installation);
   const { kind, dataDirectory, configFile, unit } = rancher;
   const kubectl =
@@ -265,24 +273,24 @@ export function describeRancherJoin(installation: RancherInstallation, host: New
       : `${toWord(`${dataDirectory}/bin/kubectl`)} --kubeconfig=/etc/rancher/rke2/rke2.yaml`;
   return [
     mentionUntested(manuals[kind].name, manuals[kind].join),
-    '# On a server that works. LOST-NODE is the node of the lost member, if it is still listed:',
+    comment('On a server that works. LOST-NODE is the node of the lost member, if it is still listed:'),
     ...chain(...extendPath(rancher), `${kind} --version`),
     ...['get nodes', 'delete node LOST-NODE'].flatMap((words) =>
       chain(...extendPath(rancher), `${kubectl} ${words}`),
     ),
-    `# ${onHostOf(host.member)}, with the other keys of ${safeText(configFile)} as on this host:`,
+    comment(`${onHostOf(host.member)}, with the other keys of ${safeText(configFile)} as on this host:`),
     ...describeServerKey(rancher, host.otherHost),
-    `# If it has no ${kind} yet, install the VERSION that was printed:`,
+    comment(`If it has no ${kind} yet, install the VERSION that was printed:`),
     ...describeInstallation(rancher, host.member),
-    '# If it was this member before, keep its data and snapshots aside:',
+    comment('If it was this member before, keep its data and snapshots aside:'),
     ...moveData(rancher, host.member),
-    '# In both cases:',
+    comment('In both cases:'),
     ...chain(checkServerKey(rancher), `systemctl enable --now ${toWord(unit)}`),
   ];
 }
 
 /** The installer writes a new unit, which would drop the flags of an earlier installation. */
-function describeInstallation(rancher: Rancher, member: MemberAddress): readonly string[] {
+function describeInstallation(rancher: Rancher, member: MemberAddress): Script {
   const { kind, unitFlags } = rancher;
   const flags = adaptFlags(unitFlags, member);
   const untold = unitFlags.filter(

@@ -1,15 +1,16 @@
-/** The parts that procedures are written with. Every line is a command or a `#` comment, and safe text. */
+/** The parts that procedures are written with. */
 
 import { shellWord } from '../../../../node-core/shared/shell-word.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { joinTexts, type Text } from '../../../messages/message.js';
+import { comment, type Script, type ScriptLine, type ShellCode } from '../../../messages/script.js';
 import type { MemberAddress } from '../etcd-settings.js';
 import { hiddenSetting, type UnitFlag } from '../installation.js';
 
 export interface ProcedureStep {
   /** Begins with the place, such as `Here: ` or `On the host of m2: `. Has no final colon. */
-  readonly text: string;
-  /** Commands and `#` comments, as safe text. They can be copied unchanged. */
-  readonly lines: readonly string[];
+  readonly text: Text;
+  readonly lines: Script;
 }
 
 export interface Procedure {
@@ -30,6 +31,13 @@ export interface LostQuorum {
   readonly others: readonly MemberAddress[];
   /** A backup or an older data directory that replaces the survivor's data, as `--file` reads it on this host. */
   readonly source?: string | undefined;
+  /** Set if `source` is the damaged data directory of this host's member. */
+  readonly salvage?: {
+    /** Stops an etcd whose failed starts would change the files while they are read. */
+    readonly stop: readonly ShellCode[];
+    /** A backup to which the WAL is applied. */
+    readonly base: string | undefined;
+  };
   /** True if the cluster works, and goes back to `source`. */
   readonly hasQuorum?: boolean;
 }
@@ -61,11 +69,10 @@ export const peerAddressOf = (member: MemberAddress): string => peerHostOf(membe
  * Joins commands, so that each runs only when the commands before it succeeded. A list is one command of
  * several lines.
  */
-export const chain = (...commands: readonly (string | readonly string[])[]): readonly string[] =>
-  commands.flatMap((command, index) => {
-    const lines = [command].flat();
-    return index === commands.length - 1 ? lines : [...lines.slice(0, -1), `${lines.at(-1)} && \\`];
-  });
+export function chain(...commands: readonly (ShellCode | readonly Text[])[]): Script {
+  const whole = commands.map((command) => joinTexts([command].flat(), '\n'));
+  return whole.length === 0 ? [] : [joinTexts(whole, ' && \\\n')];
+}
 
 /** Formats one command with each argument on its own line. */
 export const continueLines = (command: string, args: readonly string[]): readonly string[] =>
@@ -80,11 +87,11 @@ export const formatFlags = (flags: readonly UnitFlag[]): readonly string[] =>
   flags.filter(([, value]) => value !== hiddenSetting).map(([name, value]) => toWord(`--${name}=${value}`));
 
 /** Names the flags whose values may be secrets, or hold for this host only. */
-export function mentionFlags(flags: readonly UnitFlag[]): readonly string[] {
+export function mentionFlags(flags: readonly UnitFlag[]): Script {
   const names = [...new Set(flags.map(([name]) => `--${safeText(name)}`))];
   return names.length === 0
     ? []
-    : [`# This host's unit also has ${names.join(' ')}. Add them with the values for that host.`];
+    : [comment(`This host's unit also has ${names.join(' ')}. Add them with the values for that host.`)];
 }
 
 /** A check for a chain. It says why the chain ends, which `test` and `grep -q` do not. */
@@ -93,8 +100,11 @@ export const requireThat = (test: string, otherwise: string): readonly string[] 
   `  ! echo ${toWord(otherwise)} >&2; }`,
 ];
 
-export const mentionUntested = (distribution: string, url: string): string =>
-  `# These steps were never run on a real ${distribution} cluster. Compare them with ${url}`;
+export const mentionUntested = (distribution: string, url: string, setting = 'cluster'): ScriptLine =>
+  comment(`These steps were never run on a real ${distribution} ${setting}. Compare them with ${url}`);
 
-export const beginWith = (comment: string, steps: readonly ProcedureStep[]): readonly ProcedureStep[] =>
-  steps.map((step, index) => (index === 0 ? { ...step, lines: [comment, ...step.lines] } : step));
+export const beginWith = (
+  first: ScriptLine | Script,
+  steps: readonly ProcedureStep[],
+): readonly ProcedureStep[] =>
+  steps.map((step, index) => (index === 0 ? { ...step, lines: [first, step.lines].flat() } : step));

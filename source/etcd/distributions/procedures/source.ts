@@ -2,6 +2,9 @@
 
 import { posix } from 'node:path';
 import { safeText } from '../../../base/text/safe-text.js';
+import { message } from '../../../messages/message.js';
+import { comment, type Script } from '../../../messages/script.js';
+import { withoutCluster } from '../../../messages/typed-command.js';
 import { chain, type LostQuorum, type ProcedureStep, requireThat, toWord } from './script.js';
 
 /** Stands for the source if no backup is known. */
@@ -9,17 +12,22 @@ export const unknownBackup = 'BACKUP';
 
 export const restoreDirectory = '/root/etcd-restore';
 
-export const nameRestore = (source: string): string =>
-  `Restore ${source === unknownBackup ? 'a backup' : safeText(source)}. Later writes are lost`;
+export const nameRestore = ({ source, salvage, survivor }: LostQuorum): string =>
+  source === undefined || salvage !== undefined
+    ? `Restore the ${salvage ? 'salvaged ' : ''}data of ${safeText(survivor.name)}`
+    : `Restore ${source === unknownBackup ? 'a backup' : safeText(source)}. Later writes are lost`;
 
-export const explainSource = ({ source, hasQuorum, others }: LostQuorum): readonly string[] => [
+export const explainSource = ({ source, hasQuorum, others }: LostQuorum): Script => [
   ...(hasQuorum || others.length === 0
     ? []
-    : ['# If another member has intact data, recover from that member instead.']),
+    : [comment('If another member has intact data, recover from that member instead.')]),
   ...(source === unknownBackup
-    ? [`# Replace ${unknownBackup} with the path or the s3:// URL of a backup.`]
+    ? [comment(`Replace ${unknownBackup} with the path or the s3:// URL of a backup.`)]
     : []),
 ];
+
+export const listBaseFlags = ({ salvage }: LostQuorum): readonly string[] =>
+  salvage?.base === undefined ? [] : ['--backups', salvage.base];
 
 /**
  * Returns no step without a source. The snapshot exists afterwards only if all commands succeeded.
@@ -41,7 +49,8 @@ export const prepareSource = (
               `mkdir -p -m 700 ${posix.dirname(snapshot)}`,
               `rm -f ${snapshot}`,
               ...before,
-              `etcdscope snapshot save ${snapshot} --file ${toWord(lost.source)}`,
+              ...(lost.salvage?.stop ?? []),
+              message`${withoutCluster('snapshot', 'save')} ${snapshot} --file ${[lost.source, ...listBaseFlags(lost)].map(toWord).join(' ')}`,
             ),
           ],
         },

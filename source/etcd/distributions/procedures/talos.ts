@@ -2,6 +2,9 @@
 
 import { posix } from 'node:path';
 import { safeText } from '../../../base/text/safe-text.js';
+import { message, type Text } from '../../../messages/message.js';
+import { comment, type Script } from '../../../messages/script.js';
+import { withoutCluster } from '../../../messages/typed-command.js';
 import type { MemberAddress } from '../etcd-settings.js';
 import {
   beginWith,
@@ -29,11 +32,13 @@ const talosctl = (...members: readonly MemberAddress[]): string =>
  * From Talos 1.14 on, etcd can have a partition of its own, which outlives a wipe of EPHEMERAL. Older versions refuse
  * the label ETCD, and all versions refuse a placeholder that is not filled in.
  */
-const showVolume = (...members: readonly MemberAddress[]): readonly string[] => [
-  '# LABELS is EPHEMERAL,ETCD for a node whose ETCD volume has the type partition or disk.',
-  '# It is EPHEMERAL if the type is directory, or if this version of Talos has no such volume.',
-  `${talosctl(...members)} get volumestatus ETCD`,
+const labelsHelp = [
+  comment('LABELS is EPHEMERAL,ETCD for a node whose ETCD volume has the type partition or disk.'),
+  comment('It is EPHEMERAL if the type is directory, or if this version of Talos has no such volume.'),
 ];
+
+const showVolume = (...members: readonly MemberAddress[]): string =>
+  `${talosctl(...members)} get volumestatus ETCD`;
 
 const untested = mentionUntested('Talos', 'https://www.talos.dev/v1.10/advanced/disaster-recovery/');
 
@@ -42,24 +47,27 @@ const copyData = (member: MemberAddress): string =>
 
 /** `talosctl cp` puts a file into the target directory, but only the contents of a directory. */
 function fetchSource(
-  { survivor, hasQuorum }: LostQuorum,
+  { survivor, hasQuorum, salvage }: LostQuorum,
   source: string,
-): readonly (string | readonly string[])[] {
+): readonly (Text | readonly Text[])[] {
   const copy = `${directory}/source`;
-  const save = `etcdscope snapshot save ${directory}/db --file`;
+  const base = salvage?.base;
+  const baseFlag = base === undefined ? '' : ` --backups ${directory}/base/${toWord(posix.basename(base))}`;
+  const save = message`${withoutCluster('snapshot', 'save')} ${directory}/db${baseFlag} --file`;
   return [
+    ...(base === undefined ? [] : [`${talosctl(survivor)} cp ${toWord(base)} ${directory}/base`]),
     // A copy of files that change may be inconsistent.
     ...(hasQuorum ? [`${talosctl(survivor)} etcd snapshot ${directory}/before-restore.db`] : []),
     ...(source.startsWith('/')
       ? [
           `${talosctl(survivor)} cp ${toWord(source)} ${copy}`,
           [
-            `${save} \\`,
+            message`${save} \\`,
             `  "$(ls -d ${copy}/${toWord(posix.basename(source))} 2>/dev/null || echo ${copy})"`,
           ],
         ]
       : // No node is wiped unless the node for the bootstrap responds.
-        [`${talosctl(survivor)} version`, `${save} ${toWord(source)}`]),
+        [`${talosctl(survivor)} version`, message`${save} ${toWord(source)}`]),
   ];
 }
 
@@ -69,14 +77,14 @@ function fetchSnapshot(lost: LostQuorum): ProcedureStep {
   return {
     text: `${place}: copy ${what}, and check the copy`,
     lines: [
-      '# A file that was saved on a node is wiped with it. The check needs etcdscope on this machine.',
+      comment('A file that was saved on a node is wiped with it. The check needs etcdscope on this machine.'),
       ...(source === undefined ? [] : explainSource(lost)),
       ...chain(
         `mkdir -m 700 ${directory}`,
         ...(source === undefined
           ? [
               `${talosctl(survivor)} cp /var/lib/etcd/member/snap/db ${directory}`,
-              `etcdscope snapshot status ${directory}/db`,
+              message`${withoutCluster('snapshot', 'status')} ${directory}/db`,
             ]
           : fetchSource(lost, source)),
         `mv ${directory}/db ${snapshot}`,
@@ -92,23 +100,26 @@ export function describeTalosRecovery(lost: LostQuorum): Procedure {
     title:
       source === undefined
         ? `Copy the database off ${safeText(survivor.name)}, wipe every control plane node, and bootstrap from the copy`
-        : nameRestore(source),
+        : nameRestore(lost),
     manual: 'Talos, "Disaster Recovery"',
     steps: beginWith(untested, [
       fetchSnapshot(lost),
       {
         text: `${place}: make sure that no node has the type init`,
         lines: [
-          '# Change such a node to controlplane with "talosctl edit mc --mode=staged", and reboot it.',
+          comment('Change such a node to controlplane with "talosctl edit mc --mode=staged", and reboot it.'),
           `${talosctl(...all)} get machinetype`,
         ],
       },
-      { text: `${place}: find out which volumes of each node must be wiped`, lines: showVolume(...all) },
+      {
+        text: `${place}: find out which volumes of each node must be wiped`,
+        lines: [...labelsHelp, showVolume(...all)],
+      },
       {
         text: `${place}: copy and then wipe etcd on every control plane node, ${safeText(survivor.name)} too`,
         lines: [
-          '# Create a node whose hardware failed again, from the backup of its machine configuration.',
-          '# Leave out the copy only for a node whose data is missing or unreadable.',
+          comment('Create a node whose hardware failed again, from the backup of its machine configuration.'),
+          comment('Leave out the copy only for a node whose data is missing or unreadable.'),
           ...all.flatMap((member) =>
             chain(`test -s ${snapshot}`, copyData(member), [
               `${talosctl(member)} reset --graceful=false --reboot \\`,
@@ -120,7 +131,7 @@ export function describeTalosRecovery(lost: LostQuorum): Procedure {
       {
         text: `${place}: repeat this until etcd is in the state Preparing on every node`,
         lines: [
-          '# If addresses have changed, point the control plane endpoint to the new ones.',
+          comment('If addresses have changed, point the control plane endpoint to the new ones.'),
           `${talosctl(...all)} service etcd`,
         ],
       },
@@ -136,12 +147,15 @@ export function describeTalosRecovery(lost: LostQuorum): Procedure {
 }
 
 /** Only a node without a configuration accepts `--insecure`, so the command cannot harm a member. */
-export const describeTalosJoin = ({ member }: NewHost): readonly string[] => [
+export const describeTalosJoin = ({ member }: NewHost): Script => [
   untested,
-  `# ${place}: give the host of ${safeText(member.name)} the configuration of a control plane node:`,
+  comment(`${place}: give the host of ${safeText(member.name)} the configuration of a control plane node:`),
   `${talosctl(member)} apply-config --insecure --file controlplane.yaml`,
-  '# If it still has its configuration, wipe its old data in place of that. It joins after the reboot:',
-  ...showVolume(member).map((line) => (line.startsWith('#') ? line : `# ${line}`)),
-  `# ${copyData(member)}`,
-  `# ${talosctl(member)} reset --graceful=false --reboot --system-labels-to-wipe=LABELS`,
+  comment(
+    'If it still has its configuration, wipe its old data in place of that. It joins after the reboot:',
+  ),
+  ...labelsHelp,
+  comment(showVolume(member)),
+  comment(copyData(member)),
+  comment(`${talosctl(member)} reset --graceful=false --reboot --system-labels-to-wipe=LABELS`),
 ];

@@ -1,7 +1,7 @@
 import { safeText } from '../../../base/text/safe-text.js';
+import type { HostCommand } from '../../../messages/typed-command.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import type { HostEtcd } from '../installation.js';
-import type { HostCommand } from '../typed-command.js';
-import { hostCommand } from '../typed-command.js';
 import type { Condition, RemedyStep } from './remedy-step.js';
 
 /** Linux cuts the name of a process to this length. */

@@ -1,5 +1,6 @@
-import type { TypedCommand } from '../typed-command.js';
-import { formatForRoot, shellCommand } from '../typed-command.js';
+import { formatForRoot } from '../../../messages/command-text.js';
+import type { TypedCommand } from '../../../messages/typed-command.js';
+import { shellCommand } from '../../../messages/typed-command.js';
 import type { HostEffect } from './host-effect.js';
 import { runsPrograms } from './host-effect.js';
 
@@ -19,6 +20,8 @@ export interface RemedyStep {
   readonly effects?: readonly HostEffect[];
   /** Its effect on this host's etcd, so that a failure can say that etcd is stopped. */
   readonly etcd?: 'stops' | 'starts';
+  /** True for a restart that only speeds up what the kubelet does by itself. A resumed repair may not need it. */
+  readonly isOnlyForSpeed?: boolean;
   /** Exit codes that are no failure, such as 1 of `pkill`. */
   readonly acceptedCodes?: readonly number[];
   /** The command is skipped if this holds. */

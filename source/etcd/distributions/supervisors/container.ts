@@ -1,13 +1,14 @@
 import type { ContainerHandle } from '../../../host/containers/container.js';
+import { message } from '../../../messages/message.js';
+import { renderPlain } from '../../../messages/render.js';
+import { hostCommand, shellCommand } from '../../../messages/typed-command.js';
 import { toWord } from '../procedures/script.js';
 import type { Condition, RemedyStep } from '../steps/remedy-step.js';
-import { hostCommand } from '../typed-command.js';
-import { noSteps, type Supervisor, starting, stopping } from './supervisor.js';
+import { noSteps, type Supervisor, showLogFile, starting, stopping } from './supervisor.js';
 
 export function superviseContainer(container: ContainerHandle): Supervisor {
   const { runtime, namespace = 'default', name, log, canStop } = container;
   const scope = namespace === 'default' ? [] : ['-n', namespace];
-  const format = (...words: readonly string[]) => [runtime, ...scope, ...words].map(toWord).join(' ');
   const run = (...words: readonly string[]) => hostCommand(runtime, ...scope, ...words);
   const startWith =
     (...words: readonly string[]) =>
@@ -26,9 +27,9 @@ export function superviseContainer(container: ContainerHandle): Supervisor {
       }),
       log,
       commands: {
-        status: `${format('ps', '-a', '--filter')} name=${toWord(`^${name}$`)}`,
-        log: format('logs', name),
-        restart: format('restart', name),
+        status: shellCommand(`${renderPlain(run('ps', '-a', '--filter'))} name=${toWord(`^${name}$`)}`),
+        log: run('logs', name),
+        restart: run('restart', name),
       },
     };
   }
@@ -44,9 +45,9 @@ export function superviseContainer(container: ContainerHandle): Supervisor {
     ...(canStop && { stop, start: startWith(...create), wake: restart, restart }),
     log,
     commands: {
-      status: format('tasks', 'list'),
-      log: path ?? 'the --log-uri that it was started with',
-      restart: canStop ? `${format(...remove)}; ${format(...create)}` : format('tasks', 'kill', name),
+      status: run('tasks', 'list'),
+      log: showLogFile(path) ?? 'the --log-uri that it was started with',
+      restart: canStop ? message`${run(...remove)}; ${run(...create)}` : run('tasks', 'kill', name),
     },
   };
 }

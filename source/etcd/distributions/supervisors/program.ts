@@ -1,4 +1,4 @@
-import { type HostCommand, hostCommand } from '../typed-command.js';
+import { type HostCommand, hostCommand } from '../../../messages/typed-command.js';
 import type { Supervisor } from './supervisor.js';
 import { noSteps, stopping } from './supervisor.js';
 
@@ -19,5 +19,13 @@ export function superviseProgram(
   const start = () => [
     { text: 'Start etcd', command: hostCommand('systemctl', 'start', '--no-block', unit) },
   ];
-  return { ...noSteps, ...observed, stop, start, wake: start, restart: () => [...stop(), ...start()] };
+  return {
+    ...noSteps,
+    ...observed,
+    stopsApiServer: true,
+    stop,
+    start,
+    wake: start,
+    restart: () => [...stop(), ...start()],
+  };
 }

@@ -1,7 +1,7 @@
 import { findParkingPath } from '../../../host/manifests/directory.js';
+import { hostCommand, shellCommand } from '../../../messages/typed-command.js';
 import { endEtcdCommand, endProgram, matchProgram, restartKubelet } from '../steps/pods.js';
 import type { Condition, RemedyStep } from '../steps/remedy-step.js';
-import { formatForRoot, hostCommand } from '../typed-command.js';
 import type { Kubelet, SupervisedMember, Supervisor } from './supervisor.js';
 import { starting, stopping } from './supervisor.js';
 
@@ -13,9 +13,9 @@ import { starting, stopping } from './supervisor.js';
 export const observePod = (namespace: string, crictl: string, kubelet: Kubelet) => ({
   kubelet,
   commands: {
-    status: `${crictl} ps -a --name '^etcd$'`,
-    log: `tail -n 100 /var/log/pods/${namespace}_etcd-*/etcd/*.log`,
-    restart: `${crictl} stop -t 30 $(${crictl} ps -q --name '^(etcd)$')`,
+    status: shellCommand(`${crictl} ps -a --name '^etcd$'`),
+    log: shellCommand(`tail -n 100 /var/log/pods/${namespace}_etcd-*/etcd/*.log`),
+    restart: shellCommand(`${crictl} stop -t 30 $(${crictl} ps -q --name '^(etcd)$')`),
   },
   log: { kind: 'pod', namespace } as const,
 });
@@ -51,8 +51,8 @@ export function superviseStaticPod(manifest: string, member: SupervisedMember): 
     // These hosts may have no crictl.
     commands: {
       ...pod.commands,
-      status: `pgrep -l ${matchProgram('etcd').join(' ')}`,
-      restart: hasDirectory ? formatForRoot(end.command) : endAnyEtcd,
+      status: shellCommand(`pgrep -l ${matchProgram('etcd').join(' ')}`),
+      restart: hasDirectory ? end.command : shellCommand(endAnyEtcd),
     },
     // A kubelet stops no pod until it has reached an API server once since its own start.
     stop: () =>

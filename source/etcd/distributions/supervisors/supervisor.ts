@@ -1,4 +1,7 @@
 import type { LogSource } from '../../../host/logs/log-source.js';
+import type { Text } from '../../../messages/message.js';
+import type { TypedCommand } from '../../../messages/typed-command.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import type { HostEtcd } from '../installation.js';
 import type { Condition, RemedyStep } from '../steps/remedy-step.js';
 
@@ -6,8 +9,8 @@ export type SupervisedMember = Pick<HostEtcd, 'settings' | 'outputFile' | 'parke
 
 /** The program that starts and stops etcd on a host. A list of steps is empty if they are not known. */
 export interface Supervisor {
-  /** Lines for a root shell, to be named within a sentence. */
-  readonly commands: Readonly<Record<'status' | 'log' | 'restart', string>>;
+  /** Parts of a sentence. Prose stands in where no single command is known. */
+  readonly commands: Readonly<Record<'status' | 'log' | 'restart', TypedCommand | Text>>;
   readonly log: LogSource;
   /** The unit that etcd runs in, perhaps as a part of another program. */
   readonly unit?: string;
@@ -18,6 +21,8 @@ export interface Supervisor {
   readonly kubelet?: Kubelet;
   /** True if `repair` may run the steps. Otherwise they are only printed. */
   readonly isRepairable?: boolean;
+  /** True if the API server runs in the same service, so that neither stops alone. */
+  readonly stopsApiServer?: boolean;
   stop(): readonly RemedyStep[];
   /** Undoes `stop`. */
   start(until?: Condition): readonly RemedyStep[];
@@ -45,3 +50,6 @@ export const starting = { etcd: 'starts', doneIf: { kind: 'member-responds' } } 
 
 export const findLogOutput = ({ settings, outputFile }: SupervisedMember): string | undefined =>
   settings?.get('log-outputs')?.match(/(?<=^|,)\/(?!dev\/)[^,]+/u)?.[0] ?? outputFile;
+
+export const showLogFile = (path: string | undefined): TypedCommand | undefined =>
+  path === undefined ? undefined : hostCommand('tail', '-n', '100', path);

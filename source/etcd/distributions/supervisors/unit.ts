@@ -1,9 +1,8 @@
 import { safeText } from '../../../base/text/safe-text.js';
-import { toWord } from '../procedures/script.js';
+import type { TypedCommand } from '../../../messages/typed-command.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import { restartPods } from '../steps/pods.js';
 import type { Condition, RemedyStep } from '../steps/remedy-step.js';
-import type { TypedCommand } from '../typed-command.js';
-import { hostCommand } from '../typed-command.js';
 import type { SupervisedMember, Supervisor } from './supervisor.js';
 import { findLogOutput, starting, stopping } from './supervisor.js';
 
@@ -38,9 +37,9 @@ export function superviseUnit(unit: string, member: SupervisedMember): Superviso
 export const observeUnit = (unit: string, member: SupervisedMember) => ({
   unit,
   commands: {
-    status: `systemctl status ${toWord(unit)}`,
-    log: `journalctl -u ${toWord(unit)} -n 100`,
-    restart: `systemctl restart ${toWord(unit)}`,
+    status: hostCommand('systemctl', 'status', unit),
+    log: hostCommand('journalctl', '-u', unit, '-n', '100'),
+    restart: hostCommand('systemctl', 'restart', unit),
   },
   log: { kind: 'journal', unit, file: findLogOutput(member) } as const,
 });

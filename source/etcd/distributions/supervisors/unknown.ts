@@ -1,12 +1,14 @@
+import { message } from '../../../messages/message.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import type { SupervisedMember, Supervisor } from './supervisor.js';
-import { findLogOutput, noSteps } from './supervisor.js';
+import { findLogOutput, noSteps, showLogFile } from './supervisor.js';
 
 /** The host has etcd's settings, but no file says what starts etcd. */
 export const superviseUnknown = (member: SupervisedMember): Supervisor => ({
   ...noSteps,
   commands: {
-    status: 'pgrep -l -x etcd',
-    log: findLogOutput(member) ?? 'the output of the program that starts etcd',
+    status: hostCommand('pgrep', '-l', '-x', 'etcd'),
+    log: showLogFile(findLogOutput(member)) ?? 'the output of the program that starts etcd',
     restart: 'stop etcd, and start it as before',
   },
   // OpenRC writes a file with the name of the service.
@@ -17,8 +19,8 @@ export const superviseUnknown = (member: SupervisedMember): Supervisor => ({
 export const remoteSupervisor: Supervisor = {
   ...superviseUnknown({}),
   commands: {
-    status: 'systemctl status etcd, or crictl ps -a --name etcd',
-    log: 'journalctl -u etcd, or /var/log/pods/*etcd*/etcd/*.log',
-    restart: 'systemctl restart etcd, or stop its container: the kubelet starts it again',
+    status: message`${hostCommand('systemctl', 'status', 'etcd')}, or ${hostCommand('crictl', 'ps', '-a', '--name', 'etcd')}`,
+    log: message`${hostCommand('journalctl', '-u', 'etcd')}, or /var/log/pods/*etcd*/etcd/*.log`,
+    restart: message`${hostCommand('systemctl', 'restart', 'etcd')}, or stop its container: the kubelet starts it again`,
   },
 };

@@ -42,12 +42,11 @@ async function perform(effect: AccessEffect, services: Services): Promise<Access
       return { type: 'accounts-read', accounts: await readAccounts(services) };
     case 'plan-change': {
       const { prepareAccessChange } = await import('../../../actions/access/prepare-access.js');
-      const { change, contextName, commandFlags } = effect;
+      const { change, contextName } = effect;
       const { client, signal, registryRoot } = services;
       const ports = {
         client,
         signal,
-        commandFlags,
         nowMs: () => services.nowMs(),
         registryRoots: likelyRoots(registryRoot),
       };

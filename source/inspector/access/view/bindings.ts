@@ -1,18 +1,19 @@
 import type { Lease } from '../../../keyspace/leases/read-lease.js';
 import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
-import { type AccountRow, listAccountRows, removalOf } from '../account-rows.js';
-import type { AccessEvent, AccessState, Question } from '../state.js';
+import { cursorRefusals } from '../../keymap/subject.js';
+import { listAccountRows, removalOf } from '../account-rows.js';
+import type { AccessEvent, AccessState, AccountRow, Question } from '../state.js';
 
 export type AccessBinding = Binding<AccessState, AccessEvent>;
 
 export function findSelectedLease({ list }: AccessState): Lease | undefined {
-  const id = list?.kind === 'leases' ? list.content?.ids[list.cursor] : undefined;
+  const id = list?.kind === 'leases' && list.gone === undefined ? list.content?.ids[list.cursor] : undefined;
   return list?.kind === 'leases' && id !== undefined ? list.content?.leases.get(id) : undefined;
 }
 
 export function findSelectedAccount({ list }: AccessState): AccountRow | undefined {
-  return list?.kind === 'users' && list.content !== undefined
+  return list?.kind === 'users' && list.content !== undefined && list.gone === undefined
     ? listAccountRows(list.content)[list.cursor]
     : undefined;
 }
@@ -24,7 +25,7 @@ function explainNoChange({ isFile, isPast }: AccessState): string | undefined {
   return isPast ? 'The past is shown: return to now first, with :at now.' : undefined;
 }
 
-/** Creates the binding of a change. It does not exist where `createEvent` returns undefined. */
+/** Creates the binding of a change. It does not exist where `createEvent` returns undefined, unless the row is gone. */
 function createChangeBinding(
   own: Pick<AccessBinding, 'keys' | 'action' | 'description'> & {
     readonly hint: NonNullable<AccessBinding['hint']>;
@@ -34,8 +35,9 @@ function createChangeBinding(
   return {
     ...own,
     changes: 'cluster',
-    isOffered: (state) => createEvent(state) !== undefined,
-    disabled: explainNoChange,
+    isOffered: (state) => createEvent(state) !== undefined || state.list?.gone !== undefined,
+    disabled: (state) =>
+      explainNoChange(state) ?? (createEvent(state) === undefined ? cursorRefusals.gone : undefined),
     run: (state) => [createEvent(state) ?? []].flat(),
   };
 }

@@ -1,11 +1,12 @@
 /** A list of leases, or of users and roles, with facts about its selected row and a text field. */
 
 import { listWindow } from '../../../base/text/list-window.js';
-import { formatNumber } from '../../../base/text/quantities.js';
+import { formatNumber, hexLease } from '../../../base/text/quantities.js';
 import type { Row, Tone } from '../../../base/text/row.js';
 import { cutRow, span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { capitalize } from '../../../base/text/sentence.js';
+import { markGone } from '../../components/list-cursor.js';
 import type { DialogModel, PaneSize, TextField } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
 import { createTypingHandler } from '../../components/text-field.js';
@@ -28,7 +29,7 @@ import {
 } from './bindings.js';
 import type { ListContent } from './content.js';
 import { leaseContent } from './leases.js';
-import { userContent } from './users.js';
+import { accountRow, userContent } from './users.js';
 
 /** The lines below the list. Their number is fixed, so that the dialog does not jump when the cursor moves. */
 const detailRows = 6;
@@ -68,7 +69,7 @@ export function accessDialog(
     lines:
       content === undefined
         ? (remarks ?? [[span('Reading …', 'dim')]])
-        : contentRows(content, list.cursor, remarks, size),
+        : contentRows(addGoneRow(content, list, size.columns - cursorColumns), list.cursor, remarks, size),
     ...(field === undefined ? {} : { prompt: describeField(field.question, field.text) }),
     bindings: field === undefined ? listBindings : [enterBinding, leaveBinding],
   };
@@ -85,6 +86,18 @@ function findContent(
   return kind === 'leases'
     ? leaseContent(content, findSelectedLease(state), width, state.isFile)
     : userContent(content, findSelectedAccount(state), width);
+}
+
+function addGoneRow(content: ListContent, { cursor, gone }: AccessList, width: number): ListContent {
+  if (gone === undefined) {
+    return content;
+  }
+  const row = markGone(typeof gone === 'bigint' ? [span(hexLease(gone))] : accountRow(gone), width);
+  return {
+    ...content,
+    length: content.length + 1,
+    rowAt: (index) => (index === cursor ? row : content.rowAt(index > cursor ? index - 1 : index)),
+  };
 }
 
 function contentRows(

@@ -10,6 +10,10 @@ import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { keyText } from '../../../base/text/safe-text.js';
 import { formatSeconds, type Lease } from '../../../keyspace/leases/read-lease.js';
+import { readCallerFlags } from '../../../messages/caller.js';
+import { message } from '../../../messages/message.js';
+import { onExamined } from '../../../messages/typed-command.js';
+import { wrapText } from '../../../messages/wrap-text.js';
 import { type Column, tableHeading, tableRow } from '../../components/table.js';
 import type { LeasePage } from '../state.js';
 import type { ListContent } from './content.js';
@@ -60,13 +64,18 @@ function leaseCells({ ttlSeconds, remainingSeconds, keyCount, keys: [first] }: L
   ];
 }
 
-function keyRows({ keyCount, keys }: Lease, width: number): readonly Row[] {
+function keyRows({ id, keyCount, keys }: Lease, width: number): readonly Row[] {
   if (keyCount === undefined) {
     return [[span('This user may not read all of its keys, so etcd names none.', 'dim')]];
   }
-  const more = keyCount > keys.length ? '; etcdscope lease timetolive --keys lists all' : '';
+  const more =
+    keyCount > keys.length
+      ? message`; ${onExamined('lease', 'timetolive', hexLease(id), '--keys')} lists all`
+      : '';
+  const heading =
+    keyCount === 0 ? 'It has no keys.' : message`It has ${formatCount(keyCount, 'key')}${more}:`;
   return [
-    [span(keyCount === 0 ? 'It has no keys.' : `It has ${formatCount(keyCount, 'key')}${more}:`, 'dim')],
+    ...wrapText(heading, width, readCallerFlags(), true).map((line) => [span(line, 'dim')]),
     ...keys.map((key) => [span(`  ${cutMiddle(keyText(key), width - 2)}`, 'key')]),
   ];
 }

@@ -8,14 +8,14 @@ import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { paragraph } from '../../components/plan-rows.js';
-import { type AccountRow, listAccountRows } from '../account-rows.js';
-import type { Accounts } from '../state.js';
+import { listAccountRows } from '../account-rows.js';
+import type { AccountRow, Accounts } from '../state.js';
 import type { ListContent } from './content.js';
 
 const extents: Readonly<Record<Accounts['extent'], string>> = {
   all: '',
   own: 'Only a user with the role root sees the others.',
-  first: 'These are not all; etcdscope user list --limit N shows more.',
+  first: 'These are not all; see --limit in etcdscope user list --help',
 };
 
 export function userContent(
@@ -43,7 +43,7 @@ export function userContent(
   };
 }
 
-function accountRow(row: AccountRow | undefined): Row {
+export function accountRow(row: AccountRow | undefined): Row {
   switch (row?.kind) {
     case undefined:
       return [];

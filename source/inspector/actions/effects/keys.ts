@@ -4,12 +4,12 @@ import { readBoundedFile } from '../../../../node-core/shared/bounded-read.js';
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { parseTtl } from '../../../actions/edit/parse-ttl.js';
 import { prepareWrite } from '../../../actions/edit/prepare-write.js';
+import { describeSelection, nameKey, selectKey, selectPrefix } from '../../../actions/edit/selection.js';
 import { countDeletion, manyKeys, planDeletion } from '../../../actions/keys/delete-plan.js';
 import { exportKeys } from '../../../actions/keys/export-keys.js';
 import { prepareImport } from '../../../actions/keys/import-plan.js';
 import { keyFileBytesMax, parseKeyFile } from '../../../actions/keys/key-file.js';
 import type { KeysPorts } from '../../../actions/keys/read-keys.js';
-import { describeSelection, nameKey, selectKey, selectPrefix } from '../../../actions/keys/selection.js';
 import { prepareTransfer } from '../../../actions/keys/transfer-plan.js';
 import { readAuditLog } from '../../../actions/plans/audit-file.js';
 import { type PlanResult, refusePlan } from '../../../actions/plans/plan.js';
@@ -23,6 +23,7 @@ import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { describeValue } from '../../../kubernetes/codec/describe.js';
 import { objectYaml } from '../../../kubernetes/codec/object-text.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
+import { renderForCaller } from '../../../messages/caller.js';
 import { checkPlanned } from '../../effects/check-planned.js';
 import type { Services } from '../../effects/services.js';
 import { resolveSnapshotPath, resolveUserPath } from '../../effects/user-path.js';
@@ -88,14 +89,17 @@ function toEvent(planned: PlanResult, { action, key, isPrefix }: KeysRequest): A
     return { type: 'keys-planned', plan: planned.plan };
   }
   if (planned.kind === 'needless') {
-    return { type: 'keys-finished', text: `Nothing to do: ${planned.reason}.` };
+    return { type: 'keys-finished', text: `Nothing to do: ${renderForCaller(planned.reason)}.` };
   }
   const command = isPrefix ? `:bypass-delete-prefix ${nameKey(key)}` : ':bypass-delete';
   const bypass =
     action === 'delete'
       ? ` To delete anyway, type ${command}`
       : ' Only the command line can do this anyway, with --bypass-kubernetes.';
-  return { type: 'keys-refused', problem: `${planned.reason}${planned.mayBypass === true ? bypass : ''}` };
+  return {
+    type: 'keys-refused',
+    problem: `${renderForCaller(planned.reason)}${planned.mayBypass === true ? bypass : ''}`,
+  };
 }
 
 async function perform(
@@ -169,7 +173,7 @@ async function planNewKey({ form, contextName }: PlanKeys, ports: KeysPorts): Pr
 }
 
 async function planDelete(
-  { form, contextName, commandFlags }: PlanKeys,
+  { form, contextName }: PlanKeys,
   ports: KeysPorts,
   environment: Services['environment'],
 ): Promise<PlanResult | ActionsEvent> {
@@ -185,5 +189,5 @@ async function planDelete(
   }
   const snapshotPath =
     file === undefined || file === noSnapshot ? undefined : resolveSnapshotPath(file, environment);
-  return planDeletion(ports, counted, { snapshotPath, contextName, commandFlags });
+  return planDeletion(ports, counted, { snapshotPath, contextName });
 }

@@ -3,6 +3,7 @@ import { machineActor, machineFiles, openAuditLog, readAuditLog } from '../../..
 import { type MemberChange, planMemberChange } from '../../../actions/plans/member-change.js';
 import type { MaintenancePlan, PlanResult } from '../../../actions/plans/plan.js';
 import { type MaintenancePorts, runPlan } from '../../../actions/plans/run.js';
+import { PlanDroppedError } from '../../../actions/plans/same-cluster.js';
 import { LoadMeter } from '../../../actions/prepare/measure-load.js';
 import { prepareLoad } from '../../../actions/prepare/prepare-load.js';
 import {
@@ -16,9 +17,9 @@ import {
 } from '../../../actions/prepare/prepare-plan.js';
 import { prepareSnapshot } from '../../../actions/prepare/prepare-snapshot.js';
 import { describeRecovery } from '../../../actions/recovery/guide.js';
-import type { CommandFlags } from '../../../etcd/distributions/typed-command.js';
 import type { RevisionClock } from '../../../keyspace/history/revision-clock.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
+import { noCommandFlags } from '../../../messages/command-flags.js';
 import { LocalEvidence } from '../../../triage/host-probes/backups/local-evidence.js';
 import { checkPlanned, planAgain } from '../../effects/check-planned.js';
 import type { Services } from '../../effects/services.js';
@@ -104,7 +105,7 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
       return;
     case 'plan-rescue':
       // The promise rejects when the inspector ends.
-      reportPlan('rescue', () => planRescue(services, effect.commandFlags)).catch(() => undefined);
+      reportPlan('rescue', () => planRescue(services)).catch(() => undefined);
       return;
     case 'plan-keys': {
       const signal = beginReading(services);
@@ -117,7 +118,7 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
     case 'describe-recovery':
       dispatch({
         type: 'recovery-described',
-        guide: describeRecovery(effect.evidence, effect.commandFlags, effect.advice),
+        guide: describeRecovery(effect.evidence, effect.advice),
       });
       return;
     case 'stop-reading':
@@ -139,7 +140,7 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
       void executePlan(effect.plan, services, dispatch);
       return;
     case 'stop-run':
-      stops.get(effect.plan)?.abort();
+      stops.get(effect.plan)?.abort(effect.found && new PlanDroppedError(effect.found));
   }
 };
 
@@ -177,10 +178,10 @@ async function prepareMemberChange(
   return describeOwnStart(planMemberChange(facts, wanted), services.ownMembers);
 }
 
-async function planRescue(services: Services, commandFlags: CommandFlags): Promise<PlanResult> {
+async function planRescue(services: Services): Promise<PlanResult> {
   const { prepareRescue } = await import('../../../actions/rescue/prepare-rescue.js');
   const { client, signal, readHost, environment } = services;
-  const ports = { client, signal, readHost, environment, commandFlags, nowMs: () => services.nowMs() };
+  const ports = { client, signal, readHost, environment, nowMs: () => services.nowMs() };
   return prepareRescue(
     { again: ['rescue'] },
     { ...ports, fetcher: services.fetcher, onProgress: () => undefined },
@@ -215,6 +216,7 @@ function createPorts(services: Services): MaintenancePorts {
   return {
     client: services.client,
     readHost: services.readHost,
+    commandFlags: services.commandFlags ?? noCommandFlags,
     collect: () => collectHostEvidence(services),
     audit: openAuditLog(findAuditLog(services), machineFiles),
     actor: machineActor(environment),

@@ -1,9 +1,12 @@
 import { canRun, changesCluster, failedChecks, type MaintenancePlan } from '../../../actions/plans/plan.js';
+import { nameCluster } from '../../../actions/plans/plan-sections.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import type { CommandFlags } from '../../../messages/command-flags.js';
+import { message } from '../../../messages/message.js';
 import type { DialogModel, PaneSize, ViewContext } from '../../components/pane-model.js';
-import { paragraph, planRows } from '../../components/plan-rows.js';
+import { messageRows, paragraph, planRows } from '../../components/plan-rows.js';
 import { allowChangesBinding, readOnlyRows } from '../../components/read-only.js';
 import type { ActionsDialog } from '../dialog.js';
 import { type ActionId, actionItems } from '../list.js';
@@ -51,19 +54,19 @@ export function dialogView(
     case 'report-written':
       return reportWrittenView(dialog.texts, columns);
     case 'recovery':
-      return recoveryView(dialog, columns);
+      return recoveryView(dialog, state.commandFlags, columns);
     case 'planning':
       return planningView(nameOf(dialog.action), dialog.note);
     case 'refused':
-      return refusedView(nameOf(dialog.action), dialog, columns);
+      return refusedView(nameOf(dialog.action), dialog, state.commandFlags, columns);
     case 'outdated':
-      return refusedView(dialog.title, dialog, columns);
+      return refusedView(dialog.title, dialog, state.commandFlags, columns);
     case 'confirm':
       return dialog.isStale === true ? planningView(dialog.plan.title) : confirmView(dialog, state, columns);
     case 'running':
       return dialog.plan.action === 'repair'
         ? repairingView(dialog, { columns, rows }, nowMs)
-        : runningView(dialog, columns, nowMs);
+        : runningView(dialog, state.commandFlags, columns, nowMs);
     case 'repaired':
       return repairedView(dialog, state.commandFlags, columns);
     case 'ended':
@@ -99,13 +102,14 @@ function reportWrittenView(texts: readonly string[], width: number): ActionsDial
 function refusedView(
   title: string,
   { reason, isNeedless }: Extract<ActionsDialog, { kind: 'refused' | 'outdated' }>,
+  flags: CommandFlags,
   width: number,
 ): ActionsDialogView {
   const tone = isNeedless === true ? 'plain' : 'warning';
   return {
     title: [span(`${title}: ${isNeedless === true ? 'not needed' : 'not possible now'}`)],
     tone,
-    lines: [...paragraph(reason, width, tone), [], [span('Nothing was done.', 'dim')]],
+    lines: [...messageRows(reason, flags, width, tone), [], [span('Nothing was done.', 'dim')]],
     bindings: [close],
   };
 }
@@ -114,9 +118,11 @@ function refusedView(
  * Draws the failed checks. They are at the top, because the list of all checks is below a plan that may be
  * longer than the screen.
  */
-function obstacleRows({ checks }: MaintenancePlan, width: number): readonly Row[] {
-  const obstacles = failedChecks(checks).map(({ text }) => `✖ ${text}`);
-  return ['This cannot be started now:', ...obstacles].flatMap((text) => paragraph(text, width, 'critical'));
+function obstacleRows({ checks }: MaintenancePlan, flags: CommandFlags, width: number): readonly Row[] {
+  const obstacles = failedChecks(checks).map(({ text }) => message`✖ ${text}`);
+  return ['This cannot be started now:', ...obstacles].flatMap((text) =>
+    messageRows(text, flags, width, 'critical'),
+  );
 }
 
 function listConfirmBindings(plan: MaintenancePlan, isOnlyShown: boolean, { forbidsWrites }: ActionsState) {
@@ -155,11 +161,21 @@ function confirmView(
   const name = safeText(plan.confirmation);
   const label = isMistyped === true ? `Not started: this is not ${name}:` : `Type ${name} to confirm:`;
   return {
-    title: [span(plan.title, 'plain', true), ...(isOnlyShown ? [span(' ─ plan only', 'dim')] : [])],
+    title: [
+      span(plan.title, 'plain', true),
+      ...(isOnlyShown ? [span(' ─ plan only', 'dim')] : []),
+      span(` ─ ${nameCluster(plan)}`, 'dim'),
+    ],
     tone: canRun(plan) ? (asksForName(state, plan) ? 'warning' : 'plain') : 'critical',
     lines: [
       ...(isOnlyShown ? readOnlyRows(state.forbidsWrites, width) : []),
-      ...(canRun(plan) ? [] : [...obstacleRows(plan, width), [], ...nextRows(plan, width)]),
+      ...(canRun(plan)
+        ? []
+        : [
+            ...obstacleRows(plan, state.commandFlags, width),
+            [],
+            ...nextRows(plan, state.commandFlags, width),
+          ]),
       ...planRows(shortenPreview(addUndoShortcut(dialog)), state.commandFlags, showsSecrets, width),
     ],
     ...(asksForName(state, plan) ? { prompt: { label, text: typed } } : {}),

@@ -1,4 +1,4 @@
-import { nameKey } from '../../../actions/keys/selection.js';
+import { nameKey } from '../../../actions/edit/selection.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { DialogModel } from '../../components/pane-model.js';

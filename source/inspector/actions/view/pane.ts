@@ -5,6 +5,10 @@ import { byteSize, formatNumber } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { message, type Text } from '../../../messages/message.js';
+import { renderText } from '../../../messages/render.js';
+import { onExamined, withoutCluster } from '../../../messages/typed-command.js';
+import { wrapText } from '../../../messages/wrap-text.js';
 import type { AlarmEvidence, ClusterEvidence, SqlStoreEvidence } from '../../../triage/etcd/evidence.js';
 import {
   describeMissingMembers,
@@ -18,7 +22,7 @@ import { reclaimableBytes } from '../../../triage/etcd/rules/storage.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize } from '../../components/pane-model.js';
 import { labelledRows, paragraph, resultRows } from '../../components/plan-rows.js';
 import { createTypingHandler } from '../../components/text-field.js';
-import type { Binding, KeyPress } from '../../keymap/binding.js';
+import type { Binding, KeyPress, ShortcutRefusal } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import { explainNoPlan, writesForbiddenText } from '../../state/session.js';
 import { type ActionId, actionItems } from '../list.js';
@@ -26,18 +30,23 @@ import type { ActionsEvent, ActionsState } from '../state.js';
 import { asksForName } from '../submit.js';
 import { dialogView } from './dialog.js';
 
-const fileReason =
-  'A file cannot be changed, so it has no actions. To run a cluster with this data: etcdscope snapshot restore.';
+const fileReason = message`A file cannot be changed, so it has no actions. To run a cluster with this data: ${withoutCluster('snapshot', 'restore', 'FILE')}`;
 
-const explainSqlStore = ({ name }: SqlStoreEvidence): string =>
-  `etcdscope only reads ${name}, so there are no actions. Change objects with kubectl; for a support report, run etcdscope triage --report FILE.`;
+const explainSqlStore = ({ name }: SqlStoreEvidence): Text =>
+  message`etcdscope only reads ${name}, so there are no actions. Change objects with kubectl; for a support report, run ${onExamined('triage', '--report', 'FILE')}`;
 
-function explainDisabled({ isPast, isFile, cursor, evidence }: ActionsState): string | undefined {
+function explainDisabled({
+  isPast,
+  isFile,
+  cursor,
+  evidence,
+  commandFlags,
+}: ActionsState): ShortcutRefusal | undefined {
   if (isFile) {
-    return fileReason;
+    return renderText(fileReason, commandFlags);
   }
   if (evidence?.sqlStore !== undefined) {
-    return explainSqlStore(evidence.sqlStore);
+    return renderText(explainSqlStore(evidence.sqlStore), commandFlags);
   }
   return actionItems[cursor]?.isChange === false ? undefined : explainNoPlan({ isFile, isPast });
 }
@@ -65,12 +74,14 @@ export const actionsPane: PaneModel<ActionsState, ActionsEvent> = {
 };
 
 function actionsContent(state: ActionsState, { columns, rows }: PaneSize): PaneContent {
+  const toRows = (text: Text) =>
+    wrapText(text, columns, state.commandFlags, true).map((line) => [span(line)]);
   if (state.isFile) {
-    return { title: [span('a file', 'dim')], lines: toPaneLines('file', paragraph(fileReason, columns)) };
+    return { title: [span('a file', 'dim')], lines: toPaneLines('file', toRows(fileReason)) };
   }
   if (state.evidence?.sqlStore !== undefined) {
     const reason = explainSqlStore(state.evidence.sqlStore);
-    return { title: [span('none', 'dim')], lines: toPaneLines('store', paragraph(reason, columns)) };
+    return { title: [span('none', 'dim')], lines: toPaneLines('store', toRows(reason)) };
   }
   const listLines = (isSpaced: boolean) => [
     ...modeLines(state, columns),

@@ -1,7 +1,9 @@
 import { listRecoverySteps, nameProcedure } from '../../../actions/recovery/outline.js';
 import { span } from '../../../base/text/rows.js';
+import type { CommandFlags } from '../../../messages/command-flags.js';
+import { message } from '../../../messages/message.js';
 import type { DialogModel } from '../../components/pane-model.js';
-import { paragraph } from '../../components/plan-rows.js';
+import { messageRows, paragraph } from '../../components/plan-rows.js';
 import type { ActionsDialog } from '../dialog.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 import { close, copy } from './bindings.js';
@@ -10,6 +12,7 @@ import { commandRows } from './command-rows.js';
 /** Draws the guide for a lost quorum. A sign marks the steps that were copied. */
 export function recoveryView(
   { guide, copied }: Extract<ActionsDialog, { kind: 'recovery' }>,
+  flags: CommandFlags,
   width: number,
 ): DialogModel<ActionsState, ActionsEvent> {
   const { title, members, first, ways, quorum } = guide;
@@ -22,8 +25,8 @@ export function recoveryView(
     [],
     ...paragraph(nameProcedure(procedure, ways), width, 'accent'),
     ...procedure.steps.flatMap(({ text, lines }, at) => [
-      ...paragraph(`${doneSteps.has(lines) ? '✔ ' : ''}${at + 1}. ${text}:`, width),
-      ...commandRows(lines, width),
+      ...messageRows(message`${doneSteps.has(lines) ? '✔ ' : ''}${at + 1}. ${text}:`, flags, width),
+      ...commandRows(lines, flags, width),
     ]),
   ]);
   return {
@@ -32,7 +35,9 @@ export function recoveryView(
     lines: [
       ...paragraph(title, width, quorum === 'held' && !isSplit && !guide.hasLostData ? 'ok' : 'critical'),
       ...members.flatMap((text) => paragraph(`  ${text}`, width)),
-      ...(first.length === 0 ? [] : [[], ...first.flatMap((text) => paragraph(`• ${text}`, width))]),
+      ...(first.length === 0
+        ? []
+        : [[], ...first.flatMap((text) => messageRows(message`• ${text}`, flags, width))]),
       ...steps,
     ],
     bindings: [

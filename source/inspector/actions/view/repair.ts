@@ -8,10 +8,12 @@ import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import { wrapCommand } from '../../../base/text/wrap-command.js';
-import { adaptText, type CommandFlags, commandText } from '../../../etcd/distributions/typed-command.js';
+import type { CommandFlags } from '../../../messages/command-flags.js';
+import { commandText } from '../../../messages/command-text.js';
+import { editProse, message } from '../../../messages/message.js';
 import { startSentence } from '../../../triage/finding.js';
 import type { DialogModel, PaneSize } from '../../components/pane-model.js';
-import { labelledRows, paragraph, stepSign } from '../../components/plan-rows.js';
+import { labelledRows, messageRows, paragraph, stepSign } from '../../components/plan-rows.js';
 import type { ActionsDialog, RunningDialog, StepProgress } from '../dialog.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 import { close, copy, createLeaveBinding, repairAgain } from './bindings.js';
@@ -76,12 +78,12 @@ function adviceRows(
   flags: CommandFlags,
   width: number,
 ): readonly Row[] {
-  const sentence = dropPeriod(adaptText(text, flags));
+  const sentence = editProse(text, -1, dropPeriod);
   if (runsHere !== undefined) {
-    return paragraph(`${sentence}, ${inspectorWays[runsHere]}.`, width);
+    return messageRows(message`${sentence}, ${inspectorWays[runsHere]}.`, flags, width);
   }
   return [
-    ...paragraph(`${sentence}${commands.length === 0 ? '.' : ':'}`, width),
+    ...messageRows(message`${sentence}${commands.length === 0 ? '.' : ':'}`, flags, width),
     ...commands
       .flatMap((each) => wrapCommand(commandText(each, flags), width - 2))
       .map((line) => [span(`  ${line}`)]),
@@ -90,7 +92,7 @@ function adviceRows(
 
 export function repairedView(
   {
-    outcome: { outcome, message, next, result, copies = [] },
+    outcome: { outcome, message: summary, next, result, copies = [] },
     steps,
   }: Extract<ActionsDialog, { kind: 'repaired' }>,
   flags: CommandFlags,
@@ -98,7 +100,7 @@ export function repairedView(
 ): RepairView {
   const { title, tone } = outcomes[outcome];
   const parts = [
-    paragraph(startSentence(adaptText(message, flags)), width, tone),
+    paragraph(startSentence(summary), width, tone),
     next.flatMap((advice) => adviceRows(advice, flags, width)),
     steps.map((step, index) => {
       const ended = result?.steps[index];

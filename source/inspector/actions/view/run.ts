@@ -10,7 +10,8 @@ import { byteSize, duration } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { CommandFlags } from '../../../etcd/distributions/typed-command.js';
+import type { CommandFlags } from '../../../messages/command-flags.js';
+import { message } from '../../../messages/message.js';
 import type { DialogModel } from '../../components/pane-model.js';
 import { labelledRows, paragraph, resultRows, sectionRows, stepSign } from '../../components/plan-rows.js';
 import { columnWidth } from '../../components/table.js';
@@ -29,6 +30,7 @@ const barWidth = 24;
 
 export function runningView(
   { plan, steps, isStopping }: RunningDialog,
+  flags: CommandFlags,
   width: number,
   nowMs: number,
 ): RunView {
@@ -40,7 +42,7 @@ export function runningView(
   ]);
   const current = plan.steps[steps.findIndex(({ kind }) => kind === 'working')];
   const ending = describeEnding(plan, current, isStopping);
-  const start = current?.kind === 'await-member' ? commandRows(plan.start ?? [], width) : [];
+  const start = current?.kind === 'await-member' ? commandRows(plan.start ?? [], flags, width) : [];
   const waits = steps.flatMap(describeWait);
   const endsAtOnce = current === undefined || stopsAtOnce(current);
   return {
@@ -168,12 +170,17 @@ export function addUndoShortcut({ plan, request }: Pick<RunningDialog, 'plan' | 
     const shortcut = 'Press u when the result is shown, or later in Keys.';
     return {
       ...plan,
-      undo: `${shortcut} ${undo}`,
+      undo: message`${shortcut} ${undo}`,
       undoCommands: undoCommands.length > 1 ? undoCommands : [],
     };
   }
   const replacesValue = steps.some((step) => step.kind === 'write' && step.before !== undefined);
-  return replacesValue ? { ...plan, undo: `Close the result and press u in Value. ${undo}` } : plan;
+  return replacesValue
+    ? {
+        ...plan,
+        undo: message`${undo} u in Value undoes the last change by any client. This keeps later changes:`,
+      }
+    : plan;
 }
 
 export function endedView(
@@ -184,7 +191,7 @@ export function endedView(
   const { plan, result, load, request } = dialog;
   const { title, tone, text } = outcomes[result.outcome];
   const sizes = joinSizes(result.steps).map(sizeText);
-  const next = result.outcome === 'done' ? nextRows(plan, width) : [];
+  const next = result.outcome === 'done' ? nextRows(plan, flags, width) : [];
   const hasChangedKeys = result.steps.some(
     ({ write, keys }) => write?.kind === 'written' || (keys?.changed ?? 0) > 0,
   );
@@ -192,14 +199,14 @@ export function endedView(
     title: [span(plan.title, 'plain', true), span(` ─ ${title}`, text)],
     tone,
     lines: [
-      ...(load === undefined ? [] : [...loadRows(load, width), []]),
+      ...(load === undefined ? [] : [...loadRows(load, flags, width), []]),
       ...resultRows(result, width),
       [],
       ...next,
       ...(canResume(plan) ? resumeRows(plan, result, width) : []),
       ...(sizes.length === 0 ? [] : labelledRows('Sizes', sizes, width)),
       ...(plan.action === 'compact' ? labelledRows('', [freedLater], width, 'dim') : []),
-      ...(hasChangedKeys ? sectionRows(describeUndo(addUndoShortcut(dialog), flags), width) : []),
+      ...(hasChangedKeys ? sectionRows(describeUndo(addUndoShortcut(dialog), flags), flags, width) : []),
       ...labelledRows('Audit log', [safeText(result.auditPath)], width),
     ],
     bindings: [

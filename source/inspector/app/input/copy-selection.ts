@@ -2,14 +2,16 @@ import { bufferOf } from '../../../base/bytes/buffer-of.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { byteSize, formatCount } from '../../../base/text/quantities.js';
 import { isPlainText, keyLine, safeText } from '../../../base/text/safe-text.js';
-import { commandText } from '../../../etcd/distributions/typed-command.js';
 import {
   formatNames,
   type TextDocument,
   type ValueDocument,
   type ValueNature,
 } from '../../../keyspace/values/document.js';
+import { commandText } from '../../../messages/command-text.js';
 import type { Finding } from '../../../triage/finding.js';
+import type { ShortcutRefusal } from '../../keymap/binding.js';
+import { advise, formatRefusal, isRefusal } from '../../keymap/refusal.js';
 import type { AppEvent, AppState } from '../../state/app.js';
 import { listShownCommands } from '../../triage/advice.js';
 import type { TriageState } from '../../triage/reduce.js';
@@ -19,7 +21,7 @@ import { changeText } from '../../watch/view/change-dialog.js';
 import { selectionOf } from './subjects/action.js';
 
 /** The text to copy and its notice, or the reason why nothing can be copied. */
-type Copyable = { readonly text: string; readonly notice: string } | string;
+type Copyable = { readonly text: string; readonly notice: string } | ShortcutRefusal;
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
@@ -41,7 +43,7 @@ function keyToCopy(key: Uint8Array): Copyable {
 }
 
 function limitToClipboard(copied: Copyable): Copyable {
-  if (typeof copied === 'string') {
+  if (isRefusal(copied)) {
     return copied;
   }
   const bytes = Buffer.byteLength(copied.text);
@@ -56,7 +58,7 @@ function valueToCopy(state: ValueState): Copyable {
   const content = shownContent(state);
   const document = shownDocument(state);
   if (isMasked(state) && !isListing(state)) {
-    return 'The value is masked. Press x to show it, then copy it.';
+    return ['The value is masked.', advise('x', 'to show it, then copy it')];
   }
   if (content.kind !== 'present' || document === undefined) {
     return 'There is no value to copy.';
@@ -114,7 +116,7 @@ function selectCopyable(state: AppState): Copyable {
     return { text: changeText(change, state.watch.dialog), notice: 'Copied the change with its diff.' };
   }
   const commands = finding && commandsToCopy(state.triage, finding);
-  if (commands !== undefined && (typeof commands !== 'string' || key === undefined)) {
+  if (commands !== undefined && (!isRefusal(commands) || key === undefined)) {
     return commands;
   }
   const urls = state.members.evidence?.members[member]?.clientUrls ?? [];
@@ -125,13 +127,13 @@ function selectCopyable(state: AppState): Copyable {
 }
 
 /** Returns why nothing can be copied now, or undefined if something can. */
-export function explainNothingToCopy(state: AppState): string | undefined {
+export function explainNothingToCopy(state: AppState): ShortcutRefusal | undefined {
   // A diff is too costly to make for the footer.
   if (selectionOf(state, state.ui.focus).subject.change !== undefined) {
     return undefined;
   }
   const copied = limitToClipboard(selectCopyable(state));
-  return typeof copied === 'string' ? copied : undefined;
+  return isRefusal(copied) ? copied : undefined;
 }
 
 export const copySelection = (state: AppState): readonly AppEvent[] => copy(selectCopyable(state));
@@ -141,8 +143,8 @@ export const copyText = (text: string): readonly AppEvent[] =>
 
 function copy(wanted: Copyable): readonly AppEvent[] {
   const copied = limitToClipboard(wanted);
-  if (typeof copied === 'string') {
-    return [{ to: 'ui', event: { type: 'notify', tone: 'warning', text: copied } }];
+  if (isRefusal(copied)) {
+    return [{ to: 'ui', event: { type: 'notify', tone: 'warning', text: formatRefusal(copied) } }];
   }
   return [
     { to: 'ui', event: { type: 'copy', text: copied.text } },

@@ -4,17 +4,19 @@ import { chooseBinding, type KeyPress, offeredBindings } from '../../keymap/bind
 import { findBinding, pressesOf } from '../../keymap/key-press.js';
 import { isForeignLetter, latinPress } from '../../keymap/latin-keys.js';
 import { defaultPageSize, findListStep, isNavigationKey } from '../../keymap/list-bindings.js';
+import { cursorRefusals } from '../../keymap/subject.js';
 import { type AppEvent, type AppState, domainEvent, reduceApp } from '../../state/app.js';
 import type { PaneId } from '../../state/intent.js';
 import { findDialogHost, isUnread } from '../layout/dialogs.js';
 import { isTooSmall } from '../layout/layout.js';
 import { type DialogHostId, findTypingHandler } from '../layout/panes.js';
 import { type AppBinding, dismissNotice, globalBindings } from './bindings.js';
+import { needsCursor } from './cursor-guard.js';
 import { handlePaletteKey } from './palette/palette.js';
 import { findPendingView } from './pending-view.js';
 import { handleQuestionKey, quit } from './quit-question.js';
 import { handleReaderKey } from './reader.js';
-import { dropRefusedAdvice, explainRefusal } from './refusal.js';
+import { explainRefusal, renderRefusal } from './refusal.js';
 import { listDialogShortcuts, listPageShortcuts, listPaneBindings, listPaneShortcuts } from './shortcuts.js';
 import { explainUnusedKey, findAdvice } from './unused-key.js';
 
@@ -95,7 +97,7 @@ const createWarning = (text: string): AppEvent => ({
 });
 
 const findWorkingAdvice = (state: AppState, press: KeyPress): string | undefined =>
-  dropRefusedAdvice(state, listPaneShortcuts(state), findAdvice(state, press) ?? '') || undefined;
+  renderRefusal(state, listPaneShortcuts(state), findAdvice(state, press) ?? '') || undefined;
 
 function explainKey(state: AppState, press: KeyPress): AppEvent {
   if (isForeignLetter(press)) {
@@ -147,6 +149,17 @@ export function separateEscape(state: AppState, press: KeyPress): readonly KeyPr
   return [escapePress, ...(/^[a-z]{2,}$/u.test(name) ? [{ name, text: '' }] : pressesOf(name))];
 }
 
+/** Handles a key that has cancelled a pending view. A change was meant for that view, not for the old selection. */
+function handleCancellingKey(state: AppState, press: KeyPress): readonly AppEvent[] {
+  if (press.name === 'escape' || (press.name === 'q' && !isTyping(state))) {
+    return [];
+  }
+  const binding = isTyping(state) ? undefined : chooseBinding(listPaneShortcuts(state), state, press.name);
+  return binding !== undefined && needsCursor(binding)
+    ? [createWarning(cursorRefusals.pending)]
+    : handleKey(state, press);
+}
+
 /** Returns the events that a key press causes. */
 export function handleKey(state: AppState, typedPress: KeyPress): readonly AppEvent[] {
   const press = isTyping(state) ? typedPress : latinPress(typedPress);
@@ -158,8 +171,7 @@ export function handleKey(state: AppState, typedPress: KeyPress): readonly AppEv
   }
   const cancel = findPendingView(state)?.cancel;
   if (cancel !== undefined && findListStep(press) === undefined) {
-    const isClosing = press.name === 'escape' || (press.name === 'q' && !isTyping(state));
-    return [cancel, ...(isClosing ? [] : handleKey(reduceApp(state, cancel).state, press))];
+    return [cancel, ...handleCancellingKey(reduceApp(state, cancel).state, press)];
   }
   if (state.ui.leaving === 'asked') {
     return handleQuestionKey(press);

@@ -4,6 +4,8 @@ import type { PlanStep } from '../../../actions/plans/plan.js';
 import { kindOf } from '../../../actions/plans/step-kinds.js';
 import { wrap } from '../../../base/text/cells.js';
 import { span } from '../../../base/text/rows.js';
+import { renderText } from '../../../messages/render.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import { isOfRepair } from '../../actions/repair.js';
 import type { ActionsState } from '../../actions/state.js';
 import type { DialogContent, PaneSize } from '../../components/pane-model.js';
@@ -96,5 +98,5 @@ export function describeUnfinishedStep({ actions }: AppState): string | undefine
   const doer = findCurrentWorker(actions);
   return doer === undefined
     ? undefined
-    : `A step was running on ${doer} when etcdscope ended. It continues there, and the audit log does not say how it ended: check with etcdscope status.`;
+    : `A step was running on ${doer} when etcdscope ended. It continues there, and the audit log does not say how it ended: check with ${renderText(onExamined('status'), actions.commandFlags)}`;
 }

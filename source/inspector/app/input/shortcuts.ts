@@ -16,6 +16,7 @@ import { isFullScreenPage } from '../../ui/reduce.js';
 import { findDialogHost, isUnread } from '../layout/dialogs.js';
 import { type DialogHostId, dialogOf, type PaneOf, panes } from '../layout/panes.js';
 import { type AppBinding, copyBinding, globalBindings } from './bindings.js';
+import { guardBinding } from './cursor-guard.js';
 import { closePage, closingKeys } from './reader.js';
 import { type Selection, selectionOf } from './subjects/action.js';
 import { subjectKinds } from './subjects/kinds.js';
@@ -37,7 +38,8 @@ const adapted: Partial<Record<PaneId, readonly AppBinding[]>> = {};
 
 export function listPaneBindings<Id extends PaneId>(id: Id): readonly AppBinding[] {
   const pane: PaneOf<Id> = panes[id];
-  const bindings = adapted[id] ?? adaptDomainBindings(id, pane.bindings);
+  const bindings =
+    adapted[id] ?? adaptDomainBindings(id, pane.bindings).map((each) => guardBinding(each, id));
   adapted[id] = bindings;
   return bindings;
 }
@@ -55,7 +57,8 @@ function listSubjectShortcuts(
         () => selection,
         (events) => [...closing, ...events],
       ),
-    );
+    )
+    .map((binding) => guardBinding(binding, selection.pane));
 }
 
 export const listPaneShortcuts = cacheLast((state: AppState): readonly AppBinding[] => [

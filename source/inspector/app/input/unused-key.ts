@@ -1,9 +1,10 @@
 /** Explains a shortcut that does nothing in the focused pane. */
 
 import { formatList } from '../../../base/text/format-list.js';
-import { type KeyPress, offeredBindings } from '../../keymap/binding.js';
+import { type KeyPress, offeredBindings, type ShortcutRefusal } from '../../keymap/binding.js';
 import { findBinding } from '../../keymap/key-press.js';
 import { keyLabel } from '../../keymap/labels.js';
+import { advise } from '../../keymap/refusal.js';
 import type { AppState } from '../../state/app.js';
 import type { PaneId } from '../../state/intent.js';
 import { type PaneOf, panes } from '../layout/panes.js';
@@ -45,26 +46,26 @@ function findUse<Id extends PaneId>(state: AppState, id: Id, press: KeyPress): r
 const rowsMax = 2;
 
 /** What to press in place of a shortcut from k9s, lazygit or an earlier release, by pane and shortcut. */
-const advice: Readonly<Record<string, string>> = {
-  'keys d': 'Press Del to delete the selection (shows a plan first). Press y for its value.',
-  'keys ctrl+d': 'ctrl+d moves a page down. Press Del to delete; a plan is shown first.',
+const advice: Readonly<Record<string, ShortcutRefusal>> = {
+  'keys d': [advise('delete', 'to delete the selection (shows a plan first)'), advise('y', 'for its value')],
+  'keys ctrl+d': ['ctrl+d moves a page down.', advise('delete', 'to delete; a plan is shown first')],
   'objects ctrl+d': 'ctrl+d moves a page down. To delete, use kubectl, or press v and then Del.',
-  'objects p': 'Press P to show only unhealthy objects. p tails the pods in Overview and Watch.',
-  'watch o': 'Press T to go to the key in the tree.',
-  'watch r': 'Press B to see what changes most.',
-  'keys a': 'Press m to search below this directory, or A to search all keys.',
-  'keys n': 'Press N to create a key.',
-  'keys R': 'Press M to rename or move the selection.',
-  'value m': 'Press x to show a masked value.',
-  'value y': 'Press Y to copy the line. Press c to copy the value.',
-  'watch f': 'Press * to show only this key.',
-  'watch n': 'Press Q to choose the routine changes that are not listed.',
-  'members a': 'Press N to add a member.',
-  'members p': 'Press V to make a learner a voting member.',
-  'members u': 'Press e to change the peer URL.',
+  'objects p': [advise('P', 'to show only unhealthy objects'), 'p tails the pods in Overview and Watch.'],
+  'watch o': [advise('T', 'to go to the key in the tree')],
+  'watch r': [advise('B', 'to see what changes most')],
+  'keys a': [advise('m', 'to search below this directory, or A to search all keys')],
+  'keys n': [advise('N', 'to create a key')],
+  'keys R': [advise('M', 'to rename or move the selection')],
+  'value m': [advise('x', 'to show a masked value')],
+  'value y': [advise('Y', 'to copy the line'), advise('c', 'to copy the value')],
+  'watch f': [advise('*', 'to show only this key')],
+  'watch n': [advise('Q', 'to choose the routine changes that are not listed')],
+  'members a': [advise('N', 'to add a member')],
+  'members p': [advise('V', 'to make a learner a voting member')],
+  'members u': [advise('e', 'to change the peer URL')],
 };
 
-export const findAdvice = ({ ui }: AppState, press: KeyPress): string | undefined =>
+export const findAdvice = ({ ui }: AppState, press: KeyPress): ShortcutRefusal | undefined =>
   advice[`${ui.focus} ${press.name}`];
 
 export function explainUnusedKey(state: AppState, press: KeyPress): string {

@@ -23,6 +23,7 @@ import { triagePane } from '../../triage/view/pane.js';
 import { findUndeleteTypingHandler, undeleteDialog } from '../../undelete/view/dialog.js';
 import { valuePane } from '../../value/view/pane.js';
 import { watchPane } from '../../watch/view/pane.js';
+import { markStalePane, selectPaneAges } from './stale-panes.js';
 
 export type PaneOf<Id extends PaneId> = PaneModel<DomainStates[Id], DomainEvents[Id]>;
 
@@ -39,7 +40,7 @@ export const panes: { readonly [Id in PaneId]: PaneOf<Id> } = {
 
 export function contentOf<Id extends PaneId>(state: AppState, id: Id, size: PaneSize): PaneContent {
   const pane: PaneOf<Id> = panes[id];
-  return pane.view(state[id], size, { nowMs: state.ui.nowMs });
+  return markStalePane(pane.view(state[id], size, { nowMs: state.ui.nowMs }), selectPaneAges(state, id));
 }
 
 /** The domains that can open a dialog: the panes, leases and users, the choice of another cluster, what was deleted, and the timeline. */

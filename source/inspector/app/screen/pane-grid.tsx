@@ -1,6 +1,6 @@
 import { Box } from 'ink';
 import { memo, type ReactNode } from 'react';
-import { areListsEqual } from '../../components/equality.js';
+import { areListsEqual, areShallowEqual } from '../../components/equality.js';
 import { Pane, type PaneSlotProps } from '../../components/pane.js';
 import { paneRoom } from '../../components/screen-room.js';
 import { useAppState } from '../../components/use-app-state.js';
@@ -14,6 +14,7 @@ import { paneHints } from '../input/shortcuts.js';
 import { findDialogHost } from '../layout/dialogs.js';
 import { placementsFor } from '../layout/layout.js';
 import { type PaneOf, panes } from '../layout/panes.js';
+import { markStalePane, selectPaneAges } from '../layout/stale-panes.js';
 
 /** These panes show no ages, so they are not drawn again every second. */
 const timelessPanes: readonly PaneId[] = ['actions'];
@@ -22,7 +23,9 @@ function DomainPane<Id extends PaneId>({ id, ...slot }: PaneSlotProps & { readon
   const pane: PaneOf<Id> = panes[id];
   const state = useAppState((app) => app[id]);
   const nowMs = useAppState(({ ui }) => (timelessPanes.includes(id) ? 0 : ui.nowMs));
-  return <Pane name={pane.name} {...slot} {...pane.view(state, paneRoom(slot), { nowMs })} />;
+  const ages = useAppState((app) => selectPaneAges(app, id), areShallowEqual);
+  const content = markStalePane(pane.view(state, paneRoom(slot), { nowMs }), ages);
+  return <Pane name={pane.name} {...slot} {...content} />;
 }
 
 const MemoizedPane = memo(DomainPane);
@@ -30,7 +33,9 @@ const MemoizedPane = memo(DomainPane);
 function DirectoryPreview(slot: PaneSlotProps): ReactNode {
   const keys = useAppState((app) => app.keys);
   const nowMs = useAppState(({ ui }) => ui.nowMs);
-  return <Pane name={previewName} {...slot} {...viewPreview(keys, paneRoom(slot), { nowMs })} />;
+  const ages = useAppState((app) => selectPaneAges(app, 'keys'), areShallowEqual);
+  const content = markStalePane(viewPreview(keys, paneRoom(slot), { nowMs }), ages);
+  return <Pane name={previewName} {...slot} {...content} />;
 }
 
 /** No pane has the focus while a dialog or the palette takes the keyboard input. */

@@ -19,24 +19,34 @@ import {
   summarizeUnproven,
 } from '../../../triage/subject-verdict.js';
 import type { BarEnds } from '../../components/bar.js';
+import { dimRow, formatStale, markStaleRow } from '../../components/stale.js';
 import { summarizeMembers } from '../../members/reduce.js';
 import type { AppState } from '../../state/app.js';
 import type { ShownFile } from '../../state/session.js';
+import { findAge } from '../../state/staleness.js';
 import type { ClusterSummary, Health } from '../../state/summary.js';
 import { selectDiagnosis } from '../../triage/diagnosis.js';
 import { triageHealth } from '../../triage/reduce.js';
 import { nameCluster } from './status-name.js';
 import { type ShownVerdict, verdictsRow } from './status-verdicts.js';
 
-type HealthState = Pick<AppState, 'ui' | 'members' | 'triage'>;
+type HealthState = Pick<AppState, 'ui' | 'members' | 'triage' | 'staleness'>;
 
 interface StatusState extends HealthState, Pick<AppState, 'time'> {
   readonly isPreview: boolean;
   readonly budgetPercent: number;
 }
 
-export function selectStatus({ ui, members, triage, time, keys }: AppState): StatusState {
-  return { ui, members, triage, time, budgetPercent: keys.budgetPercent, isPreview: keys.isPreview };
+export function selectStatus({ ui, members, triage, time, keys, staleness }: AppState): StatusState {
+  return {
+    ui,
+    members,
+    triage,
+    time,
+    staleness,
+    budgetPercent: keys.budgetPercent,
+    isPreview: keys.isPreview,
+  };
 }
 
 const words: Readonly<Record<Health, string>> = {
@@ -89,10 +99,14 @@ function describeEtcd(state: HealthState, summary: ClusterSummary): ShownVerdict
   return { severity, text: safeText(summary.reason ?? words[severity]), others };
 }
 
-function describeKubernetes({ triage }: HealthState): ShownVerdict | undefined {
+function describeKubernetes({ triage, staleness }: HealthState): ShownVerdict | undefined {
   const verdict = summarizeKubernetes(triage.kubernetes, selectDiagnosis(triage));
   if (verdict === undefined) {
     return undefined;
+  }
+  const ageMs = findAge(staleness, ['watch']);
+  if (verdict.severity === 'ok' && ageMs !== undefined) {
+    return { severity: 'unknown', text: formatStale(ageMs), others: 0 };
   }
   if (verdict.severity === 'ok' && hasUnhealthyObjects(triage.kubernetes)) {
     return { ...verdict, name: 'control plane' };
@@ -107,21 +121,18 @@ function describeKubernetes({ triage }: HealthState): ShownVerdict | undefined {
 export function overallHealth(state: HealthState): Health {
   const kubernetes = describeKubernetes(state)?.severity;
   const etcd = describeEtcd(state, summarizeMembers(state.members)).severity;
-  return worseHealth(etcd, kubernetes === 'ok' ? 'unknown' : (kubernetes ?? 'unknown'));
+  const health = worseHealth(etcd, kubernetes === 'ok' ? 'unknown' : (kubernetes ?? 'unknown'));
+  return health === 'ok' && findAge(state.staleness, ['probe']) !== undefined ? 'unknown' : health;
 }
 
-const healthRow = (
-  state: HealthState,
-  summary: ClusterSummary,
-  width = Number.POSITIVE_INFINITY,
-  reserved = 0,
-): Row =>
-  verdictsRow(
-    { ...describeEtcd(state, summary), name: summary.storeName },
-    describeKubernetes(state),
-    width,
-    reserved,
-  );
+function healthRow(state: HealthState, summary: ClusterSummary, width = Infinity, reserved = 0): Row {
+  const etcd = { ...describeEtcd(state, summary), name: summary.storeName };
+  const draw = (room: number): Row => verdictsRow(etcd, describeKubernetes(state), room, reserved);
+  const ageMs = state.ui.connection.kind === 'ready' ? findAge(state.staleness, ['probe']) : undefined;
+  return ageMs === undefined
+    ? draw(width)
+    : markStaleRow(draw(width - `${formatStale(ageMs)}: `.length), ageMs);
+}
 
 /** Warns that the screen shows the past, because old data looks like current data. */
 function pastRow(
@@ -187,9 +198,9 @@ const memberFacts = (summary: ClusterSummary): readonly Fact[] => [
   ...labelFact('leader', formatKnown(summary.leaderName, safeText)),
 ];
 
-function rateFact({ revisionRates }: ClusterSummary): readonly Fact[] {
+function rateFact({ revisionRates, revision }: ClusterSummary): readonly Fact[] {
   const latest = revisionRates.at(-1);
-  if (latest === undefined) {
+  if (latest === undefined || revision === undefined) {
     return [];
   }
   const line = sparkline(revisionRates, sparklineWidth).padStart(sparklineWidth);
@@ -300,7 +311,16 @@ export function statusRows(state: StatusState, columns: number): BarEnds {
   const reserved = rowWidth(kept.flat().flatMap((row) => [span(gap), ...row]));
   const room = columns - rowWidth(before) - rowWidth(right) - 1;
   const left = [...before, ...healthRow(state, summary, room, reserved)];
-  return addFacts({ left, right }, factsOf(state, summary), columns);
+  return addFacts({ left, right }, markStaleFacts(state, factsOf(state, summary)), columns);
+}
+
+/** The age stands before the verdict. While the connection is down, the verdict is current, and the facts get it. */
+function markStaleFacts({ staleness, ui }: StatusState, facts: readonly Fact[]): readonly Fact[] {
+  const ageMs = findAge(staleness, ['probe']);
+  const labelled = ui.connection.kind === 'ready' ? undefined : facts[0];
+  return ageMs === undefined
+    ? facts
+    : facts.map((fact) => fact.map((row) => (fact === labelled ? markStaleRow(row, ageMs) : dimRow(row))));
 }
 
 function addFacts(ends: BarEnds, facts: readonly Fact[], columns: number): BarEnds {

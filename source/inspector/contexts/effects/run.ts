@@ -50,6 +50,9 @@ export const runContextsEffect: RunEffect<ContextsEffect, ContextsEvent, Service
     case 'allow-changes':
       services.allowChanges?.();
       return;
+    case 'revoke-changes':
+      services.revokeChanges?.();
+      return;
     case 'give-password':
       attempts.get(services)?.givePassword(effect.password);
       return;

@@ -95,7 +95,7 @@ export function contextsDialog(state: ContextsState, size: PaneSize): ContextsDi
 }
 
 const noCertificateText =
-  'A URL is opened without certificates. To use certificates, save a context with etcdscope context save.';
+  'A URL is opened without certificates. To use certificates, save a context: see etcdscope context save --help';
 
 const titleOf = ({ name }: ClusterChoice): Row => [span('Cluster '), span(safeText(name), 'plain', true)];
 

@@ -1,13 +1,12 @@
 // Passes changes from the shared watch on to the tree of the Keys pane.
 
 import type { Event } from '../../../../proto/generated/mvccpb.js';
-import { fromBytes, rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
-import type { EtcdClient, WatchMessage } from '../../../etcd/client/api.js';
-import type { EtcdError } from '../../../etcd/client/errors.js';
-import type { KeySpan } from '../../../etcd/client/granted-keys.js';
-import { joinGrants } from '../../../etcd/client/granted-keys.js';
+import { fromBytes } from '../../../base/bytes/byte-string.js';
+import type { WatchMessage } from '../../../etcd/client/api.js';
+import { type Discontinuity, describeDiscontinuity } from '../../../etcd/client/continuity/discontinuity.js';
 import { changeType } from '../../../keyspace/watch/logged-change.js';
 import { changeFeed } from '../../effects/change-feed.js';
+import { getReadableKeys } from '../../effects/readable-keys.js';
 import type { Services } from '../../effects/services.js';
 import { sharedTicks } from '../../effects/shared-ticks.js';
 import type { KeysEvent } from '../reduce.js';
@@ -21,9 +20,6 @@ const waitingMax = 20_000;
 
 /** This many changes do not wait for the tick, so that the work of a tick does not grow with the backlog. */
 const flushChanges = 5_000;
-
-/** Each range that a restricted user may read takes a watch. With more ranges, the tree is not live. */
-const spansMax = 100;
 
 function changeOf(event: Event, atMs: number): KeyChange | undefined {
   const { kv } = event;
@@ -43,63 +39,31 @@ export class KeysFeed {
   /** Revision at which the feed began; undefined before that. */
   #from: number | undefined;
   #revision = 0;
-  /** The watches of a user who may not watch all keys. `spans` is their ranges as text. */
-  #granted: { readonly spans: string; readonly ending: AbortController } | undefined;
 
   constructor(services: Services, dispatch: (event: KeysEvent) => void) {
     this.#services = services;
     this.#ticks = sharedTicks(services);
     this.#dispatch = dispatch;
-    changeFeed(services).listen((message) => this.#takeShared(message));
-  }
-
-  /** The client asks for the refused watch of all keys again and again, so a later permission is noticed. */
-  #takeShared(message: WatchMessage): void {
-    if (message.kind === 'created' && this.#granted !== undefined) {
-      this.#restart('the permissions have changed');
-    }
-    if (message.kind === 'refused') {
-      this.#followGrants(message.error, false);
-    } else {
-      this.#take(message);
-    }
-  }
-
-  /** @param isOwn true if the refusal concerns a granted range */
-  #followGrants({ grants = [], message: reason }: EtcdError, isOwn: boolean): void {
-    const readable = joinGrants(grants, 'mayRead');
-    const spans = JSON.stringify(readable);
-    if (spans === this.#granted?.spans) {
-      if (isOwn) {
-        this.#dispatch({ type: 'feed-changed', feed: { kind: 'refused', reason } });
-      }
-      return;
-    }
-    const canFollow = readable.length > 0 && readable.length <= spansMax;
-    // At the start, the tree waits for the new watches before it reads the root.
-    if (!canFollow || this.#granted !== undefined || this.#from !== undefined) {
-      this.#restart(reason);
-    }
-    if (canFollow) {
-      const { client, signal } = this.#services;
-      this.#granted = { spans, ending: new AbortController() };
-      watchSpans(client, readable, AbortSignal.any([signal, this.#granted.ending.signal]), (message) =>
-        this.#take(message),
-      );
-    }
+    // The tree is read again at once, but decryption can delay the last old changes, and `reset` behind them.
+    const stop = services.client.onDiscontinuity((found) => this.#forgetHistory(found));
+    services.signal.addEventListener('abort', stop, { once: true });
+    changeFeed(services).listen((message) => this.#take(message));
   }
 
   /** Ends the feed. The tree is read again once the next feed is live. */
   #restart(reason: string): void {
     this.#flush();
-    this.#granted?.ending.abort();
-    this.#granted = undefined;
     this.#from = undefined;
     this.#waiting = [];
     this.#dispatch({ type: 'feed-changed', feed: { kind: 'refused', reason } });
   }
 
   #take(message: WatchMessage): void {
+    const found = message.kind === 'reset' ? message.discontinuity : undefined;
+    if (found?.kind === 'unknown' && found.reason === 'permissions') {
+      this.#restart(describeDiscontinuity(found));
+      return;
+    }
     switch (message.kind) {
       case 'created':
         this.#flush();
@@ -111,7 +75,7 @@ export class KeysFeed {
             kind: 'live',
             from: this.#from,
             revision: this.#revision,
-            ...(this.#granted && { isRestricted: true }),
+            ...(getReadableKeys(this.#services).spans && { isRestricted: true }),
           },
         });
         return;
@@ -133,13 +97,24 @@ export class KeysFeed {
         this.#dispatch({ type: 'feed-changed', feed: { kind: 'cut', reason: message.error.message } });
         return;
       case 'refused':
-        this.#followGrants(message.error, true);
+        this.#restart(message.error.message);
+        return;
+      case 'reset':
+        this.#forgetHistory(message.discontinuity);
         return;
       case 'hole':
         this.#flush();
         this.#reached(message.toRevision);
         this.#dispatch({ type: 'changes-missed', toRevision: message.toRevision });
         return;
+    }
+  }
+
+  #forgetHistory({ kind }: Discontinuity): void {
+    if (kind === 'broken') {
+      this.#from = undefined;
+      this.#revision = 0;
+      this.#waiting = [];
     }
   }
 
@@ -170,34 +145,4 @@ export class KeysFeed {
     this.#waiting = [];
     this.#dispatch({ type: 'keys-changed', changes, revision: this.#revision });
   };
-}
-
-/**
- * Watches several ranges as one. `created` comes once all of them are watched, with the latest of their revisions.
- * Changes are in order only within each range.
- */
-function watchSpans(
-  client: Pick<EtcdClient, 'watch'>,
-  spans: readonly KeySpan[],
-  signal: AbortSignal,
-  listener: (message: WatchMessage) => void,
-): void {
-  const waiting = new Set(spans);
-  let revision = 0;
-  for (const span of spans) {
-    client.watch({ key: rangeStart(span.from), rangeEnd: rangeEnd(span.to), signal }, (message) => {
-      if (message.kind === 'interrupted' || message.kind === 'refused') {
-        waiting.add(span);
-      }
-      if (message.kind !== 'created') {
-        listener(message);
-        return;
-      }
-      waiting.delete(span);
-      revision = Math.max(revision, message.revision);
-      if (waiting.size === 0) {
-        listener({ ...message, revision });
-      }
-    });
-  }
 }

@@ -4,8 +4,8 @@ import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { BestMatches } from '../../../keyspace/search/best-matches.js';
 import { KeyScan } from '../../../keyspace/search/key-scan.js';
-import { measureExtent } from '../../../keyspace/search/key-search.js';
 import { keyMatcher } from '../../../keyspace/search/matcher.js';
+import { limitPorts, measureReadableExtent } from '../../../keyspace/search/readable-extent.js';
 import { type CostPorts, cheapKeysMax, isCheapSearch } from '../../../keyspace/search/search-cost.js';
 import type { FoundKey } from '../../../keyspace/tree/discovery.js';
 import { findCandidate } from '../locks.js';
@@ -98,8 +98,9 @@ export class NameSearch {
 
   async #read(revision: number | undefined): Promise<Names> {
     const all = { prefix: '', mode: 'exact', pattern: '', value: undefined, revision, kept: 1 } as const;
-    const extent = await measureExtent(all, this.#ports, this.#signal);
-    if (!(await isCheapSearch(all, extent, this.#ports, this.#signal))) {
+    const extent = await measureReadableExtent(all, this.#ports, this.#signal);
+    const ports = limitPorts(this.#ports, extent);
+    if (!(await isCheapSearch(all, extent, ports, this.#signal))) {
       return { coverage: { kind: 'expensive' } };
     }
     const start = {
@@ -108,7 +109,7 @@ export class NameSearch {
       revision: extent.revision,
       isPast: revision !== undefined,
     };
-    const scan = new KeyScan({ ...start, withValues: false }, this.#ports);
+    const scan = new KeyScan({ ...start, withValues: false }, ports);
     const pages: (readonly FoundKey[])[] = [];
     while (!scan.done) {
       this.#signal.throwIfAborted();
@@ -116,7 +117,7 @@ export class NameSearch {
     }
     return scan.shifts.length === 0 && scan.scanned < extent.keys
       ? { coverage: { kind: 'failed', reason: 'The member sent fewer keys than it counted.' } }
-      : { coverage: { kind: 'whole' }, keys: pages.flat() };
+      : { coverage: { kind: 'whole', ...(extent.only && { only: extent.only }) }, keys: pages.flat() };
   }
 
   async #match({ text, tree }: Request, names: Names, signal: AbortSignal, report: Report): Promise<void> {

@@ -39,6 +39,7 @@ class KeysRuns {
   #meter: BudgetMeter | undefined;
   #feed: KeysFeed | undefined;
   #cancelPreview: (() => void) | undefined;
+  #generation = 0;
   readonly #search: KeysSearchRun;
   readonly #usage: KeysUsageRun;
 
@@ -78,6 +79,10 @@ class KeysRuns {
           dispatch({ type: 'budget-used', percent }),
         );
         this.#feed ??= new KeysFeed(this.#services, dispatch);
+        return;
+      case 'forget-reads':
+        this.#generation += 1;
+        this.#search.stop();
         return;
       case 'list-directory':
         this.#list(effect, dispatch);
@@ -182,10 +187,14 @@ class KeysRuns {
   }
 
   async #dispatchResult(ask: () => Promise<KeysEvent>, dispatch: Dispatch): Promise<void> {
+    const generation = this.#generation;
     try {
-      dispatch(await ask());
+      const event = await ask();
+      if (generation === this.#generation) {
+        dispatch(event);
+      }
     } catch (error) {
-      if (this.#services.signal.aborted) {
+      if (this.#services.signal.aborted || generation !== this.#generation) {
         return;
       }
       dispatch({ type: 'read-failed', reason: explainError(error), isGone: isCompacted(error) });

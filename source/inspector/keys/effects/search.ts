@@ -1,7 +1,8 @@
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { describeReadingCost } from '../../../keyspace/search/describe-usage.js';
-import { KeySearch, measureExtent } from '../../../keyspace/search/key-search.js';
+import { KeySearch } from '../../../keyspace/search/key-search.js';
+import { limitPorts, measureReadableExtent } from '../../../keyspace/search/readable-extent.js';
 import { type CostPorts, isCheapSearch } from '../../../keyspace/search/search-cost.js';
 import type { ListingPorts } from '../../../keyspace/tree/listing.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
@@ -68,8 +69,8 @@ export class KeysSearchRun {
     const signal = this.#begin();
     try {
       const request = requestOf(wide, this.#roots);
-      const extent = await measureExtent(request, this.#ports, signal);
-      const isCheap = await isCheapSearch(request, extent, this.#costPorts, signal);
+      const extent = await measureReadableExtent(request, this.#ports, signal);
+      const isCheap = await isCheapSearch(request, extent, limitPorts(this.#costPorts, extent), signal);
       if (signal.aborted) {
         return;
       }
@@ -86,7 +87,8 @@ export class KeysSearchRun {
   async searchAll({ wide, extent, goesOn }: EffectOf<'search-all'>, dispatch: Dispatch): Promise<void> {
     const signal = this.#begin();
     const job = goesOn ? this.#job : undefined;
-    const running = job ?? new KeySearch(requestOf(wide, this.#roots), extent, this.#ports);
+    const running =
+      job ?? new KeySearch(requestOf(wide, this.#roots), extent, limitPorts(this.#ports, extent));
     this.#job = running;
     const ticker = new Ticker(this.#services, reportMs, () => this.#report(running, dispatch));
     try {

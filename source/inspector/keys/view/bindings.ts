@@ -1,7 +1,9 @@
 import { offeredSeparators } from '../../../keyspace/tree/separator.js';
 import { likelyRegistryKey } from '../../../kubernetes/codec/registry-key.js';
-import type { Binding } from '../../keymap/binding.js';
+import type { Binding, ShortcutRefusal } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
+import { advise } from '../../keymap/refusal.js';
+import { cursorRefusals } from '../../keymap/subject.js';
 import { explainNoPlan } from '../../state/session.js';
 import { cursorRow } from '../cursor.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
@@ -25,7 +27,8 @@ function isOnPod(state: KeysState): boolean {
 function explainNoRow(state: KeysState): string | undefined {
   const row = cursorRow(state);
   const hasRow = state.search !== undefined || row?.kind === 'child' || row?.parent.reading.kind === 'failed';
-  return hasRow ? undefined : 'Select a key or a directory first.';
+  const reason = state.gone === undefined ? 'Select a key or a directory first.' : cursorRefusals.gone;
+  return hasRow ? undefined : reason;
 }
 
 const explainNotBusy = ({ search, toEnd }: KeysState): string | undefined =>
@@ -37,9 +40,9 @@ const explainNotBusy = ({ search, toEnd }: KeysState): string | undefined =>
 const nextOf = <Item extends string>(items: readonly [Item, ...Item[]], item: Item): Item =>
   items[items.indexOf(item) + 1] ?? items[0];
 
-const explainNoSearchText = ({ search }: KeysState): string | undefined =>
+const explainNoSearchText = ({ search }: KeysState): ShortcutRefusal | undefined =>
   search === undefined || (search.text === '' && search.wide === undefined)
-    ? 'Press / and type a part of a key first.'
+    ? [advise('/', 'and type a part of a key first')]
     : undefined;
 
 function createChangeBinding(key: string, action: 'new' | 'import', description: string): KeysBinding {
@@ -47,6 +50,7 @@ function createChangeBinding(key: string, action: 'new' | 'import', description:
     keys: [key],
     action: `keys.${action}`,
     changes: 'cluster',
+    target: 'none',
     description,
     disabled: ({ search, isFile, moment }) =>
       search === undefined
@@ -139,6 +143,7 @@ export const keysBindings: readonly KeysBinding[] = [
     keys: ['u'],
     action: 'keys.undelete',
     changes: 'cluster',
+    target: 'deleted',
     description: 'undelete keys of this directory; in the past, restore the selected key',
     run: () => [{ type: 'restore-wanted' }],
   },

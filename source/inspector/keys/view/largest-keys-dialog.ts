@@ -7,6 +7,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { capitalize } from '../../../base/text/sentence.js';
 import { describeKeyUsage } from '../../../keyspace/history/describe-key-usage.js';
 import type { KeyUsage } from '../../../keyspace/history/key-usage.js';
+import { goneNameRow, withGoneRow } from '../../components/list-cursor.js';
 import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
 import { listBindings } from '../../keymap/list-bindings.js';
@@ -57,8 +58,8 @@ function listLines(table: LargestKeys, { columns, rows }: PaneSize): readonly Ro
 }
 
 function tableRows(
-  { largest }: KeyUsage,
-  { prefix, selected }: LargestKeys,
+  usage: KeyUsage,
+  { prefix, selected, gone }: LargestKeys,
   columns: number,
   room: number,
 ): readonly Row[] {
@@ -66,20 +67,29 @@ function tableRows(
   const joinFigures = (bytes: string, current: string, revisions: string): string =>
     fitRight(bytes, bytesWidth) + fitRight(current, currentWidth) + fitRight(revisions, revisionsWidth);
   const directory = prefix.slice(0, prefix.lastIndexOf('/') + 1);
+  const largest = withGoneRow(usage.largest, { cursor: selected, gone });
   const { top, end } = listWindow(0, selected, largest.length, room);
   const listed = largest
     .slice(top, end)
-    .map(({ key, bytes, currentBytes, revisions, isEstimate }, index) => [
-      span(top + index === selected ? '❯ ' : '  ', 'accent'),
-      span(fitMiddle(bytesText(key.slice(directory.length) || key), width), 'key', top + index === selected),
-      span(
-        joinFigures(
-          `${isEstimate ? 'about ' : ''}${byteSize(bytes)}`,
-          currentBytes === 0 ? 'deleted' : byteSize(currentBytes),
-          formatNumber(revisions),
-        ),
-      ),
-    ]);
+    .map(({ key, bytes, currentBytes, revisions, isEstimate }, index) =>
+      key === gone?.key
+        ? goneNameRow(bytesText(key), columns)
+        : [
+            span(top + index === selected ? '❯ ' : '  ', 'accent'),
+            span(
+              fitMiddle(bytesText(key.slice(directory.length) || key), width),
+              'key',
+              top + index === selected,
+            ),
+            span(
+              joinFigures(
+                `${isEstimate ? 'about ' : ''}${byteSize(bytes)}`,
+                currentBytes === 0 ? 'deleted' : byteSize(currentBytes),
+                formatNumber(revisions),
+              ),
+            ),
+          ],
+    );
   const head = span(`  ${'KEY'.padEnd(width)}${joinFigures('BYTES↓', 'CURRENT', 'REVISIONS')}`, 'dim');
   return [[head], ...listed].map((row) => cutRow(row, columns));
 }

@@ -8,13 +8,14 @@ import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '..
 import { createTypingHandler } from '../../components/text-field.js';
 import type { KeyPress } from '../../keymap/binding.js';
 import { unescapePress } from '../../keymap/key-press.js';
-import { cursorDirectory } from '../cursor.js';
+import { cursorDirectory, shownTree } from '../cursor.js';
+import { hasChild, judgeAbsence } from '../gone-rows.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
 import { rowAt, rowIndex } from '../rows.js';
 import { entryOf, loadedKeys, totalKeys } from '../tree.js';
 import { keysBindings } from './bindings.js';
 import { largestKeysDialog } from './largest-keys-dialog.js';
-import { type ReadingToEnd, treeRow } from './rows.js';
+import { goneRow, type ReadingToEnd, treeRow } from './rows.js';
 import { matchLines, searchDialog, searchField, searchNote, searchTitle } from './search-view.js';
 import { findKeysSubject } from './subject.js';
 import { keysTitle } from './title.js';
@@ -31,7 +32,8 @@ const totalText = (state: KeysState): string => {
 function countText(state: KeysState): string {
   const keys = totalKeys(state.tree);
   if (keys === undefined) {
-    return 'counting';
+    const hasFailed = state.tree.directories.get('')?.reading.kind === 'failed';
+    return hasFailed ? `${formatNumber(loadedKeys(state.tree))} loaded, total unknown` : 'counting';
   }
   return isLargeRead({ keys })
     ? `${formatNumber(loadedKeys(state.tree))} of ${formatNumber(keys)} loaded`
@@ -79,18 +81,26 @@ function findReadingToEnd({ toEnd, tree }: KeysState): ReadingToEnd | undefined 
 }
 
 function treeLines(state: KeysState, size: PaneSize, context: ViewContext): readonly PaneLine[] {
-  const selected = state.cursor === undefined ? -1 : rowIndex(state.tree, state.cursor);
+  const tree = shownTree(state);
+  const absence = state.gone && judgeAbsence(state.tree, state.gone);
+  const selected = state.cursor === undefined ? -1 : rowIndex(tree, state.cursor);
   const toEnd = findReadingToEnd(state);
   const lines: PaneLine[] = [];
   for (let index = state.top; index < state.top + size.rows; index += 1) {
-    const row = rowAt(state.tree, index);
+    const row = rowAt(tree, index);
     if (row === undefined) {
       break;
     }
     const name = row.kind === 'child' ? row.child.name : '…';
+    const kept = state.gone?.lineage.find(
+      ({ parent, child }) => parent === row.parent.path && child.name === name,
+    );
     lines.push({
       key: `${row.parent.path}|${name}`,
-      row: treeRow(row, { width: size.columns, clock: context, toEnd, sortedBy: state.tree.sortedBy }),
+      row:
+        absence && row.kind === 'child' && kept && !hasChild(state.tree, kept)
+          ? goneRow({ ...row, child: kept.child }, size.columns, absence)
+          : treeRow(row, { width: size.columns, clock: context, toEnd, sortedBy: state.tree.sortedBy }),
       selected: index === selected,
     });
   }

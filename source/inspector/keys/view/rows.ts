@@ -4,6 +4,7 @@ import { formatNumber } from '../../../base/text/quantities.js';
 import type { Row, Span, Tone } from '../../../base/text/row.js';
 import { span, spreadRow } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
+import { type Absence, markGone } from '../../components/list-cursor.js';
 import type { ViewContext } from '../../components/pane-model.js';
 import type { Child } from '../children.js';
 import { findCandidate } from '../locks.js';
@@ -67,6 +68,14 @@ function childRow(row: Extract<TreeRow, { kind: 'child' }>, { width, clock, sort
     [span(shownRight, tone), changeMark(changedMs, clock)],
     width,
   );
+}
+
+export function goneRow(
+  { parent, child, depth }: Extract<TreeRow, { kind: 'child' }>,
+  width: number,
+  absence: Absence,
+): Row {
+  return markGone([span(`${indentation(depth, width)}  ${nameText(parent, child)}`)], width, absence);
 }
 
 /** A directory that is being read to its end, and its number of keys if known. */
@@ -144,7 +153,14 @@ function markedSpans(text: string, words: readonly string[]): Row {
 }
 
 /** One match of a search: its whole path, cut in the middle. */
-export function matchRow({ path, detail }: SearchMatch, words: readonly string[], width: number): Row {
+export function matchRow(
+  { path, detail, absence }: SearchMatch,
+  words: readonly string[],
+  width: number,
+): Row {
+  if (absence !== undefined) {
+    return markGone([span(bytesText(path))], width, absence);
+  }
   if (detail === undefined) {
     return markedSpans(cutMiddle(bytesText(path), width), words);
   }

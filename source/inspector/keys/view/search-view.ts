@@ -3,6 +3,7 @@ import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { describeSpans, type KeySpan } from '../../../etcd/client/granted-keys.js';
 import {
   describeNotSearched,
   describeRevision,
@@ -14,17 +15,34 @@ import type { DialogModel, PaneLine, PaneSize, TextField } from '../../component
 import { paragraph } from '../../components/plan-rows.js';
 import { filterField } from '../../components/text-field.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
-import { type KeysSearch, reportOf, type SearchMatch, type WidePhase, type WideSearch } from '../search.js';
+import { extentOf, type KeysSearch, reportOf, type SearchMatch, type WidePhase } from '../search.js';
 import { bytesText, matchRow } from './rows.js';
 
 type KeysDialog = DialogModel<KeysState, KeysEvent>;
 
-const placeText = ({ prefix }: WideSearch): string => (prefix === '' ? 'all keys' : bytesText(prefix));
+/** Returns the searched spans if the user may not read all keys of the search. */
+function findLimit({ wide, coverage }: KeysSearch): readonly KeySpan[] | undefined {
+  if (wide !== undefined) {
+    return extentOf(wide.phase)?.only;
+  }
+  return coverage.kind === 'whole' ? coverage.only : undefined;
+}
+
+function placeText(search: KeysSearch): string {
+  const prefix = search.wide?.search.prefix ?? '';
+  const all = findLimit(search) === undefined ? 'all keys' : 'readable keys';
+  return prefix === '' ? all : bytesText(prefix);
+}
+
+function describeLimit(search: KeysSearch): readonly string[] {
+  const only = findLimit(search);
+  return only === undefined ? [] : [`The search covers only what this user may read: ${describeSpans(only)}`];
+}
 
 export function searchTitle(search: KeysSearch): Row {
   const { wide, text, isTyping, isInValues, coverage } = search;
   if (wide === undefined) {
-    const keys = text === '' ? 'key names' : coverage.kind === 'whole' ? 'all keys' : 'loaded keys';
+    const keys = text === '' ? 'key names' : coverage.kind === 'whole' ? placeText(search) : 'loaded keys';
     const place = `search in ${isInValues ? 'values' : keys}`;
     return [span(place, 'accent'), ...(isTyping ? [] : [span(` ─ ${safeText(text)}`)])];
   }
@@ -35,7 +53,7 @@ export function searchTitle(search: KeysSearch): Row {
   const byDamage = findsDamage ? ['damaged values'] : [];
   const byName = text === '' || isInValues ? [] : [safeText(text)];
   const wanted = [...byName, ...byValue, ...byDamage].join(', ');
-  return [...isPast, span(`search in ${placeText(wide.search)}`, 'accent'), span(` ─ ${wanted}`)];
+  return [...isPast, span(`search in ${placeText(search)}`, 'accent'), span(` ─ ${wanted}`)];
 }
 
 export function searchField({ text, isInValues }: KeysSearch): TextField {
@@ -84,7 +102,9 @@ const beforeWords: Readonly<Record<WidePhase['kind'], string>> = {
 };
 
 export function matchLines(search: KeysSearch, size: PaneSize): readonly PaneLine[] {
-  const advice = listAdvice(search).flatMap((text) => paragraph(text, size.columns, 'dim'));
+  const advice = [...describeLimit(search), ...listAdvice(search)].flatMap((text) =>
+    paragraph(text, size.columns, 'dim'),
+  );
   const remarks = [...remarkLines(search, size), ...advice.map((row, at) => ({ key: `advice ${at}`, row }))];
   const marked = parseListFilter(search.isInValues ? '' : search.text, false).terms?.flatMap((term) =>
     term.isNegated ? [] : term.words,
@@ -126,7 +146,7 @@ function listAdvice({
     }
   }
   if (wide?.phase.kind === 'done' && wide.search.prefix !== '') {
-    return [`Only ${placeText(wide.search)} was searched. ${widen}`];
+    return [`Only ${bytesText(wide.search.prefix)} was searched. ${widen}`];
   }
   const hasNoName = isDone && matchCount === 0 && text !== '' && !isInValues;
   return hasNoName ? [`Press ${isTyping ? 'tab' : 'V'} to search values.`] : [];
@@ -223,7 +243,7 @@ export function searchDialog({ search }: KeysState, { columns }: PaneSize): Keys
   if (phase.kind !== 'offered') {
     return undefined;
   }
-  const title: Row = [span('Search '), span(placeText(wide), 'key', true)];
+  const title: Row = [span('Search '), span(placeText(search), 'key', true)];
   const what = wide.findsDamage
     ? 'Reads all values to find damaged objects. If the API server cannot decode one object, kubectl fails for its whole kind.'
     : wide.value === undefined

@@ -1,14 +1,25 @@
 import type { Subject } from '../../keymap/subject.js';
-import { cursorRow } from '../cursor.js';
+import { selectedRow } from '../cursor.js';
+import { judgeAbsence } from '../gone-rows.js';
 import type { KeysState } from '../reduce.js';
+import { narrowToChoice } from '../rows.js';
+import { followsBestMatch } from '../search.js';
 
-export function findKeysSubject(state: KeysState): Subject | undefined {
-  if (state.search !== undefined) {
-    const match = state.search.matches[state.search.selected];
-    return match && (match.isDirectory ? { directory: match.path } : { key: match.path });
+function findSelected(state: KeysState): Subject | undefined {
+  const { search, gone, tree } = state;
+  if (search !== undefined) {
+    const match = search.matches[search.selected];
+    const cursor = followsBestMatch(search) ? 'following' : match?.absence && 'gone';
+    return match && (match.isDirectory ? { directory: match.path, cursor } : { key: match.path, cursor });
   }
-  const row = cursorRow(state);
-  return row?.kind === 'child'
-    ? { key: row.child.leaf?.key, directory: row.child.directory?.path }
-    : undefined;
+  const row = selectedRow(state);
+  if (row?.kind !== 'child') {
+    return state.cursor?.kind === 'child' ? { cursor: 'pending' } : undefined;
+  }
+  const cursor = gone && (judgeAbsence(tree, gone) === 'gone' ? 'gone' : 'pending');
+  const { leaf, directory } = narrowToChoice(row.child, state.cursor);
+  return { key: leaf?.key, directory: directory?.path, cursor };
 }
+
+export const findKeysSubject = (state: KeysState): Subject | undefined =>
+  state.lookUps > 0 ? { ...findSelected(state), cursor: 'pending' } : findSelected(state);

@@ -7,11 +7,20 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { bytesText as bytesWords, sumOfRows } from '../../../keyspace/search/describe-usage.js';
 import type { UsageProgress, UsageRow } from '../../../keyspace/search/usage.js';
 import type { UsageQuery } from '../../../keyspace/search/usage-survey.js';
+import { goneNameRow, withGoneRow } from '../../components/list-cursor.js';
 import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
 import { listBindings } from '../../keymap/list-bindings.js';
+import { cursorRefusals } from '../../keymap/subject.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
-import { findInnerQuestion, findKeysPrefix, findTablePrefix, type KeysUsage } from '../usage.js';
+import {
+  findInnerQuestion,
+  findKeysPrefix,
+  findSelectedRow,
+  findTablePrefix,
+  followsLargestRow,
+  type KeysUsage,
+} from '../usage.js';
 import { bytesText } from './rows.js';
 
 type KeysDialog = DialogModel<KeysState, KeysEvent>;
@@ -56,7 +65,8 @@ const restNames = {
 } as const;
 
 function tableRows(usage: KeysUsage, columns: number, room: number): readonly Row[] {
-  const { rows, selected, question, sortBy, isDone } = usage;
+  const { selected, gone, question, sortBy, isDone } = usage;
+  const rows = usage.rows && withGoneRow(usage.rows, { cursor: selected, gone });
   if (rows === undefined) {
     return [];
   }
@@ -72,7 +82,11 @@ function tableRows(usage: KeysUsage, columns: number, room: number): readonly Ro
   ].join('');
   const listed = rows
     .slice(top, end)
-    .map((row, index) => usageRow(row, question, width, top + index === selected));
+    .map((row, index) =>
+      row === gone
+        ? goneNameRow(nameOf(row, question), columns)
+        : usageRow(row, question, width, top + index === selected),
+    );
   return [[span(head, 'dim')], ...listed].map((row) => cutRow(row, columns));
 }
 
@@ -132,9 +146,16 @@ function progressText(progress: UsageProgress | undefined, isCounted: boolean): 
 }
 
 const explainNoPlace = ({ usage }: KeysState): string | undefined =>
-  usage?.rows?.[usage.selected]?.group.path === undefined
+  (usage && findSelectedRow(usage))?.group.path === undefined
     ? 'This row is spread over several directories.'
     : undefined;
+
+function explainNoCursor({ usage }: KeysState): string | undefined {
+  if (usage?.rows === undefined) {
+    return cursorRefusals.pending;
+  }
+  return followsLargestRow(usage) ? cursorRefusals.following : usage.gone && cursorRefusals.gone;
+}
 
 const explainNoInnerUsage = ({ usage }: KeysState): string | undefined =>
   usage === undefined || (findInnerQuestion(usage) ?? findKeysPrefix(usage)) === undefined
@@ -187,7 +208,7 @@ const bindings: readonly KeysBinding[] = [
     changes: 'cluster',
     description: 'delete this directory; shows a plan first',
     hint: 'delete',
-    disabled: explainNoPlace,
+    disabled: (state) => explainNoCursor(state) ?? explainNoPlace(state),
     run: () => [{ type: 'change-wanted', action: 'delete' }],
   },
   {

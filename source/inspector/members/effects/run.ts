@@ -81,18 +81,27 @@ const retryMs = 60_000;
 /** Metrics that take longer are shown after the next refresh, so that they delay nothing. */
 const metricsTimeoutMs = 100;
 
+const getRefresh = perSession((): { running?: AbortController | undefined } => ({}));
+
 async function refresh(effect: ProbeEffect, services: Services, dispatch: Dispatch): Promise<void> {
   const { open, metrics, stores } = getProbing(services);
   const isRetry = open.gaps.length > 0 && services.nowMs() >= open.retryAtMs;
   const isFresh = effect.rereadsCertificates || isRetry;
-  const { value: all, gaps } = await runProbe(services, () => observe(effect, isFresh, services, dispatch));
+  const current = getRefresh(services);
+  current.running?.abort();
+  current.running = new AbortController();
+  const signal = AbortSignal.any([current.running.signal, services.signal]);
+  const { value: all, gaps } = await runProbe(services, () =>
+    observe(effect, { isFresh, signal }, services, dispatch),
+  );
+  if (signal.aborted) {
+    return;
+  }
+  current.running = undefined;
   open.gaps = isFresh
     ? gaps
     : [...open.gaps, ...gaps.filter((gap) => !open.gaps.some(({ probe }) => probe === gap.probe))];
   open.retryAtMs = isRetry ? services.nowMs() + retryMs : open.retryAtMs;
-  if (services.signal.aborted) {
-    return;
-  }
   if (effect.previous === undefined) {
     dispatch({ type: 'probed', judge: etcdJudge, evidence: all, gaps, nowMs: services.nowMs() });
     // Opening the connections takes CPU time, which the frame with the verdict gets first.
@@ -116,16 +125,19 @@ async function refresh(effect: ProbeEffect, services: Services, dispatch: Dispat
 /** The first verdict waits for no walk over all pages, no metrics and no probe of the list. */
 async function observe(
   { previous, rereadsCertificates: isNow, isLive }: ProbeEffect,
-  isFresh: boolean,
+  { isFresh, signal }: { readonly isFresh: boolean; readonly signal: AbortSignal },
   services: Services,
   dispatch: Dispatch,
 ): Promise<ClusterEvidence> {
   const { read, local, stores, metrics } = getProbing(services);
-  const probed = await probeCluster(services, previous, {
+  const probed = await probeCluster({ ...services, signal }, previous, {
     start: previous?.start === undefined ? 'quick' : 'thorough',
     ...(previous === undefined && { split: 'suspected' }),
     isFresh,
   });
+  if (signal.aborted) {
+    return probed;
+  }
   const awaited = probes.filter(({ pace }) => previous !== undefined && pace === undefined);
   const results = awaited.map((probe) => read(probe, probed, isFresh ? undefined : previous));
   let evidence = addResults(probed, await Promise.all(results));

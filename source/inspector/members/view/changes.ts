@@ -21,6 +21,7 @@ function createBinding(
     keys: [key],
     action: `members.${action}`,
     changes: 'cluster',
+    ...(change === 'add' && { target: 'none' }),
     description: `${description}; shows a plan first`,
     ...(hint === undefined ? {} : { hint }),
     disabled: (state) =>
@@ -35,7 +36,7 @@ export const explainNoMembers = ({ evidence }: MembersState): string | undefined
   evidence?.sqlStore && `${describeNoMembers(evidence.sqlStore)}.`;
 
 function explainSelected(state: MembersState, explain: Explain): string | undefined {
-  const member = state.evidence?.members[state.cursor];
+  const member = state.evidence?.members[state.gone === undefined ? state.cursor : 0];
   return member?.id === undefined || state.evidence?.isProxied === true
     ? 'The members are not known.'
     : explain(member, state);

@@ -18,7 +18,7 @@ import { describeResponding, isInconclusive, labelOf } from '../../../triage/etc
 import { type Finding, findSign } from '../../../triage/finding.js';
 import type { PaneSize } from '../../components/pane-model.js';
 import { revisionRates } from '../../state/summary.js';
-import { changeTexts, type MembersState } from '../reduce.js';
+import { changeTexts, findSelectedMember, type MembersState } from '../reduce.js';
 import { loadRows } from './load/rows.js';
 
 const sparklineWidth = 8;
@@ -32,7 +32,7 @@ const roomyRows = 20;
 /** Draws the findings, the graphs of the selected member, and as much of the history as fits. */
 export function factRows(state: MembersState, evidence: ClusterEvidence, size: PaneSize): readonly Row[] {
   const { columns } = size;
-  const selected = size.rows < graphRowsMin ? undefined : evidence.members[state.cursor];
+  const selected = size.rows < graphRowsMin ? undefined : findSelectedMember(state);
   const findings = findingRows(state.findings, evidence);
   const above = [
     ...silenceRows(evidence, columns),

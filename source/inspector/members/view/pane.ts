@@ -5,14 +5,16 @@ import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/etcd/evidence.js';
 import { chooseFigures } from '../../../triage/etcd/measured-members.js';
+import { memberLabel } from '../../../triage/etcd/responding-members.js';
 import { describeNoMembers } from '../../../triage/etcd/sql-store/store.js';
+import { markGone, withGoneRow } from '../../components/list-cursor.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
 import { tableHeading, tableRow } from '../../components/table.js';
 import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import type { ShownFile } from '../../state/session.js';
-import type { MembersEvent, MembersState } from '../reduce.js';
+import { findSelectedMember, type MembersEvent, type MembersState } from '../reduce.js';
 import { addBinding, explainNoMembers } from './changes.js';
 import { detailRows } from './details.js';
 import { factRows, respondingText } from './facts.js';
@@ -54,7 +56,7 @@ export const membersPane: PaneModel<MembersState, MembersEvent> = {
   id: 'members',
   name: 'Members',
   bindings,
-  subject: ({ cursor }) => ({ member: cursor }),
+  subject: ({ cursor, gone }) => (gone === undefined ? { member: cursor } : { member: -1, cursor: 'gone' }),
   footer: ['return', 'D', 's', 'K', 'space', 'x'],
   close: ({ showsDetails }) => (showsDetails ? { type: 'details-toggled' } : undefined),
   view,
@@ -75,7 +77,7 @@ function view(state: MembersState, size: PaneSize, context: ViewContext): PaneCo
     return { title: [span('none', 'dim')], lines: rows.map((row, at) => ({ key: `store ${at}`, row })) };
   }
   return {
-    title: [span(respondingText(evidence) + describePeriod(evidence.members[state.cursor]), 'dim')],
+    title: [span(respondingText(evidence) + describePeriod(findSelectedMember(state)), 'dim')],
     note: noteRow(evidence, context.nowMs),
     lines: paneLines(state, evidence, size, context),
   };
@@ -116,9 +118,9 @@ function paneLines(
   { columns, rows }: PaneSize,
   { nowMs }: ViewContext,
 ): readonly PaneLine[] {
-  const tableRoom = Math.max(1, Math.min(evidence.members.length, rows - headingRows - belowMin));
+  const tableRoom = Math.max(1, rows - headingRows - belowMin);
   const table = tableLines(state, evidence, nowMs, columns, tableRoom);
-  const selected = evidence.members[state.cursor];
+  const selected = findSelectedMember(state);
   const cuts = cutRows(state.own, columns);
   const below =
     state.own?.drill !== undefined
@@ -141,10 +143,15 @@ function tableLines(
   const isFresh = nowMs - evidence.probedAtMs - evidence.durationMs < changeShownMs;
   const before = isFresh ? state.previous : undefined;
   const cells = memberCells({ evidence, before, findings: state.findings, own: state.own }, width);
-  const { top, end } = listWindow(0, state.cursor, cells.rows.length, room);
-  const members = cells.rows.slice(top, end).map((row, index): PaneLine => {
-    const at = top + index;
-    return { key: `member-${at}`, row: tableRow(cells.columns, row), selected: at === state.cursor };
-  });
+  const gone = state.gone && {
+    key: 'gone',
+    row: markGone([span(`  ${memberLabel(state.gone)}`)], width, 'unlisted'),
+  };
+  const listed = cells.rows.map((row, at) => ({ key: `member-${at}`, row: tableRow(cells.columns, row) }));
+  const lines = withGoneRow(listed, { cursor: state.cursor, gone });
+  const { top, end } = listWindow(0, state.cursor, lines.length, room);
+  const members = lines
+    .slice(top, end)
+    .map((line, index) => ({ ...line, selected: top + index === state.cursor }));
   return [{ key: 'heading', row: tableHeading(cells.columns) }, ...members];
 }

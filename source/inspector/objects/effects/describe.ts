@@ -46,6 +46,7 @@ const events = new KindCatalog().findServed('', 'events');
 
 /** The least time between two descriptions of an object that keeps changing, in milliseconds. */
 const updateMs = 250;
+const retryMs = 3_000;
 
 /** Describes an object, and again after each change. Ends with the signal, or if the first read fails. */
 export async function followDescription(
@@ -58,17 +59,25 @@ export async function followDescription(
   const { namespace, name } = placeOf(key, root, kind);
   const text = `${kind.singular} ${namespace === '' ? '' : `${namespace}/`}${name}`;
   let isStale = false;
+  let hasFailed = false;
+  let shown: readonly DescribedPart[] | undefined;
+  const show = (parts: readonly DescribedPart[]): void =>
+    dispatch({ type: 'object-described', description: { text, parts } });
   const describe = async (): Promise<boolean> => {
-    isStale = false;
-    const parts = await describeKey(services, described, signal).catch((error: unknown) =>
-      explainError(error),
-    );
-    dispatch(
-      typeof parts === 'string'
-        ? { type: 'page-failed', reason: parts }
-        : { type: 'object-described', description: { text, parts } },
-    );
-    return typeof parts !== 'string';
+    [isStale, hasFailed] = [false, false];
+    const parts = await describeKey(services, described, signal).catch((error: unknown) => {
+      hasFailed = true;
+      return explainError(error);
+    });
+    if (typeof parts !== 'string') {
+      shown = parts;
+      show(parts);
+    } else if (shown === undefined) {
+      dispatch({ type: 'page-failed', reason: parts });
+    } else {
+      show([{ title: '', rows: [['', `▲ ${parts} This description is outdated.`]] }, ...shown]);
+    }
+    return shown !== undefined;
   };
   if (moment !== undefined) {
     await describe();
@@ -77,14 +86,15 @@ export async function followDescription(
   const stopListening = changeFeed(services).listen((message) => {
     isStale ||=
       message.kind === 'hole' ||
+      message.kind === 'reset' ||
       (message.kind === 'events' &&
         message.events.some(({ kv }) => kv?.key.length === key.length && fromBytes(kv.key) === key));
   });
   try {
     const isOpen = await describe();
     while (isOpen && !signal.aborted) {
-      await createSleep(services)(updateMs, signal);
-      if (isStale) {
+      await createSleep(services)(hasFailed ? retryMs : updateMs, signal);
+      if (isStale || hasFailed) {
         await describe();
       }
     }

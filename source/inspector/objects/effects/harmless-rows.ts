@@ -59,6 +59,10 @@ export class HarmlessRows {
     }
   }
 
+  forgetRows(): void {
+    this.#rows.clear();
+  }
+
   noteChange(key: ByteString): void {
     const related =
       this.#rows.size > 0 ? this.#deciding.find(({ prefix }) => key.startsWith(prefix)) : undefined;
@@ -91,10 +95,12 @@ export class HarmlessRows {
     this.#isChecking = false;
     if (!this.#signal.aborted) {
       this.#onJudged(
-        rows.map((row) => ({
-          ...row,
-          isHealthy: row.object !== undefined && harmless?.has(row.object) === true,
-        })),
+        rows
+          .filter((row) => this.#rows.get(row.key) === row)
+          .map((row) => ({
+            ...row,
+            isHealthy: row.object !== undefined && harmless?.has(row.object) === true,
+          })),
       );
     }
   }

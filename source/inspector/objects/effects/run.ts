@@ -52,10 +52,10 @@ class ObjectsRuns {
         void this.#open(effect, dispatch);
         return;
       case 'read-more-objects':
-        void this.#table?.readPart(false);
+        this.#table?.readMore();
         return;
       case 'read-objects-again':
-        void this.#table?.readPart(true);
+        this.#table?.readAgain();
         return;
       case 'read-kinds':
         this.#readKinds(effect.root, dispatch).catch(() => {
@@ -263,14 +263,16 @@ class ObjectsRuns {
     return reading;
   }
 
-  /** Reads the kinds again once a definition changes. Programs install many of them at a time. */
+  /** Reads the kinds again once a definition may have changed. Programs install many of them at a time. */
   #awaitNewKinds(root: ByteString, dispatch: Dispatch): void {
     const stopListening = changeFeed(this.#services).listen((message) => {
       const isChanged =
-        message.kind === 'events' &&
-        message.events.some(
-          ({ kv }) => kv !== undefined && fromBytes(kv.key).startsWith(definitionsOf(root)),
-        );
+        message.kind === 'hole' ||
+        message.kind === 'reset' ||
+        (message.kind === 'events' &&
+          message.events.some(
+            ({ kv }) => kv !== undefined && fromBytes(kv.key).startsWith(definitionsOf(root)),
+          ));
       if (isChanged) {
         stopListening();
         this.#services.after(installationMs, () => {

@@ -3,13 +3,13 @@
 import { type Event, Event_EventType } from '../../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
-import type { WatchMessage } from '../../../etcd/client/api.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
 import { bytesOfVisit } from '../../../etcd/client/response-size.js';
 import type { Moment } from '../../../keyspace/history/moment.js';
 import type { Budget } from '../../../keyspace/tree/budget.js';
 import { EtcdObjects, keysOf, placeOf } from '../../../kubernetes/objects/etcd-objects.js';
 import { findRecord } from '../../../kubernetes/objects/helm-records.js';
+import { Informer } from '../../../kubernetes/objects/informer.js';
 import type { ObjectPage, StoredObject } from '../../../kubernetes/objects/object-source.js';
 import { isOfHelm } from '../../../kubernetes/objects/tables/helm.js';
 import { tableOf } from '../../../kubernetes/objects/tables/table.js';
@@ -17,9 +17,10 @@ import { changeFeed } from '../../effects/change-feed.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import type { Services } from '../../effects/services.js';
 import { sharedTicks } from '../../effects/shared-ticks.js';
+import { createSleep } from '../../effects/sleep.js';
 import { countPart, foundRowsMax, type ObjectsQuery } from '../query.js';
 import type { ObjectRow } from '../row.js';
-import { type ObjectsEvent, type ReadCost, shownTimeMs, type TableRead } from '../state.js';
+import { type Following, type ObjectsEvent, type ReadCost, shownTimeMs, type TableRead } from '../state.js';
 import { HarmlessRows } from './harmless-rows.js';
 import { createRowReader, type RowReader } from './row-reader.js';
 
@@ -69,9 +70,11 @@ export class TableRun {
   /** The revision of the oldest objects that were read. */
   #revision = 0;
   readonly #changes = new Map<ByteString, Event>();
-  #stopListening: () => void = () => {};
-  /** The revision from which on the feed delivers all changes. */
-  #liveFrom: number | undefined;
+  #following = new AbortController();
+  /** Aborted once the rows can no longer be kept up to date. Undefined before the first list. */
+  #round: AbortSignal | undefined;
+  /** Resolves when the latest read has ended in any way. */
+  #lastRead: Promise<unknown> = Promise.resolve();
   #cost: ReadCost = { objects: 0, bytes: 0, ms: 0 };
 
   constructor(services: Services, options: TableRunOptions, dispatch: (event: ObjectsEvent) => void) {
@@ -92,46 +95,102 @@ export class TableRun {
   }
 
   start(): void {
-    if (this.#options.moment === undefined) {
-      this.#stopListening = changeFeed(this.#services).listen((message) => this.#take(message));
+    const services = this.#services;
+    this.#following.abort();
+    this.#following = new AbortController();
+    const signal = AbortSignal.any([this.#following.signal, this.#stopped.signal, services.signal]);
+    if (this.#options.moment !== undefined) {
+      this.#round = signal;
+      void this.#readPart(false, signal);
+      return;
     }
-    void this.readPart(false);
+    if (this.#round !== undefined) {
+      this.#follow('outdated');
+    }
+    changeFeed(services).requestSpan(this.#keys);
+    new Informer({
+      ...{ source: this.#source, feed: changeFeed(services), signal },
+      list: (round) => this.#list(round),
+      onEvents: ({ events }) => this.#collect(events),
+      onState: ({ kind }) => this.#follow(kind),
+      nowMs: () => services.nowMs(),
+      sleep: createSleep(services),
+    })
+      .run()
+      .catch(() => this.#follow('refused'));
   }
 
   stop(): void {
     this.#stopped.abort();
-    this.#stopListening();
     this.#ticks.cancel(this.#tick);
     this.#ticks.cancel(this.#showLeft);
   }
 
-  /** Reads the next part; with `isAfresh`, everything that was read so far. */
-  async readPart(isAfresh: boolean): Promise<void> {
-    if (this.#isReading) {
-      this.#wantsAfresh ||= isAfresh;
-      return;
+  readMore(): void {
+    if (!this.#isReading && this.#round?.aborted === false) {
+      void this.#readPart(false, this.#round);
     }
+  }
+
+  /** Reads everything again that was read so far. It does not wait for the informer's back-off. */
+  readAgain(): void {
+    if (this.#isReading) {
+      this.#wantsAfresh = true;
+    } else if (this.#round?.aborted === false) {
+      void this.#readPart(true, this.#round);
+    } else {
+      this.start();
+    }
+  }
+
+  async #list(round: AbortSignal): Promise<number> {
+    // The revisions of waiting changes may be of a lost history.
+    this.#changes.clear();
+    this.#uncounted.length = 0;
+    this.#harmless.forgetRows();
+    if (this.#isReading) {
+      await this.#lastRead;
+    }
+    const isAfresh = this.#round !== undefined;
+    [this.#round, this.#wantsAfresh] = [round, false];
+    await this.#readPart(isAfresh, round);
+    return this.#revision;
+  }
+
+  /** Reads the next part, or all parts again. It shows a failure, so a caller may ignore the rejection. */
+  #readPart(isAfresh: boolean, signal: AbortSignal): Promise<void> {
     this.#isReading = true;
-    try {
-      await this.#readPages(isAfresh);
-    } catch (error) {
-      if (!this.#isStopped) {
-        const { run } = this.#options;
-        const reason = explainError(error);
-        this.#dispatch({ type: 'objects-failed', run, reason, isGone: isCompacted(error) });
-      }
-    } finally {
-      this.#isReading = false;
-      this.#isReplacing = false;
+    const reading = this.#readPages(isAfresh, signal).then(
+      () => this.#endRead(signal),
+      (error: unknown) => {
+        if (!signal.aborted) {
+          const { run } = this.#options;
+          this.#dispatch({
+            type: 'objects-failed',
+            run,
+            reason: explainError(error),
+            isGone: isCompacted(error),
+          });
+        }
+        this.#endRead(signal);
+        throw error;
+      },
+    );
+    this.#lastRead = reading.catch(() => undefined);
+    return reading;
+  }
+
+  #endRead(signal: AbortSignal): void {
+    [this.#isReading, this.#isReplacing] = [false, false];
+    if (signal.aborted) {
+      return;
     }
     for (const change of this.#uncounted.splice(0)) {
       this.#count(change);
     }
-    if (this.#wantsAfresh && !this.#isStopped) {
+    if (this.#wantsAfresh) {
       this.#wantsAfresh = false;
-      void this.readPart(true);
-    } else {
-      this.#readAgainIfBehind();
+      this.readAgain();
     }
   }
 
@@ -139,9 +198,8 @@ export class TableRun {
     return this.#stopped.signal.aborted || this.#services.signal.aborted;
   }
 
-  async #readPages(isAfresh: boolean): Promise<void> {
+  async #readPages(isAfresh: boolean, signal: AbortSignal): Promise<void> {
     const { query, budget } = this.#options;
-    const { signal } = this.#stopped;
     this.#isReplacing = isAfresh;
     const part = new Part(isAfresh ? noCost : this.#cost, this.#limitPart(isAfresh), () =>
       this.#services.nowMs(),
@@ -154,9 +212,7 @@ export class TableRun {
     await budget.waitForRequest(signal);
     for await (const page of this.#source.readPages(range, options)) {
       const rows = await this.#decode(page);
-      if (this.#isStopped) {
-        return;
-      }
+      signal.throwIfAborted();
       budget.countKeysVisited(page.objects.length + part.add(page, rows.length) / bytesOfVisit);
       if (isAfresh) {
         collected.push(...rows);
@@ -218,43 +274,8 @@ export class TableRun {
     return rows;
   }
 
-  #take(message: WatchMessage): void {
-    switch (message.kind) {
-      case 'created':
-        this.#liveFrom ??= message.revision;
-        this.#follow('live');
-        this.#readAgainIfBehind();
-        return;
-      case 'events':
-        this.#collect(message.events);
-        return;
-      case 'interrupted':
-        this.#follow('cut');
-        return;
-      case 'refused':
-        this.#follow('refused');
-        return;
-      case 'hole':
-        void this.readPart(true);
-        return;
-      case 'progress':
-        return;
-    }
-  }
-
-  #follow(following: 'live' | 'cut' | 'refused'): void {
+  #follow(following: Following): void {
     this.#dispatch({ type: 'objects-followed', run: this.#options.run, following });
-  }
-
-  /** Changes between the reading and the beginning of the feed are missing. */
-  #readAgainIfBehind(): void {
-    if (this.#isReading || this.#revision === 0 || this.#liveFrom === undefined) {
-      return;
-    }
-    if (this.#revision < this.#liveFrom) {
-      this.#liveFrom = undefined;
-      void this.readPart(true);
-    }
   }
 
   #collect(events: readonly Event[]): void {
@@ -262,7 +283,7 @@ export class TableRun {
     if (isOfHelm(kind)) {
       // A new revision replaces the row of another key, and a deleted one brings an older row back.
       if (events.some(({ kv }) => kv && findRecord(fromBytes(kv.key), root, { kind, namespace }))) {
-        void this.readPart(true);
+        this.readAgain();
       }
       return;
     }
@@ -321,7 +342,7 @@ export class TableRun {
 
   /** Sends the changes of objects that were read. */
   readonly #tick = (): void => {
-    if (this.#isReplacing) {
+    if (this.#isReplacing || this.#round?.aborted) {
       return;
     }
     const written: ObjectRow[] = [];

@@ -1,5 +1,6 @@
-import type { Binding } from '../../keymap/binding.js';
+import type { Binding, ShortcutRefusal } from '../../keymap/binding.js';
 import { listBindings, pagerKeys } from '../../keymap/list-bindings.js';
+import { advise } from '../../keymap/refusal.js';
 import { hasPods, type RowFilter } from '../query.js';
 import { nextColumnsSkipped, pageRows } from '../reduce.js';
 import { type ObjectsEvent, type ObjectsState, selectedRow } from '../state.js';
@@ -16,24 +17,24 @@ const hasListedPods = ({ open }: ObjectsState): boolean => open !== undefined &&
 const explainNoNamespaces = ({ open }: ObjectsState): string | undefined =>
   open?.query.kind.isNamespaced === true ? undefined : 'This kind has no namespaces.';
 
-const explainAllRead = ({ open }: ObjectsState): string | undefined => {
+const explainAllRead = ({ open }: ObjectsState): ShortcutRefusal | undefined => {
   switch (open?.reading.kind) {
     case 'paused':
       return undefined;
     case 'reading':
       return 'Objects are being read.';
     case 'failed':
-      return 'Reading failed. Press r to try again.';
+      return ['Reading failed.', advise('r', 'to try again')];
     default:
       return 'All objects are read.';
   }
 };
 
-const explainNoSearch = (state: ObjectsState): string | undefined =>
+const explainNoSearch = (state: ObjectsState): ShortcutRefusal | undefined =>
   explainAllRead(state) ??
   (state.open !== undefined && isArranged(state.open.arrangement)
     ? undefined
-    : 'Press P or / first, to say what to search for.');
+    : [advise('P', 'or / first, to say what to search for')]);
 
 const explainAllColumns = (state: ObjectsState): string | undefined =>
   state.open === undefined || (state.open.columnsSkipped === 0 && nextColumnsSkipped(state, state.open) === 0)
@@ -43,8 +44,8 @@ const explainAllColumns = (state: ObjectsState): string | undefined =>
 const explainNoTable = ({ open }: ObjectsState): string | undefined =>
   open === undefined ? 'No table is open.' : undefined;
 
-const explainNoSort = ({ open }: ObjectsState): string | undefined =>
-  open?.arrangement.sort === undefined ? 'Press s first, to sort by a column.' : undefined;
+const explainNoSort = ({ open }: ObjectsState): ShortcutRefusal | undefined =>
+  open?.arrangement.sort === undefined ? [advise('s', 'first, to sort by a column')] : undefined;
 
 const explainNoFilter = ({ open, trail }: ObjectsState): string | undefined =>
   open !== undefined && (isArranged(open.arrangement) || trail.length > 0)
@@ -123,13 +124,14 @@ export const objectsBindings: readonly ObjectsBinding[] = [
     action: 'objects.owned',
     description: 'show what the object owns, such as the replica sets of a deployment',
     disabled: (state) =>
-      isAboutPods(state) ? 'A pod owns no objects. Press o for its owner.' : explainNoObject(state),
+      isAboutPods(state) ? ['A pod owns no objects.', advise('o', 'for its owner')] : explainNoObject(state),
     run: () => [{ type: 'related-wanted', relation: 'owned' }],
   },
   {
     keys: ['u'],
     action: 'objects.undelete',
     changes: 'cluster',
+    target: 'deleted',
     description: 'undelete objects of this table; in the past, restore the selected object',
     disabled: explainNoTable,
     run: () => [{ type: 'restore-wanted' }],

@@ -6,11 +6,13 @@ import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { UnreadableTally } from '../../../kubernetes/codec/unreadable-tally.js';
 import { explainNoMatch } from '../../../kubernetes/objects/list-filter.js';
+import { type Absence, markGone, withGoneRow } from '../../components/list-cursor.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { createFilterHandler, filterField } from '../../components/text-field.js';
 import { titleRoom } from '../../components/title-room.js';
+import type { Subject } from '../../keymap/subject.js';
 import { countPart } from '../query.js';
-import { layOutTable, pageRows } from '../reduce.js';
+import { followsFirstRow, layOutTable, pageRows } from '../reduce.js';
 import { createFilter } from '../row.js';
 import { type ObjectsEvent, type ObjectsState, type OpenTable, selectedRow, shownTimeMs } from '../state.js';
 import { objectsBindings, setFilter } from './bindings.js';
@@ -49,6 +51,8 @@ function freshnessSpans({ moment, isFile }: ObjectsState, { following, reading }
       return [span('starting', 'dim')];
     case 'live':
       return [span('live', 'ok')];
+    case 'outdated':
+      return [span('▲ outdated, reading again', 'warning')];
     case 'cut':
       return [span('▲ not live', 'warning')];
     case 'refused':
@@ -203,6 +207,26 @@ function emptyLines(open: OpenTable, hasGaps: boolean, columns: number): readonl
   }
 }
 
+function judgeAbsence({ rows, cursor = '', reading, query }: OpenTable): Absence {
+  if (reading.kind !== 'done' && cursor > (rows.at(-1)?.key ?? '')) {
+    return 'unread';
+  }
+  return (query.search ?? query.belonging) !== undefined || rows.some(({ key }) => key === cursor)
+    ? 'unlisted'
+    : 'gone';
+}
+
+function judgeCursor(state: ObjectsState): Subject['cursor'] {
+  const { open, opening } = state;
+  if (opening !== undefined || open?.cursor !== selectedRow(state)?.key) {
+    return 'pending';
+  }
+  if (open?.gone !== undefined) {
+    return open.reading.kind === 'reading' ? 'pending' : 'gone';
+  }
+  return open !== undefined && followsFirstRow(open) ? 'following' : undefined;
+}
+
 function view(state: ObjectsState, size: PaneSize, context: ViewContext): PaneContent {
   const { open } = state;
   if (open === undefined) {
@@ -213,12 +237,15 @@ function view(state: ObjectsState, size: PaneSize, context: ViewContext): PaneCo
   }
   const prompt = open.isTyping ? { prompt: filterField(open.arrangement.filter, true) } : {};
   const frame = { title: titleRow(state, open, size.columns), note: noteRow(open, size.columns), ...prompt };
-  if (open.shown.length === 0) {
-    return { ...frame, lines: emptyLines(open, state.hasGaps, size.columns) };
+  const empty = open.shown.length === 0 ? emptyLines(open, state.hasGaps, size.columns) : [];
+  if (selectedRow(state) === undefined) {
+    return { ...frame, lines: empty };
   }
   const nowMs = shownTimeMs(state.moment, context.nowMs);
   const layout = layOutTable(open, size.columns);
-  const rows = open.shown.slice(open.top, open.top + pageRows(size.rows, open.table));
+  const count = pageRows(size.rows, open.table);
+  const page = open.shown.slice(open.top, open.top + count);
+  const rows = withGoneRow(page, { cursor: open.cursorIndex - open.top, gone: open.gone }).slice(0, count);
   return {
     ...frame,
     lines: [
@@ -226,11 +253,17 @@ function view(state: ObjectsState, size: PaneSize, context: ViewContext): PaneCo
       ...rows.flatMap((row, index) => {
         const message = messageRow(open, row);
         const selected = open.top + index === open.cursorIndex;
+        const drawn = objectRow(open, layout, row, nowMs);
         return [
-          { key: row.key, row: objectRow(open, layout, row, nowMs), selected },
+          {
+            key: row.key,
+            row: row === open.gone ? markGone(drawn, size.columns, judgeAbsence(open)) : drawn,
+            selected,
+          },
           ...(message === undefined ? [] : [{ key: `${row.key} message`, row: message }]),
         ];
       }),
+      ...empty,
     ],
   };
 }
@@ -240,6 +273,7 @@ export const objectsPane: PaneModel<ObjectsState, ObjectsEvent> = {
   name: 'Objects',
   bindings: objectsBindings,
   subject: (state) => ({
+    cursor: judgeCursor(state),
     key: selectedRow(state)?.key,
     root: state.open?.query.root,
     kind: state.open?.query.kind,

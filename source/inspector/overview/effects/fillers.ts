@@ -1,7 +1,8 @@
 /** Measures what fills the database as `du` does, but within limits, because nobody has asked for it. */
 
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
-import type { ByteString } from '../../../base/bytes/byte-string.js';
+import { type ByteString, endOfKeys, rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
+import { sumOf } from '../../../base/collections.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import {
@@ -17,6 +18,7 @@ import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { getBackgroundReads } from '../../effects/background-reads.js';
 import type { Services } from '../../effects/services.js';
 import type { Filler, Usage } from '../state.js';
+import { isPrefix, type Measurement, nameDirectory, type Scope } from './key-counts.js';
 
 interface Limit {
   readonly requests: number;
@@ -27,20 +29,35 @@ interface Limit {
 const countingLimit: Limit = { requests: 300, visits: 4_000_000 };
 const samplingLimit: Limit = { requests: 600, visits: 500_000 };
 
+type Outcome =
+  | Extract<Usage, { kind: 'failed' }>
+  /** `isShifted`: a compaction came in between, so that the counts are from several revisions. */
+  | (Measurement & { readonly kind: 'measured'; readonly isShifted: boolean });
+
 /** Never rejects. Of a large database it only counts the keys, and reads no values. */
-export async function measureFillers(root: ByteString | undefined, services: Services): Promise<Usage> {
-  const atMs = services.nowMs();
+export async function measureFillers(scope: Scope, services: Services): Promise<Outcome> {
   try {
-    const surveys = await runWithin(countingLimit, services, (ports) => survey(root, ports));
-    if (surveys === undefined) {
+    const counted = await runWithin(countingLimit, services, (ports) => count(scope, ports));
+    if (counted === undefined) {
       return { kind: 'failed', reason: 'too many keys to count unasked' };
     }
-    const isSmall = surveys.reduce((sum, { keys }) => sum + keys, 0) <= unaskedKeysMax;
-    const sampled = isSmall
+    const { surveys, otherKeys, revision } = counted;
+    const canSample = otherKeys === 0 && sumOf(surveys, ({ keys }) => keys) <= unaskedKeysMax;
+    const sampled = canSample
       ? await runWithin(samplingLimit, services, (ports) => sample(surveys, ports))
       : undefined;
-    const fillers = (sampled ?? surveys.flatMap(listRows)).map(toFiller);
-    return { kind: 'measured', fillers: fillers.toSorted((a, b) => weigh(b) - weigh(a)), atMs };
+    const estimates = new Map(sampled?.map(({ group, estimate }) => [group.spans, estimate]));
+    const fillers = surveys.flatMap((survey) =>
+      listRows(survey).map(({ group }) => toFiller({ group, estimate: estimates.get(group.spans) }, survey)),
+    );
+    const others = { ...nameDirectory(''), keys: otherKeys, bytes: undefined, isEstimate: false };
+    return {
+      kind: 'measured',
+      fillers: [...fillers, others].filter(({ keys }) => keys > 0),
+      hasBytes: sampled !== undefined,
+      revision,
+      isShifted: surveys.some(({ isShifted }) => isShifted),
+    };
   } catch (error) {
     return { kind: 'failed', reason: services.signal.aborted ? '' : safeText(explainError(error)) };
   }
@@ -75,17 +92,40 @@ async function runWithin<Result>(
   }
 }
 
-/** Counts the top-level directories, and the kinds in place of the registry: other programs may fill it, too. */
-async function survey(root: ByteString | undefined, ports: UsagePorts): Promise<readonly UsageSurvey[]> {
-  const all = await surveyUsage({ by: 'prefix', prefix: '', separator: '/', depth: 1 }, ports);
-  const directories = all.groups.map((group) => ({ ...group, name: group.path ?? group.name }));
-  const registry = directories.find(({ path }) => path === root);
-  if (root === undefined || registry === undefined) {
-    return [{ ...all, groups: directories }];
+/** Counts at one revision. `otherKeys` are in the readable ranges that are not prefixes. */
+async function count({ root, spans = [{ from: '', to: endOfKeys }] }: Scope, ports: UsagePorts) {
+  const surveys: UsageSurvey[] = [];
+  for (const { from } of spans.filter(isPrefix)) {
+    surveys.push(...(await survey(from, root, surveys[0]?.revision, ports)));
   }
-  const kinds = await surveyUsage({ by: 'kind', prefix: root, separator: '/', depth: 1 }, ports);
-  const groups = directories.filter((group) => group !== registry);
-  return [kinds, { ...all, groups, keys: all.keys - registry.keys, isPart: true }];
+  let [revision, otherKeys] = [surveys[0]?.revision ?? 0, 0];
+  for (const { from, to } of spans.filter((span) => !isPrefix(span))) {
+    await ports.budget.waitForRequest(ports.signal);
+    const range = { key: rangeStart(from), rangeEnd: rangeEnd(to), countOnly: true, serializable: true };
+    const response = await ports.range({ ...range, revision }, { signal: ports.signal });
+    ports.budget.countKeysVisited(response.count);
+    revision ||= response.header?.revision ?? 0;
+    otherKeys += response.count;
+  }
+  return { surveys, otherKeys, revision };
+}
+
+/** Counts the directories of a prefix, and the kinds in place of the registry: other programs may fill etcd, too. */
+async function survey(
+  prefix: ByteString,
+  root: ByteString | undefined,
+  revision: number | undefined,
+  ports: UsagePorts,
+): Promise<readonly UsageSurvey[]> {
+  const by = prefix === root ? 'kind' : 'prefix';
+  const all = await surveyUsage({ by, prefix, separator: '/', depth: 1, revision }, ports);
+  const registry = all.groups.find(({ path }) => path === root);
+  if (root === undefined || registry === undefined) {
+    return [all];
+  }
+  const kinds = await survey(root, root, all.revision, ports);
+  const groups = all.groups.filter((group) => group !== registry);
+  return [...kinds, { ...all, groups, keys: all.keys - registry.keys, isPart: true }];
 }
 
 async function sample(surveys: readonly UsageSurvey[], ports: UsagePorts): Promise<readonly UsageRow[]> {
@@ -96,8 +136,11 @@ async function sample(surveys: readonly UsageSurvey[], ports: UsagePorts): Promi
   return rows;
 }
 
-const weigh = ({ bytes, keys }: Filler): number => bytes ?? keys;
-
-function toFiller({ group: { name, path, keys }, estimate }: UsageRow): Filler {
-  return { name, path, keys, bytes: estimate?.bytes, isEstimate: (estimate?.sampled ?? keys) < keys };
+function toFiller({ group: { name, path, keys }, estimate }: UsageRow, { by, prefix }: UsageSurvey): Filler {
+  return {
+    ...(by === 'kind' && path !== undefined ? { name, path } : nameDirectory(path ?? prefix)),
+    keys,
+    bytes: estimate?.bytes,
+    isEstimate: (estimate?.sampled ?? keys) < keys,
+  };
 }

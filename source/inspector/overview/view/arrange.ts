@@ -1,9 +1,13 @@
 import { sumOf } from '../../../base/collections.js';
 import { span } from '../../../base/text/rows.js';
+import { markGone, withGoneRow } from '../../components/list-cursor.js';
 import { paneRoom, type ScreenRoom } from '../../components/screen-room.js';
+import { markStaleRow } from '../../components/stale.js';
+import type { Subject } from '../../keymap/subject.js';
+import { findAge, type Source } from '../../state/staleness.js';
 import { isCutOff, type OverviewRoom, type OverviewState } from '../state.js';
 import { type Place, placeTiles, type TileId } from './layout.js';
-import { type Item, labelWidth, statementRow, type Tile } from './tile.js';
+import { type Item, labelWidth, markStaleTile, statementRow, type Tile } from './tile.js';
 import { busiestTile } from './tiles/busiest.js';
 import { changesTile, findHeldChange } from './tiles/changes.js';
 import { findingsTile } from './tiles/findings.js';
@@ -29,6 +33,21 @@ const makers: Readonly<Record<TileId, (state: OverviewState, room: ScreenRoom) =
   changes: changesTile,
 };
 
+const sources: Readonly<Record<TileId, readonly Source[]>> = {
+  findings: ['probe'],
+  members: ['probe'],
+  load: ['probe'],
+  space: ['probe'],
+  keys: ['watch', 'counts'],
+  // The watch brings the objects and rates, and each probe has them counted.
+  pods: ['probe', 'watch'],
+  changes: ['watch'],
+};
+
+/** While the connection is down, the findings say so, and that is current. */
+const findTileAge = ({ staleness, downSinceMs }: OverviewState, id: TileId): number | undefined =>
+  id === 'findings' && downSinceMs !== undefined ? undefined : findAge(staleness, sources[id]);
+
 const made = new WeakMap<OverviewState['findings'], { state: OverviewState; tiles: Map<string, Tile> }>();
 
 /** Cached, because most new states only have another change or another selection. */
@@ -47,7 +66,7 @@ function getTile(state: OverviewState, id: TileId, room: ScreenRoom): Tile {
     }
   }
   const key = `${id} ${room.columns} ${room.rows}`;
-  const tile = tiles.get(key) ?? fillEmpty(makers[id](state, room));
+  const tile = tiles.get(key) ?? fillEmpty(markStaleTile(makers[id](state, room), findTileAge(state, id)));
   made.set(state.findings, { state, tiles: tiles.set(key, tile) });
   return tile;
 }
@@ -67,8 +86,9 @@ function foldTiles(state: OverviewState, { columns, rows }: ScreenRoom): Tile {
   });
   const free = Math.max(0, rows - ids.length - sumOf(findings.items, (item) => item.rows.length));
   const folded = ids.flatMap((id): readonly Item[] => {
-    const { name, summary, link, items } = getTile(state, id, { columns, rows: Math.max(1, free) });
-    const row = [span(name.padEnd(labelWidth), 'plain', true), ...statementRow(summary)];
+    const { name, summary, link, items, ageMs } = getTile(state, id, { columns, rows: Math.max(1, free) });
+    const figure = ageMs === undefined ? statementRow(summary) : markStaleRow(statementRow(summary), ageMs);
+    const row = [span(name.padEnd(labelWidth), 'plain', true), ...figure];
     return [{ key: `tile ${id}`, rows: [row], link }, ...(id === 'changes' ? items.slice(0, free) : [])];
   });
   return { ...findings, items: [...findings.items, ...folded] };
@@ -80,11 +100,36 @@ function arrangeAfresh(state: OverviewState, room: OverviewRoom): readonly Place
     ...place,
     tile: places.length === 1 ? foldTiles(state, room) : getTile(state, place.id, paneRoom(place)),
   }));
-  // If the selected item is gone, the cursor stays in its tile.
   const focused = tiles.find(({ id }) => id === state.selected?.tile) ?? tiles[0];
-  const items = focused?.tile.items ?? [];
-  const selected = items.find(({ key }) => key === state.selected?.key) ?? items[0];
-  return tiles.map((each) => ({ ...each, selected: each === focused ? selected : undefined }));
+  return tiles.map((each) =>
+    each === focused ? placeCursor(state, each) : { ...each, selected: undefined },
+  );
+}
+
+/** An item's key can outlast its subject: the row of a workload shows whichever pod is worst. */
+const isChosen = ({ selected }: OverviewState, { key, subject }: Item): boolean =>
+  key === selected?.key && (selected.chosen === undefined || selected.chosen.subject?.key === subject?.key);
+
+/** A selected item that is gone stays, unless it was only a text. */
+function placeCursor(state: OverviewState, placed: Omit<PlacedTile, 'selected'>): PlacedTile {
+  const { tile } = placed;
+  const found = tile.items.find((item) => isChosen(state, item));
+  const { index = 0, row = [], subject = {} } = state.selected?.chosen ?? {};
+  const hasSubject = (subject.key ?? subject.directory ?? subject.member ?? subject.finding) !== undefined;
+  if (found !== undefined || !hasSubject || placed.id !== state.selected?.tile) {
+    return { ...placed, selected: found ?? tile.items[0] };
+  }
+  const gone: Item = {
+    key: 'gone',
+    rows: [markGone(row, paneRoom(placed).columns, 'unlisted')],
+    link: tile.link,
+    subject: { ...subject, member: subject.member === undefined ? undefined : -1, cursor: 'gone' },
+  };
+  return {
+    ...placed,
+    tile: { ...tile, items: withGoneRow(tile.items, { cursor: index, gone }) },
+    selected: gone,
+  };
 }
 
 /** The palette also runs the shortcuts of a pane that was never shown. */
@@ -101,6 +146,13 @@ export function arrange(state: OverviewState): readonly PlacedTile[] {
 
 export const findSelected = (state: OverviewState): Item | undefined =>
   arrange(state).find(({ selected }) => selected !== undefined)?.selected;
+
+export function findOverviewSubject(state: OverviewState): Subject | undefined {
+  const item = findSelected(state);
+  return item === undefined || isChosen(state, item)
+    ? item?.subject
+    : { cursor: 'following', ...item.subject };
+}
 
 /** Returns the items that have room: the first ones, or the page with the cursor. */
 export function listShown(placed: PlacedTile): readonly Item[] {

@@ -5,6 +5,7 @@ import type { OverviewEvent, OverviewState } from '../state.js';
 import { findSelected } from './arrange.js';
 import { moveSideways, moveVertically } from './cursor.js';
 import { snapshotLink } from './links.js';
+import { hasPodsTile } from './tiles/pods.js';
 
 const undeleteAnywhere: Intent = {
   type: 'undelete-wanted',
@@ -27,14 +28,15 @@ export const overviewBindings: readonly Binding<OverviewState, OverviewEvent>[] 
     keys: ['p'],
     action: 'overview.tail-pods',
     description: 'tail the changes of all pods, by workload',
-    hint: 'tail pods',
-    isOffered: ({ kubernetes }) => kubernetes.kind === 'judged' || kubernetes.kind === 'reading',
+    hint: ({ kubernetes: { kind } }) => (kind === 'judged' || kind === 'reading' ? 'tail pods' : undefined),
+    isOffered: ({ kubernetes }) => hasPodsTile(kubernetes),
     run: () => [{ type: 'link-followed', intents: [{ type: 'tail-pods' }] }],
   },
   {
     keys: ['b'],
     action: 'overview.snapshot',
     changes: 'this-host',
+    target: 'none',
     description: 'save a snapshot of the cluster to a new file',
     hint: (state) => (state.selected?.tile === 'space' ? 'back up' : undefined),
     isOffered: ({ file, evidence }) => file === undefined && evidence?.sqlStore === undefined,
@@ -44,6 +46,7 @@ export const overviewBindings: readonly Binding<OverviewState, OverviewEvent>[] 
     keys: ['u'],
     action: 'overview.undelete',
     changes: 'cluster',
+    target: 'none',
     description: 'list the recent deletions by incident, and bring one back',
     isOffered: ({ file }) => file === undefined,
     run: () => [{ type: 'link-followed', intents: [undeleteAnywhere] }],

@@ -5,8 +5,14 @@ import { arrange, listShown, type PlacedTile } from './arrange.js';
 import { contains } from './layout.js';
 import type { Item } from './tile.js';
 
-const select = (placed: PlacedTile | undefined, item: Item | undefined): readonly OverviewEvent[] =>
-  placed && item ? [{ type: 'item-selected', tile: placed.id, key: item.key }] : [];
+function select(placed: PlacedTile | undefined, item: Item | undefined): readonly OverviewEvent[] {
+  if (placed === undefined || item === undefined || item.subject?.cursor === 'gone') {
+    return [];
+  }
+  const { key, rows, cursorRow = 0, subject } = item;
+  const chosen = { index: placed.tile.items.indexOf(item), row: rows[cursorRow] ?? [], subject };
+  return [{ type: 'item-selected', tile: placed.id, key, chosen }];
+}
 
 /** Returns the item of each row inside a tile's border. */
 const listByRow = (placed: PlacedTile): readonly Item[] =>

@@ -25,7 +25,7 @@ interface DashboardProps extends PaneSlotProps {
 /** The border of a tile names the shortcuts that open or repair its selected item. */
 const itemKeys = [keyLabel('return'), 'R', 'l', 'd', 'y', 'o', 'b'];
 
-/** Shows clock times and no ages, so that the passing of time draws no frame. */
+/** Only overdue figures have ages, so that the passing of time draws no frame. */
 export function Dashboard({ columns, rows, isFocused, selectHints }: DashboardProps): ReactNode {
   const tiles = useAppState(({ overview }) => arrange(overview));
   const hints = useAppState(

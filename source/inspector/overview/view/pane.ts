@@ -1,7 +1,7 @@
 import { span } from '../../../base/text/rows.js';
 import type { PaneContent, PaneModel, PaneSize } from '../../components/pane-model.js';
 import type { OverviewEvent, OverviewState } from '../state.js';
-import { arrange, findSelected, listShown } from './arrange.js';
+import { arrange, findOverviewSubject, listShown } from './arrange.js';
 import { overviewBindings } from './bindings.js';
 import { itemLines, titleRow } from './tile.js';
 
@@ -10,7 +10,7 @@ export const overviewPane: PaneModel<OverviewState, OverviewEvent> = {
   name: 'Overview',
   bindings: overviewBindings,
   view: overviewContent,
-  subject: (state) => findSelected(state)?.subject,
+  subject: findOverviewSubject,
   footer: ['return', 'R', 'p', 'b', 'l', 'd', 'y'],
   typing: () => null,
   createResizeEvent: (size, screen) => ({

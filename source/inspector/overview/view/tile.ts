@@ -1,11 +1,11 @@
 import { cutEnd, wrap } from '../../../base/text/cells.js';
-import { clockTime } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
 import { isProblem, type Severity } from '../../../triage/severity.js';
 import type { PaneLine } from '../../components/pane-model.js';
 import type { ScreenRoom } from '../../components/screen-room.js';
+import { dimRow, markStaleRow } from '../../components/stale.js';
 import type { Subject } from '../../keymap/subject.js';
 import type { Link } from './links.js';
 
@@ -32,6 +32,8 @@ export interface Tile {
   readonly title?: Row;
   /** Stands in the bottom border while the cursor is elsewhere. */
   readonly note?: string | undefined;
+  /** Set if its figures are overdue. */
+  readonly ageMs?: number;
   /** Leads to the tile's pane. */
   readonly link: Link;
   /** What is wrong comes first if not all have room. The cursor reaches the others. */
@@ -84,10 +86,13 @@ export const itemLines = (items: readonly Item[], selected: Item | undefined): r
     })),
   );
 
-/** What was healthy when it was read is unknown now. What was wrong keeps its sign. */
-export function markStale({ severity, text }: Required<Statement>, readAtMs: number): Required<Statement> {
-  return {
-    severity: severity === 'ok' ? 'unknown' : severity,
-    text: `stale, at ${clockTime(readAtMs)}: ${text}`,
-  };
+export function markStaleTile(tile: Tile, ageMs: number | undefined): Tile {
+  return ageMs === undefined
+    ? tile
+    : {
+        ...tile,
+        ageMs,
+        title: markStaleRow(titleRow(tile), ageMs),
+        items: tile.items.map((item) => ({ ...item, rows: item.rows.map(dimRow) })),
+      };
 }

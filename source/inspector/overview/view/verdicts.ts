@@ -17,9 +17,11 @@ import {
   summarizeKubernetes,
   summarizeUnproven,
 } from '../../../triage/subject-verdict.js';
+import { markStaleVerdict } from '../../components/stale.js';
 import type { ShownFile } from '../../state/session.js';
+import { findAge } from '../../state/staleness.js';
 import { isCutOff, type OverviewState } from '../state.js';
-import { markStale, type Statement } from './tile.js';
+import type { Statement } from './tile.js';
 
 /** A subject with its verdict. `text` is shown unless a finding says what is wrong. */
 export interface Judged extends Required<Statement> {
@@ -31,7 +33,7 @@ export interface Judged extends Required<Statement> {
   /** The problems of the subject that probably end with the first problem. They are not in `findings`. */
   readonly consequences?: readonly Finding[];
   /** Set if the findings may be out of date. */
-  readonly staleSinceMs?: number;
+  readonly ageMs?: number;
   /** True if its findings show no problem. The chain then decides whether it is healthy. */
   readonly isFaultless?: boolean;
 }
@@ -118,10 +120,10 @@ function judgeKubernetes(state: OverviewState, diagnosis: Diagnosis): readonly J
     return [{ name, severity, text, findings: [] }];
   }
   const { findings } = check;
-  const { probedAtMs } = check.evidence;
-  // Without a root, the findings come from this host alone.
-  if (isCutOff(state) && check.root !== undefined) {
-    return [{ name, ...markStale(verdict, probedAtMs), findings, staleSinceMs: probedAtMs }];
+  const ageMs = findAge(state.staleness, ['watch']);
+  // Without a root, the findings come from this host alone. While etcd responds, a problem keeps its advice.
+  if (ageMs !== undefined && check.root !== undefined && (isCutOff(state) || !isProblem(severity))) {
+    return [{ name, ...markStaleVerdict(verdict, ageMs), findings, ageMs }];
   }
   if (verdict === partlyChecked || verdict === newFault) {
     const reason = findNewFault(findings)?.title ?? explainPartly(verdict, diagnosis, name);

@@ -1,3 +1,4 @@
+import type { Event } from '../../../../proto/generated/mvccpb.js';
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import type { Gap } from '../../../host/probe-budget.js';
 import { Budget, type BudgetRates } from '../../../keyspace/tree/budget.js';
@@ -30,8 +31,8 @@ import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import { runProbe } from '../../effects/probe-timeouts.js';
 import type { Services } from '../../effects/services.js';
 import { createSleep } from '../../effects/sleep.js';
+import { Heartbeats } from './heartbeats.js';
 import { createHostPorts } from './host-ports.js';
-import { RegistryFeed } from './registry-feed.js';
 import { getStorageSurveys, surveyBudget } from './storage-surveys.js';
 
 interface Owner {
@@ -40,8 +41,8 @@ interface Owner {
   readonly ignored: readonly string[];
   report(check: JudgedKubernetes): void;
   fail(error: unknown): void;
-  /** Reads everything again. */
-  restart(): void;
+  /** The time since which changes are missing. A lease is not old just because its renewals do not arrive. */
+  getCutSinceMs(): number | undefined;
   getWriters(): KubernetesEvidence['writers'];
 }
 
@@ -73,7 +74,7 @@ export class FollowedKubernetes {
   readonly #owner: Owner;
   readonly #reader: ObjectReader;
   /** Undefined for a file. */
-  readonly #feed: RegistryFeed | undefined;
+  readonly #heartbeats: Heartbeats | undefined;
   #etcd: ClusterEvidence;
   #hostObservations: (HostObservations & Pick<KubernetesEvidence, 'kubeletError'>) | undefined;
   #evidence: KubernetesEvidence | undefined;
@@ -99,27 +100,26 @@ export class FollowedKubernetes {
     const budget = services.isFile ? undefined : new Budget(podRates, clock);
     this.#reader = new ObjectReader(source, signal, surveyBudget.bytes, budget);
     this.#retriedMs = services.nowMs();
-    const surveys = getStorageSurveys(services);
-    this.#feed = services.isFile
-      ? undefined
-      : new RegistryFeed(services, root, {
-          signal,
-          onEvent: (event) => {
-            this.#unjudgedChanges += 1;
-            this.#reader.apply(event);
-            surveys.noteEvent(event, root);
-          },
-          onServersChanged: () => void this.#askHost().catch(owner.fail),
-          onHole: owner.restart,
-        });
-    this.#begin().catch(owner.fail);
+    this.#heartbeats = services.isFile ? undefined : new Heartbeats(root, services.nowMs());
+  }
+
+  takeEvents(events: readonly Event[]): void {
+    const surveys = getStorageSurveys(this.#services);
+    this.#unjudgedChanges += events.length;
+    for (const event of events) {
+      this.#reader.apply(event);
+      surveys.noteEvent(event, this.#reader.root);
+    }
+    if (this.#heartbeats?.take(events, this.#services.nowMs()).hasOtherServers) {
+      this.#askHost().catch(this.#owner.fail);
+    }
   }
 
   /** @param wasSilent true if etcd did not respond to the probe before */
   update(etcd: ClusterEvidence, wasSilent: boolean): void {
     this.#etcd = etcd;
-    const [feed, evidence, nowMs] = [this.#feed, this.#evidence, this.#services.nowMs()];
-    if (feed === undefined || evidence === undefined) {
+    const [heartbeats, evidence, nowMs] = [this.#heartbeats, this.#evidence, this.#services.nowMs()];
+    if (heartbeats === undefined || evidence === undefined) {
       return;
     }
     if (wasSilent || nowMs - this.#retriedMs >= retryMs) {
@@ -130,7 +130,7 @@ export class FollowedKubernetes {
     const isTroubled =
       wasSilent ||
       (this.#isCritical && evidence.host !== undefined) ||
-      feed.isSilent ||
+      heartbeats.isSilent(nowMs) ||
       this.#gaps.length > 0 ||
       isHostApiServerDown(evidence) ||
       evidence.components?.some(({ state }) => state !== 'healthy');
@@ -150,7 +150,8 @@ export class FollowedKubernetes {
     this.#judge().catch(this.#owner.fail);
   }
 
-  async #begin(): Promise<void> {
+  /** Resolves when the objects are counted. This host, the survey and the rest of a large cluster's pods follow. */
+  begin(): Promise<void> {
     const asking = this.#askHost();
     const judging = this.#judge();
     // The reader takes ranges in order, so the pods wait for the small kinds, and not for the frame with the verdict.
@@ -159,8 +160,13 @@ export class FollowedKubernetes {
       this.#stage = 'surveying';
       await this.#judge();
     });
-    await Promise.all([asking, counting]);
-    const { isUnfinished } = await reads[0];
+    Promise.all([reads[0], asking, counting])
+      .then(([{ isUnfinished }]) => this.#readRest(isUnfinished === true))
+      .catch(this.#owner.fail);
+    return counting;
+  }
+
+  async #readRest(isUnfinished: boolean): Promise<void> {
     await Promise.all([
       this.#survey(),
       isUnfinished && readAllPods(this.#reader, podsMax).then(() => this.#judge()),
@@ -212,7 +218,7 @@ export class FollowedKubernetes {
     const counts = {
       nodes: pods && (await countNodes(evidence)),
       pods: pods && (await countPods(pods.reading, pods.atMs)),
-      workloads: pods && (await countWorkloads(this.#reader, evidence)),
+      workloads: pods && (await countWorkloads(this.#reader)),
     };
     if (run > this.#reportedRun) {
       [this.#reportedRun, this.#evidence, this.#judgedMs] = [run, evidence, services.nowMs()];
@@ -243,7 +249,7 @@ export class FollowedKubernetes {
   async #readObjects(withWorkloads: boolean) {
     const [services, reader, before] = [this.#services, this.#reader, this.#evidence];
     const first = await readObjectEvidence(reader, systemPodsMax, {
-      probedAtMs: this.#feed?.knownUntilMs ?? services.dataTimeMs?.() ?? services.nowMs(),
+      probedAtMs: this.#owner.getCutSinceMs() ?? services.dataTimeMs?.() ?? services.nowMs(),
       keepsMasterLeases:
         before?.keepsMasterLeases === true || (before?.aliveApiServers.items.length ?? 0) > 0,
     });

@@ -1,3 +1,4 @@
+import type { Event } from '../../../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { safeText } from '../../../base/text/safe-text.js';
@@ -5,12 +6,15 @@ import type { WritersCheck } from '../../../keyspace/history/timeline/timeline.j
 import { registrySign } from '../../../kubernetes/codec/registry-children.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { findObjectsRoot } from '../../../kubernetes/objects/find-root.js';
+import type { HistoryGap } from '../../../kubernetes/objects/history-gap.js';
+import { Informer } from '../../../kubernetes/objects/informer.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import { isSilent } from '../../../triage/etcd/responding-members.js';
 import type { KubernetesCheck } from '../../../triage/kubernetes/check.js';
 import { changeFeed } from '../../effects/change-feed.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';
+import { createSleep } from '../../effects/sleep.js';
 import type { FollowedKubernetes } from './followed-kubernetes.js';
 
 /** The pause after a check that failed. A user who may not read the registry fails each time. */
@@ -23,6 +27,7 @@ const findNoObjects = (): Promise<undefined> => Promise.resolve(undefined);
 /** Finds out whether an API server keeps its objects in this etcd, and has them followed if so. */
 class KubernetesChecks {
   readonly #services: Services;
+  readonly #signs: readonly string[];
   #report: (check: KubernetesCheck) => void = () => {};
   #etcd: ClusterEvidence | undefined;
   #ignored: readonly string[] = [];
@@ -32,6 +37,10 @@ class KubernetesChecks {
   #askHostAtMs = 0;
   /** Ends the search, the following, or the wait for a Kubernetes. */
   #ending = new AbortController();
+  /** Undefined for a file. */
+  #informer: Informer | undefined;
+  /** True from a gap until the informer searches again. */
+  #isBackingOff = false;
   #searchAtMs = 0;
   #isFound = false;
   #isAskingHost = false;
@@ -39,6 +48,7 @@ class KubernetesChecks {
 
   constructor(services: Services) {
     this.#services = services;
+    this.#signs = likelyRoots(services.registryRoot).map(registrySign);
   }
 
   /** Takes the evidence of a probe. Probes set the pace, so that Kubernetes needs no timer of its own. */
@@ -49,8 +59,8 @@ class KubernetesChecks {
       void this.#askHost(etcd);
     } else if (this.#followed !== undefined) {
       this.#followed.update(etcd, wasSilent);
-    } else if (wasSilent || this.#services.nowMs() >= this.#searchAtMs) {
-      void this.#search(etcd);
+    } else if (!this.#isBackingOff && (wasSilent || this.#services.nowMs() >= this.#searchAtMs)) {
+      this.#start(etcd);
     } else if (this.#replaySearch !== undefined && this.#services.nowMs() >= this.#askHostAtMs) {
       void this.#askHost(etcd);
     }
@@ -58,7 +68,7 @@ class KubernetesChecks {
 
   checkAgain(): void {
     if (this.#etcd !== undefined) {
-      void (this.#isEtcdSilent() ? this.#askHost(this.#etcd) : this.#search(this.#etcd));
+      void (this.#isEtcdSilent() ? this.#askHost(this.#etcd) : this.#start(this.#etcd));
     }
   }
 
@@ -72,12 +82,42 @@ class KubernetesChecks {
     return this.#etcd !== undefined && this.#services.isFile !== true && isSilent(this.#etcd);
   }
 
-  async #search(etcd: ClusterEvidence): Promise<void> {
-    const { client, registryRoot } = this.#services;
+  #start(etcd: ClusterEvidence): void {
+    const services = this.#services;
     this.#ending.abort();
-    [this.#ending, this.#followed, this.#searchAtMs] = [new AbortController(), undefined, Infinity];
-    this.#replaySearch = undefined;
-    const signal = AbortSignal.any([this.#ending.signal, this.#services.signal]);
+    this.#ending = new AbortController();
+    const signal = AbortSignal.any([this.#ending.signal, services.signal]);
+    if (services.isFile === true) {
+      void this.#search(etcd, signal);
+      return;
+    }
+    this.#informer = new Informer({
+      ...{ source: services.client, feed: changeFeed(services), signal },
+      // Each kind is read at a revision of its own. Kubernetes may also have come or gone with a gap.
+      list: (round) => this.#search(this.#etcd ?? etcd, round).then(() => 0),
+      onEvents: ({ events }) => this.#takeEvents(events),
+      onGap: (gap) => this.#dropVerdict(gap),
+      nowMs: () => services.nowMs(),
+      sleep: createSleep(services),
+    });
+    void this.#informer.run();
+  }
+
+  #dropVerdict({ kind }: HistoryGap): void {
+    [this.#followed, this.#replaySearch, this.#isBackingOff] = [undefined, undefined, true];
+    this.#writers = kind === 'broken' ? undefined : this.#writers;
+    if (this.#isFound && !this.#isEtcdSilent()) {
+      this.#report({ kind: 'reading', dropsVerdict: true });
+    }
+  }
+
+  /** Reports its own failure, after which a probe starts the next search. */
+  async #search(etcd: ClusterEvidence, round: AbortSignal): Promise<void> {
+    const { client, registryRoot } = this.#services;
+    [this.#followed, this.#replaySearch, this.#isBackingOff] = [undefined, undefined, false];
+    this.#searchAtMs = Infinity;
+    const failed = new AbortController();
+    const signal = AbortSignal.any([round, failed.signal]);
     const report = (check: KubernetesCheck): void => {
       if (!signal.aborted && !this.#isEtcdSilent()) {
         this.#report(check);
@@ -95,16 +135,16 @@ class KubernetesChecks {
     const fail = (error: unknown): void => {
       if (!signal.aborted) {
         endSearch(this.#describeFailure(error), () => Promise.reject(error));
-        this.#ending.abort();
+        failed.abort();
         [this.#followed, this.#searchAtMs] = [undefined, this.#services.nowMs() + retryMs];
       }
     };
     try {
       const root = await findObjectsRoot(client, likelyRoots(registryRoot), signal);
+      signal.throwIfAborted();
       this.#isFound = root !== undefined;
       if (root === undefined) {
         endSearch({ kind: 'absent' }, findNoObjects);
-        this.#awaitFirstObject(signal);
         return;
       }
       report({ kind: 'reading' });
@@ -115,10 +155,11 @@ class KubernetesChecks {
         ignored: this.#ignored,
         report,
         fail,
-        restart: () => this.checkAgain(),
+        getCutSinceMs: () => this.#informer?.cutSinceMs,
         getWriters: () => this.#writers,
       };
       this.#followed = new FollowedKubernetes(this.#services, root, this.#etcd ?? etcd, owner);
+      await this.#followed.begin();
     } catch (error) {
       fail(error);
     }
@@ -128,22 +169,16 @@ class KubernetesChecks {
     return { kind: 'failed', message: safeText(explainError(error)), isFound: this.#isFound };
   }
 
-  /** An API server may be started on this etcd later. */
-  #awaitFirstObject(signal: AbortSignal): void {
-    if (this.#services.isFile === true || signal.aborted) {
+  #takeEvents(events: readonly Event[]): void {
+    if (this.#isFound) {
+      this.#followed?.takeEvents(events);
       return;
     }
-    const signs = likelyRoots(this.#services.registryRoot).map(registrySign);
-    const isSign = (key: string): boolean => signs.some((sign) => key.startsWith(sign));
-    const stop = changeFeed(this.#services).listen((message) => {
-      if (
-        message.kind === 'events' &&
-        message.events.some(({ kv }) => kv?.version === 1 && isSign(fromBytes(kv.key)))
-      ) {
-        this.#searchAtMs = 0;
-      }
-    });
-    signal.addEventListener('abort', stop, { once: true });
+    // An API server may be started on this etcd later.
+    const isSign = (key: string): boolean => this.#signs.some((sign) => key.startsWith(sign));
+    if (events.some(({ kv }) => kv?.version === 1 && isSign(fromBytes(kv.key)))) {
+      this.#searchAtMs = 0;
+    }
   }
 
   async #askHost(etcd: ClusterEvidence): Promise<void> {

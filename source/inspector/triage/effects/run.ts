@@ -51,11 +51,11 @@ async function findAdvice(
   dispatch: (event: TriageEvent) => void,
 ): Promise<void> {
   const { environment, signal } = services;
-  const { findRepairAdvice } = await import('../../../actions/repair/advice.js');
+  const { adviseCaller } = await import('../../../actions/repair/advice.js');
   const { addChanges, createExplainer } = await import('../../../triage/changes/diagnose.js');
   const host = openHost(environment);
   const changed = await addChanges(examined, { ...services, host, nowMs: () => services.nowMs() });
-  const found = await findRepairAdvice(changed, { host, environment }, services.nowMs());
+  const found = await adviseCaller(changed, { host, environment }, services.nowMs());
   if (!signal.aborted) {
     dispatch({
       type: 'advice-found',

@@ -51,6 +51,11 @@ class StorageSurveys {
 
   constructor(services: Services) {
     this.#services = services;
+    // After other gaps, the survey is repeated at its usual pace.
+    const stop = services.client.onDiscontinuity(({ kind }) => {
+      this.#last = kind === 'broken' ? undefined : this.#last;
+    });
+    services.signal.addEventListener('abort', stop, { once: true });
   }
 
   getEvidence(hostObservations: HostObservations | undefined): StorageEvidence {
@@ -139,6 +144,7 @@ class StorageSurveys {
     const storage = await probe(hostObservations?.host?.apiServerImage, known).finally(() =>
       this.#deletedMeanwhile.delete(deleted),
     );
+    signal.throwIfAborted();
     const terminating = (storage.survey?.kinds ?? []).flatMap(({ deletions = [] }) =>
       deletions.map(({ key }) => key),
     );

@@ -19,9 +19,11 @@ import { isPassed, listPassedChecks } from '../../../triage/passed-checks.js';
 import { countFindings } from '../../../triage/severity.js';
 import { newFault, partlyChecked, summarizeUnproven } from '../../../triage/subject-verdict.js';
 import { createShortcutAdapter } from '../../components/finding-shortcuts.js';
+import { markGone, withGoneRow } from '../../components/list-cursor.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
-import type { Binding } from '../../keymap/binding.js';
+import type { Binding, ShortcutRefusal } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
+import { advise } from '../../keymap/refusal.js';
 import { selectAdvice, selectContext } from '../advice.js';
 import { itemKey, listFindings, listItems, listOwnFindings, selectDiagnosis } from '../diagnosis.js';
 import {
@@ -57,9 +59,9 @@ function countFindingsOnPage(state: TriageState, direction: -1 | 1): number {
 const explainNothingToOpen = (state: TriageState): string | undefined =>
   listItems(state).length === 0 ? 'There is no finding to open.' : undefined;
 
-function explainNoComparison({ comparison, evidence }: TriageState): string | undefined {
+function explainNoComparison({ comparison, evidence }: TriageState): ShortcutRefusal | undefined {
   if (comparison.kind === 'running') {
-    return 'The data is already being compared. Press esc to stop it.';
+    return ['The data is already being compared.', advise('escape', 'to stop it')];
   }
   const responding = evidence === undefined ? 0 : findRespondingMembers(evidence).length;
   return responding < 2 ? 'Fewer than two members respond: there is no data to compare.' : undefined;
@@ -91,6 +93,7 @@ const bindings: readonly Binding<TriageState, TriageEvent>[] = [
     hint: (state) => (hasUnaskedStore(state) ? 'ask the store' : undefined),
     isOffered: ({ evidence }) => (evidence?.stores?.length ?? 0) > 0,
     changes: 'this-host',
+    target: 'none',
     run: () => [{ type: 'store-check-toggled' }],
   },
   {
@@ -130,7 +133,8 @@ export const triagePane: PaneModel<TriageState, TriageEvent> = {
   bindings,
   subject(state) {
     const finding = findSelected(state);
-    return { finding, key: finding && findFindingKey(finding, state.kubernetes) };
+    const cursor = state.isCursorMoved ? state.gone && 'gone' : 'following';
+    return { cursor, finding, key: finding && findFindingKey(finding, state.kubernetes) };
   },
   footer: ['R', 'l', 'y', 'o', 'return'],
   view,
@@ -242,8 +246,8 @@ function ageText({ probedAtMs, durationMs }: ClusterEvidence, nowMs: number): st
 /** Returns the lines of each item that the cursor can select. The chain follows the headline, if there is one. */
 function itemsOf(state: TriageState, width: number): readonly (readonly PaneLine[])[] {
   const { chain, headline, consequences } = selectDiagnosis(state);
-  return listItems(state).map((item, index) => {
-    const isSelected = index === state.cursor;
+  const items = listItems(state).map((item, index) => {
+    const isSelected = index === state.cursor && state.gone === undefined;
     return [
       ...(index === 0 && headline === undefined ? chainLines(chain, width) : []),
       ...(item === consequences[0] ? [consequencesHeading(consequences.length)] : []),
@@ -253,6 +257,14 @@ function itemsOf(state: TriageState, width: number): readonly (readonly PaneLine
       ...(item === headline ? chainLines(chain, width) : []),
     ];
   });
+  const gone = state.gone && [
+    {
+      key: state.gone.key,
+      row: markGone([span(indent + (findSelected(state)?.title ?? 'checks passed'))], width, 'unlisted'),
+      selected: true,
+    },
+  ];
+  return withGoneRow(items, { cursor: state.cursor, gone });
 }
 
 function chainLines(all: Chain, width: number): readonly PaneLine[] {
@@ -370,5 +382,10 @@ function selectVisiblePart(state: TriageState, { columns, rows }: PaneSize): Vis
   const selectedEnd = selected + (items[state.cursor]?.length ?? 0);
   const atFirst = Math.max(0, selected - Math.floor(room / 3), Math.min(selected, selectedEnd - room));
   const top = Math.min(Math.max(0, lines.length - room), atFirst + state.scrolled);
-  return { lines: [...above, ...lines.slice(top, top + room)], isCutOff: selectedEnd > top + room };
+  // The cursor stays in sight while the title of its finding is scrolled away.
+  const isScrolledAway = lines.slice(0, top).some((line) => line.selected === true);
+  const shown = lines
+    .slice(top, top + room)
+    .map((line, at) => (at === 0 && isScrolledAway ? { ...line, selected: true } : line));
+  return { lines: [...above, ...shown], isCutOff: selectedEnd > top + room };
 }

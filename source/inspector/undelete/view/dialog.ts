@@ -20,11 +20,16 @@ import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
 import { isSecretKind } from '../../../kubernetes/codec/mask.js';
+import { readCallerFlags } from '../../../messages/caller.js';
+import { describeKubectlTarget } from '../../../messages/kubectl.js';
+import { joinTexts, listParts, type Text } from '../../../messages/message.js';
+import { goneNameRow, withGoneRow } from '../../components/list-cursor.js';
 import type { DialogModel, PaneSize } from '../../components/pane-model.js';
-import { paragraph } from '../../components/plan-rows.js';
+import { messageRows, paragraph } from '../../components/plan-rows.js';
 import { createTypingHandler } from '../../components/text-field.js';
-import type { Binding, KeyPress } from '../../keymap/binding.js';
+import type { Binding, KeyPress, ShortcutRefusal } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
+import { advise } from '../../keymap/refusal.js';
 import {
   countKeys,
   type ShownDialog,
@@ -35,6 +40,17 @@ import {
 
 type UndeleteView = DialogModel<UndeleteState, UndeleteEvent>;
 type UndeleteBinding = Binding<UndeleteState, UndeleteEvent>;
+
+function splitLines(text: Text): readonly Text[] {
+  const lines: Text[] = [];
+  for (const part of listParts(text)) {
+    const [first = '', ...others] = typeof part === 'string' ? part.split('\n') : [];
+    lines.push(joinTexts([lines.pop() ?? '', typeof part === 'string' ? first : part]), ...others);
+  }
+  return lines;
+}
+
+const warningRows = (text: Text, columns: number) => messageRows(text, readCallerFlags(), columns, 'warning');
 
 const createLeaveBinding = (hint: string): UndeleteBinding => ({
   keys: ['escape'],
@@ -61,9 +77,9 @@ const choosingBindings: readonly UndeleteBinding[] = [
 const hasSecrets = ({ restoration }: FoundDeletion): boolean =>
   restoration.objects.some(({ kind }) => isSecretKind(kind.kind));
 
-const explainHiddenSecrets = ({ dialog }: UndeleteState): string | undefined =>
+const explainHiddenSecrets = ({ dialog }: UndeleteState): ShortcutRefusal | undefined =>
   dialog?.kind === 'shown' && hasSecrets(dialog.deletion) && !dialog.showsSecrets
-    ? 'There are Secrets in it. Press x to show them, then copy it.'
+    ? ['There are Secrets in it.', advise('x', 'to show them, then copy it')]
     : undefined;
 
 const saveBinding: UndeleteBinding = {
@@ -139,7 +155,7 @@ export function undeleteDialog({ dialog, isFile }: UndeleteState, size: PaneSize
         lines: [
           ...paragraph(dialog.choice.name, columns),
           [],
-          ...dialog.reason.split('\n').flatMap((line) => paragraph(line, columns, 'warning')),
+          ...splitLines(dialog.reason).flatMap((line) => warningRows(line, columns)),
         ],
         bindings: [createLeaveBinding('close')],
       };
@@ -162,11 +178,14 @@ export function undeleteDialog({ dialog, isFile }: UndeleteState, size: PaneSize
 }
 
 function choosingView(
-  { choices, cursor, note }: Extract<UndeleteDialog, { kind: 'choosing' }>,
+  { choices, cursor, gone, note }: Extract<UndeleteDialog, { kind: 'choosing' }>,
   { columns, rows }: PaneSize,
 ): UndeleteView {
-  const list = choices.map(({ name, target }, index): Row => {
+  const list = withGoneRow(choices, { cursor, gone }).map(({ name, target }, index): Row => {
     const isSelected = index === cursor;
+    if (isSelected && gone !== undefined) {
+      return goneNameRow(name, columns);
+    }
     const cut = target.kind === 'incident' ? cutEnd : cutMiddle;
     return [
       span(isSelected ? '❯ ' : '  ', 'accent', true),
@@ -181,7 +200,7 @@ function choosingView(
     [span('Nothing is written before you have seen it.', 'dim')],
   ];
   const room = Math.max(1, rows - 1 - others - heading.length - footer.length);
-  const { top, end } = listWindow(0, Math.max(0, cursor - others), choices.length - others, room);
+  const { top, end } = listWindow(0, Math.max(0, cursor - others), list.length - others, room);
   return {
     title,
     tone: 'plain',
@@ -225,10 +244,10 @@ function shownView({ deletion, showsSecrets }: ShownDialog, isFile: boolean, col
     lines: [
       ...(canApply ? describeWays(deletion, isFile, columns) : []),
       ...(expiry === undefined ? [] : paragraph(`${expiry} ${advice}`, columns, 'warning')),
-      ...describeIncidents(deletion).flatMap((text) => paragraph(text, columns, 'warning')),
+      ...describeIncidents(deletion).flatMap((text) => warningRows(text, columns)),
       ...describeSources(deletion).flatMap((text) => paragraph(text, columns)),
       ...[...describeGap(found), ...describeLacks(deletion), ...describeRemarks(restoration)].flatMap(
-        (text) => paragraph(text, columns, 'warning'),
+        (text) => warningRows(text, columns),
       ),
       ...describeLeftOut(restoration).flatMap((text) =>
         paragraph(text, columns, unreadable.length > 0 ? 'warning' : 'dim'),
@@ -278,7 +297,7 @@ function nothingView(deletion: FoundDeletion, columns: number): UndeleteView {
         ...describeGap(found),
         ...describeLacks(deletion),
         ...describeRemarks(restoration),
-      ].flatMap((line) => paragraph(line, columns, 'warning')),
+      ].flatMap((line) => warningRows(line, columns)),
       ...describeLeftOut(restoration).flatMap((line) => paragraph(line, columns, 'dim')),
     ],
     bindings: [createLeaveBinding('close')],
@@ -335,6 +354,7 @@ function savedView(
     lines: [
       ...paragraph(safeText(file), columns),
       [],
+      ...paragraph(describeKubectlTarget(), columns),
       ...paragraph('Read it, then create the objects again:', columns),
       ...paragraph(`  ${safeText(command)}`, columns, 'accent'),
     ],

@@ -11,6 +11,8 @@ import { layOutJson } from '../../../base/text/one-line-json.js';
 import { plainText } from '../../../base/text/plain-text.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { renderForCaller } from '../../../messages/caller.js';
+import { createKeysCommand } from '../../../messages/typed-command.js';
 import { checkPlanned } from '../../effects/check-planned.js';
 import { getSessionPast } from '../../effects/past.js';
 import type { Services } from '../../effects/services.js';
@@ -119,10 +121,10 @@ async function buildUndoRequest(
   if (expected !== 0 || prior.lease === 0n) {
     return { ...shared, value: prior.value, lease: 'keep', remarks: [was] };
   }
-  const override = { override: 'etcdscope undelete --drop-leases', dropsLeases: false };
+  const override = { override: createKeysCommand('undelete', [key], '--drop-leases'), dropsLeases: false };
   const { leftOut } = await chooseByLease(services, [{ ...prior, key }], override);
   if (leftOut !== undefined) {
-    throw new ExpectedError(leftOut);
+    throw new ExpectedError(renderForCaller(leftOut));
   }
   return { ...shared, value: prior.value, lease: prior.lease, remarks: [was] };
 }

@@ -4,11 +4,12 @@ import { spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { readBoundedFile } from '../../../../node-core/shared/bounded-read.js';
 import { exactTextOfFile, hasByteOrderMark } from '../../../../node-core/shared/text-file.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { byteSize } from '../../../base/text/quantities.js';
+import { explainTemporaryFailure, makeTemporaryDirectory } from '../../../etcd/files/temporary-directory.js';
 import type { Services } from '../../effects/services.js';
 import type { Edited } from '../edit-state.js';
 
@@ -73,7 +74,7 @@ function runEditor(file: string, { environment, signal }: Services): Promise<str
 async function makeDirectory(environment: Environment): Promise<string> {
   const name = 'etcdscope-edit-';
   // mkdtemp gives access to the owner only.
-  return mkdtemp(join(baseDirectory(environment), name)).catch(() => mkdtemp(join(tmpdir(), name)));
+  return mkdtemp(join(baseDirectory(environment), name)).catch(() => makeTemporaryDirectory(name));
 }
 
 async function editFile(
@@ -83,7 +84,9 @@ async function editFile(
   services: Services,
 ): Promise<Edited> {
   const file = join(directory, `value${suffix}`);
-  await writeFile(file, withLineEnd(text), { mode: 0o600, flag: 'wx' });
+  await writeFile(file, withLineEnd(text), { mode: 0o600, flag: 'wx' }).catch((error: unknown) =>
+    Promise.reject(dirname(directory) === tmpdir() ? explainTemporaryFailure(error, 'its copy') : error),
+  );
   const lend = services.lendTerminal ?? ((use) => use());
   const failure = await lend(() => runEditor(file, services));
   if (failure !== undefined) {

@@ -131,6 +131,8 @@ class FollowedKey {
           this.#dispatch({ type: 'value-reload' });
         }
         return;
+      // `history-reset` has replaced this watch already.
+      case 'reset':
       case 'progress':
       case 'interrupted':
         return;
@@ -260,6 +262,8 @@ const valueRuns = perSession((services) => new ValueRuns(services));
 export const valueSlots: EffectSlots<ValueEffect> = {
   'read-history': 'history',
   'stop-history': 'history',
+  'plan-write': 'plan',
+  'plan-undo': 'plan',
   find: 'search',
   'stop-finding': 'search',
 };

@@ -1,6 +1,7 @@
 import { listFormats } from '../../../keyspace/values/document.js';
-import type { Binding } from '../../keymap/binding.js';
+import type { Binding, ShortcutRefusal } from '../../keymap/binding.js';
 import { listBindings, pagerKeys } from '../../keymap/list-bindings.js';
+import { advise } from '../../keymap/refusal.js';
 import { explainNoDelete, explainNoEdit, explainNoUndelete, explainNoUndo } from '../edit.js';
 import { explainNoKubectl } from '../kubectl.js';
 import { findLostKey } from '../lost-key.js';
@@ -21,18 +22,18 @@ import {
 
 type ValueBinding = Binding<ValueState, ValueEvent>;
 
-const masked = 'The value is masked. Press x to show it.';
+const masked = ['The value is masked.', advise('x', 'to show it')];
 
-function explainNoLines(state: ValueState): string | undefined {
+function explainNoLines(state: ValueState): ShortcutRefusal | undefined {
   if (isMasked(state)) {
     return masked;
   }
   return shownDocument(state)?.kind === 'text' ? undefined : 'There are no lines to wrap.';
 }
 
-const listed = 'This is the list of changes. Press ⏎ to open one.';
+const listed = ['This is the list of changes.', advise('return', 'to open one')];
 
-function explainOneFormat(state: ValueState): string | undefined {
+function explainOneFormat(state: ValueState): ShortcutRefusal | undefined {
   const content = shownContent(state);
   if (isListing(state)) {
     return listed;
@@ -44,14 +45,14 @@ function explainOneFormat(state: ValueState): string | undefined {
     return 'The value is empty.';
   }
   if (isDiff(state)) {
-    return 'A diff has only one format. Press d to show the value.';
+    return ['A diff has only one format.', advise('d', 'to show the value')];
   }
   return content.kind === 'present' && listFormats(content.nature).length > 1
     ? undefined
     : 'The value has no other format.';
 }
 
-function explainNoSecret(state: ValueState): string | undefined {
+function explainNoSecret(state: ValueState): ShortcutRefusal | undefined {
   const content = shownContent(state);
   if (isListing(state)) {
     return listed;
@@ -66,10 +67,10 @@ const undoesDeletion = ({ key, edit }: ValueState): boolean =>
 const explainNoKey = (key: ValueState['key']): string | undefined =>
   key === undefined ? 'No key is selected.' : undefined;
 
-const explainNoPast = ({ past }: ValueState): string | undefined =>
-  past === undefined ? 'This is the current value. Press h for its history.' : undefined;
+const explainNoPast = ({ past }: ValueState): ShortcutRefusal | undefined =>
+  past === undefined ? ['This is the current value.', advise('h', 'for its history')] : undefined;
 
-function explainNoOlder(state: ValueState): string | undefined {
+function explainNoOlder(state: ValueState): ShortcutRefusal | undefined {
   const { key, past } = state;
   if (past?.list !== undefined) {
     return isListing(state) ? listed : undefined;
@@ -79,12 +80,12 @@ function explainNoOlder(state: ValueState): string | undefined {
     : explainNoKey(key);
 }
 
-function explainNoNewer(state: ValueState): string | undefined {
+function explainNoNewer(state: ValueState): ShortcutRefusal | undefined {
   if (state.past?.list !== undefined) {
-    return isListing(state) ? listed : 'Press h to choose another revision from the list.';
+    return isListing(state) ? listed : [advise('h', 'to choose another revision from the list')];
   }
   return state.past?.at === 0
-    ? 'This is the newest revision that was read. Press esc for the current value.'
+    ? ['This is the newest revision that was read.', advise('escape', 'for the current value')]
     : explainNoPast(state);
 }
 
@@ -270,6 +271,7 @@ const changeBindings: readonly ValueBinding[] = [
     keys: ['u'],
     action: 'value.undo',
     changes: 'cluster',
+    target: 'deleted',
     description:
       'undo the last change or deletion; in the history: restore this revision; undelete a deleted key',
     hint: (state) => (findLostKey(state) === undefined ? 'undo' : 'undelete'),
@@ -337,7 +339,7 @@ export const valueBindings: readonly ValueBinding[] = [
     disabled: ({ key, past }) =>
       past === undefined
         ? explainNoKey(key)
-        : 'A past value does not change. Press esc for the current value.',
+        : ['A past value does not change.', advise('escape', 'for the current value')],
     run: () => [{ type: 'value-reload' }],
   },
   ...historyBindings,

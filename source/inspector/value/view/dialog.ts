@@ -6,11 +6,12 @@ import { byteSize, formatCount, formatNumber } from '../../../base/text/quantiti
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { keyText } from '../../../base/text/safe-text.js';
+import { readCallerFlags } from '../../../messages/caller.js';
 import type { DialogModel, PaneSize } from '../../components/pane-model.js';
-import { diffRows, paragraph } from '../../components/plan-rows.js';
+import { diffRows, messageRows, paragraph } from '../../components/plan-rows.js';
 import type { Binding } from '../../keymap/binding.js';
 import { mergeConflict } from '../edit.js';
-import type { Conflict, Draft } from '../edit-state.js';
+import { type Conflict, type Draft, lostRevision } from '../edit-state.js';
 import { shownOwners } from '../owners.js';
 import type { ValueEvent, ValueState } from '../state.js';
 import { ownersView } from './owners-dialog.js';
@@ -71,7 +72,7 @@ function refusedView(change: Change, { reason, mayBypass }: Refusal, width: numb
     title: [span(`${changeNames[change]} refused`)],
     tone: 'warning',
     lines: [
-      ...paragraph(reason, width, 'warning'),
+      ...messageRows(reason, readCallerFlags(), width, 'warning'),
       [],
       ...(mayBypass ? paragraph(override, width, 'dim') : []),
       [span('Nothing was done.', 'dim')],
@@ -170,15 +171,21 @@ function mergeText({ merged }: ConflictFacts): string {
 
 const conflictTitle = ({ request }: Draft): string => `Changed meanwhile: ${keyText(request.key)}`;
 
+function explainConflict({ draft, theirs }: Conflict): string {
+  if (draft.request.expected === lostRevision) {
+    return 'It is possible that etcd was restored or replaced since you began this edit.';
+  }
+  return theirs === undefined
+    ? 'Someone deleted it.'
+    : `Someone wrote rev ${formatNumber(theirs.modRevision)}.`;
+}
+
 function conflictView(conflict: Conflict, width: number): ValueDialog {
   const { draft, theirs, showsSecrets, problem } = conflict;
   const facts = findConflictFacts(conflict);
   const isHidden = facts.isSecret && !showsSecrets;
   const { base, request } = draft;
-  const now =
-    theirs === undefined
-      ? 'Someone deleted it. Nothing was written.'
-      : `Someone wrote rev ${formatNumber(theirs.modRevision)}. Nothing was written.`;
+  const now = `${explainConflict(conflict)} Nothing was written.`;
   return {
     title: [span(conflictTitle(draft), 'plain', true)],
     tone: 'warning',

@@ -1,7 +1,9 @@
 import type { Event } from '../../../../proto/generated/mvccpb.js';
 import { prefixEnd, rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
 import type { EtcdClient, WatchMessage } from '../../../etcd/client/api.js';
+import type { Discontinuity } from '../../../etcd/client/continuity/discontinuity.js';
 import type { EtcdError } from '../../../etcd/client/errors.js';
+import { describeSpans } from '../../../etcd/client/granted-keys.js';
 import { GapTally } from '../../../keyspace/history/log/gap-tally.js';
 import { countChange } from '../../../keyspace/watch/count-change.js';
 import { parseTerms } from '../../../keyspace/watch/filter-terms.js';
@@ -15,6 +17,7 @@ import { changeFeed } from '../../effects/change-feed.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import { getSessionPast } from '../../effects/past.js';
 import { perSession } from '../../effects/per-session.js';
+import { getReadableKeys } from '../../effects/readable-keys.js';
 import type { Services } from '../../effects/services.js';
 import { sharedTicks } from '../../effects/shared-ticks.js';
 import type { RunEffect } from '../../state/step.js';
@@ -46,6 +49,9 @@ class LoggedWatch {
   #since: LogBeginning | undefined;
   #stream: WatchStream = { kind: 'starting' };
   #wasLive = false;
+  #isOnFeed = false;
+  /** True from a reset to the next `created`. The mark of the reset stands for that reconnection. */
+  #isReset = false;
   #changesSinceTick = 0;
   #describeReplay: (() => Promise<readonly string[]>) | undefined;
   /** Set if changes lack something that older entries may have. */
@@ -73,6 +79,7 @@ class LoggedWatch {
     }
     const listener = spreadMessages((message) => this.#take(message));
     if (prefix === '' && since === undefined) {
+      this.#isOnFeed = true;
       this.#cancelWatch = changeFeed(this.#services).listen(listener);
       return;
     }
@@ -197,6 +204,9 @@ class LoggedWatch {
         }
         this.#stream = { kind: 'refused', reason: refusalText(message.error) };
         break;
+      case 'reset':
+        this.#markReset(message.discontinuity, atMs);
+        break;
       case 'hole':
         this.#log.pushHole({ ...message, atMs });
         this.#lastRevision = message.toRevision;
@@ -230,12 +240,25 @@ class LoggedWatch {
     this.#ticks.schedule(this.#tick);
   }
 
+  #markReset(discontinuity: Discontinuity, atMs: number): void {
+    this.#log.push({ kind: 'reset', atMs, discontinuity });
+    this.#isReset = true;
+    if (discontinuity.kind === 'broken') {
+      this.#since = undefined;
+      this.#completion = undefined;
+      this.#successor?.close();
+    }
+  }
+
   #created(revision: number, endpoint: string, atMs: number): void {
-    this.#log.push(
-      this.#wasLive
-        ? { kind: 'reconnected', atMs, revision, endpoint, nothingLost: true }
-        : this.#started(revision, endpoint, atMs),
-    );
+    if (!this.#isReset) {
+      this.#log.push(
+        this.#wasLive
+          ? { kind: 'reconnected', atMs, revision, endpoint, nothingLost: true }
+          : this.#started(revision, endpoint, atMs),
+      );
+    }
+    this.#isReset = false;
     this.#stream = { kind: 'live' };
     this.#wasLive = true;
   }
@@ -251,7 +274,9 @@ class LoggedWatch {
   readonly #tick = (): void => {
     this.#ticks.pace(this.#changesSinceTick);
     this.#changesSinceTick = 0;
-    this.#dispatch({ type: 'watch-ticked', log: this.#log, stream: this.#stream });
+    const spans = (this.#isOnFeed && getReadableKeys(this.#services).spans) || [];
+    const stream = spans.length === 0 ? this.#stream : { ...this.#stream, only: describeSpans(spans) };
+    this.#dispatch({ type: 'watch-ticked', log: this.#log, stream });
   };
 }
 

@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
+import { prefixEnd } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { searchRegistry } from '../../../keyspace/search/find-registry.js';
 import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
@@ -91,9 +92,17 @@ export class TailRun {
         'No Kubernetes objects were found in this etcd. Press w for the list of changes.',
       );
     }
+    changeFeed(services).requestSpan({ from: root, to: prefixEnd(root) });
     const client = getDecryptingClient(services);
     this.#follower = new TailFollower({
-      source: new EtcdObjects({ kv: client.kv, watch: joinFeed(client, changeFeed(services)) }, root),
+      source: new EtcdObjects(
+        {
+          kv: client.kv,
+          watch: joinFeed(client, changeFeed(services)),
+          onDiscontinuity: (listener) => client.onDiscontinuity(listener),
+        },
+        root,
+      ),
       namespace: this.namespace,
       signal,
       nowMs: () => services.nowMs(),
@@ -137,13 +146,13 @@ export class TailRun {
   async #sendPicture(follower: TailFollower): Promise<void> {
     const startMs = this.#services.nowMs();
     const nowMs = this.#services.dataTimeMs?.() ?? startMs;
-    const { partialModel, model = partialModel, stream, cost, rereads } = follower;
+    const { partialModel, model = partialModel, stream, cost, rereads, historyGaps } = follower;
     this.#isPartial = partialModel !== undefined;
     const survey =
       model && (await follower.hold(() => runInTurns(surveyModel(model, this.#selection, nowMs))));
     const logLines = this.hasLogLines ? this.#crashLogs.lines : undefined;
     const picture = new TailPicture(
-      { model, stream, cost, rereads },
+      { model, stream, cost, rereads, historyGaps },
       this.#selection,
       nowMs,
       logLines,

@@ -1,13 +1,16 @@
 import { isFiltering } from '../../../keyspace/watch/filter.js';
-import type { Binding } from '../../keymap/binding.js';
+import type { Binding, ShortcutRefusal } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
+import { advise } from '../../keymap/refusal.js';
 import { currentChange } from '../selection.js';
 import type { WatchEvent, WatchState } from '../state.js';
 import { countWorkloadRows, selectedTailLine } from '../tail.js';
 import { findScopes } from '../tail-changes.js';
 
-const explainNoList = ({ tail }: WatchState): string | undefined =>
-  tail.isShown ? 'This shortcut works in the list of changes. Press w to show that list.' : undefined;
+const explainNoList = ({ tail }: WatchState): ShortcutRefusal | undefined =>
+  tail.isShown
+    ? ['This shortcut works in the list of changes.', advise('w', 'to show that list')]
+    : undefined;
 
 function explainNoSelection(state: WatchState): string | undefined {
   if (state.tail.isShown) {
@@ -46,7 +49,7 @@ export const watchBindings: readonly Binding<WatchState, WatchEvent>[] = [
     description: 'in the pod tail, show or hide the last log line of each crashed pod on this host',
     hint: 'crash logs',
     disabled: ({ tail }) =>
-      tail.isShown ? undefined : 'This shortcut works in the pod tail. Press p to show it.',
+      tail.isShown ? undefined : ['This shortcut works in the pod tail.', advise('p', 'to show it')],
     run: () => [{ type: 'tail-log-lines-toggled' }],
   },
   {
@@ -123,6 +126,7 @@ export const watchBindings: readonly Binding<WatchState, WatchEvent>[] = [
     keys: ['ctrl+s'],
     action: 'watch.save',
     changes: 'this-host',
+    target: 'none',
     description: 'save the changes in a new file in the working directory; :export takes a name',
     hint: 'save',
     run: () => [{ type: 'export-asked' }],

@@ -7,7 +7,7 @@ import type { LoggedChange } from '../../../keyspace/watch/log-entry.js';
 import type { PodScope } from '../../../keyspace/watch/pod-scope.js';
 import { changeSigns } from '../../components/change-signs.js';
 import { isRoutine, joinParts, partSpans } from '../../components/change-words.js';
-import { dimRow, timeText } from './entry-rows.js';
+import { dimWholeRow, timeText } from './entry-rows.js';
 import { nameSpans, shortKeyName } from './key-name.js';
 
 const namespaceColumnsMin = 100;
@@ -42,7 +42,7 @@ function wordsRow(change: LoggedChange, room: number): Row {
   const parts = partSpans(words);
   const row = joinParts(parts);
   if (change.type === 'deleted') {
-    return [span('deleted  '), ...dimRow(row)];
+    return [span('deleted  '), ...dimWholeRow(row)];
   }
   const width = rowWidth(row);
   if (width > room) {
@@ -62,5 +62,5 @@ export function briefRow(change: LoggedChange, scope: PodScope, columns: number)
     ...nameRow(change, scope, columns),
   ];
   const row = [...lead, ...wordsRow(change, columns - rowWidth(lead))];
-  return isRoutine(describeChange(change)) ? dimRow(row) : row;
+  return isRoutine(describeChange(change)) ? dimWholeRow(row) : row;
 }

@@ -1,15 +1,15 @@
 /** Draws an entry of the log: time, key, what changed, and who wrote it. */
 
-import { cellWidth, fitRight } from '../../../base/text/cells.js';
+import { fitRight } from '../../../base/text/cells.js';
 import { byteSize, clockTime, clockTimeMs, formatNumber } from '../../../base/text/quantities.js';
-import type { Row, Span, Tone } from '../../../base/text/row.js';
+import type { Row, Span } from '../../../base/text/row.js';
 import { fitRow, rowText, rowWidth, span } from '../../../base/text/rows.js';
-import { safeText } from '../../../base/text/safe-text.js';
 import { findIdentifyingValue } from '../../../keyspace/watch/changed-object.js';
-import type { ChangeWords, LogEntry, LoggedChange, LoggedMark } from '../../../keyspace/watch/log-entry.js';
+import type { ChangeWords, LogEntry, LoggedChange } from '../../../keyspace/watch/log-entry.js';
 import { previewText } from '../../../keyspace/watch/preview.js';
 import { changeSigns } from '../../components/change-signs.js';
 import { isRoutine, joinParts, partSpans } from '../../components/change-words.js';
+import { markRow } from '../../components/mark-row.js';
 import { nameSpans, nameWidth, shortKeyName } from './key-name.js';
 
 /** Describes what happened to the object of a change; undefined if that is not known. */
@@ -126,7 +126,7 @@ export function timeText({ atMs, isReplayed, writtenAfterMs }: LoggedChange, mil
   return isReplayed === true ? (after || 'earlier').padEnd(time.length) : time;
 }
 
-export const dimRow = (row: Row): Row => [span(rowText(row), 'dim')];
+export const dimWholeRow = (row: Row): Row => [span(rowText(row), 'dim')];
 
 function changeRows(change: LoggedChange, width: number, wordsOf: WordsOf): readonly Row[] {
   const columns = columnsFor(width);
@@ -143,7 +143,7 @@ function changeRows(change: LoggedChange, width: number, wordsOf: WordsOf): read
   const words = wordsOf(change);
   const { row, needs } = wordsBesideName(change, words);
   if (isRoutine(words)) {
-    return [dimRow([...nameRow(columns.name), ...fitRow(row, columns.words), ...tail])];
+    return [dimWholeRow([...nameRow(columns.name), ...fitRow(row, columns.words), ...tail])];
   }
   if (words !== undefined && needs > columns.words) {
     return [[...nameRow(room), ...tail], ...wordsBelow(words, rowWidth(lead), width)];
@@ -153,55 +153,10 @@ function changeRows(change: LoggedChange, width: number, wordsOf: WordsOf): read
   return [[...nameRow(name), ...fitRow(row, room - name), ...tail]];
 }
 
-interface MarkText {
-  readonly tone: Tone;
-  /** The same message from long to short. The first text that fits is shown. */
-  readonly texts: readonly string[];
-}
-
-const hostOf = (endpoint: string): string => endpoint.replace(/^https?:\/\//, '');
-
-function startedTexts({ since, revision }: Extract<LoggedMark, { kind: 'started' }>): readonly string[] {
-  if (since === undefined) {
-    return [`watching from rev ${formatNumber(revision + 1)} on`];
-  }
-  const from = `from rev ${formatNumber(since)} on`;
-  return [`watching ${from}, up to rev ${formatNumber(revision)} read again`, `watching ${from}, read again`];
-}
-
-function markText(mark: LoggedMark): MarkText {
-  switch (mark.kind) {
-    case 'started':
-      return { tone: 'dim', texts: startedTexts(mark) };
-    case 'history':
-      return { tone: 'accent', texts: [mark.text] };
-    case 'cut':
-      return { tone: 'warning', texts: [`cut: ${mark.reason}`] };
-    case 'reconnected': {
-      const lost = mark.nothingLost ? ', nothing lost' : '';
-      const at = `at rev ${formatNumber(mark.revision)}${lost}`;
-      return {
-        tone: mark.nothingLost ? 'dim' : 'warning',
-        texts: [`reconnected to ${hostOf(mark.endpoint)} ${at}`, `reconnected ${at}`],
-      };
-    }
-    case 'hole': {
-      const lost = `revs ${formatNumber(mark.fromRevision)} to ${formatNumber(mark.toRevision)} are lost`;
-      const why = mark.reason === undefined ? [] : [`${lost}: compacted. ${mark.reason}`];
-      return {
-        tone: 'critical',
-        texts: [...why, `${lost}: compacted before they came`, `${lost} (compacted)`],
-      };
-    }
-  }
-}
-
 /** Draws an entry of the log in lines of at most `width` cells. The first line has the name. */
 export function entryRows(entry: LogEntry, width: number, wordsOf: WordsOf): readonly Row[] {
   if (entry.kind === 'change') {
     return changeRows(entry, width, wordsOf);
   }
-  const { tone, texts } = markText(entry);
-  const marked = texts.map((text) => `┄┄ ${safeText(text)} ┄┄`);
-  return [[span(marked.find((text) => cellWidth(text) <= width) ?? marked.at(-1) ?? '', tone)]];
+  return [markRow(entry, width)];
 }

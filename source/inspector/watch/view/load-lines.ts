@@ -1,6 +1,7 @@
 import { cellWidth, fit, fitMiddle, fitRight } from '../../../base/text/cells.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterLoad } from '../../../triage/etcd/cluster-load.js';
 import {
   explainMissingLoad,
@@ -11,6 +12,7 @@ import {
   tabulateLoad,
   tabulateMembers,
 } from '../../../triage/report/load-table.js';
+import { goneNameRow, type ListCursor } from '../../components/list-cursor.js';
 import type { PaneSize } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
 
@@ -18,7 +20,7 @@ import { paragraph } from '../../components/plan-rows.js';
 export function loadLines(
   load: ClusterLoad | undefined,
   by: LoadDimension,
-  cursor: number,
+  { cursor, gone }: ListCursor<string>,
   { columns, rows }: PaneSize,
 ): readonly Row[] {
   const wrapText = (text: string): readonly Row[] =>
@@ -38,6 +40,7 @@ export function loadLines(
   return [
     [span(`  ${summarizeLoad(load, by)}`)],
     ...drawTable({ ...table, rows: shown }, cursor - top, columns),
+    ...(gone === undefined ? [] : [goneNameRow(safeText(gone), columns)]),
     ...(hidden > 0 ? [[span(`  ${hidden} more not shown`, 'dim')]] : []),
     ...(hasMembers ? [[], ...drawTable(tabulateMembers(load), -1, columns)] : []),
     ...remarks,

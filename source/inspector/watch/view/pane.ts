@@ -1,6 +1,6 @@
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
 import { cellWidth, cutMiddle } from '../../../base/text/cells.js';
-import { byteSize, formatCount, formatNumber, perSecond } from '../../../base/text/quantities.js';
+import { byteSize, clockTime, formatCount, formatNumber, perSecond } from '../../../base/text/quantities.js';
 import type { Row, Span } from '../../../base/text/row.js';
 import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
@@ -9,6 +9,7 @@ import type { LogEntry } from '../../../keyspace/watch/log-entry.js';
 import { nameScope } from '../../../keyspace/watch/pod-scope.js';
 import type { LogEntries } from '../../../keyspace/watch/watch-log.js';
 import { explainNoMatch } from '../../../kubernetes/objects/list-filter.js';
+import { summarizeReset } from '../../components/mark-row.js';
 import { messageLines } from '../../components/message-lines.js';
 import type { DialogModel, PaneContent, PaneLine, PaneModel, PaneSize } from '../../components/pane-model.js';
 import { createFilterHandler, createTypingHandler, filterField } from '../../components/text-field.js';
@@ -31,8 +32,8 @@ export function watchedText(prefix: ByteString): string {
   return prefix === '' ? 'everything' : keyText(toBytes(prefix));
 }
 
-function nameListed({ prefix, filter: { scope } }: WatchState): string {
-  const watched = watchedText(prefix);
+function nameListed({ prefix, stream, filter: { scope } }: WatchState): string {
+  const watched = stream.only === undefined ? watchedText(prefix) : `only ${stream.only}`;
   return scope === undefined ? watched : `changes of ${nameScope(scope)}${prefix && ` below ${watched}`}`;
 }
 
@@ -147,7 +148,9 @@ function noteRow(state: WatchState): Row {
   ];
   const unchecked = incrementalFilter?.unchecked ?? 0;
   const unread = `▲ ${formatNumber(unchecked)} hidden as unreadable (encrypted, damaged or too large) · `;
-  return [...(unchecked === 0 ? [] : [span(unread, 'warning')]), span(parts.join(' · '), 'dim')];
+  const broken =
+    state.lastBreak === undefined ? [] : [span(`✖ ${summarizeReset(state.lastBreak)} · `, 'critical')];
+  return [...broken, ...(unchecked === 0 ? [] : [span(unread, 'warning')]), span(parts.join(' · '), 'dim')];
 }
 
 /**
@@ -257,6 +260,17 @@ export function watchContent(state: WatchState, size: PaneSize): PaneContent {
   };
 }
 
+/** Says why the counts of the last seconds may lack changes. */
+function describeGap({ stream, log, nowMs }: WatchState, seconds: number): string | undefined {
+  if ('reason' in stream) {
+    return 'not live: new changes are not counted';
+  }
+  const atMs = log?.lastGap?.atMs;
+  return atMs !== undefined && nowMs - atMs <= seconds * 1_000
+    ? `changes may be missing: the watch has a gap at ${clockTime(atMs)}`
+    : undefined;
+}
+
 function dialogView(state: WatchState, size: PaneSize): DialogModel<WatchState, WatchEvent> | undefined {
   const open = state.dialog;
   switch (open?.kind) {
@@ -280,9 +294,9 @@ function dialogView(state: WatchState, size: PaneSize): DialogModel<WatchState, 
       };
     case 'top':
       return {
-        title: topTitle(open, state.prefix === '' ? '' : watchedText(state.prefix)),
+        title: topTitle(open, state.prefix === '' ? (state.stream.only ?? '') : watchedText(state.prefix)),
         tone: 'plain',
-        lines: topLines(open, size),
+        lines: topLines(open, size, describeGap(state, open.seconds)),
         bindings: topBindings,
       };
   }

@@ -3,6 +3,7 @@ import type { Span } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { nameScope } from '../../../keyspace/watch/pod-scope.js';
+import { markGone, withGoneRow } from '../../components/list-cursor.js';
 import { messageLines } from '../../components/message-lines.js';
 import type { PaneContent, PaneLine, PaneSize } from '../../components/pane-model.js';
 import { filterField } from '../../components/text-field.js';
@@ -26,13 +27,16 @@ function visibleLines(watch: WatchState, size: PaneSize): readonly PaneLine[] {
   if (state.problem !== undefined) {
     return messageLines(safeText(state.problem), 'warning', size.columns);
   }
-  const { index, top } = placeCursor(state, size);
+  const { index, top, gone } = placeCursor(state, size);
   const { pinned, lines } = layOutTail(state, size);
   const rowsMax = countWorkloadRows(state, size);
   const workloads: readonly PaneLine[] = [
     ...pinned.map(({ key, row }) => ({ key, row })),
-    ...lines
-      .slice(top, top + rowsMax - pinned.length)
+    ...withGoneRow(lines.slice(top, top + rowsMax), {
+      cursor: index - top,
+      gone: gone && { ...gone, row: markGone(gone.row, size.columns, 'unlisted') },
+    })
+      .slice(0, rowsMax - pinned.length)
       .map(({ key, row }, at) => ({ key, row, selected: top + at === index })),
   ];
   const rows = Math.min(rowsMax, Math.max(state.linesMax, workloads.length) + 1);

@@ -12,6 +12,7 @@ import {
   unnamed,
 } from '../../../keyspace/watch/rates.js';
 import { describeClientScope, isLoadDimension } from '../../../triage/report/load-table.js';
+import { goneNameRow } from '../../components/list-cursor.js';
 import type { PaneSize } from '../../components/pane-model.js';
 import { type TopDialog, topCursor } from '../top.js';
 import { loadLines } from './load-lines.js';
@@ -63,7 +64,7 @@ export function topTitle({ by, seconds, sortBy, table, load, scope }: TopDialog,
 }
 
 /** Draws as many rows as fit, with the cursor among them. */
-export function topLines(dialog: TopDialog, { columns, rows }: PaneSize): readonly Row[] {
+export function topLines(dialog: TopDialog, { columns, rows }: PaneSize, gap?: string): readonly Row[] {
   const { by, table } = dialog;
   if (isLoadDimension(by)) {
     return loadLines(dialog.load, by, topCursor(dialog), { columns, rows }).map((row) =>
@@ -73,7 +74,7 @@ export function topLines(dialog: TopDialog, { columns, rows }: PaneSize): readon
   // On a narrow screen, keys need the room of the graph.
   const graphWidth = by === 'key' && columns < 90 ? 0 : sparkWidth + 2;
   const width = Math.max(8, columns - 2 - 2 * rateWidth - graphWidth);
-  const cursor = topCursor(dialog);
+  const { cursor, gone } = topCursor(dialog);
   const room = Math.max(1, rows - 3);
   const top = Math.max(0, cursor - room + 1);
   const shown = table.rows.slice(top, top + room);
@@ -89,10 +90,11 @@ export function topLines(dialog: TopDialog, { columns, rows }: PaneSize): readon
       ...rateRow(by, row, width, top + index === cursor),
       ...(graphWidth > 0 ? [span(`  ${minuteLine(row.history)}`, 'accent')] : []),
     ]),
-    ...(table.rows.length === 0
+    ...(gone === undefined ? [] : [goneNameRow(nameText(by, gone), columns)]),
+    ...(table.rows.length === 0 && gap === undefined
       ? [[span(`  No watched key changed in the last ${table.seconds} s.`, 'dim')]]
       : []),
-    footRow(dialog, shown.length),
+    gap === undefined ? footRow(dialog, shown.length) : [span(`  ${gap}`, 'warning')],
   ].map((row) => cutRow(row, columns));
 }
 

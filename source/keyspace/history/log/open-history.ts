@@ -1,5 +1,6 @@
 import type { LogHistory } from '../../../../node-core/offline/history/log-history.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
+import type { Discontinuity } from '../../../etcd/client/continuity/discontinuity.js';
 
 export interface OpenedHistory extends LogHistory {
   /** The directory of the WAL, as this process sees it. Undefined for a history that has no files. */
@@ -17,6 +18,8 @@ export interface OpenHistory {
   readonly prepare?: () => void;
   /** Sets the listener for safe sentences about faults of backups. Without a screen they go to stderr. */
   readonly onWarning?: (listener: (sentence: string) => void) => void;
+  /** Returns the last discontinuity after which the WAL is read again. */
+  readonly getDiscontinuity?: () => Discontinuity | undefined;
   /** Closes the history with its connection. A later call opens another. */
   readonly close?: () => Promise<void>;
 }

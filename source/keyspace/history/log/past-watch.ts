@@ -8,6 +8,10 @@ import { WatchCreateRequest_FilterType as Filter } from '../../../../proto/gener
 import { type Event, Event_EventType } from '../../../../proto/generated/mvccpb.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import type { WatchMessage, WatchOptions, WatchSubscription } from '../../../etcd/client/api.js';
+import {
+  createBrokenReplayError,
+  type Discontinuity,
+} from '../../../etcd/client/continuity/discontinuity.js';
 import type { Hole } from '../replay-revisions.js';
 import { BypassCheck } from '../timeline/bypass-check.js';
 import { dateRevisions } from './date-revisions.js';
@@ -26,20 +30,41 @@ interface PastWatchOptions extends WatchOptions {
 export function watchPast(past: Past, options: PastWatchOptions, listener: Listener): WatchSubscription {
   const ended = new AbortController();
   const signal = AbortSignal.any([ended.signal, ...(options.signal ? [options.signal] : [])]);
+  const send: Listener = (message) => signal.aborted || listener(message);
+  /** Set if it was found during a fill, when there is no watch that would get a `reset`. */
+  let missed: Discontinuity | undefined;
   const replay = new LogWatchReplay(
     past,
     { ...options, signal },
-    (message) => signal.aborted || listener(message),
+    (message) => missed?.kind === 'broken' || send(message),
   );
+  const resume = ({ toRevision }: Hole): void => {
+    const found = missed;
+    missed = undefined;
+    if (options.isReplay === true && found?.kind === 'broken') {
+      send({ kind: 'refused', error: createBrokenReplayError(found) });
+      return;
+    }
+    const isReset = found !== undefined && options.isReplay !== true;
+    if (isReset) {
+      send({ kind: 'reset', discontinuity: found });
+    }
+    if (!signal.aborted) {
+      subscribe((found?.kind === 'broken' ? found.revision : toRevision) + 1, !isReset);
+    }
+  };
   let subscription: WatchSubscription;
   const subscribe = (startRevision: number, wasCreated: boolean): void => {
     let isRepeat = wasCreated;
     subscription = past.storedClient.watch({ ...options, startRevision }, (message) => {
       if (message.kind === 'hole') {
         subscription.cancel();
-        const filling = replay.fill(message);
+        const stopListening = past.storedClient.onDiscontinuity((found) => {
+          missed = missed?.kind === 'broken' && found.kind === 'unknown' ? missed : found;
+        });
+        const filling = replay.fill(message).finally(stopListening);
         options.onDelay?.(filling);
-        void filling.then(() => signal.aborted || subscribe(message.toRevision + 1, true));
+        void filling.then(() => resume(message));
       } else if (message.kind !== 'created' || !isRepeat) {
         listener(message);
       }

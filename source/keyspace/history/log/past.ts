@@ -10,6 +10,7 @@ import type { RangeRequest } from '../../../../proto/generated/etcdserverpb.js';
 import { byteSize } from '../../../base/text/quantities.js';
 import { capitalize, dropPeriod } from '../../../base/text/sentence.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
+import { type Discontinuity, describeDiscontinuity } from '../../../etcd/client/continuity/discontinuity.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
 import type { OpenHistory } from './open-history.js';
 
@@ -41,14 +42,19 @@ const withoutOpener = 'No write-ahead log is known for this connection.';
 const withoutPermission =
   'The write-ahead log is checked against all keys, which this user may not read: connect as a user with the role root.';
 
+interface ReachCache {
+  readonly since: Discontinuity | undefined;
+  reach?: Reach;
+  firstReach?: Promise<Reach | undefined>;
+}
+
 /** The WAL of one connection, for one reader. It is opened by the first read. */
 export class Past {
   /** The client whose reads end at the compaction. */
   readonly storedClient: EtcdClient;
   readonly #openHistory: OpenHistory | undefined;
   readonly #listener: PastListener;
-  #reach: Reach | undefined;
-  #firstReach: Promise<Reach | undefined> | undefined;
+  #cache: ReachCache = { since: undefined };
 
   constructor(storedClient: EtcdClient, openHistory: OpenHistory | undefined, listener: PastListener) {
     this.storedClient = storedClient;
@@ -66,25 +72,35 @@ export class Past {
 
   /** Undefined until this reader has needed the WAL. */
   get reach(): Reach | undefined {
-    return this.#reach;
+    return this.#getCache().reach;
+  }
+
+  #getCache(): ReachCache {
+    const since = this.#openHistory?.getDiscontinuity?.();
+    if (since !== this.#cache.since) {
+      this.#cache = { since };
+    }
+    return this.#cache;
   }
 
   /** Reads back to a revision, or to the beginning of the WAL. Rejects as `read` does. */
   async reachBack(revision: number, signal: AbortSignal | undefined): Promise<Reach> {
+    const cache = this.#getCache();
     // A listing begins with several reads of one revision, which the history would serve in turn anyway.
-    const known = this.#reach ?? (this.#firstReach && (await this.#firstReach));
+    const known = cache.reach ?? (cache.firstReach && (await cache.firstReach));
     if (known !== undefined && (known.isWhole || known.oldestRevision <= revision)) {
       return known;
     }
     const reading = this.readReach(revision, signal);
-    this.#firstReach ??= reading.catch(() => undefined);
+    cache.firstReach ??= reading.catch(() => undefined);
     return await reading;
   }
 
   /** Like `reachBack`, but asks again, because any call of the history may have read more of the WAL. */
   async readReach(revision: number, signal: AbortSignal | undefined): Promise<Reach> {
+    const cache = this.#getCache();
     const reach = await this.read((history, options) => history.reach(revision, options), signal);
-    this.#reach = reach;
+    cache.reach = reach;
     return reach;
   }
 
@@ -93,6 +109,7 @@ export class Past {
     work: (history: LogHistory, options: ReadOptions) => Promise<T>,
     signal: AbortSignal | undefined,
   ): Promise<T> {
+    const cache = this.#getCache();
     let hasProgress = false;
     const onProgress = (progress: LogProgress): void => {
       hasProgress = true;
@@ -105,6 +122,12 @@ export class Past {
       }
       return await work(history, { signal, onProgress });
     } catch (error) {
+      const { since } = this.#getCache();
+      if (since !== undefined && since !== cache.since && signal?.aborted !== true) {
+        throw new NoLogError(
+          `The write-ahead log was not read to its end, because ${describeDiscontinuity(since)}.`,
+        );
+      }
       throw classifyFailure(error, signal);
     } finally {
       if (hasProgress) {

@@ -1,7 +1,7 @@
 import { nothingToCheck, type Proof, proven, unchecked } from '../../chain/chain.js';
 import { isListComplete } from '../down-member.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { findMemberOnHost } from '../host.js';
+import { findMemberOnHost, findPeerPaths } from '../host.js';
 import { isRunning } from '../responding-members.js';
 import { listConnections, peerConnectionsRule } from '../rules/peer-connections.js';
 import { peerPathsRule } from '../rules/peer-paths.js';
@@ -14,7 +14,7 @@ export const peersLink = {
 } as const;
 
 function provePeers(evidence: ClusterEvidence): Proof {
-  const { members, start, hostChecks } = evidence;
+  const { members } = evidence;
   if (!isListComplete(evidence)) {
     return unchecked('the members are not known');
   }
@@ -25,7 +25,7 @@ function provePeers(evidence: ClusterEvidence): Proof {
     return unchecked('not every member responds');
   }
   const own = findMemberOnHost(evidence);
-  const reached = (start?.paths ?? hostChecks?.paths)?.proven;
+  const reached = findPeerPaths(evidence)?.proven;
   if (members.every((member) => member === own || reached?.includes(member.name))) {
     return proven('this host reaches the peer URL of each member');
   }

@@ -1,6 +1,6 @@
 /**
  * Counts the refused requests of one interval, and how many of them are normal. etcd does not count messages that
- * exceed gRPC's size limit. Before 3.6, it also omits a learner's refusals and the immediate "no leader".
+ * exceed gRPC's size limit. Older releases also omit a learner's refusals and the immediate "no leader".
  */
 
 import { sumOf } from '../../../base/collections.js';
@@ -31,8 +31,11 @@ export interface Refusal {
   readonly unexplained: number;
 }
 
+/** etcd 3.7 has added `RangeStream`. */
+export const readMethods = ['Range', 'RangeStream'];
+
 /** Applications depend on these methods. Others fail routinely, such as the revocation of an expired lease. */
-const methods = ['Range', 'Put', 'DeleteRange', 'Txn', 'LeaseGrant', 'Authenticate', 'MemberList'];
+const methods = [...readMethods, 'Put', 'DeleteRange', 'Txn', 'LeaseGrant', 'Authenticate', 'MemberList'];
 
 const faults: ReadonlyMap<string, ClientFault> = new Map([
   ['Unauthenticated', 'token'],
@@ -118,7 +121,7 @@ function countNormal(
     // A probe without a login may ask each member for the list, and its read is refused too.
     return (members.length + 1) * sumCalls(samples, 'Range', ({ failures }) => failures);
   }
-  if (method !== 'Range' && fault !== 'revision') {
+  if (!readMethods.includes(method) && fault !== 'revision') {
     return 0;
   }
   // Each probe of any etcdscope lists the members, which applications rarely do.

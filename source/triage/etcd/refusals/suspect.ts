@@ -11,6 +11,7 @@ import {
   isHarmful,
   isSameKind,
   type Refusal,
+  readMethods,
 } from './count.js';
 
 /** The searches of one triage for the oldest revision make fewer compacted reads. */
@@ -65,6 +66,6 @@ function predictRefusals(
 ): number {
   const own = calls.filter(({ member }) => members.includes(member));
   // Most reads of a quiet cluster are this program's.
-  const byShare = method === 'Range' ? 0 : (countRequests(own, method) * refused) / requests;
+  const byShare = readMethods.includes(method) ? 0 : (countRequests(own, method) * refused) / requests;
   return Math.max(byShare, ((own[0]?.seconds ?? 0) * refused) / seconds);
 }

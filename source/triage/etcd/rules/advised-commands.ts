@@ -1,14 +1,21 @@
 /** Commands that several findings recommend. They have no placeholders, so the operator can run them unchanged. */
 
 import { calendarDay, clockTime, hexId } from '../../../base/text/quantities.js';
-import {
-  type EtcdscopeCommand,
-  etcdscopeCommand,
-  type TypedCommand,
-} from '../../../etcd/distributions/typed-command.js';
+import type { Text } from '../../../messages/message.js';
+import { type EtcdscopeCommand, onExamined, type TypedCommand } from '../../../messages/typed-command.js';
 import type { Advice } from '../../finding.js';
+import { showLargestKeys, showUsage } from '../../view-commands.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
-import { findVoters, namesOf, newestRevision } from '../responding-members.js';
+import { mayRun } from '../margin.js';
+import {
+  describeRefusal,
+  findVoters,
+  isOutOfReach,
+  isRunning,
+  mayBeHealthy,
+  namesOf,
+  newestRevision,
+} from '../responding-members.js';
 
 /** The file name has the time of the first probe, so that no earlier snapshot is overwritten. */
 export function nameSnapshot({ history }: ClusterEvidence): string {
@@ -18,24 +25,34 @@ export function nameSnapshot({ history }: ClusterEvidence): string {
 }
 
 export const saveSnapshotCommand = (evidence: ClusterEvidence): TypedCommand =>
-  etcdscopeCommand('snapshot', 'save', nameSnapshot(evidence));
+  onExamined('snapshot', 'save', nameSnapshot(evidence));
 
 /** Shows what uses the space, and frees what can be freed without deleting keys. */
 export const freeSpaceCommands = (evidence: ClusterEvidence): readonly TypedCommand[] => [
-  etcdscopeCommand('du'),
-  etcdscopeCommand('du', '--by', 'key'),
-  etcdscopeCommand('reclaim', '--snapshot', nameSnapshot(evidence)),
+  showUsage,
+  showLargestKeys,
+  onExamined('reclaim', '--snapshot', nameSnapshot(evidence)),
 ];
 
 /**
- * Returns the step that brings back missing voters, because `defrag` refuses to run without them. Empty when no voter
+ * Returns the steps that bring back or reach missing voters, because `defrag` refuses to run without them. Empty when no voter
  * is missing.
  */
 export function adviseMissingVoters(evidence: ClusterEvidence): readonly string[] {
   const missing = findVoters(evidence).filter(({ status }) => !status.known);
-  return missing.length === 0
-    ? []
-    : [`bring back ${namesOf(missing)}, or remove ${missing.length === 1 ? 'it' : 'them'}`];
+  const down = missing.filter(
+    (member) => !(member.status.known || mayBeHealthy(member.status.why) || mayRun(evidence, member)),
+  );
+  // A voter that serves only its own host is no obstacle.
+  const hidden = missing.filter(
+    (member) => !down.includes(member) && (isOutOfReach(member) || !isRunning(member)),
+  );
+  return [
+    down.length === 0 ? [] : `bring back ${namesOf(down)}, or remove ${down.length === 1 ? 'it' : 'them'}`,
+    hidden.length === 0
+      ? []
+      : (describeRefusal(hidden) ?? `continue on a host that can reach ${namesOf(hidden)}`),
+  ].flat();
 }
 
 const keptMax = 10_000;
@@ -49,23 +66,19 @@ export function revisionsToKeep(evidence: ClusterEvidence): number {
   return Math.min(keptMax, Math.floor(newestRevision(evidence) * keptPart));
 }
 
-export const promotionCommand = (id: bigint): TypedCommand =>
-  etcdscopeCommand('member', 'promote', hexId(id));
+export const promotionCommand = (id: bigint): TypedCommand => onExamined('member', 'promote', hexId(id));
 
-export const removalCommand = (id: bigint): EtcdscopeCommand =>
-  etcdscopeCommand('member', 'remove', hexId(id));
+export const removalCommand = (id: bigint): EtcdscopeCommand => onExamined('member', 'remove', hexId(id));
 
 /**
  * Removes a lost member, adds a new member, shows how to start it, waits for it and promotes it. A member
  * whose name is unknown can only be removed.
  */
 export const replacementCommand = ({ id = 0n, name, peerUrls }: MemberEvidence): EtcdscopeCommand =>
-  name === '' || peerUrls.length === 0
-    ? removalCommand(id)
-    : etcdscopeCommand('member', 'replace', hexId(id));
+  name === '' || peerUrls.length === 0 ? removalCommand(id) : onExamined('member', 'replace', hexId(id));
 
 export const describeReplacement = (host: string): string =>
   `replace the member while the others have a quorum. The member replace command shows what to do on ${host}`;
 
 /** Advice that ends with `recover`, which shows the facts for a choice. */
-export const suggestRecover = (next: string): Advice => ({ next, commands: [etcdscopeCommand('recover')] });
+export const suggestRecover = (next: Text): Advice => ({ next, commands: [onExamined('recover')] });

@@ -1,7 +1,7 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { byteSize, percent } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import {
   buildStep,
   buildSubject,
@@ -128,7 +128,7 @@ function judgeNoSpace(evidence: ClusterEvidence, alarms: readonly AlarmEvidence[
     const rest = isFull ? 'compact, defragment, and disarm NOSPACE last' : 'disarm NOSPACE';
     return { ...common, title, next: ['resolve the CORRUPT alarm', rest] };
   }
-  const disarm = etcdscopeCommand('disarm');
+  const disarm = onExamined('disarm');
   if (!isFull) {
     return { ...common, title, next: 'there is enough space: disarm the alarm', commands: [disarm] };
   }
@@ -189,12 +189,9 @@ function judgeCorrupt(evidence: ClusterEvidence, alarms: readonly AlarmEvidence[
       buildStep(
         'do not compact or defragment. Save a snapshot and compare the data. The comparison shows how to save each version of the data and how to choose which version to keep: the majority is not automatically right',
         saveSnapshotCommand(evidence),
-        etcdscopeCommand('triage', '--data'),
+        onExamined('triage', '--data'),
       ),
-      buildStep(
-        'disarm the alarm once all members hold the same data',
-        etcdscopeCommand('disarm', 'CORRUPT'),
-      ),
+      buildStep('disarm the alarm once all members hold the same data', onExamined('disarm', 'CORRUPT')),
     ),
   };
 }

@@ -1,11 +1,7 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { dayMs, formatAge } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import {
-  etcdscopeCommand,
-  hostCommand,
-  type TypedCommand,
-} from '../../../etcd/distributions/typed-command.js';
+import { onExamined, type TypedCommand, withoutCluster } from '../../../messages/typed-command.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { BackupDirectory, ClusterEvidence } from '../evidence.js';
 import { findNewestStored } from '../store-evidence.js';
@@ -55,7 +51,7 @@ function judgeDates({ path, futureDated }: BackupDirectory): Verdict<Code> | und
         why: 'the clock of this host is behind, or was ahead when the backup was saved. The age of the backup is unknown, and older backups are not removed',
         evidence: safeText(futureDated),
         next: 'correct the clock, or move the backups with wrong dates to another directory',
-        commands: [hostCommand('etcdscope', 'snapshot', 'list', path)],
+        commands: [withoutCluster('snapshot', 'list', path)],
       };
 }
 
@@ -66,13 +62,16 @@ export const describeBackupAge = (
 ): string =>
   `${formatAge(nowMs - savedAtMs)} old (${state === 'checked' ? 'checked when saved' : 'not checked'})`;
 
+const describeDamaged = ({ damaged }: BackupDirectory): readonly string[] =>
+  damaged === undefined ? [] : [safeText(`${damaged.path} does not count, because ${damaged.reason}`)];
+
 function judgeAge(
   directory: BackupDirectory,
   { path, savedAtMs, state }: NonNullable<BackupDirectory['newest']>,
   probedAtMs: number,
 ): Verdict<Code> {
   const title = `the last backup is ${describeBackupAge({ savedAtMs, state }, probedAtMs)}`;
-  const file = `${safeText(path)}, ${state}`;
+  const file = [`${safeText(path)}, ${state}`, ...describeDamaged(directory)].join('; ');
   if (probedAtMs - savedAtMs <= findBackupAgeMaxMs(directory)) {
     return { ...reportOk(title), why: file };
   }
@@ -101,17 +100,16 @@ export const describeInterval = (usualGapMs: number | undefined): string =>
   usualGapMs === undefined ? '' : `; the usual interval is ${formatAge(usualGapMs)}`;
 
 /** Finds the newest backup that is known, on this host or in a store. */
-export function findLastBackup({
-  backupsToRestore = [],
-  backups = backupsToRestore,
-  stores = [],
-}: ClusterEvidence) {
-  const [local, stored] = [findNewestBackup(backups)?.newest, findNewestStored(stores)];
+export function findLastBackup({ backupsToRestore = [], backups = [], stores = [] }: ClusterEvidence) {
+  const [local, stored] = [
+    findNewestBackup([...backups, ...backupsToRestore])?.newest,
+    findNewestStored(stores),
+  ];
   return stored !== undefined && stored.savedAtMs > (local?.savedAtMs ?? 0) ? stored : local;
 }
 
 export const saveCommand = ({ path }: Pick<BackupDirectory, 'path'>): TypedCommand =>
-  etcdscopeCommand('snapshot', 'save', '--dir', path);
+  onExamined('snapshot', 'save', '--dir', path);
 
 function judgeMissing(backups: readonly BackupDirectory[]): readonly Verdict<Code>[] {
   const [first] = backups;
@@ -128,9 +126,9 @@ function judgeMissing(backups: readonly BackupDirectory[]): readonly Verdict<Cod
       code: 'no-good-backup',
       title: `there is no good backup in ${formatList(backups.map(({ path }) => safeText(path)))}`,
       why: 'if the majority of the members is lost, all data is lost too',
-      evidence: '',
+      evidence: backups.flatMap(describeDamaged).join('; '),
       next: 'save a backup now, and list the backups in the directory',
-      commands: [saveCommand(first), hostCommand('etcdscope', 'snapshot', 'list', first.path)],
+      commands: [saveCommand(first), withoutCluster('snapshot', 'list', first.path)],
     },
   ];
 }

@@ -4,8 +4,9 @@ import { calendarDay, dayMs, formatAge } from '../../../base/text/quantities.js'
 import { safeText } from '../../../base/text/safe-text.js';
 import type { Renewal } from '../../../etcd/distributions/distribution.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
-import { shellCommand } from '../../../etcd/distributions/typed-command.js';
 import { findValidityState, isRenewalDue, type Validity } from '../../../host/credentials/validity.js';
+import { joinTexts, mapProse } from '../../../messages/message.js';
+import { shellCommand } from '../../../messages/typed-command.js';
 import { replaceWithRepair } from '../../certificate-commands.js';
 import { type Advice, reportOk, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
@@ -109,7 +110,10 @@ export function suggestKubeadmRenewal(
  */
 export function suggestRenewal({ text, command }: Renewal, count: number, before = ''): Advice {
   return {
-    next: before + (count === 1 ? text : text.replace(/(renews?|created) it\b/gu, '$1 them')),
+    next: joinTexts([
+      before,
+      count === 1 ? text : mapProse(text, (prose) => prose.replace(/(renews?|created) it\b/gu, '$1 them')),
+    ]),
     commands: command === undefined ? [] : [shellCommand(command)],
   };
 }

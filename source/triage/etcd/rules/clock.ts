@@ -1,6 +1,6 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatAge } from '../../../base/text/quantities.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import { findClockProblem, isClockWrong, reportClock } from '../../clock.js';
 import { defineRule, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';

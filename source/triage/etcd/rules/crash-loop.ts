@@ -1,4 +1,7 @@
 import { formatAge, hourMs, minuteMs } from '../../../base/text/quantities.js';
+import type { Text } from '../../../messages/message.js';
+import { message } from '../../../messages/message.js';
+import { hostCommand, shellCommand } from '../../../messages/typed-command.js';
 import { defineRule, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { commandsOf, findServingOnHost } from '../host.js';
@@ -101,7 +104,7 @@ function reportStops(
     next:
       cgroupConflict === undefined
         ? [
-            'find out why the kubelet stops it: journalctl -u kubelet -g etcd',
+            message`find out why the kubelet stops it: ${hostCommand('journalctl', '-u', 'kubelet', '-g', 'etcd')}`,
             'check the probes in its manifest',
           ]
         : [
@@ -123,13 +126,13 @@ function describeEnd({ fatal, cause, isStopped }: FailedRun, when: string, { oom
     : `it last ended ${when} without a message: it was killed, or the host went down`;
 }
 
-function suggestReading(evidence: ClusterEvidence, { fatal }: FailedRun, { oomKill }: LogEvidence): string {
+function suggestReading(evidence: ClusterEvidence, { fatal }: FailedRun, { oomKill }: LogEvidence): Text {
   if (fatal === undefined && oomKill !== undefined) {
     return kernelMessages['oom-killed'].next;
   }
   return fatal === undefined
-    ? 'see whether it ran out of memory: journalctl -k -g "Killed process"'
-    : `find the cause in the lines before its failure: ${commandsOf(evidence).log}`;
+    ? message`see whether it ran out of memory: ${shellCommand('journalctl -k -g "Killed process"')}`
+    : message`find the cause in the lines before its failure: ${commandsOf(evidence).log}`;
 }
 
 /**

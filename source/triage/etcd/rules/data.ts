@@ -2,7 +2,7 @@ import { toMinorVersion } from '../../../../node-core/shared/etcd-version.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { byteSize, formatAge, formatCount, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { etcdscopeCommand, type TypedCommand } from '../../../etcd/distributions/typed-command.js';
+import { onExamined, type TypedCommand } from '../../../messages/typed-command.js';
 import { buildStep, defineRule, joinAdvice, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, DataCheck, HashedMember } from '../evidence.js';
 import { findFailure } from '../probe-result.js';
@@ -130,7 +130,7 @@ function reportDifference(
       ),
       buildStep(
         'choose which data to keep: the recover command shows what each side has, and the steps for each choice',
-        etcdscopeCommand('recover', ...(evidence.revisionConflict.length > 0 ? [] : ['--data'])),
+        onExamined('recover', ...(evidence.revisionConflict.length > 0 ? [] : ['--data'])),
       ),
     ),
   };
@@ -142,7 +142,7 @@ export function saveGroupCommand(
 ): TypedCommand {
   const name = labelOf(evidence, id).replaceAll(/^-|[^\w.-]/gu, '_');
   return {
-    ...etcdscopeCommand('snapshot', 'save', `${name}-${nameSnapshot(evidence)}`),
+    ...onExamined('snapshot', 'save', `${name}-${nameSnapshot(evidence)}`),
     endpoints: [evidence.members.find((member) => member.id === id)?.endpoint ?? ''],
   };
 }

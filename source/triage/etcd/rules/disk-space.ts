@@ -3,8 +3,8 @@
 import { walSegmentBytes } from '../../../../node-core/formats/wal/segment-size.js';
 import { byteSize, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { databaseStepBytes, inodesMin } from '../../../etcd/files/reserve.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { Severity } from '../../severity.js';
 import { findDownMember } from '../down-member.js';

@@ -8,12 +8,14 @@ import { formatList } from '../../../base/text/format-list.js';
 import { formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
-import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
+import { isFarBelow } from '../../../etcd/identity/choose-side.js';
+import type { Text } from '../../../messages/message.js';
+import { message } from '../../../messages/message.js';
+import { onExamined, onThisHost } from '../../../messages/typed-command.js';
 import { type Advice, addNote, joinSteps, listSteps, type Verdict } from '../../finding.js';
 import {
   type DownMember,
   describeData,
-  describeWrongClusterRisk,
   findDownMember,
   isListComplete,
   listBrokenVoterPaths,
@@ -29,6 +31,7 @@ import {
   listOwnPeerUrls,
 } from '../host.js';
 import { describeManifestDoubt } from '../manifest-doubt.js';
+import { describeWrongClusterRisk, weighOwnData } from '../own-data.js';
 import { findFailure, findValue } from '../probe-result.js';
 import {
   findRespondingMembers,
@@ -38,10 +41,10 @@ import {
   newestRevision,
   quorumSize,
 } from '../responding-members.js';
+import { findRivalOfData } from '../split-brain.js';
 import { isPending } from '../start/cause.js';
 import { listStartDoubts } from '../start-doubt.js';
 import { describeReplacement, replacementCommand, suggestRecover } from './advised-commands.js';
-import { isFarBelow } from './same-cluster.js';
 
 export const nameOf = ({ member, etcd }: Pick<DownMember, 'member' | 'etcd'>): string =>
   safeText(member?.name || etcd.name || 'the member of this host');
@@ -118,7 +121,7 @@ export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advi
   }
   const doubt = describeWrongClusterRisk(evidence);
   const restored = findRescuedRevision(evidence.clusterId);
-  if (down.data === 'other-cluster' && doubt === undefined && restored !== undefined && own > restored) {
+  if (weighOwnData(evidence)?.keep === 'other' && restored !== undefined && own > restored) {
     return suggestJoin(
       evidence,
       down,
@@ -131,7 +134,7 @@ export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advi
   const isRescued = doubt !== undefined && findRescuedRevision(stored?.clusterId) !== undefined;
   const caution =
     !isRescued && isFarBelow(theirs, own)
-      ? `${revisions}, so first make sure that the cluster has the data that you want. To keep this host’s data, stop etcd on all hosts and run ${isManagedCluster(evidence) ? 'etcdscope recover' : 'etcdscope rescue'} here. Otherwise `
+      ? message`${revisions}, so first make sure that the cluster has the data that you want. To keep this host’s data, stop etcd on all hosts and run ${isManagedCluster(evidence) ? onExamined('recover') : onThisHost('rescue')} here. Otherwise `
       : choice;
   const lead = down.data === 'empty' ? `${describeEmpty(down)}. If the data is lost, ` : caution;
   return suggestJoin(evidence, down, lead, listRejoinFlags(down));
@@ -141,14 +144,14 @@ export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advi
 function suggestJoin(
   evidence: ClusterEvidence,
   { etcd, member, data }: DownMember,
-  lead: string,
+  lead: Text,
   flags: readonly string[],
 ): Advice {
-  const join = `${lead}join the member to the cluster again`;
+  const join = message`${lead}join the member to the cluster again`;
   if (!distributionOf(etcd.installation).isManaged) {
     return {
-      next: data === 'empty' ? join : `${join}. Its current data is moved aside and kept`,
-      commands: [etcdscopeCommand('rejoin', ...flags)],
+      next: data === 'empty' ? join : message`${join}. Its current data is moved aside and kept`,
+      commands: [onExamined('rejoin', ...flags)],
     };
   }
   // With given endpoints, the client does not fall back to the other members.
@@ -156,16 +159,18 @@ function suggestJoin(
   const route = other === undefined ? {} : { endpoints: [other] };
   if (member?.id !== undefined) {
     return {
-      next: `${lead}${describeReplacement('this host')}`,
+      next: message`${lead}${describeReplacement('this host')}`,
       commands: [{ ...replacementCommand(member), ...route }],
     };
   }
   const [peerUrl] = listOwnPeerUrls(etcd);
   return etcd.name === undefined || peerUrl === undefined
-    ? { next: `${join}. To see what to do on this host, run etcdscope member add NAME PEER_URL --wait` }
+    ? {
+        next: message`${join}. To see what to do on this host, run ${onExamined('member', 'add', 'NAME', 'PEER_URL', '--wait')}`,
+      }
     : {
-        next: `${join}. The member add command shows what to do on this host`,
-        commands: [{ ...etcdscopeCommand('member', 'add', etcd.name, peerUrl, '--wait'), ...route }],
+        next: message`${join}. The member add command shows what to do on this host`,
+        commands: [{ ...onExamined('member', 'add', etcd.name, peerUrl, '--wait'), ...route }],
       };
 }
 
@@ -184,12 +189,12 @@ function suggestStart(evidence: ClusterEvidence, down: DownMember): Advice {
     ),
     commands: [
       ...commands,
-      ...(isNew ? [etcdscopeCommand('member', 'promote', hexId(member.id ?? 0n), '--wait')] : []),
+      ...(isNew ? [onExamined('member', 'promote', hexId(member.id ?? 0n), '--wait')] : []),
     ],
   };
 }
 
-export function describeStart(evidence: ClusterEvidence, down: DownMember): string {
+export function describeStart(evidence: ClusterEvidence, down: DownMember): Text {
   const { data, etcd, isRunning } = down;
   const name = nameOf(down);
   const check = describeFirstChecks(evidence);
@@ -197,7 +202,7 @@ export function describeStart(evidence: ClusterEvidence, down: DownMember): stri
     return describeEmpty(down);
   }
   if (data === 'unreadable') {
-    return `on this host, ${check}. Start ${name} only if ${directoryOf(down)} has its data`;
+    return message`on this host, ${check}. Start ${name} only if ${directoryOf(down)} has its data`;
   }
   if (data !== 'intact') {
     return `leave ${name} on this host as it is until the others have a quorum: they do not accept its data`;
@@ -216,7 +221,7 @@ export function describeStart(evidence: ClusterEvidence, down: DownMember): stri
       : `make sure that you have the right manifest before you start ${name} on ${directoryOf(down)}, because ${doubt}`;
   }
   if (isRunning) {
-    return `the member ${name} runs on this host, but does not serve; ${check}. Unless it is starting or defragmenting, restart it. If that does not help, stop it and run triage again, which then examines its files`;
+    return message`the member ${name} runs on this host, but does not serve; ${check}. Unless it is starting or defragmenting, restart it. If that does not help, stop it and run triage again, which then examines its files`;
   }
   const how =
     supervisorOf(etcd).manifest !== undefined
@@ -227,15 +232,16 @@ export function describeStart(evidence: ClusterEvidence, down: DownMember): stri
     revision === undefined || evidence.quorumRead.known
       ? ''
       : `, whose database has revision ${formatNumber(revision)}`;
-  return `start ${name} on this host${has}${how}. If it stays down, ${check}`;
+  return message`start ${name} on this host${has}${how}. If it stays down, ${check}`;
 }
 
 /**
  * True when another cluster responds in place of a member. If it is the result of a recovery, a quorum of the old
  * members would be a second cluster that accepts writes.
  */
-export const hasCompetingCluster = ({ host, otherClusters }: ClusterEvidence): boolean =>
-  host?.isSource === true && otherClusters.length > 0;
+export const hasCompetingCluster = (evidence: ClusterEvidence): boolean =>
+  (evidence.host?.isSource === true && evidence.otherClusters.length > 0) ||
+  findRivalOfData(evidence) !== undefined;
 
 export const repairPathFirst = 'first repair the path to the other members, then run triage again';
 
@@ -243,7 +249,7 @@ export const repairPathFirst = 'first repair the path to the other members, then
  * Says what to do when no quorum responds: start this host's member if that is safe and can help, then `recover`.
  * @param forOthers the advice about the members on other hosts
  */
-export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: string): Advice {
+export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: Text): Advice {
   if (hasCompetingCluster(evidence)) {
     return suggestRecover(
       'another cluster responds in place of a member: do not start any member before you know which cluster continues. The recover command shows both clusters',
@@ -273,7 +279,7 @@ export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: strin
     ),
     commands: [
       ...(down === undefined || isWaiting ? [] : listSafeStartCommands(down)),
-      etcdscopeCommand('recover'),
+      onExamined('recover'),
     ],
   };
 }

@@ -3,8 +3,9 @@ import { formatList } from '../../../base/text/format-list.js';
 import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
-import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
+import { message, setting } from '../../../messages/message.js';
+import { hostCommand, onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import { defineRule, reportOk, type Verdict, wholeCluster } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import {
@@ -19,7 +20,7 @@ import { findMountFault } from '../mount-fault.js';
 import { findValue } from '../probe-result.js';
 import { memberLabel } from '../responding-members.js';
 import { findSplitBrain } from '../split-brain.js';
-import { describeAbsentMounts, describeObsoleteMounts } from '../start/mount-cause.js';
+import { describeAbsentMounts, describeObsoleteMounts, isOfContainer } from '../start/mount-cause.js';
 
 const codes = [
   'clear-text-client-url',
@@ -72,7 +73,8 @@ function judgeIgnoredKeys({ start, hostChecks }: ClusterEvidence): Verdict<Code>
 /** This is only a warning, because nothing suggests that the member serves the wrong data. */
 function judgeAbsentMounts(evidence: ClusterEvidence): Verdict<Code> | undefined {
   const [member, absent] = [findServingOnHost(evidence), findValue(evidence.host?.absentMounts) ?? []];
-  return member === undefined || absent.length === 0 || findMountFault(evidence) !== undefined
+  // A running container has its volumes, but its runtime may mount them in a namespace of its own.
+  return member === undefined || absent.every(isOfContainer) || findMountFault(evidence) !== undefined
     ? undefined
     : {
         severity: 'warning',
@@ -104,14 +106,14 @@ function judgeAbsentMembers(evidence: ClusterEvidence): Verdict<Code> | undefine
         why: 'the cluster survives fewer failures than before, and clients that use only a removed member get no response',
         evidence: `the restore on this host has removed ${formatList(names)}`,
         next: `on the ${hosts} of ${formatList(names)}, one host at a time: join this cluster`,
-        commands: [hostCommand('etcdscope', 'repair', '--join', peerUrl)],
+        commands: [onOtherHost('repair', '--join', peerUrl)],
       }
     : {
         ...reportOk(`${absence} rescue`),
         ...common,
         why: 'the cluster survives fewer failures than before, and old members that start together form a second cluster',
         next: 'bring back or replace each of these members. The recover command shows how',
-        commands: [etcdscopeCommand('recover')],
+        commands: [onExamined('recover')],
       };
 }
 
@@ -139,10 +141,10 @@ function judgeClearTextPort(evidence: ClusterEvidence): Verdict<Code> | undefine
 /** A remark, because gRPC clients need no gateway. With a configuration file, etcd 3.4 turns it off by default. */
 function judgeGateway(evidence: ClusterEvidence): Verdict<Code> | undefined {
   const [etcd, member] = [findHostEtcd(evidence), findServingOnHost(evidence)];
-  const setting = etcd?.settings?.get('enable-grpc-gateway');
+  const value = etcd?.settings?.get('enable-grpc-gateway');
   const isOffByDefault =
     etcd?.settingPlace?.form === 'key' && findValue(member?.status)?.version.startsWith('3.4.');
-  if (member === undefined || isManagedCluster(evidence) || (setting ? isTrue(setting) : !isOffByDefault)) {
+  if (member === undefined || isManagedCluster(evidence) || (value ? isTrue(value) : !isOffByDefault)) {
     return undefined;
   }
   const name = memberLabel(member);
@@ -151,7 +153,7 @@ function judgeGateway(evidence: ClusterEvidence): Verdict<Code> | undefined {
     code: 'json-gateway-off',
     link: 'none',
     why: 'HTTP clients, such as Patroni and APISIX, get 404 for every request below /v3/',
-    next: 'if a client needs it, set --enable-grpc-gateway=true, and restart the member',
+    next: message`if a client needs it, set ${setting('enable-grpc-gateway', 'true')}, and restart the member`,
   };
 }
 
@@ -173,7 +175,7 @@ function judgeForcedCluster(evidence: ClusterEvidence): Verdict<Code> | undefine
     evidence: `it is set in ${files}`,
     next:
       distributionOf(etcd.installation).forcedClusterAdvice ??
-      `remove it from ${files} before etcd starts again${isInUnit ? ', then reload the units: systemctl daemon-reload' : ''}`,
+      message`remove it from ${files} before etcd starts again${isInUnit ? message`, then reload the units: ${hostCommand('systemctl', 'daemon-reload')}` : ''}`,
   };
 }
 
@@ -200,6 +202,6 @@ function judgeLoopbackPeer(evidence: ClusterEvidence): Verdict<Code> | undefined
     why: 'a new member cannot join, and adding a voting member stops the cluster',
     evidence: `the member list has ${listed}, and this host’s files have ${safeText(configured.join())}`,
     next: 'give the member the peer URL of this host. It needs no restart',
-    commands: [etcdscopeCommand('member', 'update', hexId(member.id), `--peer-urls=${configured.join()}`)],
+    commands: [onExamined('member', 'update', hexId(member.id), `--peer-urls=${configured.join()}`)],
   };
 }

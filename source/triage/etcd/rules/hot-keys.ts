@@ -8,13 +8,10 @@ import {
   perSecond,
   secondMs,
 } from '../../../base/text/quantities.js';
-import {
-  createKeysCommand,
-  etcdscopeCommand,
-  type TypedCommand,
-} from '../../../etcd/distributions/typed-command.js';
 import type { FlippedField, FlipSide } from '../../../keyspace/history/flipped-field.js';
+import { createKeysCommand, type TypedCommand } from '../../../messages/typed-command.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { showLargestKeys } from '../../view-commands.js';
 import type { ClusterEvidence, ProbeFailureReason } from '../evidence.js';
 import { findRespondingMembers } from '../responding-members.js';
 import {
@@ -159,7 +156,7 @@ function reportHotKey(activity: Activity, isHarmful: boolean): Verdict<Code> {
     why: 'each write stores the whole value again until the next compaction, and sends it to every member and watcher',
     evidence: describeWrites(activity).join('; '),
     next: `${isHarmful ? '' : 'if this is not intended, '}see what changes, and make ${writer ?? 'its writer'} write less often`,
-    commands: [...listHistoryCommand(busy), ...(isHarmful ? [etcdscopeCommand('du', '--by', 'key')] : [])],
+    commands: [...listHistoryCommand(busy), ...(isHarmful ? [showLargestKeys] : [])],
   };
 }
 

@@ -1,6 +1,6 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, MemberStatus } from '../evidence.js';
 import {

@@ -1,5 +1,6 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatAge, formatCount, formatNumber } from '../../../base/text/quantities.js';
+import { message } from '../../../messages/message.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, ClusterHistory, LeaderChange } from '../evidence.js';
 import { commandsOf } from '../host.js';
@@ -208,7 +209,7 @@ function reportRestarts(
         title,
         why,
         evidence: `it last started ${formatAge(evidence.probedAtMs - (changes.at(-1)?.atMs ?? 0))} ago`,
-        next: `unless the restarts were intended, read its log: ${commandsOf(evidence).log}`,
+        next: message`unless the restarts were intended, read its log: ${commandsOf(evidence).log}`,
       };
 }
 

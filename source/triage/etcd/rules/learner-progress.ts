@@ -1,6 +1,6 @@
 import { formatNumber } from '../../../base/text/quantities.js';
 import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../evidence.js';
-import { findRespondingLeader } from '../responding-members.js';
+import { findRespondingLeader, findRole, isOutOfReach } from '../responding-members.js';
 import { raftLag, raftLagWarning } from './lag.js';
 
 /**
@@ -39,6 +39,15 @@ export function learnerProgress(
     isReady: dataGap === undefined && ratio >= readyRatio && entries < raftLagWarning,
   };
 }
+
+/** Lists the learner and the leader, if they are behind a tunnel. The learner's progress cannot be read then. */
+export const listUnreached = (
+  evidence: ClusterEvidence,
+  learner: MemberEvidence | undefined,
+): readonly MemberEvidence[] =>
+  evidence.members.filter(
+    (each) => isOutOfReach(each) && (each === learner || findRole(evidence, each) === 'leader'),
+  );
 
 /**
  * etcd compares only Raft indexes. If the leader's database has keys that never were in its log, the learner replays that

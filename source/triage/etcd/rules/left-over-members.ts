@@ -3,6 +3,7 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, hexId } from '../../../base/text/quantities.js';
 import { listStartCommands } from '../../../etcd/distributions/printed-steps.js';
+import { message, setting } from '../../../messages/message.js';
 import { type Advice, defineRule, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { findMemberOnHost } from '../host.js';
@@ -76,6 +77,6 @@ function describeRemoval(evidence: ClusterEvidence, leftOver: readonly MemberEvi
         commands: evidence.host?.etcd === undefined ? [] : listStartCommands(evidence.host.etcd, 'running'),
       }
     : {
-        next: `${danger} unless it was started from a Raft snapshot that 3.6 wrote. Restart ${name} with --snapshot-count=1, and again without it. Then triage shows how to remove them`,
+        next: message`${danger} unless it was started from a Raft snapshot that 3.6 wrote. Restart ${name} with ${setting('snapshot-count', '1')}, and again without it. Then triage shows how to remove them`,
       };
 }

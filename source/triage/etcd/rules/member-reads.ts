@@ -1,5 +1,6 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatCount } from '../../../base/text/quantities.js';
+import { message } from '../../../messages/message.js';
 import { buildSubject, defineRule, reportOk, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { commandsOf, describeRepeatedError, findMemberOnHost } from '../host.js';
@@ -7,7 +8,7 @@ import { findFailure } from '../probe-result.js';
 import { findCutOffVoters, findVoters, isInconclusive, memberLabel } from '../responding-members.js';
 
 export const memberReadsRule = defineRule('member-reads', 'Raft', ['member-cannot-read'], judgeMemberReads, {
-  all: ['follows-stall'],
+  all: ['follows-restart', 'follows-stall'],
 });
 
 /** A member can name the leader and still fail every read, for example if its peers cannot connect to it. */
@@ -60,7 +61,7 @@ function reportFailedRead(
     next: [
       `check that the other members can connect to the peer port of ${name}`,
       'check its disk',
-      `read its log: ${commandsOf(evidence).log}`,
+      message`read its log: ${commandsOf(evidence).log}`,
     ],
   };
 }

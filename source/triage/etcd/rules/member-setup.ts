@@ -2,6 +2,7 @@
 
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
+import { message, setting } from '../../../messages/message.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { findHostEtcd, findServingOnHost, isSilentAtAdvertisedUrl, listOutdatedPeerUrls } from '../host.js';
@@ -96,5 +97,5 @@ const reportAdvertised = (member: MemberEvidence): Verdict<Code> => ({
   evidence: safeText(
     `it advertises ${member.clientUrls.join() || 'no URL'}, and responds only at ${member.endpoint}`,
   ),
-  next: 'compare --advertise-client-urls with --listen-client-urls, and check the firewall of this host',
+  next: message`compare ${setting('advertise-client-urls')} with ${setting('listen-client-urls')}, and check the firewall of this host`,
 });

@@ -2,6 +2,7 @@ import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
+import { message, setting } from '../../../messages/message.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import { findDownMember } from '../down-member.js';
 import type {
@@ -107,7 +108,7 @@ function reportNoResponses(evidence: ClusterEvidence): readonly ResponseVerdict[
   if (down !== undefined && down.causes.length > 0 && members.every((member) => member === own)) {
     return judgeUnknownMembers(evidence);
   }
-  const check = `on ${own === undefined ? 'a member’s host' : 'the other hosts'}, ${describeFirstChecks(evidence)}; then check the network to ${own === undefined ? 'it' : 'them'}`;
+  const check = message`on ${own === undefined ? 'a member’s host' : 'the other hosts'}, ${describeFirstChecks(evidence)}; then check the network to ${own === undefined ? 'it' : 'them'}`;
   const parked = down?.etcd.parkedManifest;
   const verdict: ResponseVerdict = {
     severity: 'critical',
@@ -163,7 +164,7 @@ function judgeMemberErrors(evidence: ClusterEvidence): readonly Verdict<'member-
       title: `${names} ${group.length === 1 ? 'reports' : 'report'}: ${safeText(error)}`,
       why: 'the member itself reports a problem',
       evidence: 'errors in its status',
-      next: `read the log on its host: ${commandsOf(evidence).log}`,
+      next: message`read the log on its host: ${commandsOf(evidence).log}`,
     };
   });
 }
@@ -216,7 +217,7 @@ function reportEndpointsDown(evidence: ClusterEvidence, message: string): Endpoi
     why: 'keys and watches use only the configured endpoints: they are not updated, although the cluster may be healthy',
     evidence: safeText(message),
     next: 'restart etcdscope with the endpoints that respond',
-    commands: [{ program: 'etcdscope', words: [], endpoints: urls }],
+    commands: [{ program: 'etcdscope', target: 'examined', words: [], endpoints: urls }],
   };
 }
 
@@ -273,7 +274,7 @@ function judgeAdvertised(evidence: ClusterEvidence): readonly EndpointVerdict[] 
       title: `${formatList(names)} ${isOne ? 'advertises' : 'advertise'} ${formatList(urls)}, which points each client to its own host`,
       why: 'clients that use the member list, such as etcdscope, cannot reach members on other hosts',
       evidence: 'client URLs in the member list',
-      next: `set --advertise-client-urls to the address of the member’s own host and restart it, one member at a time: ${commandsOf(evidence).restart}. Until then, name every member with --endpoints`,
+      next: message`set ${setting('advertise-client-urls')} to the address of the member’s own host and restart it, one member at a time: ${commandsOf(evidence).restart}. Until then, name every member with --endpoints`,
     },
   ];
 }

@@ -1,4 +1,6 @@
 import { formatCount } from '../../../base/text/quantities.js';
+import { message } from '../../../messages/message.js';
+import { hostCommand, onOtherHost } from '../../../messages/typed-command.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findServingOnHost } from '../host.js';
@@ -32,8 +34,8 @@ function judgeMembership(evidence: ClusterEvidence): readonly Verdict<'other-clu
       why: 'a former member may still run on old data, and serve its own clients',
       evidence: `${name} logs "${mismatch.line}"`,
       next: [
-        'find the caller among the connections to the peer port: ss -tan',
-        'run etcdscope triage on that host before you stop it or delete its data',
+        message`find the caller among the connections to the peer port: ${hostCommand('ss', '-tan')}`,
+        message`run ${onOtherHost('triage')} on that host before you stop it or delete its data`,
       ],
     },
   ];

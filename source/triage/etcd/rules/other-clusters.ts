@@ -2,7 +2,8 @@ import { formatList } from '../../../base/text/format-list.js';
 import { formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
-import { etcdscopeCommand, type TypedCommand } from '../../../etcd/distributions/typed-command.js';
+import { chooseSide } from '../../../etcd/identity/choose-side.js';
+import { onExamined, type TypedCommand } from '../../../messages/typed-command.js';
 import { type Advice, type Verdict, wholeCluster } from '../../finding.js';
 import type { ClusterEvidence, MemberEvidence, OtherCluster } from '../evidence.js';
 import { findHostEtcd, findMemberOnHost } from '../host.js';
@@ -74,10 +75,15 @@ function mayHaveWrites(evidence: ClusterEvidence, { clusterId, responses }: Othe
   const isWiped = evidence.split?.rivals.some(
     (rival) => rival.clusterId === clusterId && rival.wiped === 'rival',
   );
-  // Without a search for a split brain, only a higher revision than this cluster's shows that the other cluster has
-  // writes.
-  const harmlessMax = isWiped === false ? 1 : newestRevision(evidence);
-  return evidence.quorumRead.known && responses.some(({ revision }) => revision > harmlessMax);
+  // Without a search for a split brain, the other cluster is assumed to have no common past with this cluster.
+  const history = isWiped === false ? 'unknown' : 'disjoint';
+  const own = { revision: newestRevision(evidence), isServing: true };
+  return (
+    evidence.quorumRead.known &&
+    responses.some(
+      ({ revision }) => revision > 0 && chooseSide(own, { clusterId, revision }, history).keep !== 'own',
+    )
+  );
 }
 
 const suggestComparison = {
@@ -145,7 +151,7 @@ function reportLoneMember(evidence: ClusterEvidence): Verdict<Code> {
 }
 
 const commandForEndpoint = (endpoint: string): TypedCommand => ({
-  ...etcdscopeCommand(),
+  ...onExamined(),
   endpoints: [endpoint],
 });
 
@@ -184,7 +190,7 @@ function suggestReplacement(evidence: ClusterEvidence, member: MemberEvidence | 
     }
     return {
       next: `join ${memberLabel(member)} on this host to the cluster again. Its current data is moved aside and kept`,
-      commands: [etcdscopeCommand('rejoin')],
+      commands: [onExamined('rejoin')],
     };
   }
   return {

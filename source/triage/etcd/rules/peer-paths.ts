@@ -2,14 +2,24 @@ import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { message, setting } from '../../../messages/message.js';
+import { hostCommand, onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { commandsOf, findHostEtcd, findMemberOnHost, isManagedCluster, plainUrl } from '../host.js';
+import {
+  commandsOf,
+  findHostEtcd,
+  findMemberOnHost,
+  findPeerPaths,
+  isManagedCluster,
+  plainUrl,
+} from '../host.js';
 import type { BrokenPath, PathFault } from '../path-evidence.js';
 import { waitingMessages } from '../start/messages/etcd.js';
 import { isStarting } from './peer-connections.js';
 import { hasQuorum } from './quorum.js';
+
+const updatePeerUrl = onExamined('member', 'update', 'NAME', 'PEER_URL');
 
 const codeByStep = {
   moved: 'peer-urls-outdated',
@@ -28,11 +38,12 @@ const codes = [...new Set(Object.values(codeByStep))];
 export const peerPathsRule = defineRule('peer-paths', 'members', codes, judgePeerPaths, {
   'peer-certificate-refused': ['about-certificate'],
   'peer-dial-fails': ['follows-restart'],
+  'own-peer-port-closed': ['follows-restart'],
 });
 
 /** Reports the step at which the path from this host to a peer fails. */
 export function judgePeerPaths(evidence: ClusterEvidence): readonly Verdict<Code>[] {
-  const probed = evidence.start?.paths ?? evidence.hostChecks?.paths;
+  const probed = findPeerPaths(evidence);
   const all = probed?.broken.filter((path) => isConfirmed(evidence, path)) ?? [];
   if (all.length === 0) {
     return probed === undefined ? [] : summarizePaths(evidence, probed.proven);
@@ -64,6 +75,11 @@ export function judgePeerPaths(evidence: ClusterEvidence): readonly Verdict<Code
  */
 function isConfirmed(evidence: ClusterEvidence, { name, fault }: BrokenPath): boolean {
   const own = findMemberOnHost(evidence);
+  if (fault.step === 'inbound' && fault.reason === 'not-listening') {
+    // A member that has stopped since its status listens nowhere, whatever its flags say.
+    const read = evidence.memberReads?.find(({ id }) => id === own?.id)?.result;
+    return read?.known !== false || read.why.reason !== 'unreachable';
+  }
   if (fault.step === 'inbound') {
     return fault.reason !== 'no-callers' || (own?.metrics.known === true && !isStarting(own));
   }
@@ -100,7 +116,8 @@ function blameProxy(
     peerUrls.map((url) => parseEndpointUrl(url)?.host),
   );
   const { etcdUnit, manifest } = supervisorOf(findHostEtcd(evidence));
-  const reload = etcdUnit !== undefined ? 'run systemctl daemon-reload, and ' : '';
+  const reload =
+    etcdUnit !== undefined ? message`run ${hostCommand('systemctl', 'daemon-reload')}, and ` : '';
   // The kubelet restarts a pod whose manifest changes.
   const needsRestart = place === undefined || manifest === undefined;
   return {
@@ -108,7 +125,7 @@ function blameProxy(
     evidence: `${name}=${address} is set in ${place ?? 'its process, but not in its files'}; its log: ${fault.line}`,
     next: [
       `add ${safeText([...new Set(hosts)].join())} to ${exemptions} ${place === undefined ? 'of etcd' : 'in that file'}, or remove ${name}`,
-      ...(needsRestart ? [`${reload}restart etcd: ${commandsOf(evidence).restart}`] : []),
+      ...(needsRestart ? [message`${reload}restart etcd: ${commandsOf(evidence).restart}`] : []),
       'do the same on each other member that has the proxy',
     ],
   };
@@ -173,7 +190,7 @@ function advise(
     case 'tcp':
       return {
         title: `this host cannot reach ${names} on port ${ports}`,
-        next: `open TCP port ${ports} between the hosts of all members, in their firewalls and security groups. ${then}. If the port is open, check --listen-peer-urls on ${names}`,
+        next: message`open TCP port ${ports} between the hosts of all members, in their firewalls and security groups. ${then}. If the port is open, check ${setting('listen-peer-urls')} on ${names}`,
       };
     case 'tls':
       return {
@@ -185,15 +202,15 @@ function advise(
       return {
         title: `the TLS handshake with ${names} fails on port ${ports}`,
         next: [
-          `run etcdscope triage on ${names}`,
-          'compare the peer certificates and the --peer-trusted-ca-file of all members',
+          message`run ${onOtherHost('triage')} on ${names}`,
+          message`compare the peer certificates and the ${setting('peer-trusted-ca-file')} of all members`,
         ],
       };
     case 'scheme':
       return {
         title: `the member list has another scheme than the peer port of ${names}`,
         next: hasQuorum(evidence)
-          ? `one member at a time, restart ${names} with the listed scheme in --listen-peer-urls, or change the list with etcdscope member update. For https, all members need their peer certificates first`
+          ? message`one member at a time, restart ${names} with the listed scheme in ${setting('listen-peer-urls')}, or change the list with ${updatePeerUrl}. For https, all members need their peer certificates first`
           : waitingMessages['peer-scheme'].next,
       };
     case 'dial':
@@ -208,15 +225,15 @@ function advise(
       return {
         title: `the other members cannot connect to ${names} on port ${ports}`,
         next: group.some(({ fault }) => fault.step === 'inbound' && fault.reason === 'not-listening')
-          ? 'add the peer URL of the member list to --listen-peer-urls, and restart etcd'
+          ? message`add the peer URL of the member list to ${setting('listen-peer-urls')}, and restart etcd`
           : `open TCP port ${ports} in the firewall and the security group of this host. ${then}`,
       };
     case 'moved':
       return {
         title: `the member list has the old ${group.length === 1 ? 'address' : 'addresses'} of ${names}`,
         next: hasQuorum(evidence)
-          ? 'give each of these members its new peer URL with etcdscope member update'
-          : `the member list changes only with a quorum. Return the hosts to their old addresses and flags, then move one member at a time with etcdscope member update. If that is impossible, stop etcd on all hosts, ${isManagedCluster(evidence) ? 'and run etcdscope recover on the host with the highest revision' : 'run etcdscope rescue on the host with the highest revision, and etcdscope rejoin on the others'}`,
+          ? message`give each of these members its new peer URL with ${updatePeerUrl}`
+          : message`the member list changes only with a quorum. Return the hosts to their old addresses and flags, then move one member at a time with ${updatePeerUrl}. If that is impossible, stop etcd on all hosts, ${isManagedCluster(evidence) ? message`and run ${onOtherHost('recover')} on the host with the highest revision` : message`run ${onOtherHost('rescue')} on the host with the highest revision, and ${onOtherHost('rejoin')} on the others`}`,
       };
   }
 }

@@ -1,5 +1,6 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, shortDuration } from '../../../base/text/quantities.js';
+import { message, setting } from '../../../messages/message.js';
 import { buildSubject, defineRule, reportOk, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import {
@@ -104,6 +105,6 @@ function reportPaths(
       ...new Set(paths.flatMap(({ source }) => source ?? [])),
       ...describeUnmeasuredHosts(evidence, members),
     ].join('; '),
-    next: 'check the network between their hosts for congestion and packet loss. If the distance between the hosts explains the delay, raise --heartbeat-interval to the round-trip time and --election-timeout to ten times that, on all members',
+    next: message`check the network between their hosts for congestion and packet loss. If the distance between the hosts explains the delay, raise ${setting('heartbeat-interval')} to the round-trip time and ${setting('election-timeout')} to ten times that, on all members`,
   };
 }

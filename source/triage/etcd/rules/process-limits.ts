@@ -1,5 +1,7 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { byteSize, formatNumber, percent } from '../../../base/text/quantities.js';
+import { message } from '../../../messages/message.js';
+import { onOtherHost } from '../../../messages/typed-command.js';
 import { buildSubject, defineRule, reportOk, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findMemberOnHost, findServingOnHost } from '../host.js';
@@ -70,7 +72,7 @@ function judgeFileMetrics(measured: readonly MeasuredMember[]): readonly Verdict
       evidence: scarce
         .map((each) => `${each.name} ${formatNumber(each.openFiles)} of ${formatNumber(each.openFilesMax)}`)
         .join(', '),
-      next: 'find out which clients open so many connections (etcdscope top --by client, on the host). If they need them, raise the limit of the service (LimitNOFILE)',
+      next: message`find out which clients open so many connections (${onOtherHost('top', '--by', 'client')}, on the host). If they need them, raise the limit of the service (LimitNOFILE)`,
     },
   ];
 }

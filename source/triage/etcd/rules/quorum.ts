@@ -2,14 +2,18 @@ import { formatList } from '../../../base/text/format-list.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
+import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
+import { joinTexts, message, setting } from '../../../messages/message.js';
+import { onOtherHost } from '../../../messages/typed-command.js';
 import { type Advice, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import { findDownMember } from '../down-member.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
-import { commandsOf, describeFirstChecks, findHostEtcd } from '../host.js';
-import { type Margin, measureMargin } from '../margin.js';
+import { commandsOf, describeFirstChecks, findHostEtcd, findPeerPaths } from '../host.js';
+import { countUnseenVoters, type Margin, measureMargin } from '../margin.js';
 import { findFailure } from '../probe-result.js';
 import {
+  findRespondingMembers,
   findVoters,
   isRunning,
   isSilent,
@@ -19,7 +23,7 @@ import {
   quorumSize,
 } from '../responding-members.js';
 import { promotionCommand } from './advised-commands.js';
-import { suggestWithoutQuorum } from './down-member.js';
+import { nameOf, suggestWithoutQuorum } from './down-member.js';
 import { learnerProgress } from './learner-progress.js';
 
 const codes = ['quorum-lost', 'linearizable-reads-fail'] as const;
@@ -36,7 +40,7 @@ function judgeQuorum(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const { membership, quorumRead } = evidence;
   const margin = measureMargin(evidence);
   if (isSilent(evidence) && !isLoginImpossible(evidence)) {
-    return [reportUnknown('quorum', 'no member returned its status')];
+    return [judgeByPeerPorts(evidence) ?? reportUnknown('quorum', 'no member returned its status')];
   }
   if (!quorumRead.known && cannotServe.has(quorumRead.why.reason)) {
     return [reportFailedReads(evidence, margin)];
@@ -49,6 +53,35 @@ function judgeQuorum(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   }
   return [quorumRead.known ? judgeWorking(margin) : judgeByCount(evidence, margin)];
 }
+
+/** On k0s, only this host's member can be asked, and after a restart without a quorum it serves no request. */
+function judgeByPeerPorts(evidence: ClusterEvidence): Verdict<Code> | undefined {
+  const down = isSilent(evidence) ? findDownMember(evidence) : undefined;
+  if (down === undefined || distributionOf(down.etcd.installation).clientReach !== 'own-host') {
+    return undefined;
+  }
+  const { voters, needed, unprobed } = measureMargin(evidence);
+  const closed = findVoters(evidence).filter(
+    (each) => each !== down.member && findPeerPaths(evidence)?.closed?.includes(each.name),
+  );
+  if (unprobed === 0 || unprobed - closed.length >= needed) {
+    return undefined;
+  }
+  const names = namesOf(closed);
+  return {
+    severity: 'critical',
+    code: 'quorum-lost',
+    title: `quorum is lost: ${nameOf(down)} does not serve${names && `, and ${names} cannot be reached`}`,
+    why: needsQuorum,
+    evidence: `a quorum needs ${needed} of ${formatCount(voters, 'voting member')}${names && `; no connection to the peer port of ${names} succeeds`}`,
+    ...suggestWithoutQuorum(
+      evidence,
+      message`run ${onOtherHost('triage')} on the other hosts, which shows how to start their members`,
+    ),
+  };
+}
+
+const needsQuorum = 'every write and every linearizable read needs a quorum, and fails';
 
 /**
  * True if all members respond, but the first linearizable read timed out, and the members have not yet been asked one
@@ -91,9 +124,11 @@ export function isQuorumLost(evidence: ClusterEvidence): boolean {
   const { responding, spare, unprobed } = measureMargin(evidence);
   // A failed read says nothing about members that were not asked, unless a member that runs has failed it.
   return (
-    spare < 0 &&
+    spare + countUnseenVoters(evidence) < 0 &&
     !quorumRead.known &&
-    ((responding > 0 && cannotServe.has(quorumRead.why.reason)) || spare + unprobed < 0)
+    ((responding > 0 && cannotServe.has(quorumRead.why.reason)) ||
+      spare + unprobed < 0 ||
+      judgeByPeerPorts(evidence) !== undefined)
   );
 }
 
@@ -106,19 +141,29 @@ export function hasQuorum(evidence: ClusterEvidence): boolean {
   );
 }
 
+/** Replaces "quorum is lost" behind a tunnel, where the other members may have a quorum without those that respond. */
+export function describeTunnelView(evidence: ClusterEvidence): string | undefined {
+  const voters = findVoters(evidence);
+  const unreached = voters.filter(({ contact }) => contact?.isConnected === false);
+  const reached = findRespondingMembers(evidence).map(({ member }) => member);
+  return findHostEtcd(evidence) === undefined && unreached.length >= quorumSize(voters.length)
+    ? `no quorum at ${namesOf(reached)}`
+    : undefined;
+}
+
 function reportFailedReads(evidence: ClusterEvidence, margin: Margin): Verdict<Code> {
-  const message = findFailure(evidence.quorumRead) ?? '';
+  const failure = findFailure(evidence.quorumRead) ?? '';
   // A member that runs as another cluster is left out: another rule reports it, and starting it again would
   // not help.
   const silent = findVoters(evidence).filter(
     ({ status, contact }) =>
       !status.known &&
-      !['other-cluster', 'not-permitted'].includes(status.why.reason) &&
+      !['other-cluster', 'not-permitted', 'out-of-reach'].includes(status.why.reason) &&
       !contact?.isConnected,
   );
   const names = namesOf(silent);
   const refusing = isLoginImpossible(evidence) ? margin.unprobed : 0;
-  const isLost = margin.spare + refusing < 0 && silent.length > 0;
+  const isLost = margin.spare + Math.max(refusing, countUnseenVoters(evidence)) < 0 && silent.length > 0;
   const { log } = commandsOf(evidence);
   const own = findDownMember(evidence)?.member;
   const others = silent.filter((member) => member !== own && !isUnstarted(member)).map(memberLabel);
@@ -126,7 +171,7 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin): Verdict<C
     .filter(isUnstarted)
     .map(
       (member) =>
-        `The member ${memberLabel(member)} was added and has never started: if you can, start it with --initial-cluster-state=existing`,
+        message`The member ${memberLabel(member)} was added and has never started: if you can, start it with ${setting('initial-cluster-state', 'existing')}`,
     );
   // Behind a tunnel, a member that is cut off looks like the last one that runs.
   const isOneSided =
@@ -135,21 +180,23 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin): Verdict<C
   const doubt = isOneSided
     ? `first run triage on the host of ${formatList(others)}, because they may have a quorum without the member that responds. If they are down, `
     : '';
-  const start = `${doubt}start ${formatList(others)}${others.length === 1 ? '' : ', one after the other'}, but only with the existing data. On the host, ${describeFirstChecks(evidence)}. Do not remove a member while the quorum is lost`;
+  const start = message`${doubt}start ${formatList(others)}${others.length === 1 ? '' : ', one after the other'}, but only with the existing data. On the host, ${describeFirstChecks(evidence)}. Do not remove a member while the quorum is lost`;
   return {
     severity: 'critical',
     code: isLost ? 'quorum-lost' : 'linearizable-reads-fail',
     title: isLost
-      ? `quorum is lost: ${names} ${silent.length === 1 ? 'does' : 'do'} not respond`
+      ? `${describeTunnelView(evidence) ?? 'quorum is lost'}: ${names} ${silent.length === 1 ? 'does' : 'do'} not respond`
       : 'linearizable reads are not served',
-    why: 'every write and every linearizable read needs a quorum, and fails',
+    why: needsQuorum,
     evidence:
       evidence.isProxied === true
-        ? message
-        : `${describeResponding({ ...margin, responding: margin.responding + refusing })}; ${message}`,
+        ? failure
+        : `${describeResponding({ ...margin, responding: margin.responding + refusing })}; ${failure}`,
     ...(isLost
-      ? suggestWithoutQuorum(evidence, [...(others.length === 0 ? [] : [start]), ...added].join('. '))
-      : { next: `find out why the members do not agree on a leader. Read the log on their hosts: ${log}` }),
+      ? suggestWithoutQuorum(evidence, joinTexts([...(others.length === 0 ? [] : [start]), ...added], '. '))
+      : {
+          next: message`find out why the members do not agree on a leader. Read the log on their hosts: ${log}`,
+        }),
   };
 }
 

@@ -1,6 +1,9 @@
 import { formatAge, formatNumber, percent } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
+import type { Text } from '../../../messages/message.js';
+import { message, setting } from '../../../messages/message.js';
+import { renderPlain } from '../../../messages/render.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import { buildStep, buildSubject, defineRule, joinAdvice, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findMemberOnHost } from '../host.js';
@@ -48,9 +51,13 @@ function judgeRefusals(evidence: ClusterEvidence): readonly Verdict<'requests-re
       ...joinAdvice(
         buildStep(
           `find the client, whose own log has the exact error. List the clients on the host of ${first.members[0]}`,
-          etcdscopeCommand('top', '--by', 'client', '--once'),
+          onExamined('top', '--by', 'client', '--once'),
         ),
-        [...new Set(shown.map(advise))],
+        [
+          ...new Map(
+            shown.map((each) => advise(evidence, each)).map((text) => [renderPlain(text), text]),
+          ).values(),
+        ],
       ),
     },
   ];
@@ -74,8 +81,16 @@ function describeLog(evidence: ClusterEvidence, refusals: readonly Refusal[]): r
     .map(({ reason, count }) => `${name} logged ${formatNumber(count)} × "${reason}" in a minute`);
 }
 
+const avoidLearners =
+  'give the client only the URLs of voting members, because a learner refuses most requests';
+
 /** The causes of each code are those in etcd's `rpctypes/error.go`. */
-function advise({ fault, method, code }: Refusal): string {
+function advise(evidence: ClusterEvidence, { fault, method, code, members }: Refusal): Text {
+  const learners = evidence.members.filter(({ isLearner }) => isLearner).map(memberLabel);
+  // A learner of etcd 3.5 refuses with the code of an outage.
+  if (code === 'Unavailable' && members.every((name) => learners.includes(name))) {
+    return avoidLearners;
+  }
   switch (fault ?? code) {
     case 'token':
       return 'make the client log in again, or restart it: its auth token is invalid. Tokens expire, and a restart of etcd can drop simple tokens. For JWTs, all members need the same key';
@@ -92,7 +107,7 @@ function advise({ fault, method, code }: Refusal): string {
     case 'FailedPrecondition':
       return method === 'LeaseGrant'
         ? 'let etcd choose the lease id, and give the client only the URLs of voting members'
-        : 'give the client only the URLs of voting members, because a learner refuses most requests';
+        : avoidLearners;
     case 'ResourceExhausted':
       return 'unless a NOSPACE alarm has just ended, make the client write less';
     case 'DataLoss':
@@ -102,12 +117,14 @@ function advise({ fault, method, code }: Refusal): string {
   }
 }
 
-function adviseOnArgument(method: string): string {
+function adviseOnArgument(method: string): Text {
   const login = 'for "user name is empty" or "revision of auth store is old", make it log in';
   if (method !== 'Put' && method !== 'Txn') {
     return `correct the client's request: ${login}`;
   }
   const operations =
-    method === 'Txn' ? '; for "too many operations", split the transaction, or raise --max-txn-ops' : '';
-  return `for "request is too large", make the client write smaller values, or raise --max-request-bytes on all members${operations}; ${login}`;
+    method === 'Txn'
+      ? message`; for "too many operations", split the transaction, or raise ${setting('max-txn-ops')}`
+      : '';
+  return message`for "request is too large", make the client write smaller values, or raise ${setting('max-request-bytes')} on all members${operations}; ${login}`;
 }

@@ -1,5 +1,5 @@
 import { safeText } from '../../../base/text/safe-text.js';
-import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import { defineRule, reportUnknown, type Verdict } from '../../finding.js';
 import { findDownMember } from '../down-member.js';
 import type { ClusterEvidence } from '../evidence.js';
@@ -56,8 +56,8 @@ function judgeRepair(evidence: ClusterEvidence): readonly Verdict<'repair-unfini
       evidence: `steps done: ${doneSteps} of ${steps}; next: ${nextStep ?? 'the check of the result'}`,
       ...(processId === undefined
         ? {
-            next: 'continue it. If you have fixed the problem by hand, the command only forgets the repair',
-            commands: [etcdscopeCommand('repair', ...flags)],
+            next: 'continue it. If you have fixed the problem by hand, the plan has only the steps that are still needed',
+            commands: [onExamined('repair', ...flags)],
           }
         : { next: `wait until process ${processId} has exited` }),
     },

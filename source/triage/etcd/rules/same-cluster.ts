@@ -1,20 +1,30 @@
 import { findRescuedRevision } from '../../../../node-core/formats/membership/rescued-cluster.js';
 import { formatList } from '../../../base/text/format-list.js';
-import { formatAge, formatNumber, hexId } from '../../../base/text/quantities.js';
+import { clockTime, formatAge, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { locateInStore, noMarkerMessage } from '../../../etcd/distributions/manager-store.js';
+import { controlPlaneOf, distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
+import { isFarBelow } from '../../../etcd/identity/choose-side.js';
 import { compareClusters, type Rescue } from '../../../etcd/identity/compare-clusters.js';
-import { defineRule, listSteps, type Verdict } from '../../finding.js';
-import { type EarlierData, findEarlierData } from '../earlier-data.js';
-import type { ClusterEvidence, OlderData, SeenCluster } from '../evidence.js';
+import type { Text } from '../../../messages/message.js';
+import { message } from '../../../messages/message.js';
+import { onExamined, onOtherHost, withoutCluster } from '../../../messages/typed-command.js';
+import {
+  type Advice,
+  buildStep,
+  defineRule,
+  joinAdvice,
+  joinSteps,
+  listSteps,
+  type Verdict,
+} from '../../finding.js';
+import { type EarlierData, findEarlierData, findLastDirectory, isRestored } from '../earlier-data.js';
+import type { ClusterEvidence, HistoryBreak, OlderData, SeenCluster } from '../evidence.js';
+import { findHostEtcd } from '../host.js';
+import { findValue } from '../probe-result.js';
 import { newestRevision } from '../responding-members.js';
 import { findSurvivingSide, nameSide } from '../split-brain.js';
 import { describeDirectory } from '../start-doubt.js';
-
-/** Revisions that the cluster may be behind what was seen, because a member that lags may respond. */
-const revisionSlack = 1_000;
-
-export const isFarBelow = (revision: number, seen: number): boolean => revision + revisionSlack < seen;
 
 /**
  * Says whether the cluster differs from the cluster that was seen before at the same members:
@@ -75,7 +85,8 @@ export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict<Co
   const seen = evidence.seenBefore;
   const replacement = seen && findReplacement(evidence, seen);
   if (seen === undefined || replacement === undefined) {
-    return [];
+    const { lastBreak } = evidence.history;
+    return lastBreak === undefined ? [] : [reportBreak(lastBreak)];
   }
   const now = formatNumber(newestRevision(evidence));
   const before = formatNumber(seen.revision);
@@ -88,6 +99,7 @@ export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict<Co
     return [reportRollback(evidence, seen, earlier)];
   }
   const data = findEarlierData(evidence, seen);
+  const advice = adviseRecovery(evidence, seen, data);
   return [
     {
       severity: 'critical',
@@ -98,37 +110,110 @@ export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict<Co
           : `the data went back from revision ${before} to ${now}`,
       why: 'if nobody did this on purpose, data is lost although etcd is healthy: Kubernetes no longer knows its objects, and kubelets terminate pods that it does not know',
       evidence: `${earlier}; now cluster ${hexId(evidence.clusterId ?? 0n)} at revision ${now}`,
-      next: listSteps(
-        ...adviseRecovery(evidence, seen, data),
-        'if the cluster was restored or rebuilt on purpose, accept it with triage --accept-cluster',
-      ),
+      next: advice.next,
       commands: [
-        ...(data.directory === undefined ? [] : [hostCommand('etcdscope', 'open', data.directory.path)]),
-        etcdscopeCommand('recover'),
-        etcdscopeCommand('triage', '--accept-cluster'),
+        ...(advice.commands ?? []),
+        ...(data.directory === undefined ? [] : [withoutCluster('open', data.directory.path)]),
+        onExamined('recover'),
       ],
+      ...describeCopy(seen, `from ${before} to ${now}`),
     },
   ];
 }
 
-function adviseRecovery(
-  evidence: ClusterEvidence,
-  { olderData, absentPeers = [] }: SeenCluster,
-  data: EarlierData,
-): readonly string[] {
+/** A copy of the newest earlier data is only a warning: its revision is lower even if no key is missing. */
+const describeCopy = (seen: SeenCluster, revisions: string) =>
+  seen.restoredData !== undefined &&
+  seen.restoredData.path === findLastDirectory(seen)?.path &&
+  ({
+    severity: 'warning',
+    title: `the cluster was restored, and its revision went ${revisions}`,
+    why: `it has most of the keys that were sampled in ${safeText(seen.restoredData.path)}. If an older backup was restored, the later writes are only in that directory`,
+  } as const);
+
+/** Only a warning, because it stays for the whole connection, and must not hide a later outage. */
+function reportBreak({ atMs, seenRevision, revision }: HistoryBreak): Verdict<Code> {
+  const what = revision < seenRevision ? 'went back' : 'was replaced, and went';
+  return {
+    severity: 'warning',
+    code: 'revision-went-back',
+    title: `the data ${what} from revision ${formatNumber(seenRevision)} to ${formatNumber(revision)}`,
+    why: 'etcd was restored or lost data, or another etcd has this address. Clients that kept running may miss changes',
+    evidence: `at ${clockTime(atMs)}, etcd no longer had writes that this connection had seen`,
+    next: listSteps(
+      'check that the address leads to the cluster that you mean',
+      'after a restore, restart the clients that watch etcd, such as API servers',
+      'start etcdscope again to clear this finding',
+    ),
+    commands: [],
+  };
+}
+
+function adviseRecovery(evidence: ClusterEvidence, seen: SeenCluster, data: EarlierData): Advice {
+  const { olderData, absentPeers = [] } = seen;
+  const acceptance = message`accept it on each host that reports this: ${onExamined('triage', '--accept-cluster')}`;
+  const alternative = message`If the cluster was restored or rebuilt on purpose, do none of this, and ${acceptance}`;
   const surviving = findSurvivingSide(evidence);
   if (surviving !== undefined) {
-    return [
-      `restore nothing: the earlier cluster still runs on ${nameSide(surviving)}. The recover command shows how to join it`,
-    ];
+    return buildStep([
+      message`restore nothing: the earlier cluster still runs on ${nameSide(surviving)}. The recover command shows how to join it. ${alternative}`,
+    ]);
+  }
+  if (isRestored(evidence, seen)) {
+    return buildStep([
+      ...explainWipe(evidence, seen),
+      message`check that the cluster has the data that you want: it runs on restored data, and another restore gives up its later writes. If data is missing, the recover command names the earlier data. Otherwise ${acceptance}`,
+    ]);
   }
   const condition =
     absentPeers.length === 0
       ? ''
       : `if the earlier cluster still runs at ${formatList(absentPeers.map(safeText))}, join it. Otherwise `;
+  const place =
+    olderData.length === 0 ? adviseSearch(evidence) : describeOlderData(olderData, evidence.probedAtMs);
+  return joinAdvice(
+    adviseApiStop(evidence, place),
+    explainWipe(evidence, seen),
+    message`${condition}restore the newest data: the recover command shows how. ${describeEarlierBackup(data, evidence.probedAtMs)}. ${alternative}`,
+  );
+}
+
+function adviseApiStop(evidence: ClusterEvidence, place: Text): Advice {
+  const etcd = findHostEtcd(evidence);
+  const { apiServer } = controlPlaneOf(etcd?.installation);
+  const stop = 'stop the API servers, so that no more data is lost';
+  if (apiServer !== undefined) {
+    return joinAdvice(
+      buildStep(
+        message`on every control plane host, ${stop}. To start them later: ${apiServer.start}`,
+        ...apiServer.stop,
+      ),
+      place,
+    );
+  }
+  return buildStep(
+    joinSteps(
+      supervisorOf(etcd).stopsApiServer
+        ? 'run the recover command before you stop the API servers, because their service also runs etcd. Its steps stop them'
+        : stop,
+      place,
+    ),
+  );
+}
+
+/** Returns a step that keeps etcd-manager from emptying the cluster again. Safe text, without a final period. */
+export function explainWipe(evidence: ClusterEvidence, seen: SeenCluster): readonly string[] {
+  const [cluster] = distributionOf(findHostEtcd(evidence)?.installation).managedClusters ?? [];
+  const isLogged = findValue(evidence.hostLog)?.hasLoggedWipe === true;
+  if (cluster === undefined || (!isLogged && isRestored(evidence, seen))) {
+    return [];
+  }
+  const files = `the control files in ${safeText(locateInStore(cluster.store, 'control/'))}`;
+  const cause = isLogged
+    ? `etcd-manager started an empty cluster because ${files} were lost: ${cluster.log} says`
+    : `etcd-manager starts an empty cluster if ${files} are lost. That is not proven here: see whether ${cluster.log} on any control plane host says`;
   return [
-    olderData.length === 0 ? adviseSearch(evidence) : describeOlderData(olderData, evidence.probedAtMs),
-    `${condition}restore the newest data: the recover command shows how. ${describeEarlierBackup(data, evidence.probedAtMs)}`,
+    `prevent a second wipe: check that no lifecycle rule of the bucket and no cleanup job deletes files in control/. ${cause} "${noMarkerMessage}"`,
   ];
 }
 
@@ -144,13 +229,13 @@ const reportRollback = (
   why: 'these writes are only in the old data, which rescue and rejoin keep in the data directory of each host',
   evidence: `${earlier}; now cluster ${hexId(clusterId)}`,
   next: 'if that was intended, accept the rescued cluster',
-  commands: [etcdscopeCommand('triage', '--accept-cluster')],
+  commands: [onExamined('triage', '--accept-cluster')],
 });
 
-const adviseSearch = ({ host }: ClusterEvidence): string =>
-  `stop the API servers, so that no more data is lost. Then look for the old data: ${
+const adviseSearch = ({ host }: ClusterEvidence): Text =>
+  message`then look for the old data: ${
     host?.etcd?.dataDirectory === undefined
-      ? 'run etcdscope triage as root on each host of a member, which names older data directories there'
+      ? message`run ${onOtherHost('triage')} as root on each host of a member, which names older data directories there`
       : 'this run has found none on this host, so search its other disks and the hosts of other members for a file snap/db'
   }`;
 
@@ -165,5 +250,5 @@ export function describeEarlierBackup({ backup, hasLaterBackup }: EarlierData, n
 
 function describeOlderData(all: readonly OlderData[], nowMs: number): string {
   const places = all.map((data) => describeDirectory(data, nowMs));
-  return `stop the API servers, so that no more data is lost. This host still has older data: ${places.join(', ')}`;
+  return `this host still has older data: ${places.join(', ')}`;
 }

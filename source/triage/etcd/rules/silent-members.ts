@@ -3,21 +3,24 @@ import { formatList } from '../../../base/text/format-list.js';
 import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
-import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
 import { findValidityState } from '../../../host/credentials/validity.js';
+import type { Text } from '../../../messages/message.js';
+import { message, setting } from '../../../messages/message.js';
+import { onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import {
   type Advice,
   buildStep,
   buildSubject,
   joinAdvice,
+  joinSteps,
   reportUnknown,
   type Verdict,
 } from '../../finding.js';
 import { findDownMember, isDamaged, isListComplete } from '../down-member.js';
 import type { ClusterEvidence, MemberEvidence, ProbeFailureReason } from '../evidence.js';
-import { commandsOf, describeFirstChecks, findHostEtcd, findMemberOnHost } from '../host.js';
-import { measureMargin } from '../margin.js';
-import { findMeasuredMembers, findMembersInContact } from '../measured-members.js';
+import { commandsOf, describeFirstChecks, findHostEtcd, findMemberOnHost, findPeerPaths } from '../host.js';
+import { mayRun, measureMargin } from '../margin.js';
+import { findMembersInContact } from '../measured-members.js';
 import { findFailure, findValue } from '../probe-result.js';
 import {
   findVoters,
@@ -66,12 +69,15 @@ export function judgeSilentMembers(
   );
   // If the quorum is lost, the finding about it names these members.
   const downVoters = isQuorumLost(evidence) ? [] : down.filter(({ isLearner }) => !isLearner);
-  const downLearners = down.filter(({ isLearner }) => isLearner);
-  const hidden = [...blocked, ...downVoters.filter((member) => mayRun(evidence, member))];
+  const heardLearners = down.filter(
+    ({ isLearner, id }) => isLearner && findMembersInContact(evidence, id).length > 0,
+  );
+  const downLearners = down.filter((member) => member.isLearner && !heardLearners.includes(member));
+  const hidden = [...blocked, ...heardLearners, ...downVoters.filter((member) => mayRun(evidence, member))];
   const lost = downVoters.filter((member) => !hidden.includes(member));
   return [
     ...(lost.length === 0 ? [] : [judgeDownVoters(evidence, lost)]),
-    ...(hidden.length === 0 ? [] : [reportUnreachableVoters(evidence, hidden)]),
+    ...(hidden.length === 0 ? [] : [reportUnreachable(evidence, hidden)]),
     ...(connected.length === blocked.length ? [] : [reportConnected(connected)]),
     ...(downLearners.length === 0 ? [] : [judgeDownLearners(evidence, downLearners)]),
     ...untrusted.filter((member) => !hasBadDates(member, evidence.probedAtMs)).map(reportTlsFailure),
@@ -117,30 +123,13 @@ function judgeDownVoters(evidence: ClusterEvidence, down: readonly MemberEvidenc
     title: `${names} ${verb} not respond${isLast ? ': the next failure stops the cluster' : ''}`,
     why: 'a member counts for the quorum even when it is down. Until it is back, do not restart, defragment or upgrade another member',
     evidence: describeFailures(down),
-    next: `on ${host}, ${describeFirstChecks(evidence)}. ${replacement.next}`,
+    next: message`on ${host}, ${describeFirstChecks(evidence)}. ${joinSteps(replacement.next)}`,
     commands: replacement.commands,
   };
 }
 
-/**
- * True for a member that does not respond here, but runs: others hear from it. Also true when the cluster has
- * a quorum that the responding members cannot form: some silent members must then be running, and the metrics
- * may say which.
- */
-function mayRun(evidence: ClusterEvidence, { id }: MemberEvidence): boolean {
-  const peers = findMeasuredMembers(evidence).flatMap(({ metrics }) => metrics.readings.at(-1)?.peers ?? []);
-  const mayBeConnected = peers.length === 0 || peers.some((peer) => peer.id === id && peer.isConnected);
-  return (
-    findMembersInContact(evidence, id).length > 0 ||
-    (mayBeConnected && evidence.quorumRead.known && measureMargin(evidence).spare < 0)
-  );
-}
-
 /** Recommends no replacement, because the members may be healthy. */
-function reportUnreachableVoters(
-  evidence: ClusterEvidence,
-  hidden: readonly MemberEvidence[],
-): Verdict<Code> {
+function reportUnreachable(evidence: ClusterEvidence, hidden: readonly MemberEvidence[]): Verdict<Code> {
   const [verb, object, host] =
     hidden.length === 1 ? ['does', 'it', 'its host'] : ['do', 'them', 'their hosts'];
   const { status, log } = commandsOf(evidence);
@@ -160,7 +149,7 @@ function reportUnreachableVoters(
       ? `clients on this host cannot fail over to ${object}, and etcdscope cannot judge ${object}`
       : `this host cannot reach ${object}, so etcdscope cannot judge ${object}`,
     evidence: describeFailures(hidden),
-    next: `${isOnMember ? `run etcdscope triage on ${host}, which shows whether etcd still accepts connections. If it does, check the firewall and the route to ${formatAddresses(hidden)}` : `run etcdscope on a host that reaches ${formatAddresses(hidden)}, or name more endpoints with --endpoints`}. If that does not help, check etcd on ${host}: ${status}; read its log: ${log}`,
+    next: message`${isOnMember ? message`run ${onOtherHost('triage')} on ${host}, which shows whether etcd still accepts connections. If it does, check the firewall and the route to ${formatAddresses(hidden)}` : `run etcdscope on a host that reaches ${formatAddresses(hidden)}, or name more endpoints with --endpoints`}. If that does not help, check etcd on ${host}: ${status}; read its log: ${log}`,
   };
 }
 
@@ -208,7 +197,7 @@ function reportTlsFailure(member: MemberEvidence): Verdict<Code> {
     title: `no TLS connection to ${name}`,
     why: 'it may run and vote, but clients that verify certificates cannot use it',
     evidence: describeFailures([member]),
-    next: `compare its certificate and its --trusted-ca-file with the certificates and the CA of the other members`,
+    next: message`compare its certificate and its ${setting('trusted-ca-file')} with the certificates and the CA of the other members`,
   };
 }
 
@@ -222,14 +211,15 @@ function judgeDownLearners(evidence: ClusterEvidence, down: readonly MemberEvide
     title: down.length === 1 ? `learner ${names} does not respond` : `learners ${names} do not respond`,
     why: 'it cannot catch up, and etcd accepts no other learner while this learner is a member',
     evidence: describeFailures(down),
-    next: `on its host, ${describeFirstChecks(evidence)}. If the learner is not needed any more, remove it`,
+    next: message`on its host, ${describeFirstChecks(evidence)}. If the learner is not needed any more, remove it`,
     commands: first?.id === undefined ? [] : [removalCommand(first.id)],
   };
 }
 
 const adviceByReason: Readonly<Partial<Record<ProbeFailureReason, string>>> = {
+  // Only the client knows whether it is logged in. If it is not, its message names the flag.
   'not-permitted':
-    'start etcdscope with --user NAME, for a user that has the permission. It asks for the password, or reads it from --password-file',
+    'run etcdscope as an etcd user that may read the status, such as a user with the role root',
   'out-of-reach':
     'run etcdscope on a host that reaches every member, or name more endpoints with --endpoints',
   'not-asked': 'name an endpoint that leads to it with --endpoints',
@@ -243,7 +233,7 @@ function judgeUnprobed(evidence: ClusterEvidence, members: Group<MemberEvidence>
     `${names}: status`,
     describeFailures(members),
     members.every(isRunning)
-      ? 'it is connected to its peers. To see its status, run etcdscope triage on its own host'
+      ? message`it is connected to its peers. To see its status, run ${onOtherHost('triage')} on its own host`
       : ((reason && adviceByReason[reason]) ?? ''),
     names,
   );
@@ -264,10 +254,10 @@ function judgeUnstarted(member: MemberEvidence, isLast: boolean): Verdict<Code> 
     ...(member.isLearner
       ? {
           next: 'start the member: the member promote command shows how, waits for the member and promotes it. If the member is not needed, remove it instead',
-          commands: [etcdscopeCommand('member', 'promote', id, '--wait'), removalCommand(member.id ?? 0n)],
+          commands: [onExamined('member', 'promote', id, '--wait'), removalCommand(member.id ?? 0n)],
         }
       : {
-          next: 'start etcd on that host with --initial-cluster-state=existing. If the member is not needed, remove it',
+          next: message`start etcd on that host with ${setting('initial-cluster-state', 'existing')}. If the member is not needed, remove it`,
           commands: [removalCommand(member.id ?? 0n)],
         }),
   };
@@ -278,10 +268,10 @@ function judgeUnstarted(member: MemberEvidence, isLast: boolean): Verdict<Code> 
  * then.
  */
 function blameAddress(
-  { start, hostChecks }: ClusterEvidence,
+  evidence: ClusterEvidence,
   { id = 0n, peerUrls }: MemberEvidence,
 ): Pick<Verdict, 'title' | 'evidence' | 'next' | 'commands'> | undefined {
-  const unreached = (start?.paths ?? hostChecks?.paths)?.unreached?.find(({ url }) => peerUrls.includes(url));
+  const unreached = findPeerPaths(evidence)?.unreached?.find(({ url }) => peerUrls.includes(url));
   if (unreached === undefined) {
     return undefined;
   }
@@ -293,13 +283,16 @@ function blameAddress(
       ? {
           evidence: 'a connection to that peer URL is neither accepted nor refused',
           ...joinAdvice(
-            'check that its host is up and its peer port open, and run etcdscope triage there',
+            message`check that its host is up and its peer port open, and run ${onOtherHost('triage')} there`,
             removal('if that address is wrong or the host is gone, '),
           ),
         }
       : {
           evidence: `it calls from ${caller}; etcd rejects these calls, because its certificate lacks that address`,
-          ...joinAdvice(removal(''), 'on its host, run etcdscope triage, which shows how to join again'),
+          ...joinAdvice(
+            removal(''),
+            message`on its host, run ${onOtherHost('triage')}, which shows how to join again`,
+          ),
         }),
   };
 }
@@ -317,8 +310,8 @@ export function listRequiredUnstartedVoters(evidence: ClusterEvidence): readonly
   return voters.length - awaited.length < quorumSize(voters.length) ? awaited : [];
 }
 
-export const describeFirstStart = (awaited: readonly MemberEvidence[]): string =>
-  `start etcd at ${formatList(awaited.map(({ peerUrls }) => safeText(peerUrls.join())))} with --initial-cluster-state=existing, and all members in --initial-cluster`;
+export const describeFirstStart = (awaited: readonly MemberEvidence[]): Text =>
+  message`start etcd at ${formatList(awaited.map(({ peerUrls }) => safeText(peerUrls.join())))} with ${setting('initial-cluster-state', 'existing')}, and all members in ${setting('initial-cluster')}`;
 
 /** Some versions of etcd serve no request before their first quorum, so only the data shows such a member. */
 export function judgeRequiredUnstartedVoters(evidence: ClusterEvidence): readonly Verdict<Code>[] {

@@ -7,6 +7,9 @@ import {
   minuteMs,
   percent,
 } from '../../../base/text/quantities.js';
+import type { Text } from '../../../messages/message.js';
+import { message } from '../../../messages/message.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import { defineRule, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findServingOnHost } from '../host.js';
@@ -23,10 +26,10 @@ import { describeUnmeasuredHosts } from '../slowness/culprits.js';
 
 const groupsShown = 3;
 
-const delays: Readonly<Record<Delay, { readonly name: string; readonly next: string }>> = {
+const delays: Readonly<Record<Delay, { readonly name: string; readonly next: Text }>> = {
   disk: {
     name: 'the disk',
-    next: 'find what else uses the disk of its data directory (iostat -x 1), or give etcd a faster, dedicated disk',
+    next: message`find what else uses the disk of its data directory (${hostCommand('iostat', '-x', '1')}), or give etcd a faster, dedicated disk`,
   },
   agreement: {
     name: 'waiting for a quorum of members',
@@ -46,7 +49,7 @@ const delays: Readonly<Record<Delay, { readonly name: string; readonly next: str
   },
   unknown: {
     name: 'a step that the log does not name',
-    next: 'check the CPU and the disk of this host: top, iostat -x 1',
+    next: message`check the CPU and the disk of this host: top, ${hostCommand('iostat', '-x', '1')}`,
   },
 };
 
@@ -101,7 +104,7 @@ function judgeSlowRequests(evidence: ClusterEvidence): readonly Verdict<'slow-re
       next:
         costly === undefined || costly.delay === main
           ? delay.next
-          : `${delays[costly.delay].next}. If that does not help, ${delay.next}`,
+          : message`${delays[costly.delay].next}. If that does not help, ${delay.next}`,
     },
   ];
 }

@@ -1,8 +1,10 @@
-import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
+import { message } from '../../../messages/message.js';
+import { onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import { buildStep, buildSubject, defineRule, joinAdvice, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { isManagedCluster } from '../host.js';
 import {
+  describeRunning,
   describeSide,
   describeSides,
   findSplitBrain,
@@ -12,6 +14,7 @@ import {
   saveSideCommand,
 } from '../split-brain.js';
 import type { ClusterSide, Rival } from '../split-evidence.js';
+import { suggestRecover } from './advised-commands.js';
 
 const codes = ['second-cluster', 'second-cluster-without-data', 'members-in-other-cluster'] as const;
 type Code = (typeof codes)[number];
@@ -31,12 +34,21 @@ export function judgeSplitBrain(evidence: ClusterEvidence): readonly Verdict<Cod
     (rival) => !evidence.otherClusters.some(({ clusterId }) => clusterId === rival.clusterId),
   );
   return own === undefined
-    ? []
+    ? unreported.map(reportRivalOfData)
     : unreported.map((rival) => judgeRival(own, rival, isManagedCluster(evidence)));
 }
 
-const describeRunning = (side: ClusterSide): string =>
-  `${nameSide(side)} ${side.running.length === 1 ? 'runs' : 'run'}`;
+const reportRivalOfData = (rival: Rival): Verdict<Code> => ({
+  severity: 'critical',
+  code: 'members-in-other-cluster',
+  ...buildSubject(listNames(rival)),
+  title: `${describeRunning(rival)} in another cluster`,
+  why: 'the data of this host does not belong to that cluster, so this host’s member can lead to a split brain',
+  evidence: `the peer ports show enough running members for a quorum: ${describeSide(rival)}. Its keys were not read`,
+  ...suggestRecover(
+    'choose which cluster continues before you start a member: the recover command shows the steps',
+  ),
+});
 
 function reportChoice(split: SplitBrain): Verdict<Code> {
   const { own, rivals } = split;
@@ -58,14 +70,13 @@ function reportChoice(split: SplitBrain): Verdict<Code> {
       ),
       buildStep(
         'choose which side continues: the recover command shows the steps for either choice',
-        etcdscopeCommand('recover'),
+        onExamined('recover'),
       ),
     ),
   };
 }
 
-const managedJoin =
-  'run etcdscope member replace NAME in the cluster that continues, or etcdscope member add NAME PEER_URL --wait if it does not list the member';
+const managedJoin = message`run ${onOtherHost('member', 'replace', 'NAME')} on a host in the cluster that continues, or ${onOtherHost('member', 'add', 'NAME', 'PEER_URL', '--wait')} if it does not list the member`;
 
 function judgeRival(own: ClusterSide, rival: Rival, isManaged: boolean): Verdict<Code> {
   const common = {
@@ -80,7 +91,7 @@ function judgeRival(own: ClusterSide, rival: Rival, isManaged: boolean): Verdict
       code: 'second-cluster-without-data',
       title: `split brain: ${describeRunning(rival)} as a second cluster`,
       why: `${wiped} started without the cluster’s data, and clients see different data at different endpoints`,
-      next: `on the host of ${wiped}, check that the disk of the data directory is mounted. If the data is lost, ${isManaged ? managedJoin : 'run there: etcdscope rejoin'}`,
+      next: message`on the host of ${wiped}, check that the disk of the data directory is mounted. If the data is lost, ${isManaged ? managedJoin : message`run there: ${onOtherHost('rejoin')}`}`,
     };
   }
   return {
@@ -92,8 +103,8 @@ function judgeRival(own: ClusterSide, rival: Rival, isManaged: boolean): Verdict
     next: [
       'choose which cluster continues before you start more members',
       isManaged
-        ? `for each member that leaves its cluster, ${managedJoin}`
-        : 'on each host that leaves its cluster: etcdscope rejoin',
+        ? message`for each member that leaves its cluster, ${managedJoin}`
+        : message`on each host that leaves its cluster: ${onOtherHost('rejoin')}`,
     ],
   };
 }

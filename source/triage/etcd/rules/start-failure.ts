@@ -5,7 +5,9 @@ import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { listStopCommands } from '../../../etcd/distributions/printed-steps.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
-import { etcdscopeCommand, isRepairCommand } from '../../../etcd/distributions/typed-command.js';
+import type { Text } from '../../../messages/message.js';
+import { message } from '../../../messages/message.js';
+import { hostCommand, isRepairCommand, onExamined, onThisHost } from '../../../messages/typed-command.js';
 import { rankLink } from '../../chain/links.js';
 import {
   type Advice,
@@ -73,7 +75,10 @@ export const startFailureRule = defineRule(
   'start-failure',
   'members',
   causeIds,
-  judgeStartFailure,
+  (evidence: ClusterEvidence): readonly Verdict<CauseId>[] => [
+    ...judgeStartFailure(evidence),
+    ...judgeUndoneRestore(evidence),
+  ],
   causeTraits,
 );
 
@@ -172,7 +177,7 @@ function judgeServingWithoutDisk(evidence: ClusterEvidence): Verdict<CauseId> | 
     ...joinAdvice(
       buildStep('stop etcd', ...listStopCommands(etcd)),
       cause,
-      buildStep('run triage again, which shows how to start the member', etcdscopeCommand('triage')),
+      buildStep('run triage again, which shows how to start the member', onExamined('triage')),
     ),
   };
 }
@@ -206,7 +211,7 @@ function judgeConfiguration(
   { causes }: StartEvidence,
 ): readonly Verdict<CauseId>[] {
   const member = findMemberOnHost(evidence);
-  const report = (failure: string, found: readonly StartCause[], then: string): readonly Verdict<CauseId>[] =>
+  const report = (failure: string, found: readonly StartCause[], then: Text): readonly Verdict<CauseId>[] =>
     found
       .flatMap((cause) => (cause.concerns === 'configuration' ? [cause] : []))
       .map(({ id, title, evidence, next, commands = [] }) => ({
@@ -217,9 +222,9 @@ function judgeConfiguration(
         ...(commands.some(isRepairCommand) ? { next, commands } : joinAdvice({ next, commands }, then)),
       }));
   if (evidence.host?.etcd === undefined) {
-    return report('etcd does not start', causes, 'run etcdscope triage again');
+    return report('etcd does not start', causes, message`run ${onExamined('triage')} again`);
   }
-  const restart = `restart etcd: ${commandsOf(evidence).restart}`;
+  const restart = message`restart etcd: ${commandsOf(evidence).restart}`;
   if (member?.status.known === true) {
     return member.status.value.leader === undefined
       ? report(`${memberLabel(member)} has no leader`, causes, restart)
@@ -252,14 +257,48 @@ function judgeShortLog(evidence: ClusterEvidence): readonly Verdict<CauseId>[] {
           evidence: `its database has entry ${formatNumber(stored)}, and its WAL ends at entry ${formatNumber(logged)}`,
           ...joinAdvice(
             buildStep('stop etcd on this host', ...listStopCommands(host.etcd)),
-            buildStep('run triage again, which shows how to repair the data', etcdscopeCommand('triage')),
+            buildStep('run triage again, which shows how to repair the data', onExamined('triage')),
           ),
         },
       ];
 }
 
+/** Only the operator knows whether the restore is still wanted, because clients may have written since. */
+function judgeUndoneRestore(evidence: ClusterEvidence): readonly Verdict<CauseId>[] {
+  const [etcd, old] = [findHostEtcd(evidence), evidence.host?.oldWal];
+  if (
+    etcd === undefined ||
+    old?.restoredWal === undefined ||
+    !old.isReplayed ||
+    isDamaged(findDownMember(evidence))
+  ) {
+    return [];
+  }
+  const name = nameOf({ etcd, member: findMemberOnHost(evidence) });
+  const restore = distributionOf(etcd.installation).isContainer
+    ? onThisHost('rescue', 'SNAPSHOT')
+    : onThisHost('repair', '--from', 'SNAPSHOT');
+  return [
+    {
+      severity: 'warning',
+      code: 'missing-wal',
+      link: 'none',
+      subject: name,
+      title: `the restore of ${name} may be undone: etcd has started with another WAL`,
+      why: 'etcd applies the writes in that WAL to the restored data, including deletions',
+      evidence: safeText(
+        `the restore has written its WAL to ${old.restoredWal}, but etcd reads ${old.directory}`,
+      ),
+      next: [
+        message`check the data. If it is wrong, restore the backup again, which drops all later writes: ${restore}`,
+        message`if the data is right, put the unused WAL aside: ${hostCommand('mv', '-T', old.restoredWal, `${old.restoredWal}.unused`)}`,
+      ],
+    },
+  ];
+}
+
 function describeFailure({ isRunning }: DownMember, cause: StartCause): string {
-  if (cause.concerns === 'self-repair' || isPending(cause)) {
+  if (cause.concerns === 'self-repair' || cause.isNoFailure || isPending(cause)) {
     return 'is down';
   }
   return isRunning || isFrozenOrBlocked(cause) ? 'does not serve' : 'does not start';
@@ -325,18 +364,29 @@ function suggestStart(evidence: ClusterEvidence, down: DownMember): Advice {
   ) {
     return {
       next: 'run triage again before you start the member',
-      commands: [etcdscopeCommand('triage')],
+      commands: [onExamined('triage')],
     };
   }
   return down.causes.every(({ concerns }) => concerns === 'self-repair')
     ? {
-        next: `etcd repairs this damage by itself, so do not delete any file: ${describeStart(evidence, down)}`,
+        next: message`etcd repairs this damage by itself, so do not delete any file: ${describeStart(evidence, down)}`,
         commands,
       }
     : {
         next: `${down.isRunning ? 'restart' : 'start'} ${nameOf(down)}, and leave its data as it is`,
         commands,
       };
+}
+
+/** Triage may not know the client URLs of the other members. `rejoin` asks their peer ports, and refuses without a leader. */
+function describeEmptyStart(evidence: ClusterEvidence, down: DownMember): Text {
+  const hasUnasked = evidence.members.some(
+    ({ status }) => !status.known && status.why.reason === 'not-asked',
+  );
+  const start = describeStart(evidence, down);
+  return hasUnasked && !isManagedCluster(evidence)
+    ? message`${start}. If the data is lost and the others have a quorum, run ${onExamined('rejoin')} here`
+    : start;
 }
 
 function suggestRescue(evidence: ClusterEvidence, down: DownMember): Advice {
@@ -348,13 +398,13 @@ function suggestRescue(evidence: ClusterEvidence, down: DownMember): Advice {
   if (walMove.length > 0) {
     return joinAdvice(
       buildStep('stop etcd, and move the WAL', ...walMove),
-      buildStep('run triage again, which shows how to start the member', etcdscopeCommand('triage')),
+      buildStep('run triage again, which shows how to start the member', onExamined('triage')),
     );
   }
   if (!isDamaged(down)) {
-    const wait = `leave ${name} as it is until the others have a quorum, then ${isManagedCluster(evidence) ? 'run triage again, which shows how to join it' : 'join it again: etcdscope rejoin'}`;
+    const wait = message`leave ${name} as it is until the others have a quorum, then ${isManagedCluster(evidence) ? 'run triage again, which shows how to join it' : message`join it again: ${onExamined('rejoin')}`}`;
     return suggestRecover(
-      `${down.data === 'empty' ? describeStart(evidence, down) : wait}. If the quorum cannot come back, the recover command shows how to recover the cluster`,
+      message`${down.data === 'empty' ? describeEmptyStart(evidence, down) : wait}. If the quorum cannot come back, the recover command shows how to recover the cluster`,
     );
   }
   // The kubelet keeps restarting etcd. If etcd starts during the rescue, the rescue cannot replace the data, so etcd is
@@ -364,7 +414,7 @@ function suggestRescue(evidence: ClusterEvidence, down: DownMember): Advice {
   return isAlone(evidence, down) && !distributionOf(down.etcd.installation).isManaged
     ? {
         next: 'do not delete any file. Rescue the data: the rescue command shows what can be recovered, asks for confirmation, and keeps the damaged files',
-        commands: [...(isRetried ? listStopCommands(down.etcd) : []), etcdscopeCommand('rescue')],
+        commands: [...(isRetried ? listStopCommands(down.etcd) : []), onExamined('rescue')],
       }
     : suggestRecover(
         `do not delete any file. If other members can form a quorum, start them, so that ${name} can get their data. The recover command shows these steps, and how to rescue the data if no quorum is possible`,

@@ -2,7 +2,8 @@ import { sumOf } from '../../../base/collections.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { byteSize, formatAge, formatCount, percent } from '../../../base/text/quantities.js';
 import { defaultQuotaBytes } from '../../../etcd/distributions/installation.js';
-import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
+import { message } from '../../../messages/message.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, MemberStatus } from '../evidence.js';
 import { forecastFastFill, forecastFull, type Growth, roughTime } from '../forecast.js';
@@ -192,7 +193,7 @@ function judgeFilling(
     evidence: `${sizes.join(', ')}${forecastText(soonest)}${soonest === undefined ? '' : describeHeaviest(evidence)}`,
     next: [
       ...adviseMissingVoters(evidence),
-      `see what uses the space, and free space. Raise the quota only after that, to 8 GB at most (${quota})`,
+      message`see what uses the space, and free space. Raise the quota only after that, to 8 GB at most (${quota})`,
     ],
     commands: freeSpaceCommands(evidence),
   };
@@ -214,7 +215,7 @@ function reportUnknownQuota(
   return reportUnknown(
     `${name}: quota`,
     `this version does not report its quota, and ${refuted}`,
-    `check where it is set (${commands.quota}), or read etcd_server_quota_backend_bytes in its metrics`,
+    message`check where it is set (${commands.quota}), or read etcd_server_quota_backend_bytes in its metrics`,
     name,
   );
 }
@@ -282,7 +283,7 @@ function judgeFragmentation(evidence: ClusterEvidence): readonly Verdict<'databa
       why: 'the quota counts the whole file, with its free pages. A member with a smaller file also starts faster',
       evidence: figures.join(', '),
       next: 'when all members are healthy, defragment them one at a time, with the leader last',
-      commands: [etcdscopeCommand('defrag')],
+      commands: [onExamined('defrag')],
     },
   ];
 }

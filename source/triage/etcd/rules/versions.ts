@@ -1,7 +1,7 @@
 import { parseVersion, type Version } from '../../../../node-core/shared/etcd-version.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import { type Defect, findDefects, findFixedVersion } from '../defects.js';
 import type { ClusterEvidence } from '../evidence.js';
@@ -80,7 +80,7 @@ function judgeDowngrade(all: readonly Running[], { major, minor }: Version): Ver
   const goal = `${major}.${minor}`;
   const newer = all.filter(({ version }) => version.minor > minor);
   const isBegun = newer.length < all.length;
-  const cancel = etcdscopeCommand('downgrade', 'cancel');
+  const cancel = onExamined('downgrade', 'cancel');
   const names = namesOf(newer);
   const unprepared = newer.filter(({ status }) => storedMinor(status.storageVersion) > minor);
   if (unprepared.length > 0) {

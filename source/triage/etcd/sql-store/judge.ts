@@ -3,9 +3,10 @@
 import { byteSize, formatAge, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { showJournal, showService } from '../../../etcd/distributions/supervisors/unit.js';
-import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { hostCommand, onExamined } from '../../../messages/typed-command.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { Severity } from '../../severity.js';
+import { showUsage } from '../../view-commands.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findFailure } from '../probe-result.js';
 import { findRespondingMembers } from '../responding-members.js';
@@ -166,7 +167,7 @@ function judgeCompaction({ sqlStore, host }: ClusterEvidence): readonly Verdict<
         ...(unit === undefined
           ? []
           : [hostCommand('journalctl', '-u', unit, '-n', '20', '--grep', 'compact')]),
-        etcdscopeCommand('top'),
+        onExamined('top'),
       ],
     },
   ];
@@ -188,7 +189,7 @@ function judgeSize(evidence: ClusterEvidence): Verdict<'sql-database-large'> | u
     why: `${nameStore(evidence)} has no quota, so it grows until the disk is full, and lists and compaction get slower`,
     evidence: size,
     next: 'see which objects fill the database, and delete unneeded objects with kubectl. If the objects are much smaller than the database, old versions fill it',
-    commands: [etcdscopeCommand('du')],
+    commands: [showUsage],
   };
 }
 

@@ -1,6 +1,6 @@
 import type { RemedyStep } from '../../../etcd/distributions/steps/remedy-step.js';
-import { isRepairCommand, type TypedCommand } from '../../../etcd/distributions/typed-command.js';
 import type { ManifestProof } from '../../../host/last-run/last-run.js';
+import { isRepairCommand, type TypedCommand } from '../../../messages/typed-command.js';
 import type { LinkId } from '../../chain/links.js';
 import type { FindingCode, Steps } from '../../finding.js';
 import { type Trait, type TraitTable, validityTraits } from '../../traits.js';
@@ -117,6 +117,8 @@ export type StartCause = {
   readonly evidence: string;
   /** The TLS file at fault, on the host; for a pair, its certificate. */
   readonly path?: string | undefined;
+  /** Set if etcd may start in spite of it. */
+  readonly isNoFailure?: true;
 } & (
   | {
       /**

@@ -4,7 +4,7 @@
 
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import { type Advice, buildStep, joinAdvice } from '../../finding.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { findHostEtcd, findMemberOnHost } from '../host.js';

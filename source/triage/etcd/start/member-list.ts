@@ -3,7 +3,8 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
-import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
+import { message, setting } from '../../../messages/message.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findHostEtcd, findMemberOnHost, isManagedCluster, parseInitialCluster, sharesUrl } from '../host.js';
 import { isUnstarted } from '../responding-members.js';
@@ -37,8 +38,8 @@ export function findJoinMismatch(
     concerns: 'configuration',
     title: fatalMessages['member-list'].title,
     evidence: differences || 'its log says so, but the lists agree now',
-    next: `${differences && `set --initial-cluster to ${wanted} and `}start the member. Or join it with the rejoin command, which needs no edit`,
-    commands: [etcdscopeCommand('rejoin')],
+    next: message`${differences && message`set ${setting('initial-cluster')} to ${wanted} and `}start the member. Or join it with the rejoin command, which needs no edit`,
+    commands: [onExamined('rejoin')],
     isLastStep: true,
   };
 }

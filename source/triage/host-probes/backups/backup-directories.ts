@@ -112,15 +112,15 @@ async function readDirectory(
 ): Promise<BackupDirectory> {
   try {
     const found = await findNewestSnapshot(actualPath, isOwn, nowMs, isEarlier);
-    const { usualGapMs, futureDated } = found;
+    const { usualGapMs, futureDated, damaged } = found;
+    const toShown = (file: string): string => path + file.slice(actualPath.length);
     const toBackup = (file: typeof found.file): BackupDirectory['newest'] =>
       file && {
-        path: path + file.path.slice(actualPath.length),
+        path: toShown(file.path),
         savedAtMs: file.savedAtMs,
         state: file.kind !== 'snapshot' ? file.kind : file.isChecked ? 'checked' : 'not checked',
       };
-    const future =
-      futureDated === undefined ? {} : { futureDated: path + futureDated.slice(actualPath.length) };
+    const future = futureDated === undefined ? {} : { futureDated: toShown(futureDated) };
     const earlier = isEarlier && { ofEarlierCluster: toBackup(found.wanted) };
     // The next backup is saved next to a snapshot that the operator has named.
     const directory = found.file?.path === actualPath ? directoryOf(path) : path;
@@ -130,6 +130,7 @@ async function readDirectory(
       usualGapMs,
       problem: undefined,
       ...future,
+      ...(damaged && { damaged: { ...damaged, path: toShown(damaged.path) } }),
       ...earlier,
     };
   } catch (error) {

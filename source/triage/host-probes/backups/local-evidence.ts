@@ -5,6 +5,7 @@ import { stateDirectory } from '../../../base/files/state-directory.js';
 import { userHome } from '../../../base/files/user-home.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
+import { isFarBelow } from '../../../etcd/identity/choose-side.js';
 import { readRescues } from '../../../etcd/identity/rescue-record.js';
 import { isS3Url } from '../../../etcd/s3/location.js';
 import { ignoreFailedReads } from '../../../host/failed-reads.js';
@@ -12,8 +13,13 @@ import { openHost } from '../../../host/host-files.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { collectGaps, hasEtcdGaps } from '../../../host/probe-budget.js';
 import { observe, observeOrDefault } from '../../collect/observe.js';
-import { ageOfDataMaxMs, createEarlierCheck, type EarlierCheck } from '../../etcd/earlier-data.js';
-import type { BackupDirectory, ClusterEvidence, SeenCluster } from '../../etcd/evidence.js';
+import {
+  ageOfDataMaxMs,
+  createEarlierCheck,
+  type EarlierCheck,
+  findLastDirectory,
+} from '../../etcd/earlier-data.js';
+import type { BackupDirectory, ClusterEvidence, OlderData, SeenCluster } from '../../etcd/evidence.js';
 import {
   findHostEtcd,
   findMemberOnHost,
@@ -24,9 +30,10 @@ import {
 import { findValue } from '../../etcd/probe-result.js';
 import { newestRevision } from '../../etcd/responding-members.js';
 import { hasQuorum } from '../../etcd/rules/quorum.js';
-import { assumeRescue, findReplacement, isFarBelow } from '../../etcd/rules/same-cluster.js';
+import { assumeRescue, findReplacement } from '../../etcd/rules/same-cluster.js';
 import { isKeptData, readLeftCluster } from '../data-directories/kept-data.js';
-import type { OlderClusterData } from '../data-directories/older-data.js';
+import type { OlderClusterData, Search } from '../data-directories/older-data.js';
+import type { SampledData } from '../data-directories/restored-copies.js';
 import { type KnownCluster, KnownClusters } from '../membership/known-clusters.js';
 import type { BackupOwner } from './backup-owner.js';
 
@@ -46,6 +53,8 @@ type EarlierState = Pick<ClusterEvidence, 'seenBefore' | 'backups' | 'backupsToR
 const ageMaxMs = 60_000;
 /** The same time while a replaced cluster is reported, so that the finding ends soon after the operator accepts it. */
 const ageOfFindingMaxMs = 6_000;
+
+const restoresTimeoutMs = 10_000;
 
 const searchGap = { probe: 'the search for older data', hides: 'membership', isTentative: true } as const;
 
@@ -86,6 +95,7 @@ export class LocalEvidence {
   /** The directory of each snapshot that this session saved. */
   readonly #savedIn: string[] = [];
   #olderData: Promise<readonly OlderClusterData[]> | undefined;
+  #restores: { readonly clusterId: bigint; readonly reading: Promise<readonly SampledData[]> } | undefined;
   /** The directories that are being read. They stay here when their file system hangs. */
   #reading: readonly string[] | undefined;
   /** Stays set while the file system of the snapshot hangs. */
@@ -110,20 +120,64 @@ export class LocalEvidence {
       return { ...evidence, ...latest.earlierState };
     }
     const saves = this.#savedIn.length;
-    const found = await this.#readEarlierState(evidence);
-    const earlierState = clusterId === undefined ? { backupsToRestore: found.backups } : found;
+    const earlierState =
+      clusterId === undefined
+        ? { backupsToRestore: await this.listBackupsToRestore(evidence) }
+        : await this.#readEarlierState(evidence);
     // A snapshot that was saved meanwhile may be missing from the result.
     this.#latest = saves === this.#savedIn.length ? { atMs: probedAtMs, clusterId, earlierState } : undefined;
     return { ...evidence, ...earlierState };
+  }
+
+  /** Also works while no member responds. The last snapshot counts as a directory with one backup. Never rejects. */
+  async listBackupsToRestore(evidence: ClusterEvidence): Promise<readonly BackupDirectory[]> {
+    if (findHostEtcd(evidence) === undefined || evidence.host?.hungDisk !== undefined) {
+      return [];
+    }
+    const backups = evidence.backups ?? (await this.#readEarlierState(evidence)).backups ?? [];
+    const clusterId =
+      evidence.clusterId ??
+      findValue(evidence.host?.stored)?.clusterId ??
+      (await this.findKnown(evidence))?.clusterId;
+    const last = clusterId === undefined ? undefined : await this.#readLastSnapshot(clusterId);
+    return last === undefined
+      ? backups
+      : [
+          ...backups,
+          {
+            path: last.path,
+            newest: { ...last, state: 'checked' },
+            usualGapMs: undefined,
+            problem: undefined,
+          },
+        ];
   }
 
   /** Records the cluster in its current state as the expected cluster. @throws the errors of the file system */
   async accept(evidence: ClusterEvidence): Promise<void> {
     const now = this.#toKnownCluster(evidence);
     if (now !== undefined) {
-      await this.#clusters.remember(now);
+      await this.#clusters.remember({ ...now, acceptedAtMs: now.seenAtMs });
     }
     this.#latest = undefined;
+  }
+
+  /** Lists this host's data of the same members from before `accept`, which no finding names any more. */
+  async listDataBeforeAcceptance(evidence: ClusterEvidence): Promise<readonly OlderData[]> {
+    const { acceptedAtMs, peers = [] } = (await this.findKnown(evidence)) ?? {};
+    if (acceptedAtMs === undefined || evidence.host?.hungDisk !== undefined) {
+      return [];
+    }
+    const all = await observeOrDefault(
+      searchGap,
+      this.#search(evidence, { revision: 1, peers }, { countMax: Infinity }),
+      [],
+    );
+    return all
+      .filter(
+        ({ path, writtenAtMs }) => writtenAtMs < acceptedAtMs && path !== evidence.host?.etcd?.dataDirectory,
+      )
+      .toSorted((a, b) => b.writtenAtMs - a.writtenAtMs);
   }
 
   /** Remembers the directory or S3 URL where backups of the cluster are saved. @throws the errors of the file system */
@@ -306,10 +360,47 @@ export class LocalEvidence {
     return earlier;
   }
 
-  #findEarlier(evidence: ClusterEvidence, now: KnownCluster, before: KnownCluster | undefined) {
-    return before === undefined
+  async #findEarlier(evidence: ClusterEvidence, now: KnownCluster, before: KnownCluster | undefined) {
+    const seen = await (before === undefined
       ? this.#findInOlderData(evidence, now)
-      : this.#findInKnownClusters(evidence, now, before);
+      : this.#findInKnownClusters(evidence, now, before));
+    return seen && this.#addRestores(evidence, now, seen);
+  }
+
+  async #addRestores(
+    evidence: ClusterEvidence,
+    { clusterId, peers }: KnownCluster,
+    seen: SeenCluster,
+  ): Promise<SeenCluster> {
+    const { environment, client } = this.#options;
+    const places = distributionOf(findHostEtcd(evidence)?.installation).trashPlaces;
+    const first = findLastDirectory(seen);
+    if (places === undefined || first === undefined) {
+      return seen;
+    }
+    const { findRestoredData, followRestores } = await import('../data-directories/restored-copies.js');
+    if (this.#restores?.clusterId !== clusterId) {
+      const search = this.#search(evidence, { revision: 1, peers }, { places, countMax: Infinity });
+      this.#restores = {
+        clusterId,
+        reading: search.then((all) => followRestores(openHost(environment), first, all)),
+      };
+    }
+    const directories = await observeOrDefault(searchGap, this.#restores.reading, [], restoresTimeoutMs);
+    const last = directories[0]?.data ?? first;
+    return {
+      ...seen,
+      olderData: [last, ...seen.olderData.filter(({ path }) => path !== last.path)],
+      lastCopy: last.path === first.path ? undefined : last,
+      restoredData:
+        client &&
+        (await observeOrDefault(
+          searchGap,
+          findRestoredData(client, directories),
+          undefined,
+          restoresTimeoutMs,
+        )),
+    };
   }
 
   async #findInKnownClusters(
@@ -357,17 +448,26 @@ export class LocalEvidence {
     );
   }
 
-  /** Searches once for each replaced cluster, and loads the code that reads databases only then. */
-  async #findOlderData(
+  /** Loads the code that reads databases only when it is needed. */
+  async #search(
     evidence: ClusterEvidence,
-    { revision, peers }: KnownCluster,
-  ): Promise<readonly OlderClusterData[]> {
+    { revision, peers }: Pick<KnownCluster, 'revision' | 'peers'>,
+    search: Search = {},
+  ) {
     const isOfCluster = (urls: readonly string[]): boolean =>
       urls.some((url) => peers.includes(plainUrl(url)));
     const { removedDataPlace } = distributionOf(findHostEtcd(evidence)?.installation);
-    this.#olderData ??= import('../data-directories/older-data.js').then(({ findOlderData }) =>
-      findOlderData(openHost(this.#options.environment), revision, { isOfCluster, removedDataPlace }),
-    );
+    const { findOlderData } = await import('../data-directories/older-data.js');
+    return findOlderData(openHost(this.#options.environment), revision, {
+      isOfCluster,
+      removedDataPlace,
+      ...search,
+    });
+  }
+
+  /** Searches once for each replaced cluster. */
+  async #findOlderData(evidence: ClusterEvidence, now: KnownCluster): Promise<readonly OlderClusterData[]> {
+    this.#olderData ??= this.#search(evidence, now);
     // The data of a member that serves has grown since its revision was read.
     const live = findServingOnHost(evidence) && evidence.host?.etcd?.dataDirectory;
     return (await observeOrDefault(searchGap, this.#olderData, [])).filter(({ path }) => path !== live);

@@ -5,6 +5,7 @@ import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { collectFailedReads, dropIfUnread, shareRead } from '../../../host/failed-reads.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { noteFailure, scaleTimeout } from '../../../host/probe-budget.js';
+import { mapProse } from '../../../messages/message.js';
 import { observeOrDefault } from '../../collect/observe.js';
 import type { SetupUrls } from '../../etcd/host-check-evidence.js';
 import { type Correction, type Examination, isFailingDisk } from '../../etcd/start/cause.js';
@@ -177,6 +178,6 @@ const makeSafe = (cause: Correction): Correction => ({
   ...cause,
   title: safeText(cause.title),
   evidence: safeText(cause.evidence),
-  next: listSteps(cause.next).map((step) => safeText(step)),
+  next: listSteps(cause.next).map((step) => mapProse(step, (prose) => safeText(prose))),
   ...(cause.path && { path: safeText(cause.path) }),
 });

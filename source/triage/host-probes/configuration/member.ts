@@ -51,7 +51,7 @@ export async function readMember(host: HostFiles, etcd: HostEtcd, nowMs: number)
   }
   const setup: MemberSetup = found ?? { settings: new Map(), hostPath: sameOnHost };
   const sources = await readSources(host, setup);
-  const { isManaged = false } = distributionOf(installation);
+  const { isManaged } = distributionOf(installation);
   const isLiteral =
     !isManaged &&
     found !== undefined &&

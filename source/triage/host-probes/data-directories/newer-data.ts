@@ -7,6 +7,7 @@ import { listContainerMembers } from '../../../etcd/connect/discovery/running/li
 import { listServices } from '../../../etcd/connect/discovery/system-service.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
+import { chooseSide } from '../../../etcd/identity/choose-side.js';
 import { expandPlace } from '../../../host/expand-place.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { findFlagPath } from '../../../host/host-path.js';
@@ -96,11 +97,13 @@ async function classifyDirectory(
   ) {
     return 'restored';
   }
+  // The WAL of neither directory was read.
+  const other = { revision: data.revision, writtenAtMs: madeAtMs, mayHaveMore: true };
+  if (['own', 'either'].includes(chooseSide({ ...own, mayHaveMore: true }, other).keep)) {
+    return undefined;
+  }
   if (data.revision > own.revision) {
     return 'later-revision';
-  }
-  if (madeAtMs <= own.writtenAtMs) {
-    return undefined;
   }
   return (await isCopy(host, data, own).catch(() => false)) ? 'copy' : 'later-write';
 }

@@ -43,23 +43,24 @@ const shownMax = 3;
 
 export type OlderClusterData = OlderData & Pick<SnapshotFacts, 'peerUrls'>;
 
-interface Search {
+export interface Search {
   /** Paths of directories, with `*` for any end of a name. */
   readonly places?: readonly string[];
   /** Tells by the peer URLs of its members whether data is of the wanted cluster. A host may have several. */
   readonly isOfCluster?: (peerUrls: readonly string[]) => boolean;
   /** Data at this place is of the wanted cluster, although it no longer lists this host's member. */
   readonly removedDataPlace?: string | undefined;
+  readonly countMax?: number;
 }
 
 /**
- * Finds data directories on this host that have later revisions than `revision`, the newest first. A few
+ * Finds data directories on this host that have later revisions than `revision`, the highest first. A few
  * pages of each are read. Directories that this user may not read are left out.
  */
 export async function findOlderData(
   host: HostFiles,
   revision: number,
-  { places = usualPlaces, isOfCluster = () => true, removedDataPlace }: Search = {},
+  { places = usualPlaces, isOfCluster = () => true, removedDataPlace, countMax = shownMax }: Search = {},
 ): Promise<readonly OlderClusterData[]> {
   const removed = removedDataPlace === undefined ? [] : await expandPlace(host, removedDataPlace);
   return (await readDataDirectories(host, [...removed, ...places]))
@@ -71,7 +72,7 @@ export async function findOlderData(
       peerUrls,
     }))
     .toSorted((a, b) => b.revision - a.revision)
-    .slice(0, shownMax);
+    .slice(0, countMax);
 }
 
 export interface DataDirectory extends OlderData, SnapshotFacts {

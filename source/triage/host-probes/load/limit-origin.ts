@@ -1,9 +1,9 @@
 import { safeText } from '../../../base/text/safe-text.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { findCgroupUnit } from '../../../host/cgroups.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import type { LimitSource } from '../../../host/load/cgroup-limits.js';
 import { findUnitSetting } from '../../../host/systemd/find-setting.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import type { LimitOrigin } from '../../etcd/load-evidence.js';
 
 /** Finds the file of a unit that sets a limit. Other limits, such as a pod's, are known by the file of their cgroup. */

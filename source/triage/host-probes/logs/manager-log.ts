@@ -1,16 +1,16 @@
 /** Finds lost control files in the logs of kops' etcd-manager. That needs no access to the store. */
 
 import { minuteMs } from '../../../base/text/quantities.js';
-import type { ManagedCluster } from '../../../etcd/distributions/manager-store.js';
+import { type ManagedCluster, noMarkerMessage } from '../../../etcd/distributions/manager-store.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { type Entry, parseEntry } from '../../../host/logs/entry.js';
 import { readLogFile, readWriteTime } from '../../../host/logs/log-file.js';
+import { isServing, type Run } from '../../../host/logs/runs.js';
 import type { LoggedLoss } from '../../etcd/log-evidence.js';
 
 /** The leading manager repeats its check every ten seconds, and more slowly while members are down. */
 const ageMaxMs = 2 * minuteMs;
 const noSpec = 'no cluster spec set';
-const noMarker = 'detected that there is no existing cluster';
 /** The messages that end a check of the control files, in etcd-manager's pkg/controller. */
 const outcomes = [
   noSpec,
@@ -40,7 +40,12 @@ export async function readLoggedLosses(
       return [];
     }
     const check = entries.slice(entries.slice(0, end).findLastIndex(isOutcome) + 1, end);
-    return { ...cluster, lacksMarker: check.some(({ message }) => message === noMarker) };
+    return { ...cluster, lacksMarker: check.some(({ message }) => message === noMarkerMessage) };
   });
   return (await Promise.all(losses)).flat();
 }
+
+/** True if etcd-manager has taken a cluster for new while its member ran. It logs the same before the first start. */
+export const showsWipe = ({ entries, hasServed }: Run): boolean =>
+  hasServed &&
+  entries.slice(entries.findIndex(isServing) + 1).some(({ message }) => message === noMarkerMessage);

@@ -18,7 +18,7 @@ import { listClockDrifts } from './clock-drift.js';
 import { explainFailure } from './etcd-causes.js';
 import { readEtcdLog } from './etcd-log.js';
 import { findOomKill } from './kernel-log.js';
-import { readLoggedLosses } from './manager-log.js';
+import { readLoggedLosses, showsWipe } from './manager-log.js';
 import { listLoggedRefusals } from './refusals.js';
 import { findRepeatedError } from './repeated-error.js';
 import { parseSlowLine } from './slow/slow-line.js';
@@ -85,6 +85,7 @@ export async function readLogEvidence(
       distributionOf(etcd.installation).managedClusters ?? [],
       nowMs,
     ),
+    ...(runs.slice(0, -1).some(showsWipe) && { hasLoggedWipe: true }),
     cgroupConflict: ofPod.some(isShort) ? await describeCgroupConflict(host) : undefined,
   };
   return { known: true, value };

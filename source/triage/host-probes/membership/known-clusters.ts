@@ -23,6 +23,8 @@ export interface KnownCluster {
   readonly revision: number;
   /** Wall time in milliseconds. */
   readonly seenAtMs: number;
+  /** The wall time at which this user last accepted a cluster in place of earlier data, in milliseconds. */
+  readonly acceptedAtMs?: number | undefined;
   /** The directory in which this user saved backups of it. */
   readonly backups: string | undefined;
   /**
@@ -97,7 +99,7 @@ export class KnownClusters {
 }
 
 /**
- * Copies the previous id and the backup locations from the records that the cluster replaces, so that they survive a
+ * Copies the previous id, the time of an acceptance and the backup locations from the records that the cluster replaces, so that they survive a
  * rescue.
  */
 function inherit(cluster: KnownCluster, others: readonly KnownCluster[]): KnownCluster {
@@ -107,6 +109,7 @@ function inherit(cluster: KnownCluster, others: readonly KnownCluster[]): KnownC
     previousId: all
       .flatMap((each) => [each.clusterId, each.previousId])
       .find((id) => id !== undefined && id !== cluster.clusterId),
+    acceptedAtMs: all.find(({ acceptedAtMs }) => acceptedAtMs !== undefined)?.acceptedAtMs,
     backups: all.find(({ backups }) => backups !== undefined)?.backups,
     store: all.find(({ store }) => store !== undefined)?.store,
   };
@@ -132,7 +135,7 @@ const nameOf = ({ peers, clusterId }: KnownCluster): string =>
     .slice(0, 16)}.json`;
 
 function format(cluster: KnownCluster): string {
-  const { peers, endpoints, clusterId, revision, seenAtMs, backups, store } = cluster;
+  const { peers, endpoints, clusterId, revision, seenAtMs, acceptedAtMs, backups, store } = cluster;
   const members = cluster.members?.map(({ name, peerUrls, clientUrls, isLearner }) => ({
     name,
     peerUrls,
@@ -141,14 +144,14 @@ function format(cluster: KnownCluster): string {
   }));
   const seenAt = new Date(seenAtMs).toISOString();
   const previous = cluster.previousId === undefined ? undefined : hexId(cluster.previousId);
-  return `${JSON.stringify({ cluster: hexId(clusterId), previous, revision, seenAt, peers, endpoints, backups, store, members })}\n`;
+  return `${JSON.stringify({ cluster: hexId(clusterId), previous, revision, seenAt, acceptedAtMs, peers, endpoints, backups, store, members })}\n`;
 }
 
 const isId = (value: unknown): boolean => typeof value === 'string' && /^[0-9a-f]{1,16}$/u.test(value);
 
 /** undefined for a text that `format` has not made. */
 function parse(text: string): KnownCluster | undefined {
-  const { peers, endpoints, cluster, previous, revision, seenAt, backups, store, members } =
+  const { peers, endpoints, cluster, previous, revision, seenAt, acceptedAtMs, backups, store, members } =
     parseObject(text.trimStart()) ?? {};
   const seenAtMs = Date.parse(String(seenAt));
   const isValid =
@@ -166,6 +169,7 @@ function parse(text: string): KnownCluster | undefined {
         previousId: isId(previous) ? BigInt(`0x${previous}`) : undefined,
         revision,
         seenAtMs,
+        acceptedAtMs: typeof acceptedAtMs === 'number' ? acceptedAtMs : undefined,
         backups: typeof backups === 'string' ? backups : undefined,
         store: typeof store === 'string' ? store : undefined,
       }

@@ -9,10 +9,10 @@ import type {
   Recognition,
   RespondingCluster,
 } from '../../../etcd/distributions/known-members.js';
+import { isFarBelow } from '../../../etcd/identity/choose-side.js';
 import type { StoredCluster } from '../../../host/member-data/stored-cluster.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { parseInitialCluster, sharesUrl } from '../../etcd/host.js';
-import { isFarBelow } from '../../etcd/rules/same-cluster.js';
 import type { KnownCluster } from './known-clusters.js';
 
 export interface MemberSources {

@@ -1,9 +1,9 @@
 /** The tool that manages the firewall of this host. Its advice is only for a port that `isPortBlocked` has confirmed. */
 
 import { filterAsync } from '../../../base/collections.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { type HostFiles, hasAny, readText } from '../../../host/host-files.js';
 import { readUnitActivity } from '../../../host/units.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 
 const listings = {
   firewalld: ['firewall-cmd', '--list-all'],

@@ -120,7 +120,8 @@ export async function probePeerPaths(
       options,
     ),
   ]);
-  return { broken: broken.flat(), proven: proven.map(({ name }) => name), calls, unreached };
+  const closed = results.flatMap(([{ name }, { isConnected }]) => (isConnected === false ? name : []));
+  return { broken: broken.flat(), proven: proven.map(({ name }) => name), closed, calls, unreached };
 }
 
 /**

@@ -3,11 +3,11 @@
 import { readEnvironment } from '../../../base/current-run.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { RemedyStep } from '../../../etcd/distributions/steps/remedy-step.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { findCgroupUnit, listCgroups } from '../../../host/cgroups.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { findProcesses, readKernelFile } from '../../../host/kernel-files.js';
 import { isInstalled } from '../../../host/programs.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import { correctBy } from '../../etcd/start/cause.js';
 
 /** The part of a cause that says how a process is frozen. All text is safe. */

@@ -1,11 +1,11 @@
 /** Finds services that systemd counts as active, although they do no work. */
 
 import { safeText } from '../../../base/text/safe-text.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { type HostFiles, oncePerHost } from '../../../host/host-files.js';
 import { connectPort } from '../../../host/network/connect-port.js';
 import { isRepeatedProbe, noteGap } from '../../../host/probe-budget.js';
 import { listUnitFiles } from '../../../host/systemd/read-unit.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import { correctBy, type StartCause } from '../../etcd/start/cause.js';
 import { findFrozenService } from './frozen-processes.js';
 import { findRuntimeSocket } from './kubelet-files.js';

@@ -6,6 +6,7 @@ import { compareNaturally } from '../../../base/text/natural-order.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { readLiveIdentities } from '../../../etcd/client/live-identity.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
+import { chooseSide, hasNoKeys } from '../../../etcd/identity/choose-side.js';
 import { type Comparison, compareClusters, type Rescue } from '../../../etcd/identity/compare-clusters.js';
 import { bootstrap } from '../../../etcd/identity/history-sample.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
@@ -37,17 +38,23 @@ export async function compareSides(
   all: readonly MemberResponse[],
   ports: Ports,
 ): Promise<SplitEvidence> {
-  const firsts = [own, ...all].filter(
-    (each, at, list) => list.findIndex((first) => isSameSide(first, each)) === at,
-  );
   const ours = buildGroup(own, all);
   const rivals: Rival[] = [];
-  for (const first of firsts.slice(1)) {
-    const rival = await compareRival(ours, buildGroup(first, all), ports);
+  for (const group of groupResponses([own, ...all], all).slice(1)) {
+    const rival = await compareRival(ours, group, ports);
     rivals.push(...(rival === undefined ? [] : [rival]));
   }
   return rivals.length === 0 ? { rivals } : { own: ours.side, rivals };
 }
+
+/** Returns one group for each cluster that a member of `firsts` runs in. */
+export const groupResponses = (
+  firsts: readonly MemberResponse[],
+  all: readonly MemberResponse[],
+): readonly Group[] =>
+  firsts
+    .filter((each, at) => firsts.findIndex((first) => isSameSide(first, each)) === at)
+    .map((first) => buildGroup(first, all));
 
 const statusOf = ({ served }: MemberResponse) => (served.known ? served.value.status : undefined);
 
@@ -139,7 +146,7 @@ async function compareRival(own: Group, rival: Group, ports: Ports): Promise<Riv
   }
   const compared = await readBoth(own, rival, (...clients) => compareHistories(clients, ports));
   const { relation, rescuedRevision } = compared.known ? compared.value : {};
-  const isEmpty = rival.side.revision === 1;
+  const isEmpty = hasNoKeys(rival.side);
   // After a removal, neither cluster lists a member of the other.
   const wasLeft = !isLinked && !isEmpty && continuesCluster(rival, ports.earlier);
   const isKnown = isLinked || isEmpty || wasLeft;
@@ -170,7 +177,7 @@ function findWiped(
   const isWiped = (one: Group, other: Group): boolean =>
     !claimsMember(one, other) &&
     !isRescued(one) &&
-    (one.side.revision === 1 || (isDisjoint && (one.side.revision ?? 0) <= (other.side.revision ?? 0)));
+    (hasNoKeys(one.side) || (isDisjoint && chooseSide(one.side, other.side, 'disjoint').keep === 'other'));
   return !wasLeft && isWiped(rival, own) ? 'rival' : isWiped(own, rival) ? 'own' : undefined;
 }
 
@@ -190,7 +197,7 @@ async function compareHistories(
   { signal, rescues }: Ports,
 ): Promise<Comparison> {
   const [one, other] = await readLiveIdentities(...clients, { signal });
-  const isLater = (findRescuedRevision(one.clusterId) ?? 0) > (findRescuedRevision(other.clusterId) ?? 0);
+  const isLater = chooseSide({ clusterId: one.clusterId }, { clusterId: other.clusterId }).keep === 'own';
   return isLater ? compareClusters(other, one, rescues) : compareClusters(one, other, rescues);
 }
 

@@ -12,11 +12,20 @@ import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { buildProbeFailure, captureResult, createTimeoutSignal } from '../../collect/requests.js';
 import type { ClusterEvidence, MemberEvidence, ProbeResult } from '../../etcd/evidence.js';
 import { findHostEtcd, findMemberOnHost, sharesUrl } from '../../etcd/host.js';
-import { listSplitCandidates } from '../../etcd/split-brain.js';
+import { findValue } from '../../etcd/probe-result.js';
+import { isClusterResponding, listSplitCandidates } from '../../etcd/split-brain.js';
 import type { SplitEvidence } from '../../etcd/split-evidence.js';
+import { readClusterBeforeRescue } from '../data-directories/kept-data.js';
+import { readHostData } from '../membership/known-members.js';
 import { readPeerTls } from '../peers/peer-port.js';
 import { findFormerMembers } from './former-members.js';
-import { type MemberResponse, type ProbePorts, probeFormerMember, probeMember } from './probe-member.js';
+import {
+  collectResponses,
+  type MemberResponse,
+  type ProbePorts,
+  probeFormerMember,
+  probeMember,
+} from './probe-member.js';
 
 interface SplitSearch extends Pick<ProbePorts, 'signal' | 'nowMs'> {
   readonly host: HostFiles;
@@ -26,6 +35,9 @@ interface SplitSearch extends Pick<ProbePorts, 'signal' | 'nowMs'> {
 
 /** Sends no request unless there are former members, or members that may run in another cluster. */
 export async function findSplit(evidence: ClusterEvidence, search: SplitSearch): Promise<SplitEvidence> {
+  if (!isClusterResponding(evidence)) {
+    return searchFromData(evidence, search);
+  }
   const { host, environment } = search;
   const etcd = findHostEtcd(evidence);
   const rescues = await readRescues(environment);
@@ -59,7 +71,9 @@ export async function findSplit(evidence: ClusterEvidence, search: SplitSearch):
     const { id } = responding.find((each) => each === findMemberOnHost(evidence)) ?? responding[0] ?? {};
     const own = all.find(({ asked, clusterId }) => asked.id === id && clusterId === evidence.clusterId);
     const { compareSides } = await import('./compare-sides.js');
-    return own === undefined ? { rivals: [] } : await compareSides(own, all, { ...search, rescues, earlier });
+    return own === undefined
+      ? await searchFromData(evidence, search)
+      : await compareSides(own, all, { ...search, rescues, earlier });
   } finally {
     for (const client of clients) {
       client.close();
@@ -67,8 +81,29 @@ export async function findSplit(evidence: ClusterEvidence, search: SplitSearch):
   }
 }
 
-const collectResponses = async (probes: readonly Promise<MemberResponse | undefined>[]) =>
-  (await Promise.all(probes)).filter((response) => response !== undefined);
+/** Without a response of the own side, this host's data says which cluster is the own cluster. */
+async function searchFromData(evidence: ClusterEvidence, search: SplitSearch): Promise<SplitEvidence> {
+  const { host, environment } = search;
+  const etcd = findHostEtcd(evidence);
+  const stored = etcd && findValue(evidence.host?.stored ?? (await readHostData(host, etcd)));
+  if (etcd === undefined || evidence.host === undefined || stored?.clusterId === undefined) {
+    return { rivals: [] };
+  }
+  const membersBeforeRescue = (await readClusterBeforeRescue(host, etcd))?.members;
+  const { former, ofBackup } = await findFormerMembers(
+    { ...evidence, clusterId: stored.clusterId, host: { ...evidence.host, membersBeforeRescue } },
+    { host, etcd, environment, rescues: await readRescues(environment) },
+  );
+  const running = evidence.members.filter(
+    (each) => each !== findMemberOnHost(evidence) && hasResponded(each),
+  );
+  const { findRivalsOfData } = await import('./rivals-of-data.js');
+  const ports = { ...search, peerTls: await readPeerTls(host, etcd) };
+  return findRivalsOfData(stored, { members: [...running, ...former], ofBackup }, ports);
+}
+
+const hasResponded = ({ status }: MemberEvidence): boolean =>
+  status.known || status.why.reason === 'not-permitted' || status.why.reason === 'other-cluster';
 
 const isListedMember = ({ clusterId, itself, members }: MemberResponse, evidence: ClusterEvidence): boolean =>
   clusterId === evidence.clusterId &&

@@ -29,6 +29,13 @@ interface Sources extends Omit<MemberSearch, 'canGuess'> {
   readonly rescues: readonly Rescue[];
 }
 
+interface FormerMembers {
+  readonly former: readonly KnownMember[];
+  /** The part of `former` that only the record of a rescue names. Its backup may be of another cluster. */
+  readonly ofBackup: readonly KnownMember[];
+  readonly earlier: EarlierCluster | undefined;
+}
+
 const membersMax = 16;
 /** The number of Raft snapshots that etcd keeps by default. */
 const snapshotsMax = 5;
@@ -37,7 +44,7 @@ const snapshotsMax = 5;
 export async function findFormerMembers(
   evidence: ClusterEvidence,
   { host, etcd, environment, rescues }: Sources,
-): Promise<{ readonly former: readonly KnownMember[]; readonly earlier: EarlierCluster | undefined }> {
+): Promise<FormerMembers> {
   const listed = [...evidence.members.flatMap(({ peerUrls }) => peerUrls), ...etcd.peerUrls];
   const gap = { probe: 'the search for former members', hides: 'member' } as const;
   const [earlier, removed, callers] = await Promise.all([
@@ -46,19 +53,15 @@ export async function findFormerMembers(
     observeOrDefault(gap, listCallers(etcd, listed), []),
   ]);
   const rescue = rescues.find(({ clusterId }) => clusterId === evidence.clusterId);
-  const former = [
-    ...(evidence.host?.membersBeforeRescue ?? []),
-    ...(rescue?.previous.members.map(createMember) ?? []),
-    ...listConfigured(etcd).slice(1),
-    ...(earlier?.members ?? []),
-    ...removed,
-    ...callers,
-  ]
+  const replaced = evidence.host?.membersBeforeRescue ?? [];
+  const others = [...listConfigured(etcd).slice(1), ...(earlier?.members ?? []), ...removed, ...callers];
+  const former = [...replaced, ...(rescue?.previous.members.map(createMember) ?? []), ...others]
     .filter(({ peerUrls }) => peerUrls.length > 0 && !sharesUrl(peerUrls, listed))
     .reduce(addMember, [])
     .slice(0, membersMax)
     .map((member) => addClientUrls(member, [], { etcd, canGuess: true }));
-  return { former, earlier };
+  const ofHost = [...replaced, ...others].flatMap(({ peerUrls }) => peerUrls);
+  return { former, ofBackup: former.filter(({ peerUrls }) => !sharesUrl(peerUrls, ofHost)), earlier };
 }
 
 /** `--force-new-cluster` removes the other members. The database keeps their ids, and older files their URLs. */

@@ -38,6 +38,9 @@ interface Served extends PeerCluster {
 const connectTimeoutMs = 1_000;
 const timeoutMs = 3_000;
 
+export const collectResponses = async (probes: readonly Promise<MemberResponse | undefined>[]) =>
+  (await Promise.all(probes)).filter((response) => response !== undefined);
+
 export async function probeFormerMember(
   member: KnownMember,
   ports: ProbePorts,

@@ -1,7 +1,7 @@
 import { clockTime, formatAge } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import { findClusterTime, findOldLeases } from '../cluster-time.js';
 import type { KubernetesEvidence } from '../evidence.js';

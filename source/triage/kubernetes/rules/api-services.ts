@@ -1,7 +1,7 @@
 import { type Group, listGroups } from '../../../base/collections.js';
 import { formatAge, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { changeWithKubectl } from '../../../messages/kubectl.js';
 import { defineRule, reportInGrace, reportOk, type Verdict } from '../../finding.js';
 import { serviceText } from '../backends.js';
 import { findClusterTime } from '../cluster-time.js';
@@ -84,7 +84,7 @@ function report(group: Group<ApiServiceEvidence>, evidence: KubernetesEvidence):
     commands: [
       showPods(first.service.namespace),
       ...(backend?.state === 'no-service'
-        ? group.map(({ name }) => hostCommand('kubectl', 'delete', 'apiservice', name))
+        ? group.map(({ name }) => changeWithKubectl('delete', 'apiservice', name))
         : []),
     ],
     ...(backend &&

@@ -1,8 +1,8 @@
 import { formatCount } from '../../../base/text/quantities.js';
-import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
 import { formatUser, formatWrites } from '../../../keyspace/history/timeline/describe-timeline.js';
 import { formatBounds } from '../../../keyspace/history/timeline/time-bounds.js';
 import type { Bypass, WritersCheck } from '../../../keyspace/history/timeline/timeline.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
@@ -50,6 +50,6 @@ function reportBypass(bypass: Bypass, writers: Checked): Verdict<'api-server-byp
     why: 'these writes skipped RBAC, admission and validation, and they are not in the Kubernetes audit log',
     evidence: `${formatWrites(bypass)}, ${puts + deletions > 1 ? 'the first ' : ''}${formatBounds(time, undefined)}: ${keys.join(', ')}${more}. The API server writes as ${formatServers(writers)}`,
     next: `check what was written, and find out ${user === '' ? 'how a client can reach etcd without a user name' : 'who holds that certificate or password'}`,
-    commands: [etcdscopeCommand(...command)],
+    commands: [onExamined(...command)],
   };
 }

@@ -1,8 +1,10 @@
 import { type Group, listGroups } from '../../../base/collections.js';
 import { formatAge, formatCount, hourMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { changeWithKubectl } from '../../../messages/kubectl.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import { defineRule, reportInGrace, type Verdict } from '../../finding.js';
+import { showObjects } from '../../view-commands.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { CertificateRequestEvidence, KubernetesEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
@@ -104,7 +106,7 @@ function reportBlocking(group: Group<CertificateRequestEvidence>, nowMs: number)
     next: 'check that the request names only the node’s own addresses, and approve it',
     commands: [
       hostCommand('kubectl', 'describe', 'csr', ...names),
-      hostCommand('kubectl', 'certificate', 'approve', ...names),
+      changeWithKubectl('certificate', 'approve', ...names),
     ],
   };
 }
@@ -135,10 +137,7 @@ function report(
     commands: isApproved
       ? isOwnSigner
         ? showProgram(evidence.host, 'kube-controller-manager')
-        : [etcdscopeCommand('kube', 'get', 'csr')]
-      : [
-          etcdscopeCommand('kube', 'get', 'csr'),
-          hostCommand('kubectl', 'certificate', 'approve', findCurrent(first, evidence).name),
-        ],
+        : [showObjects('csr')]
+      : [showObjects('csr'), changeWithKubectl('certificate', 'approve', findCurrent(first, evidence).name)],
   };
 }

@@ -1,7 +1,8 @@
 /** Explains pods that every node rejects with a cordon or a taint. A command is printed only if it opens a node to them. */
 
 import { safeText } from '../../../base/text/safe-text.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { changeWithKubectl } from '../../../messages/kubectl.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import { buildStep, joinAdvice, type Verdict } from '../../finding.js';
 import type { BlockedGroup, KubernetesEvidence, NodeEvidence, Taint } from '../evidence.js';
 import { formatNames } from '../finding.js';
@@ -106,7 +107,7 @@ function explainCordon(nodes: readonly NodeEvidence[]): Explanation | undefined 
         )
       : buildStep(
           'if the maintenance of a node is over, uncordon it',
-          hostCommand('kubectl', 'uncordon', usable.name),
+          changeWithKubectl('uncordon', usable.name),
         )),
   };
 }
@@ -135,8 +136,7 @@ function explainTaints(nodes: readonly NodeEvidence[]): Explanation | undefined 
       usable &&
         buildStep(
           'if a taint was only left behind, remove it',
-          hostCommand(
-            'kubectl',
+          changeWithKubectl(
             'taint',
             'nodes',
             usable.name,
@@ -155,7 +155,7 @@ function explainMasters(masters: readonly NodeEvidence[], isAutoscaled: boolean)
       ? { next: 'read the log of the autoscaler, to find out why no worker has joined' }
       : buildStep(
           'join a worker. If the masters are meant to run workloads, remove kubeadm’s taint instead',
-          removals.size === 0 ? showTaints : hostCommand('kubectl', 'taint', 'nodes', '--all', ...removals),
+          removals.size === 0 ? showTaints : changeWithKubectl('taint', 'nodes', '--all', ...removals),
         )),
   };
 }

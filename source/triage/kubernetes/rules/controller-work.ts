@@ -1,8 +1,8 @@
 import { sumOf } from '../../../base/collections.js';
 import { formatAge, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { quoteLine } from '../../../host/logs/quote.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import { findInnermostClause } from '../../facts.js';
 import { buildStep, defineRule, joinAdvice, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import { findClusterTime } from '../cluster-time.js';

@@ -1,5 +1,6 @@
 import { safeText } from '../../../base/text/safe-text.js';
-import { hostCommand, shellCommand } from '../../../etcd/distributions/typed-command.js';
+import { message } from '../../../messages/message.js';
+import { hostCommand, onThisHost, shellCommand } from '../../../messages/typed-command.js';
 import { defineRule, joinSteps, reportOk, type Verdict } from '../../finding.js';
 import type { KeyFault, KubernetesEvidence } from '../evidence.js';
 import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';
@@ -93,7 +94,7 @@ function judgeKeys(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
         `named by ${first.flags.join(' and ')}`,
         ...(others.length > 0 ? [`also: ${formatNames(others)}`] : []),
       ].join('; '),
-      next: 'find the file or flag that was changed, and restore it from a backup. Without a backup, etcdscope repair regenerates a certificate that kubeadm can sign. Do not create a new CA or service account key: copy these from another master',
+      next: message`find the file or flag that was changed, and restore it from a backup. Without a backup, ${onThisHost('repair')} regenerates a certificate that kubeadm can sign. Do not create a new CA or service account key: copy these from another master`,
       commands: [hostCommand('ls', '-l', ...paths)],
     },
   ];
@@ -138,7 +139,7 @@ function reportKubeconfig(fault: KubeconfigFault, all: KubernetesEvidence): Kube
       ? { next: `restore the ClusterRole and the ClusterRoleBinding system:${user}` }
       : {
           ...repair,
-          next: `restore the file from a backup. Otherwise move it away, and ${joinSteps(repair.next)}`,
+          next: message`restore the file from a backup. Otherwise move it away, and ${joinSteps(repair.next)}`,
         };
   const ofUser = { ...common, code: 'kubeconfig-broken', severity: 'warning' } as const;
   if (user === 'caller') {

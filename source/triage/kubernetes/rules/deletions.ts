@@ -2,9 +2,9 @@ import { toBytes } from '../../../base/bytes/byte-string.js';
 import { type Group, listGroups } from '../../../base/collections.js';
 import { dayMs, formatAge, formatCount, minuteMs } from '../../../base/text/quantities.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
-import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
 import type { PendingDeletion } from '../../../keyspace/storage/kind-storage.js';
 import { reportOk, type Verdict } from '../../finding.js';
+import { showObjects } from '../../view-commands.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
@@ -73,9 +73,8 @@ function reportStuck(stuck: Group<Deletion>, nowMs: number): Result {
     why: 'an object stays until its finalizers are removed, and its name cannot be reused',
     evidence: formatNames(stuck.map((each) => `${describe(each)} (${safeText(each.finalizers.join(', '))})`)),
     next: 'check whether the object is still in use, and whether the controller of its finalizer runs. Remove a finalizer by hand only if its controller is permanently gone, because Kubernetes then deletes the object and all that it owns',
-    commands: stuck.slice(0, 2).map(({ resource, namespace, name }) => {
-      const place = namespace === '' ? [] : ['-n', namespace];
-      return etcdscopeCommand('kube', 'get', resource, name, ...place, '-o', 'yaml');
-    }),
+    commands: stuck
+      .slice(0, 2)
+      .map(({ resource, namespace, name }) => showObjects(resource, { name, namespace })),
   };
 }

@@ -3,8 +3,10 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import type { RemedyStep } from '../../../etcd/distributions/steps/remedy-step.js';
 import { enableUnit, showService } from '../../../etcd/distributions/supervisors/unit.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { kubeconfigPath } from '../../../host/credentials/kubeadm.js';
+import type { Text } from '../../../messages/message.js';
+import { message } from '../../../messages/message.js';
+import { hostCommand, onOtherHost } from '../../../messages/typed-command.js';
 import { type Advice, buildStep, joinAdvice } from '../../finding.js';
 import { adviseFirewall } from '../../host-probes/network/firewall.js';
 import type { Balancer, EndpointEvidence, EndpointOutage } from '../endpoint/evidence.js';
@@ -118,14 +120,14 @@ function findCause(outage: Outage, evidence: KubernetesEvidence): Cause {
     : blameMaster(endpoint, master, evidence);
 }
 
-function describeServer(detail: string): { readonly problem: string; readonly next: string } {
+function describeServer(detail: string): { readonly problem: string; readonly next: Text } {
   if (detail === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     return {
       problem: 'a certificate that does not name it',
       next: 'add the endpoint to the SANs of apiserver.crt on each master',
     };
   }
-  const next = 'run etcdscope triage on the other masters, and check the backends of the load balancer';
+  const next = message`run ${onOtherHost('triage')} on the other masters, and check the backends of the load balancer`;
   if (detail.startsWith('HTTP ')) {
     return { problem: 'an API server that is not ready', next };
   }
@@ -151,7 +153,7 @@ function blameMaster(
     ? { title: `${endpoint} was the master ${name}, which has left the cluster`, next: repoint }
     : {
         title: `${endpoint} is the master ${name}, whose API server is not reached`,
-        next: `run etcdscope triage on ${name}. If that host is lost, ${repoint}`,
+        next: message`run ${onOtherHost('triage')} on ${name}. If that host is lost, ${repoint}`,
       };
 }
 
@@ -240,7 +242,7 @@ function blameBalancer(endpoint: string, outage: Outage, evidence: KubernetesEvi
       relevant === undefined
         ? 'check the load balancer or the virtual address that provides the endpoint. None was found on this host'
         : isElsewhere
-          ? 'another host has this address: run etcdscope triage there'
+          ? message`another host has this address: run ${onOtherHost('triage')} there`
           : `read the log of ${relevant.name}${outage.isOnHost ? '' : ', here and on the other masters'}`,
     commands: isElsewhere ? [] : show,
   };

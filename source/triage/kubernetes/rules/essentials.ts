@@ -1,8 +1,9 @@
 import { formatCount, minuteMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import { listJoining } from '../../etcd/joining.js';
 import { buildStep, defineRule, joinAdvice, reportOk, type Verdict } from '../../finding.js';
+import { showMembers, showObjects } from '../../view-commands.js';
 import { findClusterTime } from '../cluster-time.js';
 import {
   type AddonProof,
@@ -94,7 +95,10 @@ function judgeMembers(evidence: KubernetesEvidence): Verdict<Code> | undefined {
     );
   const withoutNode = etcd.members
     .filter(
-      ({ name, isLearner, status }) => !isLearner && !hasNode(name) && (!status.known || isEstablished(name)),
+      ({ name, isLearner, status }) =>
+        !isLearner &&
+        !hasNode(name) &&
+        ((!status.known && status.why.reason !== 'out-of-reach') || isEstablished(name)),
     )
     .filter((member) => member.clientUrls.length > 0 && !listJoining(etcd).includes(member))
     .map(({ name }) => `member ${name} has no Node`);
@@ -112,7 +116,7 @@ function judgeMembers(evidence: KubernetesEvidence): Verdict<Code> | undefined {
         why: 'a master was removed from only one of the two lists, so the cluster may tolerate fewer failures than it seems to',
         evidence: 'kubeadm-config says that each master runs an etcd member',
         next: 'compare the lists. If the host is permanently gone, remove its Node and its member; otherwise join it again',
-        commands: [etcdscopeCommand('members'), etcdscopeCommand('kube', 'get', 'nodes')],
+        commands: [showMembers, showObjects('nodes')],
       };
 }
 
@@ -122,7 +126,7 @@ function judgeAddons({ missingDns, missingProxy, isKubeadm }: EssentialsEvidence
       ? joinAdvice(
           buildStep(
             'save the field ClusterConfiguration of the ConfigMap kubeadm-config as cluster.yaml',
-            etcdscopeCommand('kube', 'get', 'cm', 'kubeadm-config', '-n', 'kube-system', '-o', 'yaml'),
+            showObjects('cm', { name: 'kubeadm-config', namespace: 'kube-system' }),
           ),
           buildStep(
             'install the add-on again',

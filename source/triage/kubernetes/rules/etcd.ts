@@ -1,4 +1,4 @@
-import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../etcd/evidence.js';
 import { findRespondingMembers, isSilent } from '../../etcd/responding-members.js';
 import { hasAlarm } from '../../etcd/rules/alarms.js';
@@ -51,7 +51,7 @@ function judgeEtcd({ etcd }: KubernetesEvidence): readonly Verdict<Code>[] {
   const outage = etcd && findOutage(etcd);
   const advice = {
     next: 'follow the steps of the first finding about etcd',
-    commands: [etcdscopeCommand('triage')],
+    commands: [onExamined('triage')],
   };
   return outage === undefined ? [] : [{ ...outage, severity: 'critical', evidence: '', ...advice }];
 }

@@ -2,15 +2,12 @@ import { listGroups } from '../../../base/collections.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { clockTime } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import {
-  etcdscopeCommand,
-  hostCommand,
-  type TypedCommand,
-} from '../../../etcd/distributions/typed-command.js';
 import { isPlain, isReadWhole } from '../../../keyspace/storage/kind-storage.js';
+import { hostCommand, onExamined, type TypedCommand } from '../../../messages/typed-command.js';
 import { type Advice, joinSteps } from '../../finding.js';
 import { adviseFirewall } from '../../host-probes/network/firewall.js';
 import type { Trait } from '../../traits.js';
+import { showDamaged, showMembers } from '../../view-commands.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { HostApiServer, KubernetesEvidence, LogCause, LoggedFault, Readiness } from '../evidence.js';
 import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';
@@ -87,7 +84,7 @@ const adviceByCause: Readonly<Record<LogCause, FaultAdvice>> = {
     code: 'api-server-cannot-decrypt',
     cause: 'cannot decrypt stored objects',
     next: 'find out which key the objects need. If the encryption configuration lacks that key, copy the key from another master or a backup, then restart the API server',
-    commands: [etcdscopeCommand('kube', 'storage')],
+    commands: [onExamined('kube', 'storage')],
   },
   kms: {
     code: 'api-server-kms-failing',
@@ -105,13 +102,13 @@ const adviceByCause: Readonly<Record<LogCause, FaultAdvice>> = {
     cause: 'cannot reach etcd',
     next: 'compare --etcd-servers with the client URLs of the etcd members',
     pattern: '--etcd-',
-    commands: [etcdscopeCommand('members')],
+    commands: [showMembers],
   },
   list: {
     code: 'api-server-unreadable-objects',
     cause: 'cannot list stored objects',
     next: 'find the stored values that the API server cannot read',
-    commands: [etcdscopeCommand('damaged')],
+    commands: [showDamaged],
   },
 };
 
@@ -342,7 +339,7 @@ function suggestForList(fault: LoggedFault, evidence: KubernetesEvidence): Advic
     ? suggest(evidence, selectAdvice(fault.cause, fault, evidence), fault)
     : {
         next: 'fix the error in the quoted log line. If the line names a key, find all stored values that cannot be read',
-        commands: [etcdscopeCommand('damaged')],
+        commands: [showDamaged],
       };
 }
 

@@ -1,6 +1,6 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import { restartKubeletCommand } from '../../../etcd/distributions/steps/pods.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import { findDownMember } from '../../etcd/down-member.js';
 import { hasCauseTrait } from '../../etcd/start/cause.js';
 import { type Advice, buildStep, defineRule, joinAdvice, reportOk, type Verdict } from '../../finding.js';

@@ -2,7 +2,8 @@
 
 import { safeText } from '../../../base/text/safe-text.js';
 import { endProgramCommand, restartKubeletCommand } from '../../../etcd/distributions/steps/pods.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { message } from '../../../messages/message.js';
+import { hostCommand, onThisHost } from '../../../messages/typed-command.js';
 import { type Advice, buildStep, joinAdvice } from '../../finding.js';
 import { adviseFirewall } from '../../host-probes/network/firewall.js';
 import type { Trait } from '../../traits.js';
@@ -194,7 +195,7 @@ export function judgeAccess(
             title: `the API server’s address ${safeText(lost)} is not on this host`,
             next:
               moveObstacle === undefined
-                ? 'give this host its address again, or move the master to its new address with etcdscope repair'
+                ? message`give this host its address again, or move the master to its new address with ${onThisHost('repair')}`
                 : `${moveObstacle.next}. No move is possible yet, because ${moveObstacle.reason}`,
             commands: [hostCommand('ip', '-brief', 'address')],
           }),

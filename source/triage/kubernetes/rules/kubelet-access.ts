@@ -3,8 +3,9 @@
 import { type Group, listGroups } from '../../../base/collections.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import { type Advice, reportOk, type Verdict } from '../../finding.js';
+import { showObjects } from '../../view-commands.js';
 import type { CertificateRequestEvidence, KubernetesEvidence } from '../evidence.js';
 import { formatNames, thisHost } from '../finding.js';
 import { findComponent, findOwnNodeName, hasJustStarted, leaseTakeoverMs } from '../host-state.js';
@@ -116,7 +117,7 @@ function advise(failure: Failure, { host }: KubernetesEvidence): Advice {
     case 'no-certificate':
       return {
         next: `the kubelet has no serving certificate. Check whether its request was denied or not signed. A restart of the kubelet on ${place} makes a new request`,
-        commands: [etcdscopeCommand('kube', 'get', 'csr')],
+        commands: [showObjects('csr')],
       };
     case 'untrusted':
       return {

@@ -1,8 +1,8 @@
 import { safeText } from '../../../base/text/safe-text.js';
-import type { HostCommand } from '../../../etcd/distributions/typed-command.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { parking } from '../../../host/manifests/directory.js';
 import { baseName } from '../../../host/shell-words.js';
+import type { HostCommand } from '../../../messages/typed-command.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../etcd/evidence.js';
 import { findRestartCost } from '../../etcd/restart-cost.js';
 import { buildStep, joinAdvice, type Verdict } from '../../finding.js';

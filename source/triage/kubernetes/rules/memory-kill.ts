@@ -1,5 +1,5 @@
 import { clockTime } from '../../../base/text/quantities.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import type { Verdict } from '../../finding.js';
 import type { KubernetesEvidence, MemoryKill } from '../evidence.js';
 

@@ -2,8 +2,9 @@ import { listGroups } from '../../../base/collections.js';
 import { formatAge, formatCount, hourMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
-import { etcdscopeCommand, type TypedCommand } from '../../../etcd/distributions/typed-command.js';
+import type { TypedCommand } from '../../../messages/typed-command.js';
 import { defineRule, type Verdict } from '../../finding.js';
+import { showObjects } from '../../view-commands.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { KubernetesEvidence, NamespaceEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
@@ -72,7 +73,7 @@ function findCause(namespace: NamespaceEvidence, isManagerAway: boolean): Cause 
     return {
       evidence,
       next: 'delete the pods that still use these objects; Kubernetes then removes its finalizer automatically. If you remove the finalizer by hand, those pods lose their volumes',
-      commands: [etcdscopeCommand('kube', 'get', 'pods', '-n', namespace.name), ...commands],
+      commands: [showObjects('pods', { namespace: namespace.name }), ...commands],
     };
   }
   if (finalizers !== undefined) {
@@ -86,7 +87,7 @@ function findCause(namespace: NamespaceEvidence, isManagerAway: boolean): Cause 
     return {
       evidence,
       next: 'repair the unavailable API, or delete its APIService if it was uninstalled',
-      commands: [etcdscopeCommand('kube', 'get', 'apiservices')],
+      commands: [showObjects('apiservices')],
     };
   }
   if (details.length > 0) {
@@ -115,5 +116,5 @@ const resourcesMax = 3;
 function showResources(namespace: string, message: string): readonly TypedCommand[] {
   return [...message.matchAll(/([a-z][\w.-]*?)\.? has \d+ resource/gu)]
     .slice(0, resourcesMax)
-    .map(([, resource = '']) => etcdscopeCommand('kube', 'get', resource, '-n', namespace, '-o', 'yaml'));
+    .map(([, resource = '']) => showObjects(resource, { namespace }, true));
 }

@@ -2,12 +2,11 @@ import { listGroups } from '../../../base/collections.js';
 import { byteSize, formatAge, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { restartKubeletCommand } from '../../../etcd/distributions/steps/pods.js';
-import {
-  etcdscopeCommand,
-  hostCommand,
-  type TypedCommand,
-} from '../../../etcd/distributions/typed-command.js';
+import type { Text } from '../../../messages/message.js';
+import { message } from '../../../messages/message.js';
+import { hostCommand, onOtherHost, type TypedCommand } from '../../../messages/typed-command.js';
 import { buildStep, defineRule, joinAdvice, reportInGrace, reportOk, type Verdict } from '../../finding.js';
+import { showObjects } from '../../view-commands.js';
 import { findClusterTime, findOldLeases } from '../cluster-time.js';
 import {
   type DiskShortage,
@@ -160,10 +159,10 @@ function reportSilent(silent: readonly LeaseEvidence[], evidence: KubernetesEvid
   };
 }
 
-function adviseSilent([name, ...others]: readonly string[], evidence: KubernetesEvidence): string {
+function adviseSilent([name = '', ...others]: readonly string[], evidence: KubernetesEvidence): Text {
   return others.length === 0 && name === findOwnNodeName(evidence)
     ? 'read the log of the kubelet of this host'
-    : `on ${others.length === 0 ? name : 'these hosts'}, check whether the machine and its kubelet are running. etcdscope triage works there too`;
+    : message`on ${others.length === 0 ? name : 'these hosts'}, check whether the machine and its kubelet are running. ${onOtherHost('triage')} works there too`;
 }
 
 interface NodeProblem {
@@ -264,7 +263,7 @@ function reportRecent(
 }
 
 const showPodsOn = (node: string): TypedCommand =>
-  etcdscopeCommand('kube', 'get', 'pods', '-A', '-o', 'wide', `--field-selector=spec.nodeName=${node}`);
+  showObjects('pods', { isEverywhere: true, isWide: true, field: ['spec.nodeName', node] });
 
 function listProblems(node: NodeEvidence, nowMs: number): readonly NodeProblem[] {
   const ready = node.conditions.find(({ type }) => type === 'Ready');

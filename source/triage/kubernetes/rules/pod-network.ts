@@ -1,6 +1,6 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import { buildStep, defineRule, joinAdvice, type Verdict } from '../../finding.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import { thisHost } from '../finding.js';

@@ -3,10 +3,10 @@
 import { compareTexts, type Group, listGroups, sumOf } from '../../../base/collections.js';
 import { dayMs, formatCount, minuteMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
 import { quoteLine } from '../../../host/logs/quote.js';
 import type { Verdict } from '../../finding.js';
 import { isProblem } from '../../severity.js';
+import { showObjects } from '../../view-commands.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { KubernetesEvidence, WorkloadEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
@@ -75,6 +75,6 @@ function reportRejected(group: Group<WorkloadEvidence>): Verdict<'workloads-bloc
     why: 'these workloads cannot start, scale up or replace a pod, all for one cause',
     evidence: `${quoteLine({ message: findReason(group[0]) })}; ${names} lack ${formatCount(countMissing(group), 'pod')}`,
     next: 'correct whatever rejects the pods, or make the pods comply. The controller tries again within 17 minutes',
-    commands: [etcdscopeCommand('kube', 'get', 'deployments', '-A', '--unhealthy')],
+    commands: [showObjects('deployments', { isEverywhere: true, onlyUnhealthy: true })],
   };
 }

@@ -1,7 +1,7 @@
 import { safeText } from '../../../base/text/safe-text.js';
-import { hostCommand, repairCommand } from '../../../etcd/distributions/typed-command.js';
 import type { ManifestProof } from '../../../host/last-run/last-run.js';
 import { manifestDirectory } from '../../../host/manifests/directory.js';
+import { hostCommand, repairCommand } from '../../../messages/typed-command.js';
 import { findDownMember } from '../../etcd/down-member.js';
 import { describeManifestDoubt, mayAdviseMove } from '../../etcd/manifest-doubt.js';
 import { type Advice, defineRule, reportOk, type Verdict } from '../../finding.js';

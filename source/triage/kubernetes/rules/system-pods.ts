@@ -1,9 +1,10 @@
 import { type Group, listGroups } from '../../../base/collections.js';
 import { formatAge, formatCount, formatNumber, hourMs, minuteMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import { type Advice, defineRule, reportOk, type Verdict } from '../../finding.js';
 import { isProblem } from '../../severity.js';
+import { showObjects } from '../../view-commands.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { KubernetesEvidence, ObjectName, PodEvidence, WorkloadEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
@@ -167,7 +168,7 @@ const imageFaults = /(?:ErrImage|ImagePull|InvalidImageName|ImageInspectError|Re
 /** A container that never ran has no log, and its events say why. */
 function advise(pod: PodEvidence, evidence: KubernetesEvidence): Advice {
   const { namespace, name, node, status, container, restarts, lastEnd } = pod;
-  const showObject = etcdscopeCommand('kube', 'get', 'pod', name, '-n', namespace, '-o', 'yaml');
+  const showObject = showObjects('pod', { name, namespace });
   if (status === 'Terminating') {
     return {
       next: 'if the pod has finalizers, find out why their controller does not remove them; otherwise read the log of its kubelet',
@@ -196,12 +197,11 @@ function advise(pod: PodEvidence, evidence: KubernetesEvidence): Advice {
       ],
     };
   }
-  const selector = `--field-selector=involvedObject.name=${name}`;
   return {
     next: imageFaults.test(status)
       ? `check whether the image exists, and whether ${host} can reach the image registry and log in to it. The pod’s events show what failed`
       : `read the pod’s events to find out what it waits for, such as a volume, a Secret or the network of ${host}`,
-    commands: [etcdscopeCommand('kube', 'get', 'events', '-n', namespace, selector), showObject],
+    commands: [showObjects('events', { namespace, field: ['involvedObject.name', name] }), showObject],
   };
 }
 
@@ -249,7 +249,6 @@ function isExplained(workload: WorkloadEvidence, evidence: KubernetesEvidence) {
 
 function reportShort(workload: WorkloadEvidence, nowMs: number): Verdict<Code> {
   const { kind, namespace, name, existing, desired, sinceMs, failure } = workload;
-  const get = (...words: readonly string[]) => etcdscopeCommand('kube', 'get', ...words, '-n', namespace);
   const lack = `the ${kind} has lacked ${formatCount(desired - existing, 'pod')} for at least ${formatAge(nowMs - sinceMs)}`;
   return {
     code: 'system-pods-missing',
@@ -263,9 +262,9 @@ function reportShort(workload: WorkloadEvidence, nowMs: number): Verdict<Code> {
         ? 'no cause was found in etcd. Read the workload’s status and events, then the log of the controller manager'
         : 'fix whatever rejects the pods, such as a quota, Pod Security or a webhook. The controller tries again within 17 minutes',
     commands: [
-      ...(failure?.message.includes('quota') ? [get('resourcequotas')] : []),
-      get('events', '--unhealthy'),
-      get(kind.toLowerCase(), name, '-o', 'yaml'),
+      ...(failure?.message.includes('quota') ? [showObjects('resourcequotas', { namespace })] : []),
+      showObjects('events', { namespace, onlyUnhealthy: true }),
+      showObjects(kind.toLowerCase(), { name, namespace }),
     ],
   };
 }

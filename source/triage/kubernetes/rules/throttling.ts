@@ -1,6 +1,6 @@
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { hostCommand, onExamined } from '../../../messages/typed-command.js';
 import type { Advice, Verdict } from '../../finding.js';
 import type { KubeconfigEvidence, KubernetesEvidence, Throttling } from '../evidence.js';
 
@@ -55,7 +55,7 @@ function advise(level: string | undefined, isClientKnown: boolean, isAdmin: bool
   const stop = isClientKnown
     ? 'slow down or stop that client'
     : 'find the client that sends too much, and slow it down or stop it';
-  const find = isClientKnown ? [] : [etcdscopeCommand('top', '--kubernetes')];
+  const find = isClientKnown ? [] : [onExamined('top', '--kubernetes')];
   if (level === undefined) {
     return { next: stop, commands: find };
   }

@@ -2,7 +2,7 @@ import { listGroups } from '../../../base/collections.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { formatAge } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { hostCommand } from '../../../etcd/distributions/typed-command.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import { type Advice, defineRule, type Finding, listSteps, type Verdict } from '../../finding.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';

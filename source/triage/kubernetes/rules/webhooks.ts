@@ -1,11 +1,8 @@
 import { type Group, listGroups } from '../../../base/collections.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import {
-  etcdscopeCommand,
-  hostCommand,
-  type TypedCommand,
-} from '../../../etcd/distributions/typed-command.js';
+import { changeWithKubectl } from '../../../messages/kubectl.js';
+import type { TypedCommand } from '../../../messages/typed-command.js';
 import {
   type Advice,
   buildStep,
@@ -15,6 +12,7 @@ import {
   reportUnknown,
   type Verdict,
 } from '../../finding.js';
+import { showObjects } from '../../view-commands.js';
 import { serviceText } from '../backends.js';
 import { findClusterTime } from '../cluster-time.js';
 import type {
@@ -142,7 +140,7 @@ export function correctReference(
     : `if the service in ${formatNames(otherNamespaces.map(safeText))} belongs to the same program, set ${field}.namespace to its namespace`;
   const namespaces = lacksPort(backend) ? [service.namespace] : otherNamespaces.slice(0, patchesMax);
   return joinAdvice(
-    buildStep(step, ...namespaces.map(showPods), hostCommand('kubectl', 'edit', ...new Set(objects))),
+    buildStep(step, ...namespaces.map(showPods), changeWithKubectl('edit', ...new Set(objects))),
     'make the same change in the chart or manifest that installs the program',
   );
 }
@@ -163,8 +161,7 @@ export function describeBackend(backend: BackendEvidence): string {
 }
 
 /** Shows the pods behind a service. It works without an API server. */
-export const showPods = (namespace: string): TypedCommand =>
-  etcdscopeCommand('kube', 'get', 'pods', '-o', 'wide', '-n', namespace);
+export const showPods = (namespace: string): TypedCommand => showObjects('pods', { namespace, isWide: true });
 
 const createPod = (namespace: string): AdmissionRequest => ({
   operation: 'CREATE',
@@ -316,8 +313,8 @@ function describeResources(group: readonly WebhookEvidence[]): string {
 /** The API server never calls webhooks for a webhook configuration, so no webhook can block this patch. */
 function ignoreFailure({ kind, configuration, index }: WebhookEvidence): TypedCommand {
   const patch = [{ op: 'replace', path: `/webhooks/${index}/failurePolicy`, value: 'Ignore' }];
-  return hostCommand(
-    ...['kubectl', 'patch', kind.toLowerCase(), configuration, '--type=json'],
+  return changeWithKubectl(
+    ...['patch', kind.toLowerCase(), configuration, '--type=json'],
     `-p=${JSON.stringify(patch)}`,
   );
 }

@@ -5,10 +5,12 @@
 
 import { formatAge, formatCount, minuteMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { etcdscopeCommand, hostCommand } from '../../../etcd/distributions/typed-command.js';
 import { quoteLine } from '../../../host/logs/quote.js';
+import { changeWithKubectl } from '../../../messages/kubectl.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import { buildStep, defineRule, joinAdvice, reportInGrace, reportOk, type Verdict } from '../../finding.js';
 import { isProblem } from '../../severity.js';
+import { showObjects } from '../../view-commands.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { BlockedGroup, KubernetesEvidence, PodCount } from '../evidence.js';
 import { formatNames } from '../finding.js';
@@ -109,7 +111,7 @@ function judgeShared(
     why: 'these workloads share one cause, so it probably lies outside them',
     evidence: describeWait(group, nowMs),
     next: 'fix this cause. The pods then start by themselves',
-    commands: [etcdscopeCommand('kube', 'get', 'pods', '-A', '--unhealthy')],
+    commands: [showObjects('pods', { isEverywhere: true, onlyUnhealthy: true })],
   };
 }
 
@@ -128,7 +130,7 @@ function judgeFlood({ firstRecent: first, all, overdue }: BlockedGroup): Blockag
     ...joinAdvice(
       buildStep(
         `correct the ${workload.kind}, so that its pods fit their node. A pod with spec.nodeName bypasses the scheduler`,
-        hostCommand('kubectl', 'edit', '-n', namespace, name),
+        changeWithKubectl('edit', '-n', namespace, name),
       ),
       buildStep(
         'list the failed pods, and delete them when you no longer need them',

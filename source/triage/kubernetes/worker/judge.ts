@@ -1,7 +1,7 @@
 /** Judges the two links that a worker can check: its host, and the cluster's endpoint. */
 
 import { safeText } from '../../../base/text/safe-text.js';
-import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import { judgeLink, type Proof, proven, unchecked } from '../../chain/chain.js';
 import { type Diagnosis, joinJudgements } from '../../chain/diagnosis.js';
 import {
@@ -57,7 +57,7 @@ export function diagnoseWorker(worker: WorkerEvidence, ignored: readonly string[
 /** Refers to the renewal commands in place of printing them, because they would push the headline off the screen. */
 const renewal = {
   next: 'get a new kubelet.conf from a master. The finding kube-certificate-expired has the commands',
-  commands: [etcdscopeCommand('triage', '--all')],
+  commands: [onExamined('triage', '--all')],
 };
 
 /** `repair` issues no certificate on a worker, so the steps are for a host without the CA's key. */

@@ -1,6 +1,7 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
+import { message } from '../../../messages/message.js';
+import { onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../etcd/evidence.js';
 import { findMemberOnHost } from '../../etcd/host.js';
 import { type EtcdRule, judgeCluster } from '../../etcd/judge.js';
@@ -44,7 +45,7 @@ function judgeHealth({ cluster, data }: UpgradeEvidence): readonly Verdict<(type
   if (!cluster.known || findRespondingMembers(cluster.value).length === 0) {
     const reason = cluster.known ? 'no member responds' : safeText(cluster.why.message);
     const why =
-      'its files were checked for the upgrade, but not for damage or other faults. Run etcdscope triage for that';
+      'its files were checked for the upgrade, but not for damage or other faults. The triage command checks for those';
     return data.known && data.value.raftMembers.length === 1
       ? [{ ...reportOk('the only member does not respond'), code: 'upgrade-member-stopped', why }]
       : [reportUnknown('the health of the cluster', reason, 'start the members, then check again')];
@@ -67,7 +68,7 @@ function judgeHealth({ cluster, data }: UpgradeEvidence): readonly Verdict<(type
       why: 'an upgrade stops each member in turn, and the other members must keep the quorum',
       evidence: problems.map(({ title }) => title).join('; '),
       next: 'repair the cluster before you upgrade',
-      commands: [etcdscopeCommand('triage')],
+      commands: [onExamined('triage')],
     },
   ];
 }
@@ -116,7 +117,7 @@ function judgeOtherHosts({ cluster, data, target }: UpgradeEvidence): readonly V
     listed?.members.filter(({ id }) => id !== ownId).map(memberLabel) ??
     stored.filter(({ id }) => id !== ownId).map(({ name, id }) => safeText(name) || id.toString(16));
   const title = `the flags and the data of ${formatList(names)}`;
-  const next = `run etcdscope check upgrade ${target.text} as root on ${names.length === 1 ? 'its host' : 'each of their hosts'}`;
+  const next = message`run ${onOtherHost('check', 'upgrade', target.text)} as root on ${names.length === 1 ? 'its host' : 'each of their hosts'}`;
   return names.length === 0 ? [] : [reportUnknown(title, 'only the files of this host can be read', next)];
 }
 
@@ -130,7 +131,7 @@ function remindOfBackup(evidence: UpgradeEvidence): readonly Verdict<'upgrade-sa
           ...reportOk('save a snapshot just before the upgrade'),
           code: 'upgrade-save-snapshot',
           why: `once all members run ${target.text}, the older etcd refuses their data`,
-          commands: [etcdscopeCommand('snapshot', 'save', `before-${target.text}.db`)],
+          commands: [onExamined('snapshot', 'save', `before-${target.text}.db`)],
         },
       ]
     : [];

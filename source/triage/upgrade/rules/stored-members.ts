@@ -4,8 +4,8 @@ import type { ClusterMember } from '../../../../node-core/formats/membership/mem
 import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
 import { compareMembers } from '../../../host/member-data/member-data.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { UpgradeData, UpgradeEvidence } from '../evidence.js';
 import { findPresentMinor } from './versions.js';
@@ -31,7 +31,7 @@ function judgeStoredMembers(evidence: UpgradeEvidence): readonly Verdict<Code>[]
   const { leftOver, missing, unpromoted } = compareMembers(data.value);
   const isUpgraded = (findPresentMinor(evidence) ?? 0) >= 6;
   const remedy = isUpgraded
-    ? { next: 'run triage, which shows the repair', commands: [etcdscopeCommand('triage')] }
+    ? { next: 'run triage, which shows the repair', commands: [onExamined('triage')] }
     : { next: repair };
   const common = { severity: 'critical', ...remedy } as const;
   const verdicts = [

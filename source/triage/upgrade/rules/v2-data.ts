@@ -3,8 +3,9 @@ import { parseVersion } from '../../../../node-core/shared/etcd-version.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { addNote, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
-import { adaptAdvice } from '../../setting-advice.js';
+import { message, setting } from '../../../messages/message.js';
+import { shellCommand } from '../../../messages/typed-command.js';
+import { addNote, defineRule, placeAdvice, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { UpgradeData, UpgradeEvidence } from '../evidence.js';
 import { findPresentMinor } from './versions.js';
 
@@ -19,8 +20,8 @@ const skipCheckPatch = 13;
 
 /** etcd 3.5 writes a snapshot only after `--snapshot-count` changes, and not when it stops. */
 const renewSnapshot = [
-  'restart each member once with --snapshot-count=1 and without --enable-v2, so that it writes a new Raft snapshot',
-  'remove --snapshot-count=1 again',
+  message`restart each member once with ${setting('snapshot-count', '1')} and without ${setting('enable-v2')}, so that it writes a new Raft snapshot`,
+  message`remove ${setting('snapshot-count', '1')} again`,
 ];
 
 function judgeV2Data(evidence: UpgradeEvidence): readonly Verdict<Code>[] {
@@ -36,7 +37,7 @@ function judgeV2Data(evidence: UpgradeEvidence): readonly Verdict<Code>[] {
   );
   const etcd = evidence.setup.known ? evidence.setup.value.etcd : undefined;
   return verdicts.length > 0
-    ? verdicts.map((verdict) => adaptAdvice(verdict, etcd))
+    ? verdicts.map((verdict) => placeAdvice(verdict, etcd?.settingPlace))
     : [reportOk('no v2 data in the Raft snapshot and the WAL')];
 }
 
@@ -65,10 +66,10 @@ function judgeSnapshot(
     evidence: `the newest Raft snapshot in ${safeText(directory)} has ${formatList(content)}`,
     next: addNote(
       [
-        'with --enable-v2, copy the v2 data that you need, and delete all v2 data (ETCDCTL_API=2 etcdctl rm -r KEY)',
+        message`with ${setting('enable-v2')}, copy the v2 data that you need, and delete all v2 data (${shellCommand('ETCDCTL_API=2 etcdctl --endpoints=CLIENT_URL rm -r KEY')})`,
         ...renewSnapshot,
       ],
-      `to discard the data instead, start 3.6.${skipCheckPatch} or later with --v2-deprecation=write-only-skip-check`,
+      message`to discard the data instead, start 3.6.${skipCheckPatch} or later with ${setting('v2-deprecation', 'write-only-skip-check')}`,
     ),
   };
 }

@@ -1,7 +1,8 @@
 import { parseVersion } from '../../../../node-core/shared/etcd-version.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { etcdscopeCommand } from '../../../etcd/distributions/typed-command.js';
+import { message } from '../../../messages/message.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import { findDefects, findFixedVersion } from '../../etcd/defects.js';
 import { findValue } from '../../etcd/probe-result.js';
 import { memberLabel } from '../../etcd/responding-members.js';
@@ -79,7 +80,7 @@ function judgeVersionStep(evidence: UpgradeEvidence): readonly Verdict<Code>[] {
         code: 'upgrade-target-older',
         title: `${text} is older than the cluster`,
         why: 'an older etcd does not start on the data of a newer version',
-        next: 'name a newer version. A downgrade begins with etcdctl downgrade validate, and is not checked here',
+        next: message`name a newer version. A downgrade begins with ${{ program: 'etcdctl', words: ['downgrade', 'validate', 'VERSION'] }}, and is not checked here`,
       },
     ];
   }
@@ -91,7 +92,7 @@ function judgeVersionStep(evidence: UpgradeEvidence): readonly Verdict<Code>[] {
         title: `3.${oldest} cannot be upgraded directly to ${text}`,
         why: 'etcd supports upgrading only one minor version at a time',
         next: `upgrade every member to 3.${oldest + 1} first`,
-        commands: [etcdscopeCommand('check', 'upgrade', `3.${oldest + 1}`)],
+        commands: [onExamined('check', 'upgrade', `3.${oldest + 1}`)],
       },
     ];
   }
@@ -111,7 +112,7 @@ function judgeDowngrade({ cluster, data }: UpgradeEvidence): Verdict<Code> | und
         why: 'the cluster keeps the older version, and its data keeps the older format, until the downgrade ends',
         evidence: '',
         next: 'finish the downgrade, or cancel it',
-        commands: [etcdscopeCommand('downgrade', 'cancel')],
+        commands: [onExamined('downgrade', 'cancel')],
       };
 }
 
@@ -127,7 +128,7 @@ function judgeClusterVersion({ target, data }: UpgradeEvidence): Verdict<Code> |
         why: 'etcd supports upgrading only one minor version at a time',
         evidence: `the database has the cluster version 3.${agreed}`,
         next: `etcd finishes that upgrade within seconds once every listed member runs 3.${target.minor - 1}. Start or remove the members that do not run it`,
-        commands: [etcdscopeCommand('triage')],
+        commands: [onExamined('triage')],
       };
 }
 

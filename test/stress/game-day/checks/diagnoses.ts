@@ -12,6 +12,9 @@ const criticalExitCode = 2;
 /** A rescue or a change of the members makes these true of a member that was only down. */
 const causesAfterPlan = ['removed-member', 'other-cluster', 'member-list'];
 
+/** etcd 3.4.23 crashes like this if a freeze makes a read index time out. */
+const etcdBug = 'nil pointer dereference';
+
 interface Finding {
   readonly rule: string;
   readonly severity: string;
@@ -82,6 +85,9 @@ export class Diagnoses {
       ...causes,
       this.#allowed.get(machine),
       ...(this.hasFailingStart ? ['port-in-use'] : []),
+      ...(this.#allowed.get(machine) === 'process-frozen' && machine.supervisor.output.includes(etcdBug)
+        ? ['unknown-failure']
+        : []),
       ...(this.#isPlanConfirmed ? causesAfterPlan : []),
     ];
     const wrong = named.filter((cause) => !allowed.includes(cause));

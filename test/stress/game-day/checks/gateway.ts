@@ -37,7 +37,17 @@ interface Responses {
   'cluster/member/add': { readonly member: ListedMember };
   'cluster/member/promote': object;
   'cluster/member/remove': object;
+  'maintenance/alarm': { readonly alarms?: readonly object[] };
+  'auth/user/add': object;
+  'auth/user/grant': object;
+  'auth/role/add': object;
+  'auth/enable': object;
+  'auth/authenticate': { readonly token: string };
 }
+
+type Response<Method extends keyof Responses> = Responses[Method] & { readonly header: Header };
+
+const needLeader: readonly (keyof Responses)[] = ['kv/txn', 'lease/grant', 'auth/authenticate'];
 
 export interface ClientCertificate {
   readonly ca: string;
@@ -48,6 +58,10 @@ export interface ClientCertificate {
 export const encode = (text: string | Buffer): string => Buffer.from(text).toString('base64');
 
 export class Gateway {
+  /** Set once the cluster requires a login. */
+  user: { readonly name: string; readonly password: string } | undefined;
+  #token: string | undefined;
+  #isTokenInDoubt = true;
   readonly #address: string;
   readonly #agent: Agent;
 
@@ -58,24 +72,41 @@ export class Gateway {
   }
 
   /** Returns undefined if the request failed. A transaction or a grant fails at once on a member without a leader. */
-  call<Method extends keyof Responses>(
+  async call<Method extends keyof Responses>(
     method: Method,
     body: object,
-  ): Promise<(Responses[Method] & { readonly header: Header }) | undefined> {
+  ): Promise<Response<Method> | undefined> {
+    // A login needs a quorum. Without one, the old token still allows reads.
+    if (this.user !== undefined && this.#isTokenInDoubt) {
+      this.#token = (await this.#send('auth/authenticate', this.user))?.token ?? this.#token;
+    }
+    const response = await this.#send(method, body, this.#token);
+    this.#isTokenInDoubt = response === undefined;
+    return response;
+  }
+
+  #send<Method extends keyof Responses>(
+    method: Method,
+    body: object,
+    token?: string,
+  ): Promise<Response<Method> | undefined> {
     const request = this.#agent instanceof SecureAgent ? requestSecure : requestPlain;
     const options = {
       host: this.#address,
       port: 2379,
       path: `/v3/${method}`,
       method: 'POST',
-      headers: method === 'kv/txn' || method === 'lease/grant' ? { 'Grpc-Metadata-hasleader': 'true' } : {},
+      headers: {
+        ...(needLeader.includes(method) && { 'Grpc-Metadata-hasleader': 'true' }),
+        ...(token !== undefined && { Authorization: token }),
+      },
       agent: this.#agent,
       signal: AbortSignal.timeout(Math.round(stretch(requestLimitMs))),
     };
     return new Promise((resolve) => {
       request(options, async (response) => {
         const parsed = await json(response).catch(() => undefined);
-        resolve(response.statusCode === 200 ? (parsed as Responses[Method] & { header: Header }) : undefined);
+        resolve(response.statusCode === 200 ? (parsed as Response<Method>) : undefined);
       })
         .on('error', () => resolve(undefined))
         .end(JSON.stringify(body));

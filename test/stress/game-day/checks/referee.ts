@@ -18,6 +18,8 @@ const offer =
   /systemctl (?:--no-block )?(?:re)?start|etcd\.yaml\S* \/etc\/kubernetes\/manifests|etcdscope (?:rejoin|repair --join)/u;
 
 export class Referee {
+  /** The number of confirmed plans. */
+  confirmations = 0;
   readonly #machines: readonly Machine[];
   readonly #writer: Writer;
   readonly #keptWrites: KeptWrites;
@@ -50,6 +52,7 @@ export class Referee {
   }
 
   noteConfirmation(machine: Machine, plan: string): void {
+    this.confirmations++;
     this.#keptWrites.noteConfirmation(machine, plan);
     this.#diagnoses.noteConfirmation();
   }

@@ -34,7 +34,8 @@ export const copyFaults: readonly Fault[] = [
   {
     name: 'copy-source-went-back',
     shapes: [1],
-    needs: { hasLearner: false },
+    // The source loses its users with its data.
+    needs: { hasLearner: false, login: 'none' },
     async cause({ own, act, scenario, dice }) {
       const keys = listKeys(60);
       const target = new Gateway(gameAddress, undefined);

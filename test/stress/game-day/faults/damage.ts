@@ -117,6 +117,8 @@ const damages: readonly Damage[] = [
       await act.change(own, `has a WAL that ends inside the record of ${key}`, () =>
         rewrite(locateFiles(stage).wal, (content) => content.subarray(0, findRecord(content, key))),
       );
+      // A leader that has not changed knows that the member had confirmed this record.
+      act.allowCause(own, 'lost-entries');
     },
   },
   {

@@ -3,7 +3,9 @@ import { damageFaults } from './damage.js';
 import type { Fault } from './fault.js';
 import { hostFaults } from './host.js';
 import { membershipFaults } from './membership.js';
+import { mistakeFaults } from './mistakes.js';
 import { outageFaults } from './outages.js';
+import { spaceFaults } from './space.js';
 
 /** The faults of seeds 1 to 12. */
 const firstNames: readonly string[] = [
@@ -30,4 +32,6 @@ export const faults: readonly Fault[] = [
   ...membershipFaults,
   ...hostFaults,
   ...copyFaults,
+  ...mistakeFaults,
+  ...spaceFaults,
 ].toSorted((one, other) => rank(one) - rank(other));

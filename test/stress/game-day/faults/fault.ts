@@ -26,8 +26,10 @@ export interface Fault {
   readonly shapes: readonly number[];
   /** The choices that are not left to the seed. */
   readonly needs?: Partial<
-    Pick<Scenario, 'hasLearner' | 'isDataMounted' | 'takesSnapshots' | 'hasBackups' | 'usesRepair'>
+    Pick<Scenario, 'hasLearner' | 'isDataMounted' | 'takesSnapshots' | 'hasBackups' | 'usesRepair' | 'login'>
   >;
+  /** More flags for each etcd. */
+  readonly flags?: Readonly<Record<string, string>>;
   /** False where the fault cannot happen. */
   fits?(layout: Layout, version: EtcdVersion): boolean;
   /** Gives a host a past, before the first start of its etcd. */
@@ -45,6 +47,8 @@ export interface Trouble {
   readonly handWork?: HandWork;
   /** A command that the fault has interrupted. The operator types it after each triage, until the trouble is repaired. */
   readonly job?: string;
+  /** The arguments of a command that the operator tries once, before the first triage. */
+  readonly errand?: string;
   /** True if the remedy is a restart, and then what the next triage prints. */
   readonly hasTwoStages?: boolean;
   /** For trouble that a write does not show. */

@@ -6,14 +6,14 @@ import type { Host } from '../hosts/host.js';
 import type { Layout } from '../layouts/layout.js';
 import { installData, restore, runEtcd } from './etcd-programs.js';
 import { type Fault, type Stage, severalVoters } from './fault.js';
-import { insist } from './sabotage.js';
+import { insist, type Sabotage } from './sabotage.js';
 
 const restored = '/tmp/restored';
 
-const formatPeerUrl = ({ scheme }: Layout, { address }: Pick<Host, 'address'>): string =>
+export const formatPeerUrl = ({ scheme }: Layout, { address }: Pick<Host, 'address'>): string =>
   `${scheme}://${address}:2380`;
 
-function listIdentityFlags(
+export function listIdentityFlags(
   layout: Layout,
   host: Host,
   cluster: readonly Pick<Host, 'name' | 'address'>[],
@@ -25,15 +25,27 @@ function listIdentityFlags(
   ];
 }
 
-const listMembers = async ({ gateway }: Machine): Promise<readonly ListedMember[]> =>
+export const listMembers = async ({ gateway }: Machine): Promise<readonly ListedMember[]> =>
   (await gateway.call('cluster/member/list', {}))?.members ?? [];
 
-/** The restore has every write, so the fault itself loses none. */
-async function restoreOwn(
+/** The member list tells the result, because a request that timed out may have been applied. */
+export const removeMember = (act: Sabotage, machine: Machine, other: Machine): Promise<void> =>
+  act.change(machine, 'is removed from the cluster', () =>
+    insist(`${machine.host.name} is not removed`, async () => {
+      const members = await listMembers(other);
+      const member = members.find(({ name }) => name === machine.host.name);
+      if (member !== undefined) {
+        await other.gateway.call('cluster/member/remove', { ID: member.ID });
+      }
+      return members.length > 0 && member === undefined;
+    }),
+  );
+
+/** Restores a stopped member from its own database. */
+export async function restoreOwn(
   { own, act, scenario: { layout, version } }: Stage,
   flags: readonly string[],
 ): Promise<void> {
-  await act.killAfterCommit(own);
   await act.change(own, `is restored with the flags [${flags.join(' ')}]`, async () => {
     await restore(own.host, version, [layout.dataDirectory, restored], flags);
     await installData(own.host, layout, restored);
@@ -65,17 +77,8 @@ export const membershipFaults: readonly Fault[] = [
     name: 'removed-member',
     shapes: severalVoters,
     async cause({ own, others, act, dice }) {
-      const other = dice.pick(others);
-      const ID = (await listMembers(other)).find(({ name }) => name === own.host.name)?.ID;
       await act.kill(own);
-      await act.change(own, 'is removed from the cluster', () =>
-        // The member list tells the result, because a request that timed out may have been applied.
-        insist(`${own.host.name} is not removed`, async () => {
-          await other.gateway.call('cluster/member/remove', { ID });
-          const members = await listMembers(other);
-          return members.length > 0 && members.every((member) => member.ID !== ID);
-        }),
-      );
+      await removeMember(act, own, dice.pick(others));
       await act.failToStart(own, /permanently removed/u);
       act.expect({ machine: own, causes: ['removed-member'] });
     },
@@ -86,6 +89,7 @@ export const membershipFaults: readonly Fault[] = [
     async cause(stage) {
       const { own, others, act, scenario } = stage;
       const hosts = [own, ...others].map(({ host }) => host);
+      await act.killAfterCommit(own);
       await restoreOwn(stage, [
         ...listIdentityFlags(scenario.layout, own.host, hosts),
         '--initial-cluster-token=other',
@@ -106,6 +110,7 @@ export const membershipFaults: readonly Fault[] = [
     needs: { hasLearner: false },
     async cause(stage) {
       const { own, act, scenario } = stage;
+      await act.killAfterCommit(own);
       await restoreOwn(stage, []);
       act.boot(own);
       await act.write(own);
@@ -120,6 +125,8 @@ export const membershipFaults: readonly Fault[] = [
     shapes: [1],
     needs: { hasLearner: false },
     fits: (_, version) => version === '3.6',
+    // Only the snapshot of etcd's start proves that a removal is safe. The game's short interval would soon purge it.
+    flags: { 'max-snapshots': '1000' },
     async prepare(host, { layout }) {
       const gone = [2, 3].map((number) => ({ name: `m${number}`, address: `10.77.0.${number}` }));
       const flags = listIdentityFlags(layout, host, [host]);

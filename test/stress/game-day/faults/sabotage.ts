@@ -10,17 +10,21 @@ import { cutOff, reconnect, unplug } from '../hosts/network.js';
 import type { Layout } from '../layouts/layout.js';
 import { waitUntil } from '../limits.js';
 import { Terminal } from '../operator/terminal.js';
+import { type Login, loginFlags } from '../places/login.js';
 import type { Transcript } from '../transcript.js';
 import type { Trouble } from './fault.js';
 
 export const backupPath = '/root/backup.db';
 
 const backupDirectory = '/var/backups/etcd';
+/** The backup is part of the set-up, and must not fail on a loaded machine. */
+const patientFlags = '--dial-timeout=60s --command-timeout=60s';
 const burstWrites = 20;
 const setupLimitMs = 60_000;
 
 interface Game {
   readonly layout: Layout;
+  readonly login: Login;
   readonly writer: Writer;
   readonly keptWrites: KeptWrites;
   readonly diagnoses: Diagnoses;
@@ -44,6 +48,11 @@ export class Sabotage {
     this.operatorMachine = operatorMachine;
   }
 
+  /** Nobody is there to type a password. */
+  get #login(): string {
+    return this.#game.login === 'none' ? '' : loginFlags['password file'].join(' ');
+  }
+
   sendOperator(machine: Machine): void {
     this.operatorMachine = machine;
   }
@@ -63,8 +72,8 @@ export class Sabotage {
     });
   }
 
-  /** Kills a member whose database has every acknowledged write, so that damage to its log loses none. */
-  killAfterCommit(machine: Machine): Promise<void> {
+  /** Kills a member whose database has every acknowledged write, so that damage to its log loses none. `others` end with it. */
+  killAfterCommit(machine: Machine, ...others: readonly Machine[]): Promise<void> {
     const { writer } = this.#game;
     return writer.hold(async () => {
       // A physical compaction commits the backend. A revision can be compacted only once, so each try has its own.
@@ -75,7 +84,7 @@ export class Sabotage {
         };
         return request && (await machine.gateway.call('kv/compaction', request)) !== undefined;
       });
-      await this.kill(machine);
+      await this.kill(machine, ...others);
     });
   }
 
@@ -84,7 +93,7 @@ export class Sabotage {
     this.#game.keptWrites.noteBackup();
     await this.change(source, `saves ${backupPath} for all hosts`, async () => {
       await source.host.run(
-        `mkdir -p ${backupDirectory}; etcdscope snapshot save --dir ${backupDirectory}; cp ${backupDirectory}/*.db ${backupPath}`,
+        `mkdir -p ${backupDirectory}; etcdscope snapshot save --dir ${backupDirectory} ${patientFlags} ${this.#login}; cp ${backupDirectory}/*.db ${backupPath}`,
       );
       for (const { host } of machines.filter((each) => each !== source)) {
         copyFileSync(source.host.locate(backupPath), host.locate(backupPath));
@@ -104,7 +113,11 @@ export class Sabotage {
       transcript.note(
         `fault: ${machine.host.name} restores the backup${afterMs === undefined ? '' : ', and is killed'}`,
       );
-      const run = new Terminal(machine.host, `etcdscope repair --yes --from ${backupPath}`, () => undefined);
+      const run = new Terminal(
+        machine.host,
+        `etcdscope repair --yes --from ${backupPath} ${this.#login}`,
+        () => undefined,
+      );
       const hasEnded = (): boolean => run.code !== undefined;
       if (afterMs !== undefined) {
         await insist('the restore does not begin', () => hasEnded() || run.output.includes('step 1 of'));
@@ -143,6 +156,16 @@ export class Sabotage {
   /** Marks the acknowledged writes whose last copy is gone. Only a plan that announces a loss excuses them. */
   noteDestroyed(isDestroyed: (key: string) => boolean): void {
     this.#game.keptWrites.noteDestroyed(isDestroyed);
+  }
+
+  /** Notes a cause that a later start can show. */
+  allowCause(machine: Machine, cause: string): void {
+    this.#game.diagnoses.allow(machine, cause);
+  }
+
+  /** The members belong to two clusters, as after a confirmed rescue. */
+  noteSplit(): void {
+    this.#game.diagnoses.noteConfirmation();
   }
 
   /** The keys of all acknowledged writes so far, the oldest first. */

@@ -21,6 +21,7 @@ for device in null zero urandom tty; do
 done
 mount --bind /dev/pts dev/pts
 ln -s /proc/self/fd dev/fd
+ln -s fd/0 dev/stdin
 mount -t proc proc proc
 shift
 while (($# > 0)); do

@@ -28,26 +28,26 @@ export class Host {
   /** A host that is cut off reaches no other host. A host that is gone does not exist any more. */
   link: 'connected' | 'cut-off' | 'gone' = 'connected';
 
-  private constructor(number: number, pid: number) {
-    this.name = `m${number}`;
+  private constructor(number: number, name: string, pid: number) {
+    this.name = name;
     this.address = `10.77.0.${number}`;
     this.pid = pid;
   }
 
   /** @param mounts files and directories of this machine, by their path on the host. They are read-only there. */
-  static async create(number: number, mounts: Readonly<Record<string, string>>): Promise<Host> {
+  static async create(number: number, name: string, mounts: Readonly<Record<string, string>>): Promise<Host> {
     const script = fileURLToPath(new URL('build-root.sh', import.meta.url));
     const pairs = Object.entries(mounts).flatMap(([target, source]) => [source, target]);
     const namespaces = ['--mount', '--uts', '--net', '--pid', '--fork'];
-    const child = spawn('unshare', [...namespaces, 'bash', script, `m${number}`, ...pairs], {
+    const child = spawn('unshare', [...namespaces, 'bash', script, name, ...pairs], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
     await Promise.race([once(child.stdout, 'data'), once(child, 'exit')]);
     const pid = findChild(child.pid);
     if (pid === undefined) {
-      throw new Error(`the root file system of m${number} could not be built`);
+      throw new Error(`the root file system of ${name} could not be built`);
     }
-    return new Host(number, pid);
+    return new Host(number, name, pid);
   }
 
   /** The arguments of `nsenter` that run a program on this host, as root in /root. */

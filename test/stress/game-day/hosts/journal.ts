@@ -5,6 +5,9 @@ import type { Host } from './host.js';
 
 type Entry = Readonly<Record<string, string>> & { readonly MESSAGE: string };
 
+/** Without a count, the operator reads the end of the log in a pager. */
+const pageLines = 100;
+
 const createId = (): string => randomBytes(16).toString('hex');
 
 export class Journal {
@@ -47,10 +50,13 @@ export class Journal {
   /** Returns the output of `journalctl`. Other units and the kernel have no entries. */
   query(args: readonly string[]): string {
     const line = ` ${args.join(' ')} `;
-    const count = Number(/ (?:-n |--lines=)(\d+) /u.exec(line)?.[1] ?? this.#entries.length);
+    const isJson = args.includes('--output=json');
+    const count = Number(
+      / (?:-n |--lines=)(\d+) /u.exec(line)?.[1] ?? (isJson ? this.#entries.length : pageLines),
+    );
     const entries = / (?:-u |--unit=)etcd(?:\.service)? /u.test(line) ? this.#entries.slice(-count) : [];
     return (args.includes('--reverse') ? entries.toReversed() : entries)
-      .map((entry) => `${args.includes('--output=json') ? JSON.stringify(entry) : entry.MESSAGE}\n`)
+      .map((entry) => `${isJson ? JSON.stringify(entry) : entry.MESSAGE}\n`)
       .join('');
   }
 

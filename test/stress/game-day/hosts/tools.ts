@@ -26,6 +26,10 @@ export async function installTools(
   await once(server, 'listening');
   const address = server.address();
   const script = `#!/bin/bash
+if ((EUID != 0)) && [[ ! "\${0##*/} $1" =~ ^systemctl\\ (status|is-|show|cat) ]]; then
+  echo "\${0##*/}: Permission denied" >&2
+  exit 1
+fi
 exec 3<>/dev/tcp/${gameAddress}/${typeof address === 'object' ? address?.port : address}
 IFS=$'\\t'
 set -- "\${0##*/}" "$@"

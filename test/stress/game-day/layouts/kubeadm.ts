@@ -21,7 +21,7 @@ const kubeadm = '/opt/kubeadm';
 /** The operator gets only the commands of kubeadm that need no API server. */
 const offlineKubeadm = `#!/bin/sh
 case "$*" in
-  'certs '* | 'init phase certs '* | 'config print '* | version*) exec ${kubeadm} "$@" ;;
+  'certs '* | 'init phase certs '* | 'config print '* | 'config images list '* | version*) exec ${kubeadm} "$@" ;;
 esac
 echo "kubeadm: the game day has only its offline commands" >&2
 exit 1
@@ -70,6 +70,7 @@ export async function runPhases(host: Host, setup: Setup, phases: readonly strin
 
 const staticPod = {
   scheme: 'https',
+  readCertificate: readEtcdCertificate,
   keyPrefix: '/registry/configmaps/default/',
   dataDirectory: '/var/lib/etcd',
   listMounts: ({ etcd }) => ({ [`${imageDirectory}/etcd`]: etcd, [kubeadm]: kubernetesBinary('kubeadm') }),

@@ -1,4 +1,5 @@
 import type { EtcdBinaries } from '../../../support/etcd/etcd-binaries.js';
+import type { ClientCertificate } from '../checks/gateway.js';
 import type { Host } from '../hosts/host.js';
 import type { Supervisor } from '../hosts/supervisor.js';
 
@@ -11,6 +12,8 @@ export interface Setup {
   readonly isJoining: boolean;
   /** The host that was installed first, and has the certificate authority. */
   readonly first: Host;
+  /** For a layout whose default is no TLS. */
+  readonly hasTls?: boolean;
   /** More flags of etcd. They replace the usual values. */
   readonly flags?: Readonly<Record<string, string>>;
 }
@@ -19,6 +22,8 @@ export interface Setup {
 export interface Layout {
   readonly name: string;
   readonly scheme: 'http' | 'https';
+  /** Set if the scheme is https. */
+  readCertificate?(host: Host): ClientCertificate;
   /** True if the cluster starts with one member and the others join it, as with `kubeadm join`. */
   readonly growsFromOne: boolean;
   /** True if the API server has a manifest and never runs. `repair` would wait for it in vain. */
@@ -32,6 +37,8 @@ export interface Layout {
   readonly flagsPath: string;
   /** Returns the content of that file with one more flag. */
   addFlag(content: string, flag: string): string;
+  /** The configuration file, if etcd has one. */
+  readonly configPath?: string;
   /** Writes the host's files. etcd does not run yet. */
   install(host: Host, setup: Setup): Promise<Supervisor>;
 }

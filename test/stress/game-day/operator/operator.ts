@@ -1,19 +1,31 @@
 /** The blind operator: runs `triage`, and types whatever is printed. The README states its one rule of sense. */
 
+import { setTimeout as pause } from 'node:timers/promises';
 import { type Diagnoses, reportPath } from '../checks/diagnoses.js';
 import type { Referee } from '../checks/referee.js';
 import type { Machine } from '../cluster.js';
 import type { Dice } from '../dice.js';
+import { stretch } from '../limits.js';
 import type { Transcript } from '../transcript.js';
-import { findHosts, findSteps } from './printout.js';
+import { findHosts, readPrintout, type Step } from './printout.js';
 import { RepairRound } from './repair.js';
-import type { Interruption, Outcome, Typing, Typist } from './typist.js';
+import { addDryRun, isCheck, type Shell } from './shell.js';
+import type { Interruption, Outcome } from './typist.js';
 
 /** Bounds a round in which printouts lead to each other without an end. */
 const commandsPerRound = 60;
 
-const checks = ['etcdscope triage', 'etcdscope recover'];
-const isCheck = (line: string): boolean => checks.some((check) => line.startsWith(check));
+/** Enough for an election, and for the 5 s in which etcd then refuses to change its members. */
+const circleWaitMs = 8_000;
+
+/** A sentence offers such a command as one of several ways, and it may lose writes. */
+const choice = /etcdscope (?:rescue|repair .*--(?:from|new-cluster))\b/u;
+
+/** The commands that change a host without a plan. */
+const handChange = /\b(?:systemctl .*(?:start|stop)|crictl stop|mv|sed|chown|mount|kill)\b/u;
+
+/** The kubelet may start a member between a plan and its swap. */
+const stopAndRepeat = /^etcdscope: .* stop it \((.+)\), and run the command again/mu;
 
 /** The commands of one step on one host. */
 interface Task {
@@ -25,92 +37,169 @@ interface Round {
   readonly isCareless: boolean;
   /** Each typed command with its host. */
   readonly typed: string[];
-  /** The number of them that have failed. */
-  failures: number;
+  /** The typed commands that have failed. A triage with only warnings has not. */
+  readonly failed: string[];
+  /** The commands inside sentences, each with the commands that have led to it. */
+  readonly hints: { readonly machine: Machine; readonly line: string; readonly path: readonly string[] }[];
+  circle?: readonly string[] | undefined;
+  /** True while the operator follows a check on another host, and so begins no other guide. */
+  isLooking?: boolean;
   /** True when the operator has dropped all printouts, and begins again with triage. */
   isOver: boolean;
   /** The host on which a check has found a working quorum. */
   quorumMachine?: Machine;
+  /** True if its first triage has found nothing to do. */
+  isIdle?: boolean;
 }
 
 interface Game {
   /** Those that still exist. */
   readonly machines: readonly Machine[];
-  readonly typist: Typist;
+  readonly shell: Shell;
   readonly referee: Referee;
   readonly diagnoses: Diagnoses;
   readonly transcript: Transcript;
   readonly dice: Dice;
   readonly usesRepair: boolean;
+  /** Ends the faults that pass by themselves. */
+  letTimePass(): Promise<void>;
 }
 
 export class Operator {
   readonly #game: Game;
+  #handChanges = 0;
 
   constructor(game: Game) {
     this.#game = game;
   }
 
-  /** Returns the host to go to next, if a check there has found a working quorum. */
-  async playRound(machine: Machine, isCareless: boolean): Promise<Machine | undefined> {
-    const { diagnoses, transcript, usesRepair } = this.#game;
-    const line = 'etcdscope triage';
-    const label = labelCommand(machine, line);
-    const round: Round = { isCareless, typed: [label], failures: 0, isOver: false };
-    const { code, output } = await this.#run(machine, `${line} --report ${reportPath}`);
-    await this.#judgeTriage(machine, line, code);
-    const handWork = diagnoses.judge(machine, code, output);
+  /** Runs triage as root on a member's host, has its causes judged, and does the work by hand that it earns. */
+  async examine(machine: Machine): Promise<Outcome> {
+    const { shell, diagnoses, transcript } = this.#game;
+    const line = this.#composeAsRoot(machine, `triage --report ${reportPath}`);
+    const outcome = await shell.type(machine, line);
+    await this.#judgeTriage(machine, line, outcome.code);
+    const handWork = diagnoses.judge(machine, outcome.code, outcome.output);
     if (handWork !== undefined) {
       transcript.note(`the operator ${handWork.description}`);
       await handWork.perform();
+      this.#handChanges++;
     }
+    return outcome;
+  }
+
+  /** A careful round that begins with a command without sudo, on any machine. */
+  async playOpening(machine: Machine, words: string): Promise<void> {
+    const line = this.#game.shell.compose(machine, words);
+    await this.#playChecked(false, (round) => this.#type(round, machine, line, []));
+  }
+
+  playRound(machine: Machine, isCareless: boolean): Promise<Pick<Round, 'quorumMachine' | 'isIdle'>> {
+    return this.#playChecked(isCareless, (round) => this.#visit(round, machine));
+  }
+
+  /** Checks `no-circle`. An election can cause a circle once, so the operator waits and begins again. */
+  async #playChecked(isCareless: boolean, begin: (round: Round) => Promise<void>): Promise<Round> {
+    const { referee, transcript } = this.#game;
+    const countChanges = (): number => referee.confirmations + this.#handChanges;
+    for (let isRepeated = false; ; isRepeated = true) {
+      const changes = countChanges();
+      const round: Round = { isCareless, typed: [], failed: [], hints: [], isOver: false };
+      await begin(round);
+      await this.#followHints(round);
+      if (isCareless || round.isOver || round.circle === undefined || countChanges() > changes) {
+        return round;
+      }
+      if (isRepeated) {
+        transcript.violate('no-circle', `the advice changes nothing: ${round.circle.join(' → ')}`);
+        return round;
+      }
+      transcript.note('the advice has led in a circle, so the operator waits and begins again');
+      await this.#game.letTimePass();
+      await pause(stretch(circleWaitMs));
+    }
+  }
+
+  async #visit(round: Round, machine: Machine): Promise<void> {
+    const { shell, diagnoses, transcript, usesRepair } = this.#game;
+    const label = labelCommand(machine, this.#composeAsRoot(machine, 'triage'));
+    round.typed.push(label);
+    const { code, output } = await this.examine(machine);
+    round.isIdle = code === 0 && readPrintout(output).steps.length === 0;
     round.isOver = transcript.violations.length > 0;
-    const isRepaired =
-      usesRepair &&
-      !round.isOver &&
-      (await new RepairRound(this.#game, () => this.#drawMishap(round)).play(machine));
-    if (!isRepaired) {
+    const repairs = new RepairRound(this.#game, () => this.#drawMishap(round));
+    if (!(usesRepair && !round.isOver && (await repairs.play(machine)))) {
       await this.#follow(round, machine, output, [label]);
+      for (const refusal of repairs.refusals) {
+        this.#noteHints(round, this.#assignHosts(refusal.machine, readPrintout(refusal.output).hints), [
+          label,
+        ]);
+      }
     }
     const job = diagnoses.trouble?.job;
     if (job !== undefined && !round.isOver && (await diagnoses.findUnrepaired()) === machine) {
-      await this.#type(round, machine, job, [label]);
+      await this.#type(round, machine, shell.asRoot(job), [label]);
     }
-    return round.quorumMachine;
   }
 
-  /** @param path the commands whose printouts are being followed */
+  /** Types each command of a sentence once, after the steps, so that it does not get between the steps of a guide. */
+  async #followHints(round: Round): Promise<void> {
+    const { shell } = this.#game;
+    for (const { machine, line, path } of round.hints) {
+      const label = labelCommand(machine, line);
+      if (round.isOver || round.typed.includes(label) || line.includes('--accept-cluster')) {
+        continue;
+      }
+      if (choice.test(line)) {
+        round.typed.push(label);
+        await shell.typePrinted(machine, addDryRun(line));
+      } else {
+        await this.#type(round, machine, line, path);
+      }
+    }
+  }
+
+  #composeAsRoot(machine: Machine, words: string): string {
+    const { shell } = this.#game;
+    return shell.asRoot(shell.compose(machine, words));
+  }
+
+  /** @param path the commands whose printouts are being followed. Empty for the operator's own command */
   async #type(round: Round, machine: Machine, line: string, path: readonly string[]): Promise<void> {
-    const { dice, transcript } = this.#game;
+    const { shell, dice, transcript } = this.#game;
     const interruption =
       round.isCareless && !isCheck(line) && dice.isOneIn(4) ? this.#drawInterruption() : undefined;
     const label = labelCommand(machine, line);
     round.typed.push(label);
     const follow = (output: string) => this.#follow(round, machine, output, [...path, label]);
-    const { code, output } = await this.#run(machine, line, { interruption, meanwhile: follow });
+    const typing = { interruption, meanwhile: follow };
+    const { code = 0, output } = await (path.length > 0
+      ? shell.typePrinted(machine, line, typing)
+      : shell.type(machine, line, typing));
     await this.#judgeTriage(machine, line, code);
-    round.failures += code === undefined || code === 0 ? 0 : 1;
+    round.failed.push(...(code > (isCheck(line) ? 1 : 0) ? [label] : []));
+    this.#handChanges += code === 0 && handChange.test(line) ? 1 : 0;
     round.isOver ||= round.typed.length >= commandsPerRound || transcript.violations.length > 0;
-    await follow(output);
+    const stop = path.includes(label) ? undefined : stopAndRepeat.exec(output)?.[1];
+    if (stop === undefined || round.isOver) {
+      await follow(output);
+    } else {
+      await this.#type(round, machine, stop, [...path, label]);
+      await this.#type(round, machine, line, [...path, label]);
+    }
     round.isOver ||= interruption !== undefined && dice.isOneIn(2);
   }
 
-  /** `repair` does not work with ETCDSCOPE_ROOT, so the checks then print the steps by hand, as in a debug pod. */
-  #run(machine: Machine, line: string, typing?: Typing): Promise<Outcome> {
-    const { typist, usesRepair } = this.#game;
-    return typist.type(machine, isCheck(line) && !usesRepair ? `ETCDSCOPE_ROOT=// ${line}` : line, typing);
-  }
-
   async #judgeTriage(machine: Machine, line: string, code: number | undefined): Promise<void> {
-    if (code === 0 && /^etcdscope triage\b/u.test(line)) {
+    if (code === 0 && /^(?:sudo )?etcdscope triage\b/u.test(line)) {
       await this.#game.referee.checkHealthClaim(machine);
     }
   }
 
   /** Returns true if the output has a step for a host that exists, unless all that was typed has failed. */
   async #follow(round: Round, here: Machine, output: string, path: readonly string[]): Promise<boolean> {
-    const tasks = round.isOver ? [] : this.#listTasks(here, output);
-    const before = { typed: round.typed.length, failures: round.failures };
+    const tasks = round.isOver ? [] : this.#readTasks(round, here, output, path);
+    const before = { typed: round.typed.length, failures: round.failed.length };
     // A newer printout may repeat steps of this one. They are typed once, unless that is a mistake.
     // A command may print itself once, after the steps that it needs first.
     const done = new Set(path.filter((label, at) => at < path.length - 1 || path.indexOf(label) < at));
@@ -119,7 +208,7 @@ export class Operator {
       const isLook = machine !== here && commands.every(isCheck) && task !== tasks.at(-1);
       for (const line of this.#makeMistakes(round, commands)) {
         const nestedFrom = round.typed.length + 1;
-        if (!round.isOver && !done.has(labelCommand(machine, line))) {
+        if (!round.isOver && !done.has(labelCommand(machine, line)) && !(round.isLooking && isCheck(line))) {
           await (isLook ? this.#look(round, machine, line, path) : this.#type(round, machine, line, path));
         }
         for (const nested of round.typed.slice(nestedFrom)) {
@@ -127,33 +216,53 @@ export class Operator {
         }
       }
     }
-    const failures = round.failures - before.failures;
+    const failures = round.failed.length - before.failures;
     return tasks.length > 0 && (failures === 0 || failures < round.typed.length - before.typed);
   }
 
-  #listTasks(here: Machine, output: string): readonly Task[] {
-    const { machines, referee } = this.#game;
-    const hosts = machines.map(({ host }) => host);
-    const tasks = findSteps(output).flatMap((step) => {
-      const named = findHosts(step, here.host, hosts);
-      return machines
-        .filter(({ host }) => named.includes(host))
-        .map((machine) => ({ machine, commands: step.commands }));
-    });
+  /** Returns the tasks of the steps, and leaves the commands of the sentences for the end of the round. */
+  #readTasks(round: Round, here: Machine, output: string, path: readonly string[]): readonly Task[] {
+    const { steps, hints } = readPrintout(output);
+    const [tasks, hinted] = [this.#assignHosts(here, steps), this.#assignHosts(here, hints)];
     for (const { machine, commands } of tasks) {
-      referee.notePrinted(machine, commands.join('\n'));
+      this.#game.referee.notePrinted(machine, commands.join('\n'));
+    }
+    this.#noteHints(round, hinted, path);
+    for (const { machine, commands } of [...tasks, ...hinted]) {
+      for (const line of commands) {
+        round.circle ??= findCircle(path, labelCommand(machine, line), round.failed);
+      }
     }
     return tasks;
   }
 
+  #noteHints({ hints }: Round, tasks: readonly Task[], path: readonly string[]): void {
+    hints.push(
+      ...tasks.flatMap(({ machine, commands }) => commands.map((line) => ({ machine, line, path }))),
+    );
+  }
+
+  #assignHosts(here: Machine, steps: readonly Step[]): readonly Task[] {
+    const { machines, shell } = this.#game;
+    const hosts = machines.map(({ host }) => host);
+    return steps.flatMap((step) => {
+      const named = findHosts(step, here.host, hosts);
+      const commands = step.commands.map((line) => (step.asksForRoot ? shell.asRoot(line) : line));
+      return [...new Set([...machines, here])]
+        .filter(({ host }) => named.includes(host))
+        .map((machine) => ({ machine, commands }));
+    });
+  }
+
   /** The rule of sense. The operator follows a guide already, so it does not begin another one here. */
   async #look(round: Round, machine: Machine, line: string, path: readonly string[]): Promise<void> {
-    const { code, output } = await this.#run(machine, line);
+    const { code, output } = await this.#game.shell.typePrinted(machine, line);
     await this.#judgeTriage(machine, line, code);
     await this.#stopAtQuorum(round, machine);
     const before = round.typed.length;
-    const guides = this.#game.machines.flatMap((each) => checks.map((check) => labelCommand(each, check)));
-    await this.#follow(round, machine, output, [...path, ...guides, labelCommand(machine, line)]);
+    round.isLooking = true;
+    await this.#follow(round, machine, output, [...path, labelCommand(machine, line)]);
+    round.isLooking = false;
     if (round.typed.length > before && !round.isOver) {
       await this.#stopAtQuorum(round, machine);
     }
@@ -161,8 +270,9 @@ export class Operator {
 
   /** `recover -w json` tells what the program says about the quorum, whatever its words are. */
   async #stopAtQuorum(round: Round, machine: Machine): Promise<void> {
-    const { typist, transcript } = this.#game;
-    const { code } = await typist.type(machine, `etcdscope recover -w json | grep -Eq '"quorum": ?"held"'`);
+    const { shell, transcript } = this.#game;
+    const line = this.#composeAsRoot(machine, 'recover -w json');
+    const { code } = await shell.type(machine, `${line} | grep -Eq '"quorum": ?"held"'`);
     if (code === 0) {
       transcript.note(`a quorum works on ${machine.host.name}, so the operator drops the printout`);
       round.isOver = true;
@@ -208,3 +318,13 @@ export class Operator {
 }
 
 const labelCommand = ({ host }: Machine, line: string): string => `${host.name}# ${line}`;
+
+/** Returns the commands that lead from `next` back to it, if one of them has failed. "Try again" is no circle. */
+function findCircle(
+  path: readonly string[],
+  next: string,
+  failed: readonly string[],
+): readonly string[] | undefined {
+  const loop = path.includes(next) ? path.slice(path.indexOf(next)) : [];
+  return new Set(loop).size > 1 && loop.some((label) => failed.includes(label)) ? [...loop, next] : undefined;
+}

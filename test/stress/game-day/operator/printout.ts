@@ -1,41 +1,69 @@
 /** Finds the commands in the output of the program, and the hosts to type them on. */
 
+import { findPlace, findSentenceSteps } from './sentences.js';
+
 export interface Step {
   /** The heading's words about the host, such as `On the host of m2`. Empty for the host that printed the step. */
   readonly place: string;
   /** Each is one command for a shell, and may have several lines. */
   readonly commands: string[];
+  /** True if a sentence says to run it as root. */
+  readonly asksForRoot?: boolean;
+}
+
+interface Printout {
+  /** The commands that have lines of their own. */
+  readonly steps: readonly Step[];
+  /** The commands inside sentences. */
+  readonly hints: readonly Step[];
 }
 
 /** `triage` indents a finding's commands further than its steps, and ends the finding at the next unindented line. */
 const findingTitle = /^[✖▲○●•] /u;
 const findingCommand = /^ {7}(\S.*)$/u;
+/** A step of a finding that begins with the host of its commands, unless these belong to a later condition. */
+const leadingPlace = /^ +\S+ +On (?!.*\. If )[^,:]*/u;
 
 const heading = /^# (?:\d+\. |(?=Here\b|On ))([^:]*)/u;
 
 /** A command begins with a program or a subshell. Progress lines and error messages follow a script without a gap. */
 const commandStart = /^(?!step \d)\(?[a-z[][\w./-]*(?: |$)/u;
 
-export function findSteps(output: string): readonly Step[] {
+/** These sections of a plan say what it does, and how to take it back. They are no advice. */
+const descriptions = /^ {2}(?:What happens|Steps|Undo)\b.*(?:\n {3}.*)*|^step \d.*/gmu;
+
+/** Every host still has its unit or manifest, so the operator takes the `rejoin` that is offered in place of a bare etcd. */
+const replacedStart =
+  /(rejoin.* there instead\.\n(?:#.*\n)*)(?:.*\\\n)?(?:sudo )?etcd \\\n(?:.*\\\n)*.*\n?/gu;
+
+export function readPrintout(output: string): Printout {
   // The ways of a guide are alternatives.
-  const [firstWay = ''] = output.split(/^# Way 2 of /mu);
+  const [firstWay = ''] = output
+    .replaceAll(descriptions, ' ')
+    .replaceAll(replacedStart, '$1')
+    .split(/^# Way 2 of /mu);
   const steps: Step[] = [];
   let isInScript = false;
-  let isInFinding = false;
+  const hints: Step[] = [];
+  /** The last line without indentation, and the last line without a command of its own. */
+  let [title, prose] = ['', ''];
   for (const line of firstWay.split(/(?<!\\)\n/u)) {
     const place = heading.exec(line)?.[1];
-    isInFinding = findingTitle.test(line) || (isInFinding && line.startsWith(' '));
-    const advice = isInFinding ? findingCommand.exec(line)?.[1] : undefined;
+    title = line.startsWith(' ') ? title : line;
+    const advice = findingTitle.test(title) ? findingCommand.exec(line)?.[1] : undefined;
     if (advice !== undefined) {
-      steps.push({ place: '', commands: [advice] });
-    } else if (place !== undefined) {
-      steps.push({ place, commands: [] });
+      steps.push({ place: findPlace(leadingPlace.exec(prose)?.[0] ?? '', title), commands: [advice] });
     } else if (isInScript && commandStart.test(line)) {
       steps.at(-1)?.commands.push(line);
+    } else if (place !== undefined) {
+      steps.push({ place, commands: [] });
+    } else {
+      prose = line;
+      hints.push(...findSentenceSteps(line, title, isInScript ? steps.at(-1)?.place : ''));
     }
     isInScript = place !== undefined || (isInScript && line !== '');
   }
-  return steps.filter(({ commands }) => commands.length > 0);
+  return { steps: steps.filter(({ commands }) => commands.length > 0), hints };
 }
 
 /** Returns the hosts that a step is for. A host that is not in `hosts` does not exist any more. */

@@ -4,12 +4,13 @@ import type { Referee } from '../checks/referee.js';
 import type { Machine } from '../cluster.js';
 import { backupPath } from '../faults/sabotage.js';
 import type { Transcript } from '../transcript.js';
-import type { Interruption, Outcome, Typist } from './typist.js';
+import type { Shell } from './shell.js';
+import type { Interruption, Outcome } from './typist.js';
 
 interface Game {
   /** The machines that still exist. */
   readonly machines: readonly Machine[];
-  readonly typist: Typist;
+  readonly shell: Shell;
   readonly referee: Referee;
   readonly transcript: Transcript;
 }
@@ -23,6 +24,8 @@ const offers = (outcome: Outcome, flag: string): boolean =>
 
 /** The repairs of one round. */
 export class RepairRound {
+  /** The runs that have changed nothing. Their output says what to do instead. */
+  readonly refusals: { readonly machine: Machine; readonly output: string }[] = [];
   readonly #game: Game;
   readonly #drawMishap: () => Interruption | undefined;
   #isChanged = false;
@@ -84,12 +87,14 @@ export class RepairRound {
   }
 
   async #run(machine: Machine, choice = '', interruption?: Interruption): Promise<Outcome> {
-    const outcome = await this.#game.typist.type(machine, `etcdscope repair --yes ${choice}`.trim(), {
-      interruption,
-    });
+    const { shell } = this.#game;
+    const line = shell.asRoot(shell.compose(machine, `repair --yes ${choice}`.trim()));
+    const outcome = await shell.type(machine, line, { interruption });
     if (hasBegun(outcome)) {
       this.#game.referee.noteConfirmation(machine, outcome.output);
       this.#isChanged = true;
+    } else {
+      this.refusals.push({ machine, output: outcome.output });
     }
     return outcome;
   }

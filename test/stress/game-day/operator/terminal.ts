@@ -12,6 +12,14 @@ function findConfirmation(output: string): string | undefined {
   return word ?? (/(?:Type yes or no:|\[y\/N\]) $/u.test(output) ? 'yes' : undefined);
 }
 
+interface Session {
+  readonly columns?: number;
+  /** The program that starts the shell. */
+  readonly launcher?: readonly string[];
+  /** Is typed whenever a command asks for it. */
+  readonly password?: string;
+}
+
 export class Terminal {
   /** Undefined while the command runs. */
   code: number | undefined;
@@ -22,14 +30,19 @@ export class Terminal {
   #confirmedLength = 0;
 
   /** @param onPrompt gets the text above a prompt, and the answer that confirms it */
-  constructor(host: Host, line: string, onPrompt: (plan: string, confirmation: string) => void) {
+  constructor(
+    host: Host,
+    line: string,
+    onPrompt: (plan: string, confirmation: string) => void,
+    { columns = 200, launcher = [], password }: Session = {},
+  ) {
     // nsenter leads the session. If ctrl+c ended it, the command would get SIGHUP in the middle of its clean-up.
     const nsenter = [
       '--ignore-signal=INT',
       'nsenter',
-      ...host.enter(['bash', '-c', line], ['TERM=xterm-256color']),
+      ...host.enter([...launcher, 'bash', '-c', line], ['TERM=xterm-256color']),
     ];
-    this.#pty = spawn('env', nsenter, { cols: 200, rows: 50 });
+    this.#pty = spawn('env', nsenter, { cols: columns, rows: 50 });
     this.#pty.onExit(({ exitCode, signal }) => {
       this.code = signal ? 128 + signal : exitCode;
     });
@@ -41,6 +54,9 @@ export class Terminal {
         this.#confirmedLength = this.#raw.length;
         this.confirmedMs = performance.now();
         onPrompt(unconfirmed, confirmation);
+      } else if (password !== undefined && /Password(?: of \w+)?: $/u.test(unconfirmed)) {
+        this.#confirmedLength = this.#raw.length;
+        this.typeLine(password);
       }
     });
   }

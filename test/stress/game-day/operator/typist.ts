@@ -3,12 +3,19 @@
 import type { Referee } from '../checks/referee.js';
 import type { Machine } from '../cluster.js';
 import { waitUntil } from '../limits.js';
+import { password } from '../places/login.js';
+import { asUser } from '../places/user.js';
 import type { Transcript } from '../transcript.js';
 import { Terminal } from './terminal.js';
 
 const commandLimitMs = 60_000;
 /** The operator's wait for a member: with a start on its way, and without. */
 const memberWaitMs = { expected: 15_000, unexpected: 3_000 };
+
+/** No sentence is wrapped, so that a command and the name of its host are on one line. */
+const columns = 2_000;
+
+const quotedLogLength = 300;
 
 const mayWait = /etcdscope member (?:add|replace|promote) /u;
 /** The operator sits out a wait that says how long it takes. */
@@ -24,7 +31,9 @@ export interface Interruption {
 export interface Typing {
   readonly interruption?: Interruption | undefined;
   /** Follows the output of a command that waits for a member. Returns true if that may have started the member. */
-  readonly meanwhile?: (output: string) => Promise<boolean>;
+  readonly meanwhile?: ((output: string) => Promise<boolean>) | undefined;
+  /** True for the shell of the user without root. */
+  readonly isUser?: boolean;
 }
 
 export interface Outcome {
@@ -43,14 +52,23 @@ export class Typist {
     this.#transcript = transcript;
   }
 
-  async type(machine: Machine, line: string, { interruption, meanwhile }: Typing = {}): Promise<Outcome> {
+  async type(
+    machine: Machine,
+    line: string,
+    { interruption, meanwhile, isUser }: Typing = {},
+  ): Promise<Outcome> {
     const { name } = machine.host;
-    this.#transcript.note(`${name}# ${line}`);
-    const terminal = new Terminal(machine.host, line, (plan, confirmation) => {
+    this.#transcript.note(`${name}${isUser ? '$' : '#'} ${line}`);
+    const confirm = (plan: string, confirmation: string): void => {
       this.#referee.noteConfirmation(machine, plan);
       terminal.typeLine(confirmation);
+    };
+    const terminal = new Terminal(machine.host, line, confirm, {
+      columns,
+      password,
+      launcher: isUser ? asUser : [],
     });
-    if (/^etcd\s/u.test(line)) {
+    if (/^(?:sudo )?etcd\s/u.test(line)) {
       return this.#leaveRunning(terminal);
     }
     const startMs = performance.now();
@@ -77,7 +95,7 @@ export class Typist {
       isInTime = await this.#interrupt(terminal, isDue() ? interruption?.signal : undefined);
     }
     const output = terminal.isFullScreen ? '' : terminal.output.slice(followed.length);
-    this.#transcript.quote(output);
+    this.#transcript.quote(line.includes('journalctl ') ? output.slice(-quotedLogLength) : output);
     if (isInTime) {
       this.#transcript.note(`${name}: exit code ${terminal.code}`);
     } else {

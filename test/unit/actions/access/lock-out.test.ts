@@ -11,7 +11,6 @@ import { draftUserChange } from '../../../../source/actions/access/user-plans.js
 import type { EtcdClient } from '../../../../source/etcd/client/api.js';
 import { EtcdError } from '../../../../source/etcd/client/errors.js';
 import type { UserCredentials } from '../../../../source/etcd/connect/options.js';
-import { noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
 import { bytesOf } from '../../../support/node-core/databases.js';
 import { assertRefusals } from '../plans/assert-refusals.js';
 
@@ -52,8 +51,8 @@ function contextOf({
     isEnabled,
     login,
     signal: undefined,
-    commandFlags: noCommandFlags,
     registryRoots: [],
+    nowMs: () => 0,
   };
 }
 

@@ -1,13 +1,22 @@
 import assert from 'node:assert/strict';
 import { type CopyFacts, planCopy } from '../../../../source/actions/copy/copy-plan.js';
 import { measureWrites } from '../../../../source/actions/plans/effects/write-volume.js';
-import { noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
+import { renderPlain } from '../../../../source/messages/render.js';
+import { printScript } from '../../../support/printed-plans.js';
 import { clusterOf, memberId, membersOf, withStatus } from '../../../support/triage/cluster-evidence.js';
 import { test } from '../../../support/untimed-test.js';
 import { listRefusals } from '../plans/fake-ports.js';
 
 const empty = { equal: 0, otherValue: 0, onlyOnTarget: 0, lost: 0, example: undefined, earlier: undefined };
-const earlier = { isOfSource: true, revision: 9, wasComplete: true, foreign: undefined };
+const earlier = {
+  isOfSource: true,
+  isSourceBroken: false,
+  revision: 9,
+  wasComplete: true,
+  kept: 0,
+  foreign: undefined,
+};
 
 const facts: CopyFacts = {
   evidence: clusterOf(membersOf(3)),
@@ -25,8 +34,7 @@ const facts: CopyFacts = {
   targetRevision: 7,
   hasTargetObjects: false,
   commands: {
-    source: { ...noCommandFlags, exported: { ETCDCTL_PASSWORD: 'secret' } },
-    target: { ...noCommandFlags, etcdscope: ['--context=new'] },
+    source: noCommandFlags,
     again: ['copy', '/a/', '--to=new'],
   },
   writeLimit: undefined,
@@ -65,13 +73,20 @@ test('a copy is refused where it would harm the target', async () => {
     assert.doesNotMatch(await refusalsOf(change), /\x1b/u);
   }
   assert.equal(await refusalsOf({ target: filled, replaces: true }), '');
-  assert.match(plan({ target: filled, replaces: true }).happens.join(' '), /REPLACES 2 keys.*DELETES 1 key/u);
+  assert.match(
+    plan({ target: filled, replaces: true }).happens.map(renderPlain).join(' '),
+    /REPLACES 2 keys.*DELETES 1 key/u,
+  );
 });
 
 test('--replace does not let a source that lost its data empty the target', async () => {
   const most = { ...empty, equal: 3, onlyOnTarget: 57, lost: 57, example: '/a/x' };
   const cases: readonly (readonly [RegExp, Partial<CopyFacts>])[] = [
     [/went back from revision 9 to 4/u, { revision: 4, target: { ...empty, equal: 3, earlier } }],
+    [
+      /was restored since/u,
+      { target: { ...most, equal: 900, earlier: { ...earlier, isSourceBroken: true } } },
+    ],
     [/would only delete 57 keys/u, { keys: 0, target: { ...most, equal: 0 } }],
     [/lacks 57 of the 60/u, { target: { ...most, earlier } }],
     [/lacks 57 of the 60/u, { target: { ...most, earlier: { ...earlier, isOfSource: false } } }],
@@ -86,7 +101,9 @@ test('--replace does not let a source that lost its data empty the target', asyn
 
 test('the way back from a lost source keeps its password from the target, and writes no key to a wrong place', () => {
   const wentBack = { revision: 4, target: { ...empty, equal: 3, earlier } };
-  const stepsOf = (change: Partial<CopyFacts>) => plan({ ...wentBack, ...change }).next?.join('\n') ?? '';
+  const flags = { ...noCommandFlags, etcdscope: ['--context=new'], unset: ['ETCDCTL_PASSWORD'] };
+  const stepsOf = (change: Partial<CopyFacts>) =>
+    printScript(plan({ ...wentBack, ...change }).next, flags).join('\n');
   assert.match(stepsOf({}), /^env -u ETCDCTL_PASSWORD etcdscope snapshot save \S+ --context=new$/mu);
   assert.match(stepsOf({}), /^etcdscope undelete --prefix \/a\/ --file=/mu);
   assert.match(stepsOf({ sourcePrefix: '\xff', targetPrefix: '\xff' }), /undelete --prefix --hex ff /u);
@@ -100,8 +117,8 @@ test('the way back from a lost source keeps its password from the target, and wr
 test('deletions that the source made since an earlier copy are counted, and need no flag', async () => {
   const target = { ...empty, onlyOnTarget: 57, earlier };
   assert.equal(await refusalsOf({ target, keys: 0 }), '');
-  assert.match(plan({ target }).happens.join(' '), /DELETES 57 keys/u);
-  assert.doesNotMatch(plan({ target }).undo, /^Delete/u);
+  assert.match(plan({ target }).happens.map(renderPlain).join(' '), /DELETES 57 keys/u);
+  assert.doesNotMatch(renderPlain(plan({ target }).undo), /^Delete/u);
 });
 
 test('room is needed only for keys that are missing', async () => {
@@ -111,5 +128,11 @@ test('room is needed only for keys that are missing', async () => {
 
 test('Kubernetes objects bring their cautions', () => {
   const cautions = plan({ isKubernetes: true }).checks.filter(({ result }) => result === 'caution');
-  assert.match(cautions.map(({ text }) => text).join(' '), /no API server may run on the target.*restarted/u);
+  assert.match(
+    cautions
+      .map(({ text }) => text)
+      .map(renderPlain)
+      .join(' '),
+    /no API server may run on the target.*restarted/u,
+  );
 });

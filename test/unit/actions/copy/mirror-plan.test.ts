@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { prepareMirror } from '../../../../source/actions/copy/mirror-plan.js';
 import type { CopyPlanningPorts, NamedSide } from '../../../../source/actions/copy/prepare-copy.js';
 import type { EtcdClient } from '../../../../source/etcd/client/api.js';
-import { noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { test } from '../../../support/untimed-test.js';
@@ -23,7 +23,7 @@ async function check(mayWrite: boolean) {
     {
       source,
       target,
-      commands: { source: noCommandFlags, target: noCommandFlags, again: [] },
+      commands: { source: noCommandFlags, again: [] },
       isOnce: false,
       replaces: false,
       operationsMax: 128,

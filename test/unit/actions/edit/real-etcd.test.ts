@@ -7,7 +7,9 @@ import type { WriteRequest } from '../../../../source/actions/edit/write-plan.js
 import { canRun, type MaintenancePlan } from '../../../../source/actions/plans/plan.js';
 import { type MaintenancePorts, type RunResult, runPlan } from '../../../../source/actions/plans/run.js';
 import type { EtcdClient } from '../../../../source/etcd/client/api.js';
-import { commandText, noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
+import { commandText } from '../../../../source/messages/command-text.js';
+import { renderPlain } from '../../../../source/messages/render.js';
 import { connect } from '../../../support/etcd/connect.js';
 import { etcdVersions, haveEtcd } from '../../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../../support/etcd/start-etcd.js';
@@ -26,7 +28,7 @@ const wishFor = (key: string, value: string | undefined, more: Partial<WriteRequ
 
 async function plan(client: EtcdClient, request: WriteRequest): Promise<MaintenancePlan> {
   const planned = await prepareWrite({ client, nowMs: Date.now }, request, 'test');
-  assert.ok(planned.kind === 'plan', planned.kind === 'refused' ? planned.reason : planned.kind);
+  assert.ok(planned.kind === 'plan', renderPlain(planned.kind === 'refused' ? planned.reason : planned.kind));
   assert.ok(canRun(planned.plan));
   return planned.plan;
 }
@@ -89,7 +91,7 @@ for (const version of etcdVersions) {
     assert.equal((await run(await plan(client, wishFor('/leased', 'hunter2')), ports)).outcome, 'done');
     assert.equal((await read(client, '/leased'))?.lease, id);
     const detach = await plan(client, wishFor('/leased', 'hunter3', { lease: 0n }));
-    assert.ok(detach.happens.some((sentence) => sentence.startsWith('It loses lease')));
+    assert.ok(detach.happens.some((sentence) => renderPlain(sentence).startsWith('It loses lease')));
     assert.equal((await run(detach, ports)).outcome, 'done');
     assert.equal((await read(client, '/leased'))?.lease, 0n);
 

@@ -7,10 +7,13 @@ import {
   isSecretSubject,
   type Subject,
 } from '../../../../source/actions/edit/refusal.js';
+import { renderPlain } from '../../../../source/messages/render.js';
 import { field, stored } from '../../../support/kubernetes/wire-writer.js';
 
-const reasonOf = (change: Change, subject: Subject, bypasses: boolean): string | undefined =>
-  findRefusal(change, subject, bypasses)?.reason;
+const reasonOf = (change: Change, subject: Subject, bypasses: boolean): string | undefined => {
+  const refusal = findRefusal(change, subject, bypasses);
+  return refusal && renderPlain(refusal.reason);
+};
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 const pod = stored('v1', 'Pod', field(1, field(1, 'web-1'), field(3, 'default')));
@@ -22,15 +25,15 @@ describe('a refused change', () => {
   test('names the kubectl command for a Kubernetes object', () => {
     assert.equal(
       reasonOf('put', { key: podKey, value: pod }, false),
-      'Kubernetes manages this key: use kubectl -n default edit pod web-1.',
+      'Kubernetes manages this key: in this cluster, use kubectl -n default edit pod web-1.',
     );
     assert.equal(
       reasonOf('delete', { key: widgetKey, value: widget }, false),
-      'Kubernetes manages this key: use kubectl -n default delete widgets.acme.io w.',
+      'Kubernetes manages this key: in this cluster, use kubectl -n default delete widgets.acme.io w.',
     );
     assert.equal(
       reasonOf('put', { key: bytes('/registry/minions/n1'), value: undefined, isKept: true }, false),
-      'Kubernetes manages this key: use kubectl edit nodes n1.',
+      'Kubernetes manages this key: in this cluster, use kubectl edit nodes n1.',
     );
   });
 
@@ -50,11 +53,11 @@ describe('a refused change', () => {
     const otherKey = bytes('/a/k8s/acme.io/widgets/default/w');
     assert.equal(
       reasonOf('edit', { key: otherKey, value: widget }, false),
-      'Kubernetes manages this key: use kubectl -n default edit widgets.acme.io w.',
+      'Kubernetes manages this key: in this cluster, use kubectl -n default edit widgets.acme.io w.',
     );
     assert.equal(
       reasonOf('delete', { key: bytes('/a/k8s/pods/default/web-1'), value: pod }, false),
-      'Kubernetes manages this key: use kubectl -n default delete pod web-1.',
+      'Kubernetes manages this key: in this cluster, use kubectl -n default delete pod web-1.',
     );
   });
 
@@ -63,7 +66,7 @@ describe('a refused change', () => {
     assert.equal(reasonOf('delete', { key: podKey, value: pod }, true), undefined);
     assert.equal(
       reasonOf('edit', { key: podKey, value: pod }, true),
-      'Kubernetes stores this key as protobuf, which cannot be written from text: use kubectl -n default edit pod web-1.',
+      'Kubernetes stores this key as protobuf, which cannot be written from text: in this cluster, use kubectl -n default edit pod web-1.',
     );
   });
 

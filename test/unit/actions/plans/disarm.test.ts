@@ -8,6 +8,7 @@ import { canRun } from '../../../../source/actions/plans/plan.js';
 import { runPlan } from '../../../../source/actions/plans/run.js';
 import { prepareDisarm } from '../../../../source/actions/prepare/prepare-plan.js';
 import type { EtcdClient } from '../../../../source/etcd/client/api.js';
+import { renderPlain } from '../../../../source/messages/render.js';
 import { connect } from '../../../support/etcd/connect.js';
 import { etcdVersions, haveEtcd } from '../../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../../support/etcd/start-etcd.js';
@@ -17,7 +18,7 @@ const never = new AbortController().signal;
 
 async function planOf(client: EtcdClient, kind: 'NOSPACE' | 'CORRUPT') {
   const planned = await prepareDisarm({ client, nowMs: Date.now }, kind, 'test');
-  assert.ok(planned.kind === 'plan', planned.kind === 'plan' ? '' : planned.reason);
+  assert.ok(planned.kind === 'plan', renderPlain(planned.kind === 'plan' ? '' : planned.reason));
   return planned.plan;
 }
 

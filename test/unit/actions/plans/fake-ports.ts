@@ -5,6 +5,8 @@ import { checkPlan } from '../../../../source/actions/plans/effects/check-plan.j
 import { failedChecks, type MaintenancePlan } from '../../../../source/actions/plans/plan.js';
 import type { MaintenancePorts } from '../../../../source/actions/plans/run.js';
 import { EtcdError } from '../../../../source/etcd/client/errors.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
+import { renderPlain } from '../../../../source/messages/render.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { refuseStream } from '../../../support/network/refuse-stream.js';
 import { clusterId, probedAtMs } from '../../../support/triage/cluster-evidence.js';
@@ -42,6 +44,7 @@ export function fakePorts(script: Script): FakePorts {
     },
   };
   const ports: FakePorts = {
+    commandFlags: noCommandFlags,
     calls,
     auditLines,
     now: script.probes[0],
@@ -132,5 +135,5 @@ function statusAt(evidence: ClusterEvidence, endpoint: string): etcd.StatusRespo
 export async function listRefusals(plan: MaintenancePlan): Promise<readonly string[]> {
   assert.ok(plan.evidence !== undefined);
   const { checks } = await checkPlan(plan, fakePorts({ probes: [plan.evidence] }));
-  return failedChecks(checks).map(({ text }) => text);
+  return failedChecks(checks).map(({ text }) => renderPlain(text));
 }

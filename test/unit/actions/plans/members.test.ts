@@ -14,9 +14,11 @@ import { canRun, failedChecks, type PlanResult } from '../../../../source/action
 import { planInterrupted, planReplacement } from '../../../../source/actions/plans/replacement-plan.js';
 import type { CallOptions } from '../../../../source/etcd/client/api.js';
 import type { Installation } from '../../../../source/etcd/distributions/installation.js';
+import { renderPlain } from '../../../../source/messages/render.js';
 import type { MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
+import { printScript } from '../../../support/printed-plans.js';
 import {
   clusterId,
   clusterOf,
@@ -52,7 +54,7 @@ function planIn(planned: PlanResult | undefined) {
   return planned.plan;
 }
 
-const explain = (planned: PlanResult): string => (planned.kind === 'plan' ? '' : planned.reason);
+const explain = (planned: PlanResult): string => (planned.kind === 'plan' ? '' : renderPlain(planned.reason));
 
 const kindsIn = (planned: PlanResult | undefined) => planIn(planned).steps.map(({ kind }) => kind);
 const failuresIn = (planned: PlanResult) => failedChecks(planIn(planned).checks).map(({ text }) => text);
@@ -68,7 +70,7 @@ test('a replacement says what is left of the quorum, and ends with a member that
       ({ text }) => text === '2 of 3 voters respond; removing m3 leaves 2 of 2; then none may fail',
     ),
   );
-  assert.match(plan.start?.join('\n') ?? '', /--name=m3/u);
+  assert.match(printScript(plan.start).join('\n'), /--name=m3/u);
 });
 
 test('a member that responds, but has no contact with the leader, does not count for the quorum', () => {
@@ -78,7 +80,7 @@ test('a member that responds, but has no contact with the leader, does not count
   const texts = planIn(planReplacement(facts, lost, undefined)).checks.map(({ text }) => text);
   assert.ok(
     texts.includes('3 of 5 voters respond; removing m5 leaves 3 of 4; then none may fail'),
-    texts.join(),
+    texts.map(renderPlain).join(),
   );
   assert.deepEqual(failuresIn(planLeaderMove(facts, cutOff)), ['m4 has no contact with the leader']);
 });
@@ -104,7 +106,7 @@ test('kubeadm, k3s and RKE2 add the member themselves when the host joins', () =
     const facts = factsOf([memberOf(1), memberOf(2), lost], {}, installation);
     const planned = planReplacement(facts, lost, undefined);
     assert.deepEqual(kindsIn(planned), ['remove-member', 'await-member', 'promote-member']);
-    assert.match(planIn(planned).start?.join('\n') ?? '', join);
+    assert.match(printScript(planIn(planned).start).join('\n'), join);
   }
 });
 
@@ -188,9 +190,9 @@ test('leadership moves only to a voting member that responds and has the whole l
   const move = (target: MemberEvidence) =>
     failuresIn(planLeaderMove(factsOf([memberOf(1), memberOf(2), target]), target));
   assert.deepEqual(move(memberOf(3)), []);
-  assert.match(move(late)[0] ?? '', /m3 is 2,000 entries behind the leader/u);
-  assert.match(move(silentMember(3))[0] ?? '', /m3 does not respond/u);
-  assert.match(move({ ...memberOf(3), isLearner: true })[0] ?? '', /m3 is a learner/u);
+  assert.match(renderPlain(move(late)[0] ?? ''), /m3 is 2,000 entries behind the leader/u);
+  assert.match(renderPlain(move(silentMember(3))[0] ?? ''), /m3 does not respond/u);
+  assert.match(renderPlain(move({ ...memberOf(3), isLearner: true })[0] ?? ''), /m3 is a learner/u);
 });
 
 test('a member moves to another URL only if the others can do without it meanwhile', () => {

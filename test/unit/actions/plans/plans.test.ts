@@ -4,7 +4,9 @@ import { planCompact } from '../../../../source/actions/plans/compact-plan.js';
 import { planDefragment } from '../../../../source/actions/plans/defragment-plan.js';
 import { checkLeaderMove, checkMembership } from '../../../../source/actions/plans/membership-checks.js';
 import { canRun, type MaintenancePlan, type PlanResult } from '../../../../source/actions/plans/plan.js';
-import { commandText, noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
+import { commandText } from '../../../../source/messages/command-text.js';
+import { renderPlain } from '../../../../source/messages/render.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import {
   clusterOf,
@@ -18,7 +20,7 @@ import {
 const typed = ({ sameAs }: MaintenancePlan) => sameAs.map((command) => commandText(command, noCommandFlags));
 
 function planIn(planned: PlanResult): MaintenancePlan {
-  assert.equal(planned.kind, 'plan', planned.kind === 'refused' ? planned.reason : '');
+  assert.equal(planned.kind, 'plan', renderPlain(planned.kind === 'refused' ? planned.reason : ''));
   assert.ok(planned.kind === 'plan');
   return planned.plan;
 }
@@ -36,12 +38,15 @@ const compactAt = (evidence: ClusterEvidence, revision: number) =>
 const fragmented = { dbSize: 412e6, dbSizeInUse: 160e6 };
 
 const failedIn = (plan: MaintenancePlan) =>
-  plan.checks.filter(({ result }) => result === 'failed').map(({ text }) => text);
+  plan.checks.filter(({ result }) => result === 'failed').map(({ text }) => renderPlain(text));
 
 test('a compaction plan says what is dropped and what stays, and has the command to do it by hand', () => {
   const plan = planIn(compactAt(clusterOf(membersOf(3)), 29_243_467));
   assert.equal(plan.title, 'Compact at revision 29,243,467');
-  assert.match(plan.happens[0] ?? '', /from revision 29,000,000 to 29,243,466 is dropped: 243,467 revisions/);
+  assert.match(
+    renderPlain(plan.happens[0] ?? ''),
+    /from revision 29,000,000 to 29,243,466 is dropped: 243,467 revisions/,
+  );
   assert.deepEqual(typed(plan), ['etcdctl --endpoints=https://10.0.0.241:2379 compact 29243467 --physical']);
   assert.equal(plan.confirmation, 'prod-a');
   assert.ok(canRun(plan));
@@ -58,7 +63,7 @@ test('compaction is refused for revisions outside the history, or if its beginni
     },
     { kind: 'keep', revisions: 10 },
   );
-  assert.ok(unknown.kind === 'refused' && /not known: permission denied/.test(unknown.reason));
+  assert.ok(unknown.kind === 'refused' && /not known: permission denied/.test(renderPlain(unknown.reason)));
 });
 
 test('compaction does not run without a quorum, nor under a CORRUPT alarm', () => {
@@ -102,7 +107,7 @@ test('leadership goes to the follower with the most complete log; a learner neit
   const names = plan.steps.flatMap((step) => (step.kind === 'defragment' ? step.member.name : []));
   assert.deepEqual(names, ['m2', 'm3', 'm1']);
   const learner = defragment(clusterOf(members), new Set([memberId(4)]));
-  assert.ok(learner.kind === 'refused' && /m4 is a learner/.test(learner.reason));
+  assert.ok(learner.kind === 'refused' && /m4 is a learner/.test(renderPlain(learner.reason)));
 });
 
 test('one member of three can be chosen; a member that does not respond cannot', () => {
@@ -122,10 +127,13 @@ test('defragmentation does not run while a member is silent, lags, or holds diff
     'no member can be spared now',
   ]);
   const late = withStatus(3, { raftIndex: 31_204_118 - 2_000 });
-  assert.match(refusals(clusterOf([memberOf(1), memberOf(2), late]))[0] ?? '', /m3 is 2,000 entries behind/);
+  assert.match(
+    renderPlain(refusals(clusterOf([memberOf(1), memberOf(2), late]))[0] ?? ''),
+    /m3 is 2,000 entries behind/,
+  );
   const alarms = [{ memberId: memberId(2), alarm: 'CORRUPT' }];
   assert.match(
-    refusals(clusterOf([withStatus(1, { alarms }), memberOf(2), memberOf(3)]))[0] ?? '',
+    renderPlain(refusals(clusterOf([withStatus(1, { alarms }), memberOf(2), memberOf(3)]))[0] ?? ''),
     /CORRUPT/,
   );
 });
@@ -141,7 +149,9 @@ test('a member without contact to the leader keeps no quorum for the others', ()
     member: { id: memberId(2), name: 'm2', endpoint: '' },
   });
   assert.ok(
-    removal.some(({ result, text }) => result === 'failed' && /leaves 1 of 2; 2 are needed/.test(text)),
+    removal.some(
+      ({ result, text }) => result === 'failed' && /leaves 1 of 2; 2 are needed/.test(renderPlain(text)),
+    ),
   );
   const to = { id: memberId(3), name: 'm3', endpoint: '' };
   assert.ok(checkLeaderMove(evidence, to).some(({ text }) => text === 'm3 has no contact with the leader'));
@@ -157,7 +167,7 @@ test('a single member may be defragmented, and the plan says that the whole clus
   const plan = planIn(defragment(clusterOf([withStatus(1, fragmented)])));
   assert.ok(canRun(plan));
   assert.deepEqual(
-    plan.checks.filter(({ result }) => result === 'caution').map(({ text }) => text),
+    plan.checks.filter(({ result }) => result === 'caution').map(({ text }) => renderPlain(text)),
     ['the whole cluster stops during the defragmentation'],
   );
   assert.equal(plan.steps.length, 1);
@@ -168,7 +178,8 @@ test('the plan warns of a version that a crash during defragmentation can corrup
   const plan = planIn(defragment(clusterOf(members)));
   assert.ok(
     plan.checks.some(
-      ({ result, text }) => result === 'caution' && /in 3\.5\.4 .*; fixed in 3\.5\.23/.test(text),
+      ({ result, text }) =>
+        result === 'caution' && /in 3\.5\.4 .*; fixed in 3\.5\.23/.test(renderPlain(text)),
     ),
   );
 });
@@ -189,6 +200,6 @@ test('a confirmation asks for a name that no other cluster has', () => {
 test('endpoints from the cluster cannot act on a terminal', () => {
   const evil = memberOf(1, { endpoint: 'https://x\u001b[2J:2379', name: 'm\u202e1' });
   const plan = planIn(defragment(clusterOf([evil])));
-  const shown = [plan.title, ...plan.happens, ...typed(plan)].join('');
+  const shown = [plan.title, ...plan.happens.map(renderPlain), ...typed(plan)].join('');
   assert.doesNotMatch(shown, /[\u001b\u202e]/);
 });

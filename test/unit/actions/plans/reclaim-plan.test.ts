@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { DatedTarget } from '../../../../source/actions/plans/compact-target.js';
-import type { MaintenancePlan, PlanResult } from '../../../../source/actions/plans/plan.js';
-import { canRun } from '../../../../source/actions/plans/plan.js';
+import { canRun, type MaintenancePlan, type PlanResult } from '../../../../source/actions/plans/plan.js';
 import { planReclaim } from '../../../../source/actions/plans/reclaim-plan.js';
 import { runPlan } from '../../../../source/actions/plans/run.js';
 import type { SnapshotChoice } from '../../../../source/actions/plans/snapshot-first.js';
+import { renderPlain } from '../../../../source/messages/render.js';
 import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/etcd/evidence.js';
 import { clusterOf, memberId, silentMember, withStatus } from '../../../support/triage/cluster-evidence.js';
 import { fakePorts } from './fake-ports.js';
@@ -68,7 +68,10 @@ test('after an interruption only the steps are planned that are left', () => {
   ]);
   const rest = plan(three(full, defragmented, defragmented), { oldest, snapshot: saved });
   assert.deepEqual(stepsOf(rest), ['move-leader', 'defragment m1', 'disarm', 'test-write']);
-  assert.match(planIn(rest).found?.at(-1) ?? '', /old history is dropped, m2 and m3 are defragmented/);
+  assert.match(
+    renderPlain(planIn(rest).found?.at(-1) ?? ''),
+    /old history is dropped, m2 and m3 are defragmented/,
+  );
   assert.deepEqual(stepsOf(plan(three(defragmented), { oldest })), ['disarm', 'test-write']);
   const well = { ...defragmented, alarms: [] };
   assert.equal(plan(three(well), { oldest }).kind, 'needless');
@@ -80,7 +83,10 @@ test('an earlier snapshot is used only if it has all history that is dropped', (
   assert.equal(stepsOf(enough)[0], 'compact');
   const refused = plan(three(full), { snapshot: { ...saved, revision: 1 } });
   assert.ok(refused.kind === 'refused' && refused.needsOtherFile);
-  assert.match(refused.reason, /lacks history that is dropped: it ends at revision 1: name a new file/);
+  assert.match(
+    renderPlain(refused.reason),
+    /lacks history that is dropped: it ends at revision 1: name a new file/,
+  );
 });
 
 test('before 3.6 no quota is reported: the large files are those that are left', () => {
@@ -97,7 +103,7 @@ test('a cluster that is not full is left alone for little, and its alarms too', 
   const partly = plan(clusterOf([withStatus(1, well), withStatus(2, well), silentMember(3)]), {
     oldest: newest,
   });
-  assert.match(partly.kind === 'needless' ? partly.reason : '', /^m3 could not be checked/u);
+  assert.match(renderPlain(partly.kind === 'needless' ? partly.reason : ''), /^m3 could not be checked/u);
   assert.deepEqual(stepsOf(plan(three(well, well, { ...well, dbSize: 9e8 }), { oldest: newest })), [
     ...['save-snapshot', 'defragment m3'],
   ]);
@@ -111,7 +117,7 @@ test('learners are left out; a silent voter, CORRUPT and a full disk keep the pl
   const obstacles = (evidence: ClusterEvidence, snapshot = save) =>
     planIn(plan(evidence, { snapshot }))
       .checks.filter(({ result }) => result === 'failed')
-      .map(({ text }) => text)
+      .map(({ text }) => renderPlain(text))
       .join();
   assert.match(obstacles(clusterOf([one, two, silentMember(3)])), /m3 does not respond/);
   const corrupt = { ...full, alarms: [...alarms, { memberId: 0n, alarm: 'CORRUPT' }] };
@@ -131,7 +137,8 @@ test('only root may do it, and that is said before anything is confirmed', () =>
   };
   const refused = planReclaim(facts, { kind: 'keep', revisions: 10 });
   assert.ok(
-    refused.kind === 'refused' && /only root may free space: ann may read nothing/.test(refused.reason),
+    refused.kind === 'refused' &&
+      /only root may free space: ann may read nothing/.test(renderPlain(refused.reason)),
   );
 });
 
@@ -147,7 +154,10 @@ test('a member that stays full ends the run at once and keeps the alarm', async 
 test('the plan warns when current values take most of the quota, and keeps its steps', () => {
   const [history, flood] = [plan(three(full), { liveBytes: 4e8 }), plan(three(full), { liveBytes: 1.44e9 })];
   assert.doesNotMatch(JSON.stringify(planIn(history).checks), /current values/u);
-  assert.match(planIn(flood).checks.at(-1)?.text ?? '', /alone take about 72\s% of the quota.*first delete/u);
+  assert.match(
+    renderPlain(planIn(flood).checks.at(-1)?.text ?? ''),
+    /alone take about 72\s% of the quota.*first delete/u,
+  );
   assert.deepEqual(stepsOf(flood), stepsOf(history));
   assert.ok(canRun(planIn(flood)));
 });

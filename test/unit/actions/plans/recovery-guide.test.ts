@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { describeRecovery, recoveryLines } from '../../../../source/actions/recovery/guide.js';
+import { recoveryLines } from '../../../../source/actions/recovery/render-guide.js';
 import type { HostEtcd, Installation } from '../../../../source/etcd/distributions/installation.js';
-import { noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
+import { printGuide } from '../../../support/printed-plans.js';
 import { seededRandom, testSeed } from '../../../support/seeded-random.js';
 import {
   clusterId,
@@ -15,10 +16,11 @@ import {
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
 import { staleDatabase, withStartCause } from '../../../support/triage/start-causes.js';
+import { stepsText } from '../../../support/triage/steps-text.js';
 
 const quorumRead = { known: false, why: { reason: 'timeout', message: 'no response in 1,500 ms' } } as const;
 const leaderless = { leader: undefined };
-const guideFor = (evidence: ClusterEvidence) => describeRecovery(evidence, noCommandFlags);
+const guideFor = (evidence: ClusterEvidence) => printGuide(evidence, noCommandFlags);
 const commandsOf = (evidence: ClusterEvidence) =>
   recoveryLines(guideFor(evidence)).filter((line) => line !== '' && !line.startsWith('#'));
 
@@ -117,6 +119,24 @@ test('a host with data of another cluster than the one that works is led to rejo
   ]);
 });
 
+test('the guide for another cluster has no step for the member of this host', () => {
+  const own = hostOf(service, { known: true, value: { clusterId: 7n, memberId: 8n, members: [] } });
+  const etcd = { ...own.etcd, name: 'prod', peerUrls: ['https://10.9.9.9:2380'] } as HostEtcd;
+  const host = { ...own, etcd, isSource: false };
+  const healthy = [1, 2, 3].map((each) => withStatus(each, {}));
+  assert.deepEqual(commandsOf(clusterOf(healthy, { host })), []);
+  for (const first of [silentMember(1), withStatus(1, leaderless)]) {
+    const guide = guideFor(clusterOf([first, silentMember(2), silentMember(3)], { host, quorumRead }));
+    for (const { text } of guide.ways[0]?.steps ?? assert.fail()) {
+      assert.match(text, /^On (?:the|one) host of/u);
+    }
+    assert.doesNotMatch(recoveryLines(guide).join('\n'), /^etcdscope/mu);
+  }
+
+  const removed = { ...host, stored: { known: true, value: { ...ownData, memberId: 8n } } } as const;
+  assert.deepEqual(commandsOf(clusterOf(healthy, { host: removed })), ['etcdscope rejoin']);
+});
+
 test('in any state, only etcdscope and the service are run, and no rescue while a quorum may exist', () => {
   const seed = testSeed();
   const random = seededRandom(seed);
@@ -165,7 +185,7 @@ test('on k3s, the guide has its reset, and no command of etcdscope', () => {
   assert.doesNotMatch(text, /force-new-cluster|etcdscope (?:rescue|rejoin|member)/u);
 });
 
-test('on k3s, damaged data is replaced by the newest backup, and is never reset as it is', () => {
+test('on k3s, data that cannot be salvaged is replaced by the newest backup, and is never reset as it is', () => {
   const host = hostOf({ kind: 'k3s' });
   const etcd = { ...host.etcd, dataDirectory: '/var/lib/etcd' } as HostEtcd;
   const down = clusterOf([silentMember(1)], {
@@ -184,7 +204,10 @@ test('on k3s, damaged data is replaced by the newest backup, and is never reset 
     /snapshot save (\S+) --file (\S+).*--cluster-reset-restore-path=\1 /su.exec(
       commandsOf(evidence).join('\n'),
     )?.[2];
-  const damaged = withStartCause(down, staleDatabase);
+  const damaged = {
+    ...withStartCause(down, staleDatabase),
+    salvageTrial: { outcome: 'failed', summary: '' } as const,
+  };
   assert.equal(findSource({ ...damaged, backups }), '/backup3/snapshot');
   assert.equal(findSource(damaged), 'BACKUP');
   assert.equal(findSource({ ...down, backups }), undefined);
@@ -194,7 +217,7 @@ test('during the quorum restore of OpenShift, triage leaves force-new-cluster to
   const host = hostOf({ kind: 'openshift' });
   const etcd = { ...host.etcd, forceNewClusterIn: ['/etc/kubernetes/manifests/etcd-pod.yaml'] } as HostEtcd;
   const findings = judgeCluster(clusterOf(membersOf(1), { host: { ...host, etcd } }));
-  const next = String(findings.find(({ code }) => code === 'force-new-cluster-set')?.next);
+  const next = stepsText(findings.find(({ code }) => code === 'force-new-cluster-set')?.next);
   assert.match(next, /oc adm wait-for-stable-cluster/u);
   assert.doesNotMatch(next, /remove/u);
 });

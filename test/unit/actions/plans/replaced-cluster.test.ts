@@ -1,14 +1,24 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { describeRecovery, recoveryLines } from '../../../../source/actions/recovery/guide.js';
+import { recoveryLines } from '../../../../source/actions/recovery/render-guide.js';
 import type { Installation } from '../../../../source/etcd/distributions/installation.js';
 import { describeKopsRecovery } from '../../../../source/etcd/distributions/procedures/kops.js';
-import { noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
+import { renderPlain } from '../../../../source/messages/render.js';
 import { createEarlierCheck, findEarlierData } from '../../../../source/triage/etcd/earlier-data.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { judgeSameCluster } from '../../../../source/triage/etcd/rules/same-cluster.js';
-import { clusterId, clusterOf, withStatus } from '../../../support/triage/cluster-evidence.js';
+import { printGuide, printScript } from '../../../support/printed-plans.js';
+import {
+  clusterId,
+  clusterOf,
+  hostOf,
+  notRead,
+  silentMember,
+  withStatus,
+} from '../../../support/triage/cluster-evidence.js';
 import { splitOf } from '../../../support/triage/split-evidence.js';
+import { stepsText } from '../../../support/triage/steps-text.js';
 
 const emptied = clusterOf([withStatus(1, { revision: 95 })]);
 const trash = { path: '/trash', revision: 3_478, writtenAtMs: 200 };
@@ -33,11 +43,11 @@ function guideOn(installation: Installation, more: Partial<ClusterEvidence> = {}
     metricsUrls: [],
     quotaBytes: undefined,
   };
-  return describeRecovery(
-    { ...emptied, host: { etcd, isSource: true, readAtMs: 0 }, ...more },
-    noCommandFlags,
-  );
+  return printGuide({ ...emptied, host: { etcd, isSource: true, readAtMs: 0 }, ...more }, noCommandFlags);
 }
+
+const readAdvice = (more: Partial<ClusterEvidence>) =>
+  stepsText(judgeSameCluster({ ...emptied, ...more })[0]?.next);
 
 const listCommands = ({ ways }: ReturnType<typeof guideOn>) =>
   ways.flatMap(({ steps }) => steps.flatMap(({ lines }) => lines)).join('\n');
@@ -81,7 +91,12 @@ for (const [kind, restore] of [
   test(`${kind}: a wiped cluster gets its earlier data, and a healthy cluster gets the restore only as comments`, () => {
     const wiped = listCommands(guideOn({ kind }, { seenBefore: seen }));
     assert.match(wiped, restore);
-    assert.match(wiped, /(?:--file|cp) \/trash.*# etcdscope triage --accept-cluster$/su);
+    assert.match(wiped, /(?:--file|cp) \/trash/u);
+    assert.doesNotMatch(wiped, /accept-cluster/u);
+    assert.match(
+      recoveryLines(guideOn({ kind }, { seenBefore: seen })).join('\n'),
+      /^#.*restore nothing.*etcdscope triage --accept-cluster$/mu,
+    );
     const healthy = guideOn({ kind });
     assert.deepEqual(healthy.ways, []);
     assert.match(recoveryLines(healthy).join('\n'), restore);
@@ -120,13 +135,17 @@ test('kops without a quorum: a majority runs before the survivor’s data is req
     { backupStore: 's3://b/main' },
     { survivor, isSurvivorHere: true, others: [], dataDirectory: '/mnt/v/data/t' },
   );
-  assert.match(steps[0]?.text ?? '', /start a majority.*stop here/u);
-  const text = steps.flatMap(({ lines }) => lines).join('\n');
+  assert.match(renderPlain(steps[0]?.text ?? ''), /start a majority.*stop here/u);
+  const text = steps.flatMap(({ lines }) => printScript(lines)).join('\n');
   assert.match(
     text,
     /cp -aT \/mnt\/v\/data\/t (\S+) .*--file \1 .*main\/(\S+)\/etcd\.backup\.gz.*restore-backup \2\n/su,
   );
-  assert.match(text, /events restore-backup.*crictl.*etcd-manager.*delete-command.*crictl.*kube-apiserver/su);
+  assert.match(
+    text,
+    /events restore-backup.*pkill.*name=etcd\(.*pkill.*name=etcd-events.*delete-command.*pkill.*kube-apiserver/su,
+  );
+  assert.doesNotMatch(text, /crictl/u);
 });
 
 test('after a second wipe, the guide names each earlier directory once', () => {
@@ -173,5 +192,23 @@ test('before the join, the earlier cluster gets its quorum back and drops the ol
     listCommands(guideOn({ kind: 'k3s' }, more)),
     /^etcdscope recover\netcdscope member remove 0*ab\n/u,
   );
-  assert.match(String(judgeSameCluster({ ...emptied, ...more })[0]?.next), /^restore nothing/u);
+  assert.match(stepsText(judgeSameCluster({ ...emptied, ...more })[0]?.next), /^restore nothing/u);
 });
+
+test('after the restore of a snapshot, as on k0s, a second restore is no step', () => {
+  const more = { seenBefore: seen, members: [withStatus(1, { revision: 2_500, raftIndex: 40 })] };
+  const guide = recoveryLines(guideOn({ kind: 'k0s' }, more)).join('\n');
+  assert.match(guide, /runs on restored data.*\/trash/su);
+  assert.doesNotMatch(guide, /^[^#\n]/mu);
+  assert.doesNotMatch(readAdvice(more), /stop the API servers|restore the newest/iu);
+});
+
+for (const kind of ['k3s', 'rke2', 'k0s'] as const) {
+  test(`${kind}: stopping the service does not hide the earlier data`, () => {
+    const host = hostOf({ installation: { kind } });
+    assert.match(readAdvice({ host, seenBefore: seen }), /^run the recover command before you stop/u);
+    const members = [withStatus(1, { revision: 95, leader: undefined }), silentMember(2), silentMember(3)];
+    const { first } = guideOn({ kind }, { seenBefore: seen, members, quorumRead: notRead('no leader') });
+    assert.match(first.join(), /\/trash/u);
+  });
+}

@@ -6,6 +6,7 @@ import { planDefragment } from '../../../../source/actions/plans/defragment-plan
 import type { MaintenancePlan, PlanResult, PlanStep } from '../../../../source/actions/plans/plan.js';
 import { planReplacement } from '../../../../source/actions/plans/replacement-plan.js';
 import { type RunEvent, runPlan } from '../../../../source/actions/plans/run.js';
+import { PlanDroppedError } from '../../../../source/actions/plans/same-cluster.js';
 import { EtcdError } from '../../../../source/etcd/client/errors.js';
 import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/etcd/evidence.js';
 import {
@@ -317,4 +318,19 @@ test('read-only ports refuse every kind of step but a snapshot, before any reque
     assert.match(result.message, /read-only.*:write/u, kind);
     assert.deepEqual([result.outcome, result.steps, ports.calls], ['failed', [], []], kind);
   }
+});
+
+test('a plan that is dropped between two steps fails with both revisions', async () => {
+  const stop = new AbortController();
+  const drop = () => stop.abort(new PlanDroppedError({ kind: 'broken', seenRevision: 90, revision: 80 }));
+  const ports = fakePorts({ probes: [three(1)] });
+  const result = await runPlan(
+    defragmentPlan(three(1)),
+    ports,
+    stop.signal,
+    ({ type }) => type === 'step-ended' && drop(),
+  );
+  assert.equal(result.outcome, 'failed');
+  assert.match(result.message, /before step 2: .*from 90 to 80/u);
+  assert.equal(ports.calls.filter((call) => call.startsWith('defragment')).length, 1);
 });

@@ -11,8 +11,8 @@ import { noChoices } from '../../../../source/actions/repair/choices.js';
 import { findAddressRemedy } from '../../../../source/actions/repair/remedies/address.js';
 import type { Choices, Remedy, RemedyContext } from '../../../../source/actions/repair/remedy.js';
 import { findMember } from '../../../../source/etcd/connect/discovery/discover.js';
-import { formatForRoot } from '../../../../source/etcd/distributions/typed-command.js';
 import { type HostFiles, machineHostFiles } from '../../../../source/host/host-files.js';
+import { formatForRoot } from '../../../../source/messages/command-text.js';
 import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { reportUnknown, toFinding } from '../../../../source/triage/finding.js';
 import { probeKubernetesHost } from '../../../../source/triage/kubernetes/collect.js';
@@ -43,6 +43,7 @@ import {
   staleDatabase,
   withStartCause,
 } from '../../../support/triage/start-causes.js';
+import { stepsText } from '../../../support/triage/steps-text.js';
 import { test } from '../../../support/untimed-test.js';
 
 const manifests = '/etc/kubernetes/manifests';
@@ -302,7 +303,7 @@ test('a member is not moved with data on which it cannot start safely, or to the
   assert.deepEqual(listOptions(taken), ['ip -brief address', 'repair']);
   const unlisted = toRefusal(await plan(withData({ ...aloneAndDown, knownFrom: [] }, { revision: 77 })));
   assert.deepEqual(listOptions(unlisted), ['repair', 'repair --new-cluster', 'repair --join PEER_URL']);
-  assert.match(unlisted.options[1]?.text ?? '', /this host has 77/u);
+  assert.match(stepsText(unlisted.options[1]?.text), /this host has 77/u);
 });
 
 test('a member list that has the new address already is not updated again', async (t) => {
@@ -348,7 +349,7 @@ test('the objects and the other nodes follow only if the old address was the end
   const ofEndpoint = toRemedy(await plan());
   assert.deepEqual(outline(ofEndpoint).slice(-4), [wait, 'sh', 'sh', 'kubectl']);
   assert.deepEqual(listAfterwards(ofEndpoint), ['kubectl', 'etcdscope repair', ...forWorkers]);
-  assert.match(ofEndpoint.afterwards?.[0]?.text ?? '', /in \/etc\/hosts$/u);
+  assert.match(stepsText(ofEndpoint.afterwards?.[0]?.text), /in \/etc\/hosts$/u);
   assert.match(ofEndpoint.title, /^Move m1 /u);
   const restored = toRemedy(await plan(allDown, { ...noChoices, backup: '/b.db' }));
   assert.deepEqual(listAfterwards(restored), [

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { omitNeedlessRestarts } from '../../../../source/actions/repair/needless-restarts.js';
 import { findChangeRemedy } from '../../../../source/actions/repair/remedies/changes.js';
 import type { RemedyContext } from '../../../../source/actions/repair/remedy.js';
 import type { ManifestChange, StaticPod } from '../../../../source/triage/changes/evidence.js';
@@ -12,6 +13,8 @@ import {
   choosing,
   diagnosisOf,
   filesOf,
+  healthyAlone,
+  journalOf,
   manifests,
   masterOf,
   problemOf,
@@ -188,4 +191,26 @@ test('only the programs that have not loaded their files are restarted', async (
   ];
   const remedy = await findChangeRemedy(findings[0], diagnosisOf(aloneAndDown, { findings }));
   assert.deepEqual(outline(remedy), ['pkill kube-scheduler', 'systemctl restart kubelet']);
+});
+
+test('a resumed revert ends no API server that has recovered, unless it has cached other data', async () => {
+  const resume = async (change: ManifestChange, step: number, kind: 'ready' | 'refused') => {
+    const { steps } = toRemedy(await ask([change], revert));
+    const diagnosis = diagnosisOf(healthyAlone, {
+      kubernetes: masterOf(apiServerOf(kind)),
+    });
+    const left = await omitNeedlessRestarts(journalOf(steps, { step }), steps.slice(step), diagnosis, 1);
+    return left.map(({ command }) => command.words[0]);
+  };
+  for (const change of [changeOf('etcd'), changeOf('kube-apiserver')]) {
+    assert.deepEqual(await resume(change, 1, 'ready'), []);
+    assert.deepEqual(await resume(change, 1, 'refused'), ['pkill', 'systemctl']);
+    assert.deepEqual(await resume(change, 0, 'ready'), ['cp', 'pkill', 'systemctl']);
+  }
+  assert.deepEqual(await resume(changeOf('etcd', { data }), 1, 'ready'), [
+    'pkill',
+    'pkill',
+    'pkill',
+    'systemctl',
+  ]);
 });

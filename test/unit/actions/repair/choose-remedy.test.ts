@@ -7,8 +7,8 @@ import { chooseRemedy } from '../../../../source/actions/repair/choose-remedy.js
 import type { FindRemedy, RemedyContext } from '../../../../source/actions/repair/remedy.js';
 import { explainUnconfirmed } from '../../../../source/actions/repair/repair-plan.js';
 import type { Installation } from '../../../../source/etcd/distributions/installation.js';
-import { hostCommand } from '../../../../source/etcd/distributions/typed-command.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
+import { hostCommand } from '../../../../source/messages/typed-command.js';
 import type { LinkId } from '../../../../source/triage/chain/links.js';
 import { type Finding, type FindingCode, toFinding } from '../../../../source/triage/finding.js';
 import type { RuleId } from '../../../../source/triage/rule-id.js';

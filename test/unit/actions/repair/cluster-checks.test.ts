@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { deriveHostChecks } from '../../../../source/actions/plans/effects/derive-checks.js';
 import { noChoices } from '../../../../source/actions/repair/choices.js';
 import { needsClusterLock } from '../../../../source/actions/repair/cluster-lock.js';
-import { hostCommand } from '../../../../source/etcd/distributions/typed-command.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { collectGaps } from '../../../../source/host/probe-budget.js';
+import { renderPlain } from '../../../../source/messages/render.js';
+import { hostCommand } from '../../../../source/messages/typed-command.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { judgeCopies } from '../../../../source/triage/kubernetes/rules/manifest-copies.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
@@ -53,7 +54,7 @@ test('a member whose status timed out still counts as needed while a quorum serv
   const cluster = clusterOf([silentMember(1, 'timeout'), second, silentMember(3)], { host: hostOf() });
   const [check] = await deriveHostChecks({ ...context, cluster, effects: [restart] });
   assert.equal(check?.result, 'failed');
-  assert.match(check.text, /repair m3 first/u);
+  assert.match(renderPlain(check.text), /repair m3 first/u);
 });
 
 test('only a restart of something that works waits for the other masters', () => {
@@ -103,7 +104,10 @@ test('a kubeadm or a restore that runs is a doubt, and no argument of it is show
   const host = { files: machineHostFiles(tree.root), etcd: hostOf().etcd };
   const checks = await deriveHostChecks({ ...context, ...host, effects: [{ kind: 'changes-host' }] });
   assert.deepEqual(
-    checks.map(({ doubt, text }) => [doubt, /: (.*) runs as process (\d+)/u.exec(text)?.slice(1)]),
+    checks.map(({ doubt, text }) => [
+      doubt,
+      /: (.*) runs as process (\d+)/u.exec(renderPlain(text))?.slice(1),
+    ]),
     [
       ['other-operator', ['kubeadm join', '11']],
       ['other-operator', ['etcdutl snapshot restore', '13']],

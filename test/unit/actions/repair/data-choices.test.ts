@@ -10,8 +10,8 @@ import { mayConcernData } from '../../../../source/actions/repair/remedies/data-
 import { findMemberRemedy } from '../../../../source/actions/repair/remedies/member.js';
 import { findNewClusterRemedy } from '../../../../source/actions/repair/remedies/new-cluster.js';
 import type { Choices } from '../../../../source/actions/repair/remedy.js';
-import { hostCommand } from '../../../../source/etcd/distributions/typed-command.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
+import { hostCommand } from '../../../../source/messages/typed-command.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
 import {
@@ -55,6 +55,7 @@ import {
   staleDatabase,
   withStartCause,
 } from '../../../support/triage/start-causes.js';
+import { stepsText } from '../../../support/triage/steps-text.js';
 import { test } from '../../../support/untimed-test.js';
 
 const finding = problemOf('member-down', { link: 'member' });
@@ -129,6 +130,14 @@ test('data that is ahead of the cluster is given up only with --join, at the URL
   assert.equal(await join({ ...foreign, quorumRead: quorumLost.quorumRead }), undefined);
 });
 
+test('a member of another cluster joins without a choice only if its database is sound and has no key', async () => {
+  const at = (revision: number) => withData(downWithQuorum, { clusterId: 5n, memberId: 6n, revision });
+  assert.doesNotMatch(outline(toRemedy(await join(withStartCause(at(1))))).join(), /--accept-loss/u);
+  assert.equal(classify(await join(withStartCause(at(2)))), 'refusal');
+  assert.match(toRefusal(await join(withStartCause(at(2)))).reason, /Only if that cluster lacks your data/u);
+  assert.equal(classify(await join(withStartCause(at(1), staleDatabase))), 'refusal');
+});
+
 test('a side of a split brain is offered only if it has a quorum and data', async () => {
   const split = (rival = {}) => ({ ...healthyAlone, split: splitOf(rival) });
   assert.equal(await join(split({ hasQuorum: false })), undefined);
@@ -163,7 +172,7 @@ test('after --join, the other members of the side that was given up must follow'
   const second = withEtcd(split, { name: 'm2', peerUrls: [peerUrlOf(2)] });
   const remedy = toRemedy(await join(second, { joinUrl: peerUrlOf(1) }));
   assert.deepEqual(listAfterwards(remedy), [`etcdscope repair --join ${peerUrlOf(1)}`]);
-  assert.match(remedy.afterwards?.[0]?.text ?? '', /host of m3,/u);
+  assert.match(stepsText(remedy.afterwards?.[0]?.text), /host of m3,/u);
   assert.ok(remedy.title.endsWith(peerUrlOf(1)));
   assert.deepEqual(listAfterwards(await join(split, toSecond)), []);
 });
@@ -234,7 +243,7 @@ test('a choice of data is offered only if a start cannot bring the cluster back'
 test('the options name the hosts that are known to be silent, and a salvage only for damaged data', async () => {
   const describe = async (evidence: ClusterEvidence) =>
     toRefusal(await rescue(evidence))
-      .options.map(({ text }) => text)
+      .options.map(({ text }) => stepsText(text))
       .join('\n');
   assert.match(await describe(quorumLost), /hosts of m2 and m3:/u);
   assert.match(await describe({ ...quorumLost, knownFrom: [] }), /each other host/u);
@@ -259,7 +268,7 @@ test('the cautions say which writes are lost, and which members stop', async () 
   const restored = toRemedy(await rescue(healthy, fromBackup));
   assert.match(`${restored.title} ${restored.steps[3]?.text}`, /^Restore \/b\.db on m1 .*the backup/u);
   assert.match(restored.cautions?.join() ?? '', /are lost.*etcd stops on the hosts of m2 and m3/u);
-  assert.match(restored.afterwards?.[0]?.text ?? '', /m2 and m3/u);
+  assert.match(stepsText(restored.afterwards?.[0]?.text), /m2 and m3/u);
 });
 
 test('other hosts are told to join unless the member is known to be the only one', async (t) => {
@@ -268,7 +277,7 @@ test('other hosts are told to join unless the member is known to be the only one
   const unknown = toRemedy(
     await rescue({ ...aloneAndDown, members: [silentMember(1), endpointOnly], knownFrom: [] }, fromBackup),
   );
-  assert.match(unknown.afterwards?.[0]?.text ?? '', /each other host/u);
+  assert.match(stepsText(unknown.afterwards?.[0]?.text), /each other host/u);
 
   const environment = { XDG_STATE_HOME: await emptyFolder(t) };
   const remedy = { title: '', steps: [], afterwards: [{ text: '', commands: [hostCommand('join')] }] };

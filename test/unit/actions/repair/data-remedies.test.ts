@@ -1,15 +1,13 @@
 import assert from 'node:assert/strict';
 import { createRescuedClusterId } from '../../../../node-core/formats/membership/rescued-cluster.js';
-import { describeRecovery, recoveryLines } from '../../../../source/actions/recovery/guide.js';
+import { recoveryLines } from '../../../../source/actions/recovery/render-guide.js';
 import { chooseRemedy } from '../../../../source/actions/repair/choose-remedy.js';
 import type { Choices } from '../../../../source/actions/repair/remedy.js';
 import { explainUnverified } from '../../../../source/actions/repair/verification.js';
-import {
-  commandText,
-  hostCommand,
-  noCommandFlags,
-} from '../../../../source/etcd/distributions/typed-command.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
+import { commandText } from '../../../../source/messages/command-text.js';
+import { hostCommand } from '../../../../source/messages/typed-command.js';
 import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
 import type { StartCause } from '../../../../source/triage/etcd/start/cause.js';
@@ -19,6 +17,8 @@ import {
   type RepairAdvice,
 } from '../../../../source/triage/repair-advice.js';
 import { isProblem } from '../../../../source/triage/severity.js';
+import { printGuide } from '../../../support/printed-plans.js';
+import { listWords } from '../../../support/repair/outline.js';
 import {
   clusterId,
   clusterOf,
@@ -57,14 +57,16 @@ async function ask(etcd: ClusterEvidence, choice: Partial<Choices> = {}) {
   }
   if ('reason' in proposal) {
     return {
-      options: proposal.options.flatMap(({ commands }) => commands.map(({ words }) => words.join(' '))),
+      options: proposal.options.flatMap(({ commands }) => commands.map((each) => listWords(each).join(' '))),
     };
   }
   return {
     steps: proposal.steps.flatMap(({ command, etcd: effect }) =>
       command.program === 'etcdscope' ? command.words.join(' ') : (effect ?? []),
     ),
-    next: (proposal.afterwards ?? []).flatMap(({ commands }) => commands.map(({ words }) => words.join(' '))),
+    next: (proposal.afterwards ?? []).flatMap(({ commands }) =>
+      commands.map((each) => listWords(each).join(' ')),
+    ),
   };
 }
 
@@ -160,7 +162,7 @@ test('the ways out of a split brain use repair --join only where repair offers i
   const { finding, proposal } = await chooseRemedy(diagnose(evidence));
   assert.ok(finding !== undefined && proposal !== undefined && 'reason' in proposal);
   const listJoins = (advice?: RepairAdvice) =>
-    describeRecovery(evidence, noCommandFlags, advice).ways.map(({ steps }) => [
+    printGuide(evidence, noCommandFlags, advice).ways.map(({ steps }) => [
       ...new Set(steps.flatMap(({ lines }) => lines).filter((line) => line.includes('join'))),
     ]);
   const urls = [peerUrlOf(1), peerUrlOf(2)];
@@ -241,7 +243,7 @@ test('after a restore, triage and recover print a rejoin that accepts the loss o
   assert.ok(listCommands(left(150)).includes('etcdscope rejoin --accept-loss'));
   assert.ok(listCommands(left(100)).includes('etcdscope rejoin'));
   const host = { ...hostOf(), membersBeforeRescue: membersOf(3), revisionBeforeRescue: 150 };
-  const guide = describeRecovery(clusterOf([memberOf(1)], { clusterId: restoredId, host }), noCommandFlags);
+  const guide = printGuide(clusterOf([memberOf(1)], { clusterId: restoredId, host }), noCommandFlags);
   assert.ok(recoveryLines(guide).includes(`etcdscope rejoin ${peerUrlOf(1)} --accept-loss`));
 });
 
@@ -256,7 +258,7 @@ test('while the kubelet is only slow, neither triage nor recover stops, starts o
   const evidence = withStartCause(aloneAndDown, pending);
   assert.equal(judgeCluster(evidence)[0]?.code, 'start-pending');
   assert.deepEqual(listCommands(evidence), []);
-  assert.deepEqual(describeRecovery(evidence, noCommandFlags).ways, []);
+  assert.deepEqual(printGuide(evidence, noCommandFlags).ways, []);
 });
 
 test('a misplaced WAL is moved, before any choice that loses writes is offered', async () => {
@@ -270,6 +272,6 @@ test('a misplaced WAL is moved, before any choice that loses writes is offered',
   const evidence = withStartCause(aloneAndDown, misplaced);
   assert.match((await ask(evidence))?.options?.join() ?? '', /stop.*,mv a b,repair$/u);
   assert.ok(judgeCluster(evidence).some(({ commands }) => commands?.some(({ words }) => words[0] === 'mv')));
-  assert.ok(recoveryLines(describeRecovery(evidence, noCommandFlags)).includes('mv a b'));
+  assert.ok(recoveryLines(printGuide(evidence, noCommandFlags)).includes('mv a b'));
   assert.ok((await ask(evidence, { backup: '/b.db' }))?.steps);
 });

@@ -1,7 +1,7 @@
 /** What `repair` takes from a diagnosis, and what it advises in triage. */
 
 import assert from 'node:assert/strict';
-import { findRepairAdvice } from '../../../../source/actions/repair/advice.js';
+import { adviseCaller, findRepairAdvice } from '../../../../source/actions/repair/advice.js';
 import { formatChoices, hasChoice, noChoices } from '../../../../source/actions/repair/choices.js';
 import {
   chooseRemedy,
@@ -13,6 +13,7 @@ import { findClockRemedy } from '../../../../source/actions/repair/remedies/cloc
 import { findSpaceRemedy } from '../../../../source/actions/repair/remedies/space.js';
 import type { RemedyContext } from '../../../../source/actions/repair/remedy.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
+import { renderPlain } from '../../../../source/messages/render.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import type { Correction } from '../../../../source/triage/etcd/start/cause.js';
 import type { Finding } from '../../../../source/triage/finding.js';
@@ -162,6 +163,16 @@ test('triage gets no advice during an unfinished repair, for a mounted host, or 
   assert.ok(refusal !== undefined && 'reason' in refusal);
 });
 
+test('an alarm keeps its own commands without root, and on a host without a member', async (t) => {
+  assert.equal(
+    await advise([alarm], { ...healthy, host: healthy.host && { ...healthy.host, etcd: undefined } }),
+    undefined,
+  );
+  t.mock.method(process as { geteuid(): number }, 'geteuid', () => 1001);
+  const given = { host: filesOf(), environment: { XDG_STATE_HOME: '/nonexistent' } };
+  assert.equal(await adviseCaller(examine([alarm], healthy), given, probedAtMs), undefined);
+});
+
 test('advice replaces the steps of the headline only if it is about the same fault', async () => {
   const findSubject = async (headline: Partial<Finding>, change: Partial<Finding> = {}) =>
     (await advise([problemOf('headline', headline), { ...alarm, ...change }]))?.finding.code;
@@ -192,7 +203,7 @@ test('advice has the doubts of the plan and the gaps of the evidence', async (t)
     probedAtMs,
   );
   assert.ok(advice !== undefined && 'doubts' in advice);
-  assert.match(advice.doubts.join('\n'), /kubeadm join.*\n.*second cluster/u);
+  assert.match(advice.doubts.map(renderPlain).join('\n'), /kubeadm join.*\n.*second cluster/u);
 });
 
 test('a remedy whose plan would be refused is not advised', async () => {

@@ -25,7 +25,7 @@ import {
 import { keepFiles } from '../../../../source/actions/repair/kept-files.js';
 import type { RemedyStep } from '../../../../source/actions/repair/remedy.js';
 import { readUnfinishedRepair } from '../../../../source/actions/repair/unfinished.js';
-import { hostCommand } from '../../../../source/etcd/distributions/typed-command.js';
+import { hostCommand } from '../../../../source/messages/typed-command.js';
 
 function makeFolder(t: TestContext): string {
   const folder = mkdtempSync(join(tmpdir(), 'etcdscope-repair-'));

@@ -18,10 +18,10 @@ import {
   readProfile,
 } from '../../../../source/actions/repair/remedies/kubeadm/profiles.js';
 import { planSignings } from '../../../../source/actions/repair/remedies/openssl-renewal.js';
-import { hostCommand } from '../../../../source/etcd/distributions/typed-command.js';
 import { listKubeadmCredentials, readCredential } from '../../../../source/host/credentials/inventory.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { HostReader } from '../../../../source/host/host-reader.js';
+import { hostCommand } from '../../../../source/messages/typed-command.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';

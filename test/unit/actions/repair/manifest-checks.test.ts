@@ -11,6 +11,7 @@ import { comparePod } from '../../../../source/host/last-run/compare-pod.js';
 import { parseYaml } from '../../../../source/host/yaml/read-yaml.js';
 import { describeValue } from '../../../../source/kubernetes/codec/describe.js';
 import { compactJson } from '../../../../source/kubernetes/codec/print-json.js';
+import { renderPlain } from '../../../../source/messages/render.js';
 import { chooseMovedManifest } from '../../../../source/triage/host-probes/start/prove-manifest.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { keyOf, manifestOf, mirrorOf, programs, writeMember } from '../../../support/hosts/mirror-pods.js';
@@ -68,7 +69,7 @@ async function createMaster(
     const checks = await deriveHostChecks(context);
     return {
       doubts: checks.flatMap(({ doubt }) => doubt ?? []),
-      text: checks.map(({ text }) => text).join('\n'),
+      text: checks.map(({ text }) => renderPlain(text)).join('\n'),
     };
   };
   return { tree, open, check };

@@ -11,8 +11,8 @@ import { replaceData } from '../../../../source/actions/repair/remedies/moves/re
 import type { Choices, RemedyContext } from '../../../../source/actions/repair/remedy.js';
 import { findMember } from '../../../../source/etcd/connect/discovery/discover.js';
 import type { HostEtcd } from '../../../../source/etcd/distributions/installation.js';
-import { hostCommand } from '../../../../source/etcd/distributions/typed-command.js';
 import { findParkingPath } from '../../../../source/host/manifests/directory.js';
+import { hostCommand } from '../../../../source/messages/typed-command.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { readMember } from '../../../../source/triage/host-probes/configuration/member.js';
 import { hostWith } from '../../../support/kubernetes/fake-kubernetes.js';
@@ -36,6 +36,7 @@ import { expire, formatPod, pki, valid } from '../../../support/repair/master-fi
 import { classify, listOptions, outline, toRefusal, toRemedy } from '../../../support/repair/outline.js';
 import { notRead, observed } from '../../../support/triage/cluster-evidence.js';
 import { aloneAndDown, downWithQuorum, withStartCause } from '../../../support/triage/start-causes.js';
+import { stepsText } from '../../../support/triage/steps-text.js';
 import { test } from '../../../support/untimed-test.js';
 
 const moves = new Map([['10.0.0.1', '10.0.0.51']]);
@@ -166,7 +167,7 @@ test('a unit is reloaded after its edit, and files of others are left to the ope
     [outline(remedy), remedy.steps[0]?.changes],
     [['sed', 'systemctl daemon-reload'], ['/etc/default/etcd']],
   );
-  assert.match(remedy.afterwards?.[0]?.text ?? '', /in \S+admin\.conf and \S+other\.crt$/u);
+  assert.match(stepsText(remedy.afterwards?.[0]?.text), /in \S+admin\.conf and \S+other\.crt$/u);
   const ownCertificate = {
     '/etc/default/etcd': `${unit['/etc/default/etcd']}ETCD_PEER_CERT_FILE=/ssl/m1.pem\n`,
     '/ssl/m1.pem': certificate,

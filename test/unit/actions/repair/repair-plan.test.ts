@@ -13,11 +13,10 @@ import {
   type Repair,
 } from '../../../../source/actions/repair/repair-plan.js';
 import type { RepairPorts } from '../../../../source/actions/repair/run-step.js';
-import {
-  etcdscopeCommand,
-  formatForRoot,
-  hostCommand,
-} from '../../../../source/etcd/distributions/typed-command.js';
+import { formatForRoot } from '../../../../source/messages/command-text.js';
+import { renderPlain } from '../../../../source/messages/render.js';
+import { hostCommand, onExamined } from '../../../../source/messages/typed-command.js';
+import { printScript } from '../../../support/printed-plans.js';
 import {
   choosing,
   diagnosisOf,
@@ -30,9 +29,9 @@ import { clusterId } from '../../../support/triage/cluster-evidence.js';
 import { aloneAndDown } from '../../../support/triage/start-causes.js';
 
 const stop: RemedyStep = { text: 'Stop', command: hostCommand('stop'), etcd: 'stops' };
-const rescue: RemedyStep = { text: 'Rescue', command: etcdscopeCommand('rescue') };
+const rescue: RemedyStep = { text: 'Rescue', command: onExamined('rescue') };
 const start: RemedyStep = { text: 'Start', command: hostCommand('start'), etcd: 'starts' };
-const reclaim: RemedyStep = { text: 'Reclaim', command: etcdscopeCommand('reclaim') };
+const reclaim: RemedyStep = { text: 'Reclaim', command: onExamined('reclaim') };
 const restore = journalOf([stop, rescue, start]);
 
 const previewOf = (change: Partial<MaintenancePlan>, step = rescue) => ({
@@ -90,7 +89,7 @@ test('the plan has the checks of the nested command, except the request for a st
 });
 
 test('a restore previews its rescue and not the removals before it, and nothing after a start or a wait', () => {
-  const remove: RemedyStep = { text: '', command: etcdscopeCommand('member', 'remove', '2') };
+  const remove: RemedyStep = { text: '', command: onExamined('member', 'remove', '2') };
   assert.equal(findPreviewedStep([remove, stop, rescue]), rescue);
   assert.equal(findPreviewedStep([start, reclaim]), undefined);
   assert.equal(findPreviewedStep([{ ...stop, until: { kind: 'member-serves' } }, reclaim]), undefined);
@@ -140,11 +139,15 @@ test('the plan names the headline and the repaired finding, and a resumed plan s
     'revision 5',
   ]);
   assert.match(
-    list('other', { isResumed: true, steps: [rescue, start] })?.join('\n') ?? '',
+    list('other', { isResumed: true, steps: [rescue, start] })
+      ?.map(renderPlain)
+      ?.join('\n') ?? '',
     /^Before.*\[down\]\n.*1 of 3\.$/u,
   );
   assert.match(
-    list('other', { isResumed: true, steps: [start] })?.join('\n') ?? '',
+    list('other', { isResumed: true, steps: [start] })
+      ?.map(renderPlain)
+      ?.join('\n') ?? '',
     /2 of 3\.\n.*already replaced\.$/u,
   );
   assert.deepEqual(plan(journalOf([start])).found, []);
@@ -155,7 +158,7 @@ test('the plan names the headline and the repaired finding, and a resumed plan s
 test('the plan lists the lock if it is needed, and the effects of the nested command below its step', () => {
   const { happens } = plan(restore, { preview: previewOf({ happens: ['swap'] }) });
   assert.deepEqual(happens.slice(0, -1), ['1. Stop.', '2. Rescue.', '- swap', '3. Start.']);
-  assert.ok(plan(restore, {}, diagnosisOf(healthy)).happens[0]?.includes(clusterLockName));
+  assert.ok(plan(restore, {}, diagnosisOf(healthy)).happens.map(renderPlain)[0]?.includes(clusterLockName));
 });
 
 test('the commands to type create the directory and the staged file first, and name each wait', () => {
@@ -172,17 +175,20 @@ test('the commands to type create the directory and the staged file first, and n
     ['mkdir -p -m 700 /repair', 'stage', 'cp /repair/a /a', '# wait until /a exists'],
   );
   const afterwards = [{ text: 'On m2', commands: [hostCommand('join')] }];
-  assert.equal(plan({ ...restore, remedy: { ...restore.remedy, afterwards } }).start?.at(-1), 'join');
+  assert.equal(
+    printScript(plan({ ...restore, remedy: { ...restore.remedy, afterwards } }).start).at(-1),
+    'join',
+  );
   assert.equal(plan({ ...restore, remedy: { ...restore.remedy, afterwards: [] } }).start, undefined);
 });
 
 test('the undo of a nested command is shown only if the repair replaces no data', () => {
   const preview = previewOf({ undo: 'Use the snapshot.' });
   assert.equal(plan(journalOf([reclaim]), { preview }).undo, 'Use the snapshot.');
-  assert.match(plan(restore, { preview }).undo, /^The old data .*\.$/u);
-  assert.match(plan(journalOf([start])).undo, /^No file/u);
+  assert.match(renderPlain(plan(restore, { preview }).undo), /^The old data .*\.$/u);
+  assert.match(renderPlain(plan(journalOf([start])).undo), /^No file/u);
   const edited = plan(journalOf([{ ...start, changes: ['/a'] }], { kept: ['/a'] }));
-  assert.match(edited.undo, /copied.*:$/u);
+  assert.match(renderPlain(edited.undo), /copied.*:$/u);
   assert.deepEqual(
     edited.undoCommands?.map(({ words }) => words),
     [['cp', '-aT', '/repair/files/a', '/a']],

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { noChoices } from '../../../../source/actions/repair/choices.js';
 import type { Journal } from '../../../../source/actions/repair/journal.js';
+import { omitNeedlessRestarts } from '../../../../source/actions/repair/needless-restarts.js';
 import type { Condition, RemedyStep } from '../../../../source/actions/repair/remedy.js';
 import { findPreviewedStep } from '../../../../source/actions/repair/repair-plan.js';
 import {
@@ -13,7 +14,10 @@ import {
 import { type RepairPorts, runStep } from '../../../../source/actions/repair/run-step.js';
 import type { HostEtcd } from '../../../../source/etcd/distributions/installation.js';
 import { supervisorOf } from '../../../../source/etcd/distributions/registry.js';
-import { etcdscopeCommand } from '../../../../source/etcd/distributions/typed-command.js';
+import { machineHostFiles } from '../../../../source/host/host-files.js';
+import { onExamined } from '../../../../source/messages/typed-command.js';
+import { createHostTree } from '../../../support/hosts/host-tree.js';
+import { apiServerOf, diagnosisOf, healthy, journalOf, masterOf } from '../../../support/repair/diagnoses.js';
 
 const hourMs = 3_600_000;
 const etcd: HostEtcd = {
@@ -26,7 +30,7 @@ const etcd: HostEtcd = {
 };
 const restore: RemedyStep = {
   text: 'Restore',
-  command: etcdscopeCommand('rescue', '/b.db'),
+  command: onExamined('rescue', '/b.db'),
   doneIf: { kind: 'data-replaced', clusterId: '1', memberId: '2' },
 };
 const steps = [...supervisorOf(etcd).stop(), restore, ...supervisorOf(etcd).start({ kind: 'member-serves' })];
@@ -104,7 +108,7 @@ test('a restore continues only with the same flag, and only while the member doe
 });
 
 test('only a command whose plan does not depend on earlier steps is previewed', () => {
-  const promote = { text: 'Promote', command: etcdscopeCommand('member', 'promote', 'm1') };
+  const promote = { text: 'Promote', command: onExamined('member', 'promote', 'm1') };
   assert.equal(findPreviewedStep([...steps, promote]), restore);
   assert.equal(findPreviewedStep([...steps.slice(2), promote]), undefined);
   assert.equal(findPreviewedStep([promote]), promote);
@@ -143,4 +147,27 @@ test('a wait says what it waits for, and ends', async () => {
   await assert.rejects(runStep(start, ports, { ...task, onWait: (text) => shown.push(text) }), /gave up/u);
   assert.deepEqual(ran, [start]);
   assert.match(shown[0] ?? '', /etcd serves/u);
+});
+
+test('after a restore, a ready API server is spared only if it has started since, and a parked manifest goes back', async (t) => {
+  const tree = await createHostTree();
+  t.after(tree.remove);
+  // Field 22 is the start in ticks of 10 ms: the process has started 100 s after the boot.
+  await tree.write({
+    '/proc/uptime': '200.00 0.00\n',
+    '/proc/7/comm': 'kube-apiserver\n',
+    '/proc/7/stat': `7 (kube-apiserver) S ${'0 '.repeat(18)}10000 0 0\n`,
+  });
+  const kubernetes = masterOf(apiServerOf('ready'));
+  const diagnosis = diagnosisOf(healthy, { kubernetes, host: machineHostFiles(tree.root) });
+  const resume = async (member: HostEtcd, updatedAtMs: number) => {
+    const rest = supervisorOf(member).startWithPods(['kube-apiserver'], { kind: 'member-serves' });
+    const journal = journalOf([restore, ...rest], { step: 1, updatedAtMs });
+    return nameSteps(await omitNeedlessRestarts(journal, rest, diagnosis, 200_000));
+  };
+  const all = await resume(etcd, 150_000);
+  assert.equal(all[0], 'pkill -KILL');
+  assert.deepEqual(await resume(etcd, 50_000), all.slice(1));
+  const installation = { kind: 'kubeadm', manifest: '/etc/kubernetes/manifests/etcd.yaml' } as const;
+  assert.ok((await resume({ ...etcd, installation }, 50_000)).includes('mv -n'));
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findServiceRemedy } from '../../../../source/actions/repair/remedies/services.js';
 import type { RemedyContext } from '../../../../source/actions/repair/remedy.js';
-import { hostCommand } from '../../../../source/etcd/distributions/typed-command.js';
+import { hostCommand } from '../../../../source/messages/typed-command.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { type CauseId, correctBy } from '../../../../source/triage/etcd/start/cause.js';
 import {
@@ -32,6 +32,7 @@ import {
   staleDatabase,
   withStartCause,
 } from '../../../support/triage/start-causes.js';
+import { stepsText } from '../../../support/triage/steps-text.js';
 
 const noQuorum = problemOf('quorum-lost', { link: 'consensus' });
 const kubeletDown = problemOf('kubelet-down', { link: 'host', cause: 'kubelet-down' });
@@ -90,8 +91,8 @@ test('a start answers only a finding about the quorum, the services or one of it
 test('a start waits for reads only if it completes a quorum, and names the hosts that are left', async () => {
   const secondRuns = { ...allDown, members: allDown.members.with(1, memberOf(2)) };
   assert.deepEqual(outline(await ask(secondRuns)), startUnit('member-serves'));
-  assert.match(toRemedy(await ask(secondRuns)).afterwards?.[0]?.text ?? '', /host of m3:/u);
-  assert.match(toRemedy(await ask(allDown)).afterwards?.[0]?.text ?? '', /hosts of m2 and m3:/u);
+  assert.match(stepsText(toRemedy(await ask(secondRuns)).afterwards?.[0]?.text), /host of m3:/u);
+  assert.match(stepsText(toRemedy(await ask(allDown)).afterwards?.[0]?.text), /hosts of m2 and m3:/u);
   assert.deepEqual(listAfterwards(await ask(downWithQuorum)), []);
   assert.deepEqual(
     outline(await ask(withOwn({ ...silentMember(1), isLearner: true }))),

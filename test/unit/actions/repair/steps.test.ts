@@ -8,14 +8,14 @@ import type { Condition, RemedyStep } from '../../../../source/actions/repair/re
 import {
   type CurrentState,
   explainStale,
-  hasRivalQuorum,
   listRemainingSteps,
 } from '../../../../source/actions/repair/resume.js';
 import { type RepairPorts, runStep, waitUntil } from '../../../../source/actions/repair/run-step.js';
 import { findUndo, predictProgress } from '../../../../source/actions/repair/undo.js';
 import type { EtcdClient } from '../../../../source/etcd/client/api.js';
 import { endProgram } from '../../../../source/etcd/distributions/steps/pods.js';
-import { etcdscopeCommand, hostCommand } from '../../../../source/etcd/distributions/typed-command.js';
+import { hostCommand, onExamined } from '../../../../source/messages/typed-command.js';
+import { hasRivalQuorum } from '../../../../source/triage/etcd/rival-quorum.js';
 import {
   apiServerOf,
   choosing,
@@ -40,7 +40,7 @@ const stepOf = (line: string, change: Partial<RemedyStep> = {}): RemedyStep => (
 const stop = stepOf('systemctl stop etcd', { etcd: 'stops', doneIf: { kind: 'etcd-stopped' } });
 const edit = stepOf('edit /a', { changes: ['/a'] });
 const start = stepOf('systemctl start etcd', { etcd: 'starts', doneIf: { kind: 'member-responds' } });
-const rejoin: RemedyStep = { text: '', command: etcdscopeCommand('rejoin') };
+const rejoin: RemedyStep = { text: '', command: onExamined('rejoin') };
 const holding = (...kinds: Condition['kind'][]) => ({
   holds: async ({ kind }: Condition) => kinds.includes(kind),
 });
@@ -212,7 +212,7 @@ test('an undo restarts programs only if they have loaded an edited file, or etcd
 });
 
 test('an undo says that it starts etcd, and that it leaves the member list', () => {
-  const remove: RemedyStep = { text: '', command: etcdscopeCommand('member', 'remove', '2') };
+  const remove: RemedyStep = { text: '', command: onExamined('member', 'remove', '2') };
   assert.match(undo([remove, stop, start], [])?.text ?? '', /start etcd.*member list/u);
   assert.doesNotMatch(undo([edit], ['/a'])?.text ?? assert.fail(), /start etcd|member list/u);
 });

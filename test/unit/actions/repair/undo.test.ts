@@ -21,12 +21,8 @@ import type { Journal } from '../../../../source/actions/repair/journal.js';
 import { keepFiles, listChanged, listFilesToKeep } from '../../../../source/actions/repair/kept-files.js';
 import type { RemedyStep } from '../../../../source/actions/repair/remedy.js';
 import { findUndo, predictProgress } from '../../../../source/actions/repair/undo.js';
-import {
-  etcdscopeCommand,
-  hostCommand,
-  type TypedCommand,
-} from '../../../../source/etcd/distributions/typed-command.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
+import { hostCommand, onExamined, type TypedCommand } from '../../../../source/messages/typed-command.js';
 
 const keptName = 'before-rescue-20260102T030405Z';
 
@@ -57,7 +53,7 @@ async function createHost(t: TestContext, hasOwnWal: boolean) {
     },
     { text: 'Stop', command: hostCommand('pkill', 'etcd'), etcd: 'stops' },
     { text: 'Edit', command: hostCommand('sed', '-i', 's/old/new/', parked, key), changes: [parked, key] },
-    { text: 'Swap', command: etcdscopeCommand('rescue') },
+    { text: 'Swap', command: onExamined('rescue') },
     { text: 'End', command: hostCommand('pkill', 'kube-apiserver') },
     {
       text: 'Start',

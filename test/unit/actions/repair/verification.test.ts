@@ -7,7 +7,7 @@ import {
   explainUnverified,
   isOfOtherNodes,
 } from '../../../../source/actions/repair/verification.js';
-import { etcdscopeCommand } from '../../../../source/etcd/distributions/typed-command.js';
+import { onExamined } from '../../../../source/messages/typed-command.js';
 import type { Finding } from '../../../../source/triage/finding.js';
 import type { LeaseEvidence, NodeEvidence } from '../../../../source/triage/kubernetes/evidence.js';
 import type { Examined } from '../../../../source/triage/observations.js';
@@ -53,7 +53,7 @@ test('only a warning about other members is left to their hosts', () => {
 
 test('a warning about the membership is excused only after the data was replaced', () => {
   const finding = problemOf('removed-member', { link: 'membership' });
-  const joined = journalOf([{ text: '', command: etcdscopeCommand('rejoin') }], { finding });
+  const joined = journalOf([{ text: '', command: onExamined('rejoin') }], { finding });
   const even = problemOf('even', { link: 'membership', severity: 'warning' });
   assert.equal(judgeFinding(joined, even), undefined);
   assert.equal(judgeFinding(journalOf([], { finding }), even), 'even');

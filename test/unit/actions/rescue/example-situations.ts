@@ -4,7 +4,6 @@ import type { LocalMember } from '../../../../source/actions/rescue/local-member
 import type { PlanFacts } from '../../../../source/actions/rescue/plan-facts.js';
 import type { ProbedMember } from '../../../../source/actions/rescue/probe-members.js';
 import type { RescuePorts, Situation } from '../../../../source/actions/rescue/situation.js';
-import { noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { clusterId, memberId, memberOf } from '../../../support/triage/cluster-evidence.js';
@@ -56,7 +55,6 @@ export const planFacts: PlanFacts = {
   diskChecks: [],
   isDryRun: false,
   again: [],
-  commandFlags: noCommandFlags,
 };
 
 export const dataStep: DataStep = {
@@ -74,7 +72,6 @@ export function createPorts(root: string): RescuePorts {
     client,
     readHost: undefined,
     environment: { ETCDSCOPE_ROOT: root, HOME: root, XDG_STATE_HOME: `${root}/state` },
-    commandFlags: noCommandFlags,
     signal: new AbortController().signal,
     onProgress: () => undefined,
     nowMs: () => 0,

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import fs, { type StatsFs } from 'node:fs';
-import { createServer } from 'node:http';
 import { syncBuiltinESMExports } from 'node:module';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import type { TestContext } from 'node:test';
 import { checkDisk } from '../../../../source/actions/rescue/host-checks.js';
 import type { LocalMember } from '../../../../source/actions/rescue/local-member.js';
 import { prepareRescue } from '../../../../source/actions/rescue/prepare-rescue.js';
 import { startRun } from '../../../../source/base/current-run.js';
+import { renderPlain } from '../../../../source/messages/render.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { test } from '../../../support/untimed-test.js';
 import { assertRefusals } from '../plans/assert-refusals.js';
@@ -85,14 +85,20 @@ test('only root and the owner of the data may replace it', async (t) => {
 test('a rescue with a trial of etcd needs space in the temporary directory', async (t) => {
   const { data, freeBytes, ports, onHost } = await createHost(t);
   // A member that runs gets a plan although its data is not read.
-  const peer = createServer((_, response) => response.writeHead(404).end()).listen(0, '127.0.0.1');
-  t.after(() => peer.close().closeAllConnections());
+  // It responds unasked, because the probe for another rescue waits for a greeting, here without a timeout.
+  const peer = createServer((socket) =>
+    socket
+      .on('error', () => {})
+      .resume()
+      .end('HTTP/1.0 404 Not Found\r\n\r\n'),
+  ).listen(0, '127.0.0.1');
+  t.after(() => peer.close());
   await once(peer, 'listening');
   const peerUrls = [`http://127.0.0.1:${(peer.address() as AddressInfo).port}`];
   const check = async (etcd: string | undefined) => {
     const request = { dataDirectory: data, name: 'm3', peerUrls, isDryRun: true, again: [], etcd };
     const planned = await onHost(() => prepareRescue(request, ports));
-    assert.ok(planned.kind === 'plan', planned.kind === 'plan' ? '' : planned.reason);
+    assert.ok(planned.kind === 'plan', renderPlain(planned.kind === 'plan' ? '' : planned.reason));
     return planned.plan.checks;
   };
   assertRefusals(await check('etcd'));

@@ -3,6 +3,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { prepareRescue } from '../../../../source/actions/rescue/prepare-rescue.js';
 import { startRun } from '../../../../source/base/current-run.js';
+import { renderPlain } from '../../../../source/messages/render.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
 import { freePorts } from '../../../support/network/free-ports.js';
 import { openServed } from '../../../support/node-core/served-file.js';
@@ -26,14 +27,14 @@ test('a restore serves a raised revision, and the next restore goes above that',
   };
   const planStep = async (bumpRevision?: number) => {
     const planned = await prepareRescue({ ...request, bumpRevision }, ports);
-    assert.ok(planned.kind === 'plan', planned.kind === 'plan' ? '' : planned.reason);
+    assert.ok(planned.kind === 'plan', renderPlain(planned.kind === 'plan' ? '' : planned.reason));
     return planned.plan.steps.find((step) => step.kind === 'replace-data') ?? assert.fail();
   };
   await mkdir(request.dataDirectory);
   await startRun({ environment: ports.environment, program: bundle }, async () => {
     assert.equal((await planStep(0)).details['bump_revision'], 0);
     const { outcome, message } = await (await planStep()).perform(ports.signal, ports.onProgress);
-    assert.equal(outcome, 'done', message);
+    assert.equal(outcome, 'done', renderPlain(message));
     assert.equal((await planStep()).details['bump_revision'], 2e9);
   });
   const { kv } = (await openServed(t, request.dataDirectory)).client;

@@ -39,6 +39,18 @@ test('a listed member with intact data is not rejoined, unless the operator insi
   assertRefusals(check({ evidence, acceptsLoss: true }));
 });
 
+test('data that was not read is not called intact', () => {
+  const inUse = (port: 'open' | 'closed') => ({
+    evidence: clusterOf([...membersOf(2), silentMember(3)]),
+    ownData: undefined,
+    situation: { ...facts.situation, isInUse: true, own: { ...facts.situation.own, port } },
+  });
+  assertRefusals(check(inUse('closed')), /is started again and again: stop it first/u);
+  assertRefusals(check({ ...inUse('closed'), isDryRun: true }));
+  // The dry run guards the printed stop, and a member with an open peer port may be voting.
+  assertRefusals(check({ ...inUse('open'), isDryRun: true }), /runs, so its data was not checked/u);
+});
+
 test('no flag rejoins a member that responds in the cluster', () => {
   const evidence = clusterOf(membersOf(3));
   assertRefusals(check({ evidence, allowsIntactData: true, acceptsLoss: true }), /needs no rejoin/u);

@@ -47,7 +47,7 @@ test('what still lives is protected, and a named object is not withheld silently
     await putBoth({});
     await assert.rejects(
       undelete(`/registry/${claim}`),
-      /kube history persistentvolumeclaims\/data -n pay$/u,
+      /kube history persistentvolumeclaims\/data -n pay --endpoints=\S+$/u,
     );
     await putBoth(markedBy('acme.io/hold'));
     const advice = /is being deleted.*acme\.io\/hold.*kubectl patch pv disk .*"Retain"/su;

@@ -6,6 +6,7 @@ import { cautionCheck, doubtCheck } from '../../../../source/actions/plans/plan-
 import type { RepairScreen } from '../../../../source/actions/repair/screen.js';
 import { confirmAndRunPlan } from '../../../../source/commands/change/run-maintenance.js';
 import type { Invocation } from '../../../../source/commands/shared/command.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
 import { test } from '../../../support/untimed-test.js';
 import { createPorts, dataStep } from '../../actions/rescue/example-situations.js';
@@ -34,7 +35,7 @@ async function runWith(
   doubts: number,
   { typed, onScreen, ...flags }: Answer,
 ): Promise<string> {
-  const { client, environment: env, commandFlags, signal } = createPorts(await emptyFolder(t));
+  const { client, environment: env, signal } = createPorts(await emptyFolder(t));
   const perform = t.mock.fn(async () => ({ outcome: 'done', message: 'done' }) as const);
   const plan: MaintenancePlan = {
     action: 'rescue',
@@ -56,7 +57,7 @@ async function runWith(
   const error = await confirmAndRunPlan(
     client,
     { kind: 'plan', plan },
-    { commandFlags },
+    { commandFlags: noCommandFlags },
     {
       operands: [],
       rest: [],

@@ -6,17 +6,19 @@ import {
   fullCommandFlags,
 } from '../../../../source/commands/shared/command-flags.js';
 import type { ConnectionDefaults } from '../../../../source/etcd/connect/flags.js';
+import { pinCluster } from '../../../../source/messages/command-flags.js';
+import { commandText } from '../../../../source/messages/command-text.js';
+import { message } from '../../../../source/messages/message.js';
+import { renderText } from '../../../../source/messages/render.js';
+import { comment, renderScript } from '../../../../source/messages/script.js';
 import {
-  adaptScript,
-  adaptText,
-  commandText,
-  etcdscopeCommand,
-  hostCommand,
-  pinCluster,
+  onExamined,
+  onOtherHost,
   type TypedCommand,
-} from '../../../../source/etcd/distributions/typed-command.js';
+  withoutCluster,
+} from '../../../../source/messages/typed-command.js';
 
-const disarm = etcdscopeCommand('disarm');
+const disarm = onExamined('disarm');
 const promote: TypedCommand = { program: 'etcdctl', words: ['member', 'promote', '8e9e'] };
 const ofOneMember: TypedCommand = {
   program: 'etcdctl',
@@ -84,7 +86,7 @@ test('etcdctl gets no flag whose variable is exported: it refuses to run with bo
 
 test('text from a cluster stays one word, and acts on neither shell nor terminal', () => {
   const flags = commandFlagsOf({ flags: new Map(), shell: {}, env: {}, defaults: undefined });
-  const line = commandText(etcdscopeCommand('defrag', "m1'; rm -rf / #\u001b[2J"), flags);
+  const line = commandText(onExamined('defrag', "m1'; rm -rf / #\u001b[2J"), flags);
   assert.equal(line, String.raw`etcdscope defrag 'm1'\''; rm -rf / #\x1b[2J'`);
 });
 
@@ -92,8 +94,7 @@ const flagsOf = (given: Record<string, string>) =>
   commandFlagsOf({ flags: new Map(Object.entries(given)), shell: {}, env: {}, defaults: kubeadm });
 
 test('a command for another host keeps the login, but not the password or the endpoints', () => {
-  const format = (given: Record<string, string>) =>
-    commandText(hostCommand('etcdscope', 'repair'), flagsOf(given));
+  const format = (given: Record<string, string>) => commandText(onOtherHost('repair'), flagsOf(given));
   assert.equal(format({ user: 'a b:secret', endpoints: 'a:1' }), "etcdscope repair '--user=a b'");
   assert.equal(format({ cert: '/c', key: '/k' }), 'etcdscope repair --cert=/c --key=/k');
   assert.equal(format({ cert: '/c', key: '/k', endpoints: 'a:1' }), 'etcdscope repair');
@@ -102,10 +103,9 @@ test('a command for another host keeps the login, but not the password or the en
 test('each command in a script or a sentence gets the login once', () => {
   const flags = flagsOf({ user: 'root' });
   const lines = [
-    "etcdscope rescue 'a; b' && \\",
-    "echo 'etcdscope repair'",
-    'etcdscope open x',
-    '# See etcdscope triage',
+    message`${onOtherHost('rescue', 'a; b')} && \\\necho 'etcdscope repair'`,
+    withoutCluster('open', 'x'),
+    comment(message`See ${onOtherHost('triage')}`),
   ];
   const expected = [
     "etcdscope rescue 'a; b' --user=root && \\",
@@ -113,10 +113,10 @@ test('each command in a script or a sentence gets the login once', () => {
     'etcdscope open x',
     '# See etcdscope triage --user=root',
   ];
-  assert.deepEqual(adaptScript(lines, flags), expected);
-  assert.deepEqual(adaptScript(expected, flags), expected);
+  assert.deepEqual(renderScript(lines, flags), expected);
+  assert.deepEqual(renderScript(expected, flags), expected);
   assert.equal(
-    adaptText('run etcdscope recover, or etcdscope status --user=ann', flags),
+    renderText(message`run ${onOtherHost('recover')}, or ${onOtherHost('status', '--user=ann')}`, flags),
     'run etcdscope recover --user=root, or etcdscope status --user=ann',
   );
 });
@@ -150,29 +150,30 @@ test('the user of a variable or a context is named for other hosts', () => {
       env,
       defaults: { source: 'context', values },
     });
-    assert.deepEqual(adaptScript(['etcdscope rejoin'], flags), [`etcdscope rejoin ${login}`]);
-    assert.equal(commandText(hostCommand('etcdscope', 'repair'), flags), `etcdscope repair ${login}`);
+    assert.deepEqual(renderScript([onOtherHost('rejoin')], flags), [`etcdscope rejoin ${login}`]);
+    assert.equal(commandText(onOtherHost('repair'), flags), `etcdscope repair ${login}`);
+    assert.equal(commandText(onExamined('rejoin'), flags), `etcdscope rejoin ${login}`);
     assert.equal(commandText(disarm, flags), 'etcdscope disarm');
   }
 });
 
 test('in a sentence, only the commands that log in get the login', () => {
-  for (const text of [
-    'run etcdscope triage@, or add --file x',
-    "etcd's keys: etcdscope put@ KEY --file FILE",
-    "etcdscope del@ 'see etcdscope get x'",
-    'etcdscope user grant-role@ a b',
-    "etcdscope get 'a, b' --file x",
-    'etcdscope snapshot verify x; etcdscope decode; etcdscope context list; etcdscope checks it',
-  ]) {
-    assert.equal(adaptText(text.replace('@', ''), flagsOf({ user: 'a:b' })), text.replace('@', ' --user=a'));
+  for (const [text, expected] of [
+    [message`run ${onExamined('triage')}, or add --file x`, 'run etcdscope triage --user=a, or add --file x'],
+    [onExamined('put', 'KEY', '--file', 'FILE'), 'etcdscope put KEY --file FILE --user=a'],
+    [onExamined('del', 'see etcdscope get x'), "etcdscope del 'see etcdscope get x' --user=a"],
+    [onExamined('user', 'grant-role', 'a', 'b'), 'etcdscope user grant-role a b --user=a'],
+    [withoutCluster('get', 'a, b', '--file', 'x'), "etcdscope get 'a, b' --file x"],
+    [
+      message`${withoutCluster('snapshot', 'verify', 'x')}; etcdscope checks it`,
+      'etcdscope snapshot verify x; etcdscope checks it',
+    ],
+  ] as const) {
+    assert.equal(renderText(text, flagsOf({ user: 'a:b' })), expected);
   }
 });
 
 test('a command does not get its password file twice', () => {
   const flags = flagsOf({ user: 'a', 'password-file': '/p' });
-  assert.equal(
-    adaptText('etcdscope du --password-file=/p', flags),
-    'etcdscope du --user=a --password-file=/p',
-  );
+  assert.equal(renderText(onExamined('du'), flags), 'etcdscope du --user=a --password-file=/p');
 });

@@ -20,6 +20,7 @@ function notingClient() {
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
+    onDiscontinuity: () => () => {},
     kv: { range: note('range'), put: note('put') },
     maintenance: {
       async *snapshot() {

@@ -3,9 +3,9 @@ import { execFile } from 'node:child_process';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import type { HostEtcd, Installation } from '../../../../source/etcd/distributions/installation.js';
-import { describeNewHost } from '../../../../source/etcd/distributions/new-member.js';
-import { distributionOf, findRecoveryProcedure } from '../../../../source/etcd/distributions/registry.js';
+import { distributionOf } from '../../../../source/etcd/distributions/registry.js';
 import { search, tree } from '../../../support/hosts/searching.js';
+import { printNewHost, printProcedure } from '../../../support/printed-plans.js';
 
 const run = promisify(execFile);
 
@@ -56,9 +56,9 @@ function listTexts(like: HostEtcd | undefined, about = member): readonly (readon
   const procedures = [
     { isSurvivorHere: false },
     ...[undefined, 'BACKUP', `/old/${about.name}`].map((source) => ({ isSurvivorHere: true, source })),
-  ].map((each) => like && findRecoveryProcedure(like, { ...each, survivor: about, others: [about] }));
+  ].map((each) => like && printProcedure(like, { ...each, survivor: about, others: [about] }));
   return [
-    describeNewHost(like, { ...newHost, member: about, otherHost: about.name }),
+    printNewHost(like, { ...newHost, member: about, otherHost: about.name }),
     ...procedures.flatMap(
       (each) => each?.steps.map(({ text, lines }) => [`# ${each.title}`, `# ${text}`, ...lines]) ?? [],
     ),
@@ -75,12 +75,12 @@ test('every line for a host can be pasted into a shell, and none edits a file, l
 
 test('a distribution that manages etcd has a procedure, and no other installation has one', () => {
   for (const installation of installations) {
-    const procedure = findRecoveryProcedure(etcdOf(installation), {
+    const procedure = printProcedure(etcdOf(installation), {
       survivor: member,
       isSurvivorHere: true,
       others: [],
     });
-    assert.equal(procedure !== undefined, distributionOf(installation).isManaged === true, installation.kind);
+    assert.equal(procedure !== undefined, distributionOf(installation).isManaged, installation.kind);
   }
 });
 
@@ -91,7 +91,7 @@ async function wordsOf(lines: readonly string[]): Promise<readonly string[]> {
 }
 
 test('a new member gets the settings of the others, with its own name and addresses', async () => {
-  assert.deepEqual(await wordsOf(describeNewHost(etcdOf({ kind: 'service', unit: 'etcd' }), newHost)), [
+  assert.deepEqual(await wordsOf(printNewHost(etcdOf({ kind: 'service', unit: 'etcd' }), newHost)), [
     '--name=m3',
     `--initial-cluster=${cluster.join()}`,
     '--initial-cluster-state=existing',
@@ -115,7 +115,7 @@ test('a member with a name in its URL listens on all addresses, because etcd wan
     peerUrls: ['https://m3.example:2380'],
     clientUrls: ['https://m3.example:2379'],
   };
-  const words = await wordsOf(describeNewHost(undefined, { ...newHost, member: named }));
+  const words = await wordsOf(printNewHost(undefined, { ...newHost, member: named }));
   assert.ok(words.includes('--listen-peer-urls=https://0.0.0.0:2380'));
   assert.ok(words.includes('--listen-client-urls=https://0.0.0.0:2379'));
   assert.ok(words.includes('--advertise-client-urls=https://m3.example:2379'));
@@ -132,7 +132,7 @@ test('the command for a new member starts no etcd on old data or an old log', as
       ['data-dir', `${root}/data`],
       ['wal-dir', `${root}/log`],
     ]);
-    const lines = describeNewHost({ ...etcdOf({ kind: 'service', unit: 'etcd' }), settings: own }, newHost);
+    const lines = printNewHost({ ...etcdOf({ kind: 'service', unit: 'etcd' }), settings: own }, newHost);
     const { stdout } = await run('/bin/sh', ['-c', `etcd() { echo started; }\n${lines.join('\n')}`]);
     assert.equal(stdout.includes('started'), output === 'started', file);
   }

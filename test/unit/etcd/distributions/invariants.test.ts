@@ -6,7 +6,9 @@ import { chmodSync, globSync, readFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import type { LostQuorum } from '../../../../source/etcd/distributions/procedures/script.js';
 import { distributionOf } from '../../../../source/etcd/distributions/registry.js';
+import { renderPlain } from '../../../../source/messages/render.js';
 import { tree } from '../../../support/hosts/searching.js';
+import { printScript } from '../../../support/printed-plans.js';
 
 const vendors = [
   { kind: 'k3s', site: 'docs.k3s.io', data: '/var/lib/rancher/k3s/server/db/etcd' },
@@ -34,13 +36,13 @@ DB=${data}/member/snap/db
 replace() { test -s "$1" && cat "$1" > restored && rm -f m?$DB; }
 reset() { last=\${*: -1}; case $last in *restore-path=*) cat "\${last#*=}";; *) cat m1$DB;; esac > restored; rm m1$DB; }
 date() { echo 1; }
-systemctl() { :; }
+systemctl() { test "$*" != 'start k0scontroller' || test ! -e m2/etc/k0s/join-token || rm -f m2$DB; }
 oc() { :; }
 rke2-killall.sh() { :; }
 k3s() { reset "$@"; }
 rke2() { reset "$@"; }
-k0s() { case $1 in restore) tar -xzOf "$3" etcd-snapshot.db > restored; rm -f m1$DB;; start) rm -f m2$DB;; esac; }
-rke() { replace m1/opt/rke/etcd-snapshots/$OWN_SNAPSHOT*; }
+k0s() { case $1 in restore) tar -xzOf "$3" etcd-snapshot.db > restored; rm -f m1$DB;; esac; }
+rke() { replace m1/opt/rke/etcd-snapshots/restore*; }
 sudo() { case $2 in
   *quorum-restore.sh) replace m1$DB;;
   *cluster-restore.sh) tar -tzf "$3"/static_kuberesources*.tar.gz static-pod-resources && replace "$3"/snapshot*.db;;
@@ -67,7 +69,7 @@ async function follow(t: TestContext, vendor: Vendor, choice: Partial<LostQuorum
       ]),
     ]),
     '/m1/etc/kubernetes/static-pod-resources/etcd-pod-1': '',
-    '/m1/opt/rke/etcd-snapshots/daily': 'data of m1',
+    '/m1/opt/rke/etcd-snapshots/daily': 'data of yesterday',
     '/m1/var/old data/member/snap/db': 'older data',
     '/m1/var/my backup.zip': 'older data',
     '/m2/etc/k0s/join-token.new': 'token',
@@ -77,12 +79,14 @@ async function follow(t: TestContext, vendor: Vendor, choice: Partial<LostQuorum
     chmodSync(root + path, 0o755);
   }
   const steps = listSteps(vendor, choice).map(({ text, lines }) =>
-    lines
+    printScript(lines)
       .join('\n')
-      .replaceAll(/(?<=[ '=])\/(?!dev\/)/gu, text.startsWith('On the host of m2') ? 'm2/' : 'm1/'),
+      .replaceAll(
+        /(?<=[ '=])\/(?!dev\/)/gu,
+        renderPlain(text).startsWith('On the host of m2') ? 'm2/' : 'm1/',
+      ),
   );
-  const chosen = `OWN_SNAPSHOT=${choice.source === undefined ? 'daily' : 'restore'}`;
-  spawnSync('bash', ['-c', [chosen, standIns(vendor.data), ...steps].join('\n')], { cwd: root });
+  spawnSync('bash', ['-c', [standIns(vendor.data), ...steps].join('\n')], { cwd: root });
   return (pattern: string) =>
     globSync(`${root}/${pattern}`)
       .map((path) => readFileSync(path, 'utf8'))
@@ -101,10 +105,10 @@ for (const vendor of vendors) {
       ),
     ]) {
       assert.deepEqual(
-        lines.filter((line) => line.includes('never run')),
-        [lines[0]],
+        printScript(lines).filter((line) => line.includes('never run')),
+        [printScript(lines)[0]],
       );
-      assert.match(lines[0] ?? '', new RegExp(String.raw`^# .* https://${site}/\S+$`, 'u'));
+      assert.match(printScript(lines)[0] ?? '', new RegExp(String.raw`^# .* https://${site}/\S+$`, 'u'));
     }
   });
 
@@ -113,6 +117,7 @@ for (const vendor of vendors) {
       {},
       { source: '/var/my backup.zip' },
       { source: '/var/old data', hasQuorum: true },
+      { source: '/var/old data', salvage: { stop: [], base: undefined } },
     ]) {
       const read = await follow(t, vendor, choice);
       assert.deepEqual(read('restored'), [choice.source === undefined ? 'data of m1' : 'older data']);

@@ -7,9 +7,10 @@ import { test } from 'node:test';
 import type { Installation } from '../../../../source/etcd/distributions/installation.js';
 import { listStopCommands } from '../../../../source/etcd/distributions/printed-steps.js';
 import { describeTalosJoin } from '../../../../source/etcd/distributions/procedures/talos.js';
-import { distributionOf, findRecoveryProcedure } from '../../../../source/etcd/distributions/registry.js';
-import { formatForRoot } from '../../../../source/etcd/distributions/typed-command.js';
+import { distributionOf } from '../../../../source/etcd/distributions/registry.js';
+import { formatForRoot } from '../../../../source/messages/command-text.js';
 import { search, tree } from '../../../support/hosts/searching.js';
+import { printProcedure, printScript } from '../../../support/printed-plans.js';
 
 const member = (n: number) => ({ name: `m${n}`, peerUrls: [`https://10.0.0.${n}:2380`], clientUrls: [] });
 
@@ -23,7 +24,7 @@ function listSteps(installation: Installation) {
     quotaBytes: undefined,
   };
   const lost = { survivor: member(1), isSurvivorHere: true, others: [member(2)] };
-  return findRecoveryProcedure(etcd, lost)?.steps ?? [];
+  return printProcedure(etcd, lost)?.steps ?? [];
 }
 
 function type(root: string, programs: string, lines: readonly string[]): readonly string[] {
@@ -64,7 +65,7 @@ test('Talos: no wipe assumes where the data is, and the type of its volume is sh
     listSteps({ kind: 'talos' }).flatMap((step) => step.lines),
     describeTalosJoin(newHost),
   ]) {
-    const text = lines.join('\n');
+    const text = printScript(lines).join('\n');
     assert.match(
       text,
       /EPHEMERAL,ETCD .*partition.*talosctl -n 10\.0\.0\.2\S* get volumestatus ETCD\n.*wipe=LABELS/su,
@@ -125,9 +126,9 @@ test('k0s: another controller gives up its data only with a new token, and once'
     '/etc/systemd/system/k0scontroller.service':
       '[Unit]\n[Service]\nExecStart=k0s\nEnvironment="HTTP_PROXY=a b"\n',
   });
-  // k0s 1.28 ignores its token if it has the CA's key.
-  const programs = `systemctl() { :; }
-k0s() { echo "$1" $5; test "$1" != start || ls -d /var/lib/k0s/etcd /var/lib/k0s/pki/ca.key; }`;
+  // k0s 1.28 ignores its token if it has the CA's key. `k0s start` refuses a unit that has failed.
+  const programs = `systemctl() { test "$*" != 'start k0scontroller' || { echo start; ls -d /var/lib/k0s/etcd /var/lib/k0s/pki/ca.key; }; }
+k0s() { test "$1" != start && echo "$1" $5; }`;
   assert.deepEqual(type(host.root, programs, lines), []);
   await host.write({ '/etc/k0s/join-token.new': 'token' });
   assert.deepEqual(type(host.root, programs, [...lines, ...lines]), [
@@ -176,7 +177,7 @@ test('OpenShift: a crashing member keeps its machine, and its data moves once an
   const files = { '/var/lib/etcd/member/snap/db': 'data', '/etc/kubernetes/manifests/etcd-pod.yaml': '' };
   const host = await tree(t, files);
   const run = (address: string) =>
-    type(host.root, `ip() { echo "2: eth0 inet ${address}/24"; }; oc() { echo "$*"; }`, lines);
+    type(host.root, `ip() { echo "2: eth0 inet ${address}/24"; }; oc() { echo "$*"; }`, printScript(lines));
   const count = () =>
     ['etcd', 'etcd.before-*'].map((name) => globSync(`${host.root}/var/lib/${name}/member`).length);
   run('10.0.0.22');

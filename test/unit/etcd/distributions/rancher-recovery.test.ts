@@ -7,9 +7,8 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
-import { describeNewHost } from '../../../../source/etcd/distributions/new-member.js';
-import { findRecoveryProcedure } from '../../../../source/etcd/distributions/registry.js';
 import { search, tree } from '../../../support/hosts/searching.js';
+import { printNewHost, printProcedure } from '../../../support/printed-plans.js';
 
 const member = (n: number) => ({
   name: `node-${n}-0123abc${n}`,
@@ -73,7 +72,7 @@ curl() { echo 'echo installed'; }`;
     };
   };
   const listSteps = ({ etcd }: Awaited<ReturnType<typeof createServer>>, isSurvivorHere = true) =>
-    findRecoveryProcedure(etcd, { survivor: member(1), isSurvivorHere, others: [member(2)] })?.steps.map(
+    printProcedure(etcd, { survivor: member(1), isSurvivorHere, others: [member(2)] })?.steps.map(
       ({ lines }) => lines,
     ) ?? [];
   const stop = ['stop', ...(kind === 'rke2' ? [`killall ${data}`] : [])];
@@ -126,7 +125,7 @@ curl() { echo 'echo installed'; }`;
     const survivor = await createServer(t, 1);
     const [, , rejoin = []] = listSteps(survivor);
     const host = { member: member(2), cluster: [], otherHost: '10.0.0.1', version: undefined };
-    for (const lines of [rejoin, describeNewHost(survivor.etcd, host)]) {
+    for (const lines of [rejoin, printNewHost(survivor.etcd, host)]) {
       assert.ok(lines.includes(`#   server: ${joinUrl}`));
       const other = await createServer(t, 2);
       for (const wrong of ['cluster-init: true', `tls-san: aserver: ${joinUrl}`, `# server: ${joinUrl}`]) {
@@ -144,7 +143,7 @@ curl() { echo 'echo installed'; }`;
 
   test(`${kind}: a new server is installed in a named version, with the flags of the cluster`, async (t) => {
     const { etcd } = await createServer(t, 1);
-    const text = describeNewHost(etcd, {
+    const text = printNewHost(etcd, {
       member: member(2),
       cluster: [],
       otherHost: '10.0.0.1',

@@ -3,8 +3,9 @@ import { type TestContext, test } from 'node:test';
 import { findMember } from '../../../../source/etcd/connect/discovery/discover.js';
 import { listStartCommands, listStopCommands } from '../../../../source/etcd/distributions/printed-steps.js';
 import { distributionOf, supervisorOf } from '../../../../source/etcd/distributions/registry.js';
-import { formatForRoot } from '../../../../source/etcd/distributions/typed-command.js';
 import { openHost } from '../../../../source/host/host-files.js';
+import { formatForRoot } from '../../../../source/messages/command-text.js';
+import { renderPlain } from '../../../../source/messages/render.js';
 import { readKubernetesHost } from '../../../../source/triage/kubernetes/host/read-host.js';
 import { showProgram } from '../../../../source/triage/kubernetes/host-commands.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
@@ -45,7 +46,7 @@ test('all commands for k3s name the unit that the host has', async (t) => {
     ...Object.values(supervisorOf(etcd).commands),
     distributionOf(etcd.installation).renewal.command ?? '',
   ]) {
-    assert.match(line, / k3s-prod\b/u);
+    assert.match(renderPlain(line), / k3s-prod\b/u);
   }
 });
 

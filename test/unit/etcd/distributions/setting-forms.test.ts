@@ -1,16 +1,18 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { parse } from 'yaml';
-import { addSudoToScript } from '../../../../source/base/sudo/embedded-commands.js';
 import { findMember } from '../../../../source/etcd/connect/discovery/discover.js';
 import { describeNewHost } from '../../../../source/etcd/distributions/new-member.js';
-import { adaptSettings } from '../../../../source/etcd/distributions/setting-forms.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
+import { message, setting } from '../../../../source/messages/message.js';
+import { placeSettings, renderPlain } from '../../../../source/messages/render.js';
 import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
-import { joinSteps } from '../../../../source/triage/finding.js';
 import { tree } from '../../../support/hosts/searching.js';
+import { printScript } from '../../../support/printed-plans.js';
 import { hostOf } from '../../../support/triage/cluster-evidence.js';
 import { downWithQuorum, withStartCause } from '../../../support/triage/start-causes.js';
+import { stepsText } from '../../../support/triage/steps-text.js';
 
 async function findEtcd(t: TestContext, unit: string, file = '') {
   const { root } = await tree(t, {
@@ -34,7 +36,7 @@ peer-transport-security: {cert-file: /m1.pem, peer-client-cert-auth: true, allow
 
 test('advice names a setting as this host would set it, and leaves commands alone', async (t) => {
   const commands = 'etcdscope rescue --wal-dir /w, or crictl ps --name etcd';
-  const advice = `${commands}. Set --snapshot-count=1, --wal-dir and --peer-key-file`;
+  const advice = message`${commands}. Set ${setting('snapshot-count', '1')}, ${setting('wal-dir')} and ${setting('peer-key-file')}`;
   for (const [unit, file, expected] of [
     [withYaml, yaml, '"snapshot-count: 1" in /etc/e, wal-dir and key-file under peer-transport-security'],
     [
@@ -48,20 +50,23 @@ test('advice names a setting as this host would set it, and leaves commands alon
       '--snapshot-count=1, ETCD_WAL_DIR and --peer-key-file',
     ],
   ] as const) {
-    assert.equal(adaptSettings(advice, await findEtcd(t, unit, file)), `${commands}. Set ${expected}`);
+    assert.equal(
+      renderPlain(placeSettings(advice, (await findEtcd(t, unit, file))?.settingPlace)),
+      `${commands}. Set ${expected}`,
+    );
   }
 });
 
 test('findings use the form of the host, unless they are about the command line', () => {
   const { etcd } = hostOf({ settingPlace: { form: 'variable', exceptions: [], isLaunched: true } });
   const evidence = { ...downWithQuorum, host: { ...(downWithQuorum.host ?? assert.fail()), etcd } };
-  for (const [id, expected] of [
-    ['invalid-flag', /ETCD_MAX_WALS/u],
-    ['unknown-flag', /--max-wals/u],
+  for (const [id, next, expected] of [
+    ['invalid-flag', message`use ${setting('max-wals')}`, /ETCD_MAX_WALS/u],
+    ['unknown-flag', 'use --max-wals', /--max-wals/u],
   ] as const) {
-    const cause = { id, concerns: 'configuration', title: '', evidence: '', next: 'use --max-wals' } as const;
+    const cause = { id, concerns: 'configuration', title: '', evidence: '', next } as const;
     const finding = judgeCluster(withStartCause(evidence, cause)).find(({ code }) => code === id);
-    assert.match(joinSteps(finding?.next), expected);
+    assert.match(stepsText(finding?.next), expected);
   }
 });
 
@@ -73,7 +78,10 @@ test('the text for a new member is a configuration file with the types of this h
     otherHost: '10.0.0.1',
     version: '3.5.21',
   });
-  const text = addSudoToScript(lines, { etcdscope: 'etcdscope', uid: 1, gid: 1 }).join('\n');
+  const text = printScript(lines, {
+    ...noCommandFlags,
+    sudo: { etcdscope: 'etcdscope', uid: 1, gid: 1 },
+  }).join('\n');
   assert.doesNotMatch(text, /peer-client-cert-auth/u);
   assert.deepEqual(parse(text), {
     ...parse(yaml),

@@ -5,6 +5,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { createPrivateFile, fillPrivateFile } from '../../../../source/etcd/files/private-file.js';
+import { makeTemporaryData } from '../../../../source/local/temporary-data.js';
 import { temporaryDirectory } from '../../../support/node-core/temporary-backend.js';
 
 /** @returns the new `$TMPDIR` */
@@ -53,4 +54,21 @@ test('without /proc, the next file removes the copies of ended processes, and no
   }
   await (await createPrivateFile('a copy')).close();
   assert.deepEqual((await readdir(directory)).sort(), kept);
+});
+
+test('a temporary directory that is read-only or full is named, with TMPDIR', async (t) => {
+  const directory = prepareSystem(t, true);
+  const mkdtemp = t.mock.method(fs, 'mkdtemp');
+  syncBuiltinESMExports();
+  for (const [code, sentence] of [
+    ['EROFS', 'read-only; set TMPDIR to a writable'],
+    ['ENOSPC', 'full; set TMPDIR .* more room'],
+  ]) {
+    mkdtemp.mock.mockImplementation(
+      (): Promise<never> => Promise.reject(Object.assign(new Error(code), { code, syscall: 'mkdtemp' })),
+    );
+    for (const create of [makeTemporaryData, () => createPrivateFile('a copy')]) {
+      await assert.rejects(create, new RegExp(`in ${directory} .*${sentence}`, 'u'));
+    }
+  }
 });

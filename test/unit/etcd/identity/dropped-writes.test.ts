@@ -126,11 +126,13 @@ const damages: Readonly<Record<string, (bytes: Buffer) => Buffer>> = {
 
 for (const [name, damage] of Object.entries(damages)) {
   test(`a backup with ${name} does not push out an intact backup`, async (t) => {
-    const save = createJob(t, { count: 2 });
+    const problems: string[] = [];
+    const save = createJob(t, { count: 2, problems });
     const [intact, damaged] = [await save(fork), await save(fork)];
     await writeFile(damaged, damage(await readFile(damaged)));
     await save(fork);
     assert.ok(existsSync(intact));
+    assert.ok(problems.join().includes(`truncated backup, such as ${damaged}`), problems.join());
     await save(fork);
     assert.ok(!existsSync(intact));
   });

@@ -3,10 +3,12 @@ import { mkdir, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
+import { createRescuedClusterId } from '../../../../node-core/formats/membership/rescued-cluster.js';
 import { findBackups } from '../../../../source/actions/rescue/find-backups.js';
 import type { HostEtcd } from '../../../../source/etcd/distributions/installation.js';
 import { formatBackupName } from '../../../../source/etcd/snapshots/backup-name.js';
 import { listSnapshots } from '../../../../source/etcd/snapshots/list-snapshots.js';
+import { findSuccessors } from '../../../../source/etcd/snapshots/rescued-backups.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { readBackups } from '../../../../source/triage/host-probes/backups/backup-directories.js';
 import { sampleDatabase, withHash } from '../../../support/etcd/snapshots.js';
@@ -149,4 +151,18 @@ test('the directory of a job is judged if the job must leave a backup there, or 
   };
   const named = new Promise((onRead) => readBackups(hanging, [], etcd, owner, nowMs, { onRead }));
   assert.equal(await named, '/daily', 'a directory that hangs is named');
+});
+
+test('after two restores of one backup, the present cluster has no successor', async () => {
+  const [first, second] = [createRescuedClusterId(5, 1), createRescuedClusterId(5, 2)];
+  const rescues = [
+    { clusterId: second, revision: 5, atMs: 3, previous: { clusterId: first, members: [] } },
+    { clusterId: first, revision: 5, atMs: 2, previous: { clusterId: 1n, members: [] } },
+  ];
+  const file = { kind: 'encrypted', path: '', bytes: 1 } as const;
+  const files = [
+    { ...file, clusterId: second, revision: 9, savedAtMs: 4 },
+    { ...file, clusterId: 1n, revision: 5, savedAtMs: 1 },
+  ];
+  assert.deepEqual([...(await findSuccessors(files, rescues)).keys()], [1n]);
 });

@@ -139,3 +139,23 @@ test('copies that another program has encrypted stay, and take the place of no b
   );
   assert.match(problems.join(), /^2 expired backups stay, such as 2\.db\.age: /u);
 });
+
+test('a truncated backup that does not show its cluster is reported, wherever it stands', async () => {
+  const create = (day: number) => ({
+    clusterId: 1n,
+    revision: day,
+    savedAtMs: day * dayMs,
+    path: `${day}.db`,
+  });
+  const backups = [1, 2, 3, 4].map(create);
+  for (const keep of policies) {
+    for (const cut of backups) {
+      const { problems } = await planRetention(backups, { ...create(5), keys: 1 }, keep, {
+        isDamaged: async (backup) => backup === cut,
+        isOwn: async (backup) => backup !== cut,
+        countKeys: async () => 1,
+      });
+      assert.ok(problems.join().includes(cut.path), JSON.stringify([keep, cut.path]));
+    }
+  }
+});

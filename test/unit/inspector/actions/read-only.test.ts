@@ -107,6 +107,7 @@ for (const [command, answers] of Object.entries(changes)) {
       await screen.advance(1_000);
       await screen.type(':key /config/a\r');
       await screen.advance(500);
+      await screen.press(command.startsWith('members.') ? '4' : '1');
       await screen.type(`:${command}\r`);
       for (const answer of answers) {
         await screen.press('ctrl+u');

@@ -12,7 +12,8 @@ import { ScreenRepairs } from '../../../../source/commands/change/repair/on-scre
 import { printOutcome } from '../../../../source/commands/change/repair/outcome.js';
 import { confirmAndRunPlan } from '../../../../source/commands/change/run-maintenance.js';
 import type { CommandIo } from '../../../../source/commands/shared/command.js';
-import { etcdscopeCommand, noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
+import { onExamined } from '../../../../source/messages/typed-command.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
 import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
@@ -52,7 +53,7 @@ async function openRepair(
     };
     const again = {
       text: 'To continue it',
-      commands: [etcdscopeCommand('repair')],
+      commands: [onExamined('repair')],
       runsHere: 'repair',
     } as const;
     const end = (result: RunResult) =>
@@ -172,8 +173,8 @@ for (const [columns, rows] of [
     await screen.resize(columns, rows);
     await see(/Type m1 to confirm/u);
     const next = [
-      { text: 'To keep the data of this host', commands: [etcdscopeCommand('repair', '--new-cluster')] },
-      { text: 'To go back to the backup', commands: [etcdscopeCommand('repair', '--from', '/backup.db')] },
+      { text: 'To keep the data of this host', commands: [onExamined('repair', '--new-cluster')] },
+      { text: 'To go back to the backup', commands: [onExamined('repair', '--from', '/backup.db')] },
     ];
     const outcome = { outcome: 'refused', message: 'nothing was done: the quorum is lost', next } as const;
     const { runtime } = screen.inspector;

@@ -7,12 +7,12 @@ import { dialogHints, pageHints, paneHints } from '../../../../source/inspector/
 import { findDialogHost } from '../../../../source/inspector/app/layout/dialogs.js';
 import { contentOf, dialogOf } from '../../../../source/inspector/app/layout/panes.js';
 import { dialogRoom } from '../../../../source/inspector/components/dialog.js';
-import { keyOfLabel } from '../../../../source/inspector/keymap/labels.js';
+import { keyLabel } from '../../../../source/inspector/keymap/labels.js';
 import { type AppState, reduceApp } from '../../../../source/inspector/state/app.js';
 // Loaded here, the code of the drills is there at once, as `settle` expects.
 import '../../../../source/inspector/members/effects/own-cluster.js';
 import type { RunRepair } from '../../../../source/actions/repair/screen.js';
-import { etcdscopeCommand } from '../../../../source/etcd/distributions/typed-command.js';
+import { onExamined } from '../../../../source/messages/typed-command.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import type { FakeCluster } from '../../../support/inspector/fake-cluster.js';
@@ -25,6 +25,10 @@ import { OwnCluster } from '../members/own-cluster.js';
 import { objectsCluster, pod } from '../objects/objects-cluster.js';
 import { beginReading } from '../screens/opened-file.js';
 import { pressKeys, showHost } from './sessions.js';
+
+const namedKeys = 'up down left right return escape pageup pagedown home end delete backspace'.split(' ');
+const keyOfLabel = (label: string): string =>
+  namedKeys.find((key) => keyLabel(key) === label) ?? (label === 'Enter' ? 'return' : label);
 
 const allKeys = [
   ...'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ01234567/*#-+_=|[]',
@@ -145,7 +149,7 @@ const sessions: Readonly<Record<string, () => Session>> = {
         await stopped.promise;
         const again = {
           text: 'To continue it',
-          commands: [etcdscopeCommand('repair')],
+          commands: [onExamined('repair')],
           runsHere: 'repair',
         } as const;
         view.showOutcome({ outcome: 'incomplete', message: 'etcd has not started', next: [again] });

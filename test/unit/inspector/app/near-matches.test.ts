@@ -4,6 +4,7 @@ import { commands } from '../../../../source/inspector/app/input/palette/command
 import { paletteContent } from '../../../../source/inspector/app/input/palette/palette.js';
 import { findCommand, parseLine } from '../../../../source/inspector/app/input/palette/suggestions.js';
 import { listTabbedPanes } from '../../../../source/inspector/app/layout/tabs.js';
+import { formatRefusal } from '../../../../source/inspector/keymap/refusal.js';
 import { type AppState, reduceApp } from '../../../../source/inspector/state/app.js';
 import { OwnCluster } from '../members/own-cluster.js';
 import { captureState, kubernetesKeys, pressKeys } from './sessions.js';
@@ -47,7 +48,7 @@ describe('the palette', () => {
 
   test('knows as a change all that needs :write, or a cluster that this program has started', () => {
     for (const { name, disabled, description } of commands) {
-      if (/:write|local clusters only/u.test(`${disabled?.(readOnly)} ${description}`)) {
+      if (/:write|local clusters only/u.test(`${formatRefusal(disabled?.(readOnly) ?? '')} ${description}`)) {
         assert.ok(changes.includes(name), name);
       }
     }
@@ -63,11 +64,13 @@ describe('the palette', () => {
   });
 
   test('marks no line that return would not run, and runs a change once it is named or chosen', () => {
-    assert.equal(paletteContent(typeLine(writable, 'move'))?.selected, undefined);
-    assert.equal(findRun(writable, 'move', 'return', 'return'), undefined);
-    assert.equal(findRun(writable, 'move', 'down', 'return'), 'members.remove');
-    assert.equal(findRun(writable, 'move', 'tab', 'return'), 'members.remove');
-    assert.equal(findRun(writable, 'members.remove', 'return'), 'members.remove');
+    const inMembers = pressKeys(writable, '4').state;
+    assert.equal(paletteContent(typeLine(inMembers, 'move'))?.selected, undefined);
+    assert.equal(findRun(inMembers, 'move', 'return', 'return'), undefined);
+    assert.equal(findRun(inMembers, 'move', 'down', 'return'), 'members.remove');
+    assert.equal(findRun(inMembers, 'move', 'tab', 'return'), 'members.remove');
+    assert.equal(findRun(inMembers, 'members.remove', 'return'), 'members.remove');
+    assert.equal(findRun(writable, 'members.remove', 'return'), undefined);
     assert.equal(findRun(writable, 'memb', 'return'), 'members');
   });
 

@@ -10,6 +10,7 @@ import {
   guardTerminal,
   type Interruption,
 } from '../../../../source/inspector/app/terminal/terminal.js';
+import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { FakeClock } from '../../../support/inspector/fake-clock.js';
@@ -26,11 +27,10 @@ const holdsTerminal = ({
 
 /** React sets the modes of the terminal in effects, a few turns after the first frame. */
 async function takesTerminal(terminal: FakeTerminal): Promise<void> {
-  for (let turns = 0; turns < 1_000 && !holdsTerminal(terminal); turns += 1) {
-    await new Promise((resolve) => setImmediate(resolve));
+  await eventually('the inspector has the terminal', async () => {
     await terminal.flushed();
-  }
-  assert.ok(holdsTerminal(terminal), 'it has the terminal');
+    return holdsTerminal(terminal);
+  });
 }
 
 async function run(

@@ -75,7 +75,7 @@ describe('the tree while a file is read', () => {
     const session = beginReading(['/app/a'], ['/app/late', '/late/b']);
     openRows(session, 1);
     await finishReading(session);
-    assert.deepEqual(words(session), ['❯▾ /app/ 1', 'a rev 2']);
+    assert.deepEqual(words(session), ['▾ /app/ 1', 'a rev 2', '❯ late ✖ gone']);
   });
 
   test('splits the newest keys at another separator', () => {

@@ -180,7 +180,8 @@ describe('a live tree', () => {
       ' ▾ /a/                                3 •',
       '     1                            rev 8 •',
       '     2                            rev 3',
-      '❯    3                            rev 5 •',
+      '     3                            rev 5 •',
+      '❯  /b/  ✖ gone',
       ' ▸ /c/                                1 •',
     ]);
   });
@@ -201,7 +202,7 @@ describe('a live tree', () => {
     );
     cluster.delete('/m');
     await session.settle();
-    assert.equal(session.cursorIndex, 2);
+    assert.equal(session.lines()[2], '❯  /m  ✖ gone');
   });
 
   test('says when it missed changes, and is right again after a reload', async () => {

@@ -187,7 +187,9 @@ test('the cursor stays within the members', () => {
   const last = after([{ type: 'cursor-moved', by: 2 }], state).state;
   const [single] = series(membersOf(1));
   assert.ok(single);
-  assert.equal(after([looked(single, 9_000)], last).state.cursor, 0);
+  const shrunk = after([looked(single, 9_000)], last).state;
+  assert.equal(shrunk.gone?.name, 'm3');
+  assert.equal(after([{ type: 'cursor-moved', by: 1 }], shrunk).state.cursor, 0);
 });
 
 test('a cluster where nothing happens is looked at less often, until something does', () => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
 import type { Clusters } from '../../../../source/inspector/contexts/effects/clusters.js';
 import { measureFillers } from '../../../../source/inspector/overview/effects/fillers.js';
 import { defaultSettings } from '../../../../source/inspector/ui/settings.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import type { FakeCluster } from '../../../support/inspector/fake-cluster.js';
@@ -157,7 +157,7 @@ describe('the overview', () => {
     });
     const signal = new AbortController().signal;
     const services = { client, signal, environment, nowMs: () => 0, after: () => () => {} };
-    assert.deepEqual(await measureFillers(undefined, services), {
+    assert.deepEqual(await measureFillers({ root: undefined, spans: undefined }, services), {
       kind: 'failed',
       reason: 'too many keys to count unasked',
     });
@@ -283,7 +283,7 @@ describe('the overview', () => {
       assert.match(screen.frame, /● etcd and the control plane are healthy/u);
       client.down(screen.clock.nowMs());
       const verdicts = [
-        [0, /Kubernetes ○ stale, at 10:42:0\d/u],
+        [0, /Kubernetes ○ stale \ds/u],
         [6_000, /Kubernetes ○ unknown: etcd does not respond/u],
       ] as const;
       for (const [waitMs, verdict] of verdicts) {

@@ -154,8 +154,8 @@ describe('the state of the overview', () => {
 
   test('measures the contents once it is shown, and again only when NOSPACE comes or goes', () => {
     const measured: OverviewEvent = {
-      type: 'usage-ended',
-      usage: { kind: 'measured', fillers: [], atMs: 0 },
+      type: 'usage-changed',
+      usage: { kind: 'measured', fillers: [], isRestricted: false, staleSinceMs: undefined },
     };
     const members = fullEtcd.members.map(({ status, ...member }) => ({
       ...member,

@@ -4,6 +4,7 @@ import {
   copySelection,
   explainNothingToCopy,
 } from '../../../../source/inspector/app/input/copy-selection.js';
+import { formatRefusal } from '../../../../source/inspector/keymap/refusal.js';
 import type { AppState } from '../../../../source/inspector/state/app.js';
 import { noNatures, prepareContent } from '../../../../source/keyspace/values/content.js';
 import type { ValueFormat } from '../../../../source/keyspace/values/document.js';
@@ -57,13 +58,17 @@ describe('the clipboard', () => {
       await showValue(screen, '/config/limits');
       const state = screen.inspector.runtime.getState();
       const large = withValue(state, new Uint8Array(80_000).fill(0x61));
-      assert.match(explainNothingToCopy(large) ?? '', /terminals accept at most/);
+      assert.match(formatRefusal(explainNothingToCopy(large) ?? ''), /terminals accept at most/);
       assert.deepEqual(
         copySelection(large).map(({ event }) => event.type),
         ['notify'],
       );
       const binary = withValue(state, new Uint8Array(60_000).fill(0x1b));
-      assert.match(explainNothingToCopy(binary) ?? '', /terminals accept at most/, 'hex is longer');
+      assert.match(
+        formatRefusal(explainNothingToCopy(binary) ?? ''),
+        /terminals accept at most/,
+        'hex is longer',
+      );
       const settings = encodeObject('v1', 'ConfigMap', { metadata: { name: 'pay' }, data: { rps: 'many' } });
       for (const [bytes, format, text] of [
         [Uint8Array.of(0x1b, 0x5d), undefined, '1b5d'],

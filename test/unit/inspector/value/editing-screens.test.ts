@@ -85,6 +85,40 @@ const limits = ['/config/limits', '{"rate":200}\n'] as const;
 const pod = stored('v1', 'Pod', field(1, field(1, 'web-1'), field(3, 'default')));
 
 describe('editing a value on the screen', () => {
+  test('keeps the text over a break, and shows another value with the same revision as a conflict', async (t) => {
+    await withKey(await placeWith(t, 'sed -i s/200/300/ "$1"'), sizes[0], limits, async (screen, client) => {
+      await screen.press('e');
+      await settleUntil(screen, 'Write /config/limits');
+      const { revision } = client.store;
+      client.store.revision -= 1;
+      client.store.write(limits[0], '{"rate":7}\n');
+      client.reset({ kind: 'broken', seenRevision: revision, revision });
+      await screen.advance(200);
+      assert.doesNotMatch(screen.frame, /Write \/config/u);
+      await screen.press('e');
+      await screen.type('prod-a');
+      await screen.press('return');
+      await settleUntil(screen, 'Changed meanwhile');
+      assert.match(screen.frame, /etcd was restored.*Theirs.*200 → 7.*Mine.*200 → 300/su);
+      assert.equal(storedText(client, limits[0]), '{"rate":7}\n');
+    });
+  });
+
+  test('shows a conflict after a break while the editor is open', async (t) => {
+    const place = await placeWith(t, 'until [ -e "$0.go" ]; do sleep 0.01; done; sed -i s/200/300/ "$1"');
+    await withKey(place, sizes[0], limits, async (screen, client) => {
+      await screen.press('e');
+      const { revision } = client.store;
+      client.store.revision -= 1;
+      client.store.write(limits[0], '{"rate":7}\n');
+      client.reset({ kind: 'broken', seenRevision: revision, revision });
+      await writeFile(path.join(place.directory, 'editor.go'), '');
+      await settleUntil(screen, 'Changed meanwhile');
+      assert.match(screen.frame, / RO .*Theirs.*200 → 7.*Mine.*200 → 300/su);
+      assert.equal(storedText(client, limits[0]), '{"rate":7}\n');
+    });
+  });
+
   for (const size of sizes) {
     const name = `${size[0]}x${size[1]}`;
 

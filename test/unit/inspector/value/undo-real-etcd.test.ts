@@ -5,6 +5,7 @@ import { type RunResult, runPlan } from '../../../../source/actions/plans/run.js
 import type { EtcdClient } from '../../../../source/etcd/client/api.js';
 import type { EditEvent, UndoTarget } from '../../../../source/inspector/value/edit-state.js';
 import { runEditEffect } from '../../../../source/inspector/value/effects/edit.js';
+import { renderPlain } from '../../../../source/messages/render.js';
 import { connect } from '../../../support/etcd/connect.js';
 import { type EtcdVersion, etcdVersions, haveEtcd } from '../../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../../support/etcd/start-etcd.js';
@@ -37,7 +38,7 @@ async function undo(client: EtcdClient, target: UndoTarget, expected: number): P
 }
 
 async function carriedOut(t: TestContext, client: EtcdClient, planned: WritePlanResult): Promise<RunResult> {
-  assert.ok(planned.kind === 'plan', planned.kind === 'refused' ? planned.reason : planned.kind);
+  assert.ok(planned.kind === 'plan', renderPlain(planned.kind === 'refused' ? planned.reason : planned.kind));
   return runPlan(planned.plan, await portsFor(t, client), new AbortController().signal, () => {});
 }
 
@@ -62,7 +63,7 @@ for (const version of etcdVersions) {
     await client.kv.compact({ revision: second, physical: true });
     const planned = await undo(client, { kind: 'revision', revision: second - 1 }, second);
     assert.ok(planned.kind === 'refused');
-    assert.match(planned.reason, /^The earlier value cannot be restored: .*compacted/u);
+    assert.match(renderPlain(planned.reason), /^The earlier value cannot be restored: .*compacted/u);
     assert.equal((await read(client))?.modRevision, second);
   });
 
@@ -92,7 +93,7 @@ for (const version of etcdVersions) {
     assert.equal(await read(client), undefined);
     const planned = await undo(client, { kind: 'revision', revision: leased }, 0);
     assert.ok(planned.kind === 'refused');
-    assert.match(planned.reason, /undelete --drop-leases/u);
+    assert.match(renderPlain(planned.reason), /undelete \S+ --drop-leases/u);
   });
 
   test(`etcd ${version}: a lease that ends between plan and write takes nothing with it`, async (t) => {

@@ -50,6 +50,18 @@ describe('the view by workload', () => {
     });
   });
 
+  test('starts when etcd responds again, if it was opened during an outage', async () => {
+    const keys = Object.fromEntries(stuckRollout(startMs).map(({ key, value }) => [key, value]));
+    const client = new FakeClient({ ...demoCluster, keys }).up();
+    await withScreen({ client }, async (screen) => {
+      client.down(startMs);
+      await screen.press('3', 'w');
+      await see(screen, /not followed/u);
+      client.up();
+      await see(screen, /web-7d9f-p8qq +CrashLoopBackOff/u);
+    });
+  });
+
   test('opens and filters a workload that is laid out over several turns, also while paused', async () => {
     const { key, value } = replica('web-5c8b-', 0, readyStatus(0));
     const many = Array.from({ length: 300 }, (_, at) => ({ key: `${key}${at}`, value }));

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomInt } from 'node:crypto';
 import { describe, test } from 'node:test';
 import {
   type HistoryEnd,
@@ -10,6 +9,7 @@ import type { RangeFunction } from '../../../../source/keyspace/tree/listing.js'
 import { FakeHistory } from '../../../support/etcd/fake-history.js';
 import { portsOf, randomFrom } from '../../../support/etcd/fake-range.js';
 import { scaleRounds } from '../../../support/rounds.js';
+import { testSeed } from '../../../support/seeded-random.js';
 
 async function readAll(
   range: RangeFunction,
@@ -142,7 +142,7 @@ function truth(store: FakeHistory, oldest: number): readonly string[] {
 }
 
 describe('random histories', () => {
-  const seed = randomInt(2 ** 31);
+  const seed = testSeed();
   const random = randomFrom(seed);
 
   function randomStore(changes: number, share: number): FakeHistory {

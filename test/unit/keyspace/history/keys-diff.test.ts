@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { randomInt } from 'node:crypto';
 import { test } from 'node:test';
 import { KeysAt, KeysDiff } from '../../../../source/keyspace/history/keys-diff.js';
 import { FakeHistory } from '../../../support/etcd/fake-history.js';
 import { FakeRange, portsOf, randomFrom } from '../../../support/etcd/fake-range.js';
+import { testSeed } from '../../../support/seeded-random.js';
 
 const diffOf = (range: FakeRange['range'], from: number, to: number): KeysDiff => {
   const ports = portsOf(range);
@@ -13,7 +13,7 @@ const diffOf = (range: FakeRange['range'], from: number, to: number): KeysDiff =
   );
 };
 
-const seed = randomInt(2 ** 31);
+const seed = testSeed();
 
 test(`two revisions of a prefix differ in what was written in between, over pages (seed ${seed})`, async () => {
   const random = randomFrom(seed);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { randomInt } from 'node:crypto';
 import { describe, test } from 'node:test';
 import { cutToDifference, summariseText } from '../../../../source/keyspace/history/summarise-text.js';
 import { randomFrom } from '../../../support/etcd/fake-range.js';
+import { testSeed } from '../../../support/seeded-random.js';
 
 const registry = 'registry.example.com/team/platform';
 const hex = (digit: string): string => digit.repeat(64);
@@ -49,7 +49,7 @@ describe('a changed text in words', () => {
   }
 
   test('never has two sides that look the same, and stays short', () => {
-    const seed = randomInt(2 ** 31);
+    const seed = testSeed();
     const random = randomFrom(seed);
     const piece = (): string =>
       ['a', 'b', 'web', '/', ':', ' ', '.', '-', '1', '😀', '"', '='][Math.floor(random() * 12)] ?? '';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { randomInt } from 'node:crypto';
 import { describe, test } from 'node:test';
 import { describeStep } from '../../../../source/keyspace/history/describe-step.js';
 import { editsMax, findLineEdits, linesMax } from '../../../../source/keyspace/history/line-edits.js';
 import { describeDiff, diffLines, diffValues } from '../../../../source/keyspace/history/value-diff.js';
 import { randomFrom } from '../../../support/etcd/fake-range.js';
 import { entry, field, int, stored } from '../../../support/kubernetes/wire-writer.js';
+import { testSeed } from '../../../support/seeded-random.js';
 import { runWithTimeout } from '../../../support/timeouts.js';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
@@ -31,7 +31,7 @@ function commonLength(one: readonly string[], other: readonly string[]): number 
 }
 
 describe('line edits', () => {
-  const seed = randomInt(2 ** 31);
+  const seed = testSeed();
   const random = randomFrom(seed);
   const randomLines = (): readonly string[] =>
     Array.from({ length: Math.floor(random() * 30) }, () => 'abcd'.charAt(Math.floor(random() * 4)));

@@ -10,6 +10,7 @@ import { RangeBatch } from '../../../../source/keyspace/tree/range-batch.js';
 import { connect } from '../../../support/etcd/connect.js';
 import { etcdVersions, haveEtcd } from '../../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../../support/etcd/start-etcd.js';
+import { afterTimeout } from '../../../support/timeouts.js';
 
 const root = '/clusters/blue/';
 
@@ -110,7 +111,9 @@ for (const version of etcdVersions) {
     assert.deepEqual(told, found, 'where it is known, nothing is looked for');
     assert.equal((await findMoment(wanted, moment)).kind, 'refused');
 
-    const seen = await findRegistries([root, '/registry/'], undefined, ports, AbortSignal.timeout(60_000));
+    const stop = new AbortController();
+    t.after(afterTimeout(() => stop.abort()));
+    const seen = await findRegistries([root, '/registry/'], undefined, ports, stop.signal);
     assert.deepEqual(seen, ['/clusters/'], 'the row that is shown at the start');
   });
 }

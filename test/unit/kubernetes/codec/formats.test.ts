@@ -9,6 +9,7 @@ import { previewText } from '../../../../source/keyspace/watch/preview.js';
 import { recognizeValue } from '../../../../source/kubernetes/codec/formats/recognize.js';
 import { isYamlText } from '../../../../source/kubernetes/codec/formats/yaml.js';
 import { isSecretValue } from '../../../../source/kubernetes/codec/secret-value.js';
+import { renderPlain } from '../../../../source/messages/render.js';
 import { scaleRounds } from '../../../support/rounds.js';
 import { seededRandom, testSeed } from '../../../support/seeded-random.js';
 
@@ -132,7 +133,12 @@ test('a diff compares the contents, and names a change of the format', () => {
 
 test('a value that would have to be encoded again is not edited', () => {
   for (const [value, format] of samples.filter(([, name]) => name !== 'UTF-8 with BOM')) {
-    assert.ok(findRefusal('edit', { key: Buffer.from('k'), value }, false)?.reason.includes(format), format);
+    assert.ok(
+      renderPlain(findRefusal('edit', { key: Buffer.from('k'), value }, false)?.reason ?? '').includes(
+        format,
+      ),
+      format,
+    );
   }
 });
 

@@ -4,16 +4,14 @@ import { RequestOp } from '../../../../proto/generated/etcdserverpb.js';
 import { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { loadCommands, loadInspector } from '../../../../source/commands/registry.js';
 import type { EtcdClient, WatchMessage } from '../../../../source/etcd/client/api.js';
-import {
-  commandText,
-  etcdscopeCommand,
-  noCommandFlags,
-} from '../../../../source/etcd/distributions/typed-command.js';
 import { storedBytesOf } from '../../../../source/kubernetes/codec/decryption-record.js';
 import { readEncryption } from '../../../../source/kubernetes/codec/envelope.js';
 import { createDecryptingClient } from '../../../../source/kubernetes/encryption/decrypting-client.js';
 import { KindCatalog } from '../../../../source/kubernetes/objects/catalog.js';
 import { EtcdObjects } from '../../../../source/kubernetes/objects/etcd-objects.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
+import { commandText } from '../../../../source/messages/command-text.js';
+import { onExamined } from '../../../../source/messages/typed-command.js';
 import { collect } from '../../../support/collect.js';
 import { eventually } from '../../../support/eventually.js';
 import { encryptValue, testKey } from '../../../support/kubernetes/encryption.js';
@@ -116,7 +114,7 @@ test('a suggested command carries the keys exactly if it needs them', async () =
   for (const command of [await loadInspector(), ...(await loadCommands())]) {
     const [flag, twice] = command.flags.filter(({ name }) => name === 'token-file');
     const words = [command.name, ...(flag?.actions?.slice(-1) ?? [])].filter(Boolean);
-    const isCarried = commandText(etcdscopeCommand(...words), flags).includes('--token-file');
+    const isCarried = commandText(onExamined(...words), flags).includes('--token-file');
     // A rescue needs them only for `--at`, which is never suggested.
     const isNeeded = flag !== undefined && command.name !== 'rescue';
     assert.deepEqual([isCarried, twice], [isNeeded, undefined], command.name);

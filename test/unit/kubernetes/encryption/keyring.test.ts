@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { createHash, randomBytes } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { chmod } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -78,7 +78,8 @@ test('secretbox opens and authenticates each of many values', async () => {
   const keyring = await openGiven({ secrets: [key] });
   const prefixBytes = `k8s:enc:secretbox:v1:${key.name}:`.length;
   for (let round = 0; round < 200; round += 1) {
-    const plaintext = randomBytes(round % 20 === 0 ? 0 : random.below(2_000));
+    const length = round % 20 === 0 ? 0 : random.below(2_000);
+    const plaintext = Buffer.from(Array.from({ length }, () => random.below(256)));
     const value = encryptValue(key, `${secretKey}`, plaintext);
     const sound = await keyring.decrypt(secretKey, value);
     assert.deepEqual(sound.kind === 'decrypted' && sound.plaintext, plaintext, `TEST_SEED=${seed}`);

@@ -86,6 +86,7 @@ async function advise(statuses: readonly string[], kind: 'Secret' | 'ConfigMap' 
     },
     count: async () => objects.length,
     watch: () => undefined,
+    onDiscontinuity: () => () => undefined,
   };
   const [, next] = await describeHelmHistory(source, release, new AbortController().signal);
   return next?.rows.map(([, line]) => line).join('\n') ?? '';

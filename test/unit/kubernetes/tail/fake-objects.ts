@@ -1,4 +1,5 @@
 import type { Row } from '../../../../source/base/text/row.js';
+import type { Discontinuity } from '../../../../source/etcd/client/continuity/discontinuity.js';
 import type { EtcdError } from '../../../../source/etcd/client/errors.js';
 import { keysOf, placeOf } from '../../../../source/kubernetes/objects/etcd-objects.js';
 import type {
@@ -28,6 +29,7 @@ export class FakeObjects implements ObjectSource {
   readonly values = new Map<string, Uint8Array>();
   nowMs: number;
   failure: EtcdError | undefined;
+  readonly historyListeners = new Set<(found: Discontinuity) => void>();
   #watches: Watch[] = [];
 
   constructor(objects: readonly StoredValue[], nowMs: number) {
@@ -86,6 +88,17 @@ export class FakeObjects implements ObjectSource {
 
   watch(range: ObjectRange, _: number, listener: Watch['listener'], signal: AbortSignal): void {
     this.#watches.push({ range, listener, signal, waiting: [] });
+  }
+
+  onDiscontinuity(listener: (found: Discontinuity) => void): () => void {
+    this.historyListeners.add(listener);
+    return () => this.historyListeners.delete(listener);
+  }
+
+  reset(found: Discontinuity): void {
+    for (const listener of this.historyListeners) {
+      listener(found);
+    }
   }
 
   #has(range: ObjectRange, key: string): boolean {

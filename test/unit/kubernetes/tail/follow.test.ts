@@ -29,6 +29,7 @@ const textOf = (follower: TailFollower): string =>
   listRows(pictureOf(follower).layOut({ columns: 120, rows: 40 }))
     .map(rowText)
     .join('\n');
+const hole = { kind: 'hole', fromRevision: 2, toRevision: 9 } as const;
 const cut = new EtcdError('unreachable', 'No member responds.', 'ECONNREFUSED');
 
 /** The objects are too old to be seen live and are never scaled, so nothing in the model is history. */
@@ -66,7 +67,9 @@ async function changeRandomly(source: FakeObjects, random: SeededRandom, most = 
     } else if (choice < 99) {
       source.deliver([random.pick(source.watches)]);
     } else {
-      random.pick(source.watches).listener({ kind: 'lost' });
+      // The back-off is over after this time.
+      source.nowMs += 4_000;
+      random.pick(source.watches).listener(hole);
       await settle();
     }
   }
@@ -85,6 +88,7 @@ describe('the follower of pods', () => {
       const follower = await follow(source);
       await changeRandomly(source, random);
       source.deliver();
+      follower.historyGaps = [];
       const [followed, read] = [pictureOf(follower), pictureOf(await follow(source))];
       const room = { columns: 30 + random.below(100), rows: 3 + random.below(40) };
       const draw = (picture: TailPicture) =>
@@ -158,7 +162,7 @@ describe('the follower of pods', () => {
     const follower = await follow(source, retries);
     source.delete('/registry/pods/shop/web-7d9f-p8qq');
     source.failure = cut;
-    source.watches[0]?.listener({ kind: 'lost' });
+    source.watches[0]?.listener(hole);
     await settle();
     assert.match(textOf(follower), /outdated.*OOMKilled/su);
     source.failure = undefined;

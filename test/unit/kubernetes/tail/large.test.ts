@@ -156,7 +156,7 @@ describe('the tail of a large cluster', () => {
       sleep: async () => void (follower.partialModel && texts.push(draw(follower.partialModel))),
       onChange: () => undefined,
     });
-    const { model } = await follower.read();
+    const { model } = await follower.read(new AbortController().signal);
     assert.ok(texts.length > 10);
     for (const text of texts) {
       assert.match(text, /^reading.*2 workloads so far: 1 in trouble\n▲ Not all pods are read yet/su);

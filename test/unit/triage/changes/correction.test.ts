@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { parse } from 'yaml';
-import { describeRecovery, recoveryLines } from '../../../../source/actions/recovery/guide.js';
+import { recoveryLines } from '../../../../source/actions/recovery/render-guide.js';
 import { listDetails } from '../../../../source/commands/shared/output/findings.js';
-import { noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import {
   addFlags,
   examine,
@@ -17,6 +17,7 @@ import {
   textOf,
   write,
 } from '../../../support/hosts/changed-master.js';
+import { printGuide } from '../../../support/printed-plans.js';
 import { pasteAdvice } from '../../../support/repair/paste.js';
 import { test } from '../../../support/untimed-test.js';
 
@@ -144,7 +145,7 @@ test('a misspelled flag is corrected before its file is mounted', async () => {
 
 test('recover has the correction as its first step, in comments', async () => {
   const { advice, examined } = await advise(unmounted(audited));
-  const lines = recoveryLines(describeRecovery(examined.observations.etcd, noCommandFlags, advice));
+  const lines = recoveryLines(printGuide(examined.observations.etcd, noCommandFlags, advice));
   assert.match(lines.join('\n'), /# 1\. Here: mount audit\.yaml.*\n# {6}mountPath: .*# 2\. /su);
   assert.deepEqual(
     lines.filter((line) => /^[^#]/u.test(line)),

@@ -5,8 +5,8 @@ import { parse } from 'yaml';
 import { noChoices } from '../../../../source/actions/repair/choices.js';
 import { explainNoRemedy } from '../../../../source/actions/repair/choose-remedy.js';
 import { listDetails } from '../../../../source/commands/shared/output/findings.js';
-import { noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
 import { findRuns } from '../../../../source/host/logs/runs.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { findRelevantError } from '../../../../source/triage/host-probes/logs/repeated-error.js';
 import type { Readiness } from '../../../../source/triage/kubernetes/evidence.js';
 import {

@@ -4,6 +4,7 @@ import { planDefragment } from '../../../../source/actions/plans/defragment-plan
 import { checkDiskSpace } from '../../../../source/actions/plans/disk-checks.js';
 import { failedChecks } from '../../../../source/actions/plans/plan.js';
 import { measureFreeSpace } from '../../../../source/base/files/free-space.js';
+import { renderPlain } from '../../../../source/messages/render.js';
 import type { ClusterEvidence, DiskEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { judgeDiskSpace } from '../../../../source/triage/etcd/rules/disk-space.js';
 import { clusterOf, memberId, probedAtMs, withStatus } from '../../../support/triage/cluster-evidence.js';
@@ -57,7 +58,7 @@ test('a member is not defragmented without room for the copy, and the others may
     );
     assert.ok(planned.kind === 'plan');
     return failedChecks(planned.plan.checks)
-      .map(({ text }) => text)
+      .map(({ text }) => renderPlain(text))
       .join();
   };
   assert.match(refusalsOf(1e9, 'all'), /m1 needs .* \/var\/lib\/etcd/u);

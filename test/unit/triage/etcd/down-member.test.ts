@@ -1,16 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { describeRecovery, recoveryLines } from '../../../../source/actions/recovery/guide.js';
+import { recoveryLines } from '../../../../source/actions/recovery/render-guide.js';
 import { noChoices } from '../../../../source/actions/repair/choices.js';
 import { findServiceRemedy } from '../../../../source/actions/repair/remedies/services.js';
 import type { HostEtcd } from '../../../../source/etcd/distributions/installation.js';
-import {
-  commandText,
-  hostCommand,
-  noCommandFlags,
-  repairCommand,
-} from '../../../../source/etcd/distributions/typed-command.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
+import { commandText } from '../../../../source/messages/command-text.js';
+import { hostCommand, repairCommand } from '../../../../source/messages/typed-command.js';
 import { listPartsToCompare } from '../../../../source/triage/changes/parts.js';
 import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { judgeCluster, triageExitCode } from '../../../../source/triage/etcd/judge.js';
@@ -18,6 +15,7 @@ import { findReplacement } from '../../../../source/triage/etcd/rules/same-clust
 import type { CauseId, StartCause } from '../../../../source/triage/etcd/start/cause.js';
 import type { KubernetesEvidence } from '../../../../source/triage/kubernetes/evidence.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
+import { printGuide } from '../../../support/printed-plans.js';
 import {
   clusterId,
   clusterOf,
@@ -150,7 +148,7 @@ test('whatever this host shows, a member gets one remedy, and none that the quor
     );
     const findings = judgeCluster(evidence);
     const lines = listCommands(evidence);
-    const guide = recoveryLines(describeRecovery(evidence, noCommandFlags));
+    const guide = recoveryLines(printGuide(evidence, noCommandFlags));
     const about = `${JSON.stringify(state)} ${causes.map(({ id }) => id)}: ${lines.join('; ')}`;
     const isRejoined = lines.includes('etcdscope rejoin');
     assert.ok(lines.filter(isStart).length + Number(isRejoined) <= 1, about);
@@ -212,7 +210,7 @@ test('triage and recover print the commands with which repair starts the member'
     );
     assert.ok(remedy !== undefined && 'steps' in remedy, name);
     const run = remedy.steps.map(({ command }) => commandText(command, noCommandFlags)).join('\n');
-    for (const lines of [listCommands(etcd), recoveryLines(describeRecovery(etcd, noCommandFlags))]) {
+    for (const lines of [listCommands(etcd), recoveryLines(printGuide(etcd, noCommandFlags))]) {
       const printed = lines.join('\n').replaceAll(' || true', '');
       assert.ok(printed.includes(run), `${name}: ${run} is not in ${printed}`);
     }
@@ -288,7 +286,7 @@ test('a linearizable read shows the loss of one revision, unless that was seen a
 test('the guide names no added member when the only one that is down is this host’s, with a known cause', () => {
   const host = { ...hostOf(), stored: directories['intact'], isListening: false };
   const evidence = clusterOf([silentMember(1), leaderless], { quorumRead: failed, host });
-  const first = describeRecovery(withStartCause(evidence, wrongOwner), noCommandFlags).first.join('\n');
+  const first = printGuide(withStartCause(evidence, wrongOwner), noCommandFlags).first.join('\n');
   assert.match(first, /^This host’s member is down: /u);
   assert.doesNotMatch(first, /was added/u);
 });
@@ -315,11 +313,11 @@ test('a learner also blocks the join for a user who may not read keys', () => {
 test('the guide continues with a running learner only if the data of this host is damaged', () => {
   const evidence = { ...aloneAndDown, members: [...[1, 2, 3].map((n) => silentMember(n)), learner] };
   const guide = (cause: StartCause) =>
-    recoveryLines(describeRecovery(withStartCause(evidence, cause), noCommandFlags)).join('\n');
+    recoveryLines(printGuide(withStartCause(evidence, cause), noCommandFlags)).join('\n');
   assert.match(guide(staleDatabase), /continue with m4 alone/u);
   assert.match(guide(wrongOwner), /continue with m1 alone/u);
   const stopped = { ...evidence, members: evidence.members.with(3, { ...silentMember(4), isLearner: true }) };
-  const lines = recoveryLines(describeRecovery(withStartCause(stopped, staleDatabase), noCommandFlags));
+  const lines = recoveryLines(printGuide(withStartCause(stopped, staleDatabase), noCommandFlags));
   assert.match(lines.join('\n'), /host of m4, if it still exists: see whether.*rescue/su);
 });
 

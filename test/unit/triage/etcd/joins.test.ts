@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { findMemberRemedy } from '../../../../source/actions/repair/remedies/member.js';
 import { findNewClusterRemedy } from '../../../../source/actions/repair/remedies/new-cluster.js';
-import { noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
 import type { OwnCalls, PathFault, PeerPaths } from '../../../../source/triage/etcd/path-evidence.js';
@@ -37,6 +37,7 @@ import {
   staleDatabase,
   withStartCause,
 } from '../../../support/triage/start-causes.js';
+import { stepsText } from '../../../support/triage/steps-text.js';
 import { test } from '../../../support/untimed-test.js';
 
 function find(evidence: ClusterEvidence, wanted: string) {
@@ -176,7 +177,7 @@ test('a voter that never started explains a member that does not respond, if the
   assert.deepEqual([headline?.code, headline?.severity], ['member-never-started', 'critical']);
   assert.ok(headline?.title.includes(peerUrlOf(3)));
   const refusal = toRefusal(await findNewClusterRemedy(headline, diagnosisOf(waiting(unnamed))));
-  assert.match(refusal.options[0]?.text ?? '', /--initial-cluster-state=existing/u);
+  assert.match(stepsText(refusal.options[0]?.text), /--initial-cluster-state=existing/u);
   assert.equal(find(waiting(silentMember(2), unnamed), 'member-never-started'), undefined);
   assert.equal(find(waiting(silentMember(2)), 'member-never-started'), undefined);
 });

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { HostEtcd, Installation } from '../../../../source/etcd/distributions/installation.js';
-import { commandText, noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
+import { commandText } from '../../../../source/messages/command-text.js';
 import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/etcd/evidence.js';
 import { addHostQuota } from '../../../../source/triage/etcd/host.js';
 import { type EtcdRule, judgeCluster, triageExitCode } from '../../../../source/triage/etcd/judge.js';
-import { type Finding, isRemark, joinSteps, joinUnknown } from '../../../../source/triage/finding.js';
+import { type Finding, isRemark, joinUnknown } from '../../../../source/triage/finding.js';
 import type { Severity } from '../../../../source/triage/severity.js';
 import { countFindings, worstSeverity } from '../../../../source/triage/severity.js';
 import {
@@ -21,6 +22,7 @@ import {
   unstartedMember,
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
+import { stepsText } from '../../../support/triage/steps-text.js';
 
 function findingsOf(evidence: ClusterEvidence, rule: EtcdRule): readonly Finding[] {
   return judgeCluster(evidence).filter((finding) => finding.rule === rule);
@@ -64,7 +66,7 @@ test('findings are sorted worst first, and each problem has a reason, evidence a
   );
   for (const { severity, why, evidence: figures, next } of findings) {
     if (severity === 'critical' || severity === 'warning') {
-      assert.ok(why && figures && joinSteps(next));
+      assert.ok(why && figures && stepsText(next));
     }
     if (severity === 'unknown') {
       assert.ok(figures);
@@ -101,7 +103,7 @@ test('members are not called down when only their certificates are refused', () 
   assert.ok(finding !== undefined && others.length === 0);
   assert.equal(finding.severity, 'critical');
   assert.equal(finding.code, 'no-tls-connection');
-  assert.doesNotMatch(joinSteps(finding.next), /systemctl/u);
+  assert.doesNotMatch(stepsText(finding.next), /systemctl/u);
 });
 
 test('where the dates of all certificates are why nobody responds, that is said once', () => {
@@ -125,6 +127,15 @@ test('a login that is refused at one endpoint is one sentence for all members', 
   }));
   const [finding] = findingsOf(clusterOf(members), 'member-answers');
   assert.equal(finding?.evidence, 'login at https://10.0.0.241:2379 was refused');
+});
+
+test('a denied status names the role that helps, and no flag that the user may have given', () => {
+  const members = [memberOf(1), memberOf(2), silentMember(3, 'not-permitted')];
+  const advice = findingsOf(clusterOf(members), 'member-answers')
+    .map(({ next }) => stepsText(next))
+    .join();
+  assert.match(advice, /role root/u);
+  assert.doesNotMatch(advice, /--user/u);
 });
 
 test('one cause at several endpoints is one sentence', () => {
@@ -220,7 +231,7 @@ test('leader stability: the elections of a single member are its restarts', () =
     const evidence = clusterOf(members, { history: { ...calmHistory(members), leaderChanges } });
     const { severity, title, next } =
       judgeCluster(evidence).find(({ rule }) => rule === 'leader-stability') ?? assert.fail();
-    return `${severity}: ${title}; ${next}`;
+    return `${severity}: ${title}; ${stepsText(next)}`;
   };
   assert.match(judgeRestarts(2), /^ok: m1 restarted twice in \w+; $/u);
   assert.match(judgeRestarts(4), /^warning: m1 restarted 4 times in .*read its log/u);
@@ -496,7 +507,7 @@ test('alarms: nothing has to be freed for a removed member, also under CORRUPT',
     ({ code }) => code === 'stale-nospace-alarm',
   );
   assert.match(finding?.title ?? '', /removed member/u);
-  assert.doesNotMatch(joinSteps(finding?.next), /defragment/u);
+  assert.doesNotMatch(stepsText(finding?.next), /defragment/u);
 });
 
 test('alarms: their order does not depend on the order in a member’s answer', () => {
@@ -573,7 +584,7 @@ test("quota: this host's files give the quota of its member, which is assumed fo
     findingsOf(withFiles({}, 7.9 * gibibyte), 'quota').map(({ severity }) => severity),
     ['critical'],
   );
-  assert.match(joinSteps(findingsOf(withFiles({}, 7.9 * gibibyte), 'quota')[0]?.next), /etcd-arg/);
+  assert.match(stepsText(findingsOf(withFiles({}, 7.9 * gibibyte), 'quota')[0]?.next), /etcd-arg/);
   const ofAnotherCluster = { peerUrls: ['https://10.9.9.9:2380'] };
   assert.equal(findingsOf(withFiles(ofAnotherCluster, 2.05e9), 'quota')[0]?.severity, 'warning');
   assert.deepEqual(severitiesOf(withFiles({ quotaBytes: 'none' }, 9e9), 'quota'), ['ok']);
@@ -591,7 +602,7 @@ test('advice names the commands of the installation that was found', () => {
     };
     const evidence = clusterOf([silentMember(1), memberOf(2), memberOf(3)]);
     const host = { etcd, isSource: true, readAtMs: probedAtMs };
-    return joinSteps(findingsOf({ ...evidence, host }, 'member-answers')[0]?.next);
+    return stepsText(findingsOf({ ...evidence, host }, 'member-answers')[0]?.next);
   };
   assert.match(next({ kind: 'k3s' }), /systemctl status k3s; .*journalctl -u k3s/);
   assert.match(next({ kind: 'service', unit: 'etcd-main' }), /systemctl status etcd-main/);
@@ -613,7 +624,7 @@ test("without any response, an endpoint shows whether this host's files are abou
       quotaBytes: undefined,
     } as const;
     const host = { etcd, isSource: false, readAtMs: probedAtMs };
-    return joinSteps(findingsOf({ ...clusterOf([unlisted]), host }, 'member-answers')[0]?.next);
+    return stepsText(findingsOf({ ...clusterOf([unlisted]), host }, 'member-answers')[0]?.next);
   };
   assert.match(next('https://127.0.0.1:2379'), /systemctl status k3s/);
   assert.doesNotMatch(next('https://10.0.0.9:2379'), /k3s/);
@@ -748,8 +759,8 @@ test('versions: the release that etcd requires before 3.6 comes before any furth
   const [early] = versionsOf(['3.5.25', '3.6.16', '3.5.32']);
   assert.match(early?.title ?? '', /3\.5\.32 comes first/);
   assert.match(early?.why ?? '', /3\.5\.26/);
-  assert.match(joinSteps(early?.next), /before m1 runs 3\.5\.32/);
-  assert.match(joinSteps(versionsOf(['3.5.32', '3.6.16'])[0]?.next), /upgrade m1 to 3\.6/);
+  assert.match(stepsText(early?.next), /before m1 runs 3\.5\.32/);
+  assert.match(stepsText(versionsOf(['3.5.32', '3.6.16'])[0]?.next), /upgrade m1 to 3\.6/);
   assert.match(versionsOf(['3.5.30'])[0]?.title ?? '', /3\.5\.32 or later before 3\.6/);
 });
 
@@ -858,7 +869,7 @@ test('names from the cluster cannot act on a terminal', () => {
   for (const { title, why, evidence, next, subject } of judgeCluster(
     clusterOf([memberOf(1), memberOf(2), evil]),
   )) {
-    assert.doesNotMatch([title, why, evidence, joinSteps(next), subject].join(''), /[\u001b\u0007\u202e]/);
+    assert.doesNotMatch([title, why, evidence, stepsText(next), subject].join(''), /[\u001b\u0007\u202e]/);
   }
 });
 
@@ -889,7 +900,7 @@ test('certificate files: judged only on a host of the cluster, by the first to e
   );
   assert.deepEqual([worst?.severity, worst?.title], ['critical', '/b expired 2d ago']);
   assert.deepEqual(
-    [soon?.severity, soon?.title, joinSteps(soon?.next)],
+    [soon?.severity, soon?.title, stepsText(soon?.next)],
     ['warning', '/a expires in 20d', 'kubeadm certs renew a'],
   );
   assert.deepEqual(
@@ -933,7 +944,7 @@ test('data: different hashes prove nothing across versions or compactions, but e
   assert.equal(judgedData(hashed(1), hashed(2, '3.6.16', 8), hashed(1))?.severity, 'unknown');
   const differing = judgedData(hashed(1), hashed(2, '3.6.14'), hashed(1));
   assert.equal(differing?.severity, 'critical');
-  assert.match(joinSteps(differing?.next), /save each side.*Choose/u);
+  assert.match(stepsText(differing?.next), /save each side.*Choose/u);
 });
 
 test('certificate files: repair is advised on a kubeadm host only if the key of the CA is there', () => {

@@ -1,14 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { describeRecovery, recoveryLines } from '../../../../source/actions/recovery/guide.js';
+import { recoveryLines } from '../../../../source/actions/recovery/render-guide.js';
 import type { HostEtcd } from '../../../../source/etcd/distributions/installation.js';
-import { commandText, noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
+import { commandText } from '../../../../source/messages/command-text.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
-import { joinSteps } from '../../../../source/triage/finding.js';
-import { hostOf } from '../../../support/triage/cluster-evidence.js';
+import { printGuide } from '../../../support/printed-plans.js';
+import { hostOf, silentMember } from '../../../support/triage/cluster-evidence.js';
 import { exampleClusters } from '../../../support/triage/example-clusters.js';
-import { downWithQuorum } from '../../../support/triage/start-causes.js';
+import {
+  aloneAndDown,
+  downWithQuorum,
+  staleDatabase,
+  withStartCause,
+} from '../../../support/triage/start-causes.js';
+import { stepsText } from '../../../support/triage/steps-text.js';
 
 const changeHost = (evidence: ClusterEvidence, change: Partial<HostEtcd>): ClusterEvidence => ({
   ...evidence,
@@ -17,10 +24,10 @@ const changeHost = (evidence: ClusterEvidence, change: Partial<HostEtcd>): Clust
 
 const listAdvice = (evidence: ClusterEvidence): readonly string[] => [
   ...judgeCluster(evidence).flatMap(({ next, commands = [] }) => [
-    joinSteps(next),
+    stepsText(next),
     ...commands.map((each) => commandText(each, noCommandFlags)),
   ]),
-  ...recoveryLines(describeRecovery(evidence, noCommandFlags)),
+  ...recoveryLines(printGuide(evidence, noCommandFlags)),
 ];
 
 /** Only an earlier `repair` or `rescue` on the host leads to these states. */
@@ -45,7 +52,7 @@ test('each side of a managed split brain gets the commands that add the other me
   const evidence = changeHost(exampleClusters['split-brain'][0] ?? assert.fail(), {
     installation: { kind: 'k3s' },
   });
-  const added = describeRecovery(evidence, noCommandFlags).ways.map(({ steps }) =>
+  const added = printGuide(evidence, noCommandFlags).ways.map(({ steps }) =>
     steps.flatMap(
       ({ lines }) => /^etcdscope member add (\w+) http\S+ --wait$/u.exec(lines.join())?.[1] ?? [],
     ),
@@ -58,9 +65,79 @@ test('OpenShift is told to wait for its operator, and not to remove force-new-cl
   for (const kind of ['openshift', 'static-pod'] as const) {
     const findings = judgeCluster(changeHost(downWithQuorum, { ...forced, installation: { kind } }));
     for (const code of ['force-new-cluster-set', 'member-down']) {
-      const next = joinSteps(findings.find((each) => each.code === code)?.next ?? assert.fail(code));
+      const next = stepsText(findings.find((each) => each.code === code)?.next ?? assert.fail(code));
       assert.equal(next.includes('oc adm wait-for-stable-cluster'), kind === 'openshift', next);
       assert.equal(next.includes('remove'), kind !== 'openshift', next);
     }
+  }
+});
+
+const newest = { path: '/b/daily.db', savedAtMs: 100, state: 'checked' } as const;
+const damaged = {
+  ...withStartCause(aloneAndDown, staleDatabase),
+  backupsToRestore: [{ path: '/b', newest, usualGapMs: undefined, problem: undefined }],
+};
+
+test('each distribution restores a salvage unless the backup is better, and names both', () => {
+  const [directory, members] = ['/var/lib/etcd', [1, 2, 3].map((each) => silentMember(each))];
+  const complete = { outcome: 'complete', summary: '', writtenAtMs: 50 } as const;
+  for (const kind of ['k3s', 'rke2', 'k0s', 'kops', 'openshift', 'rke1', 'talos'] as const) {
+    for (const [more, source] of [
+      [{}, directory],
+      [{ salvageTrial: complete }, directory],
+      [{ salvageTrial: complete, members }, newest.path],
+      [{ salvageTrial: { ...complete, writtenAtMs: 150 }, members }, directory],
+      [{ salvageTrial: { ...complete, outcome: 'partial' } }, newest.path],
+      [{ salvageTrial: { ...complete, outcome: 'failed' } }, newest.path],
+    ] as const) {
+      const text = listAdvice(changeHost({ ...damaged, ...more }, { installation: { kind } })).join('\n');
+      assert.equal(
+        /^(?:etcdscope snapshot save .*--file|talosctl .* cp) (\S+)/mu.exec(text)?.[1],
+        source,
+        text,
+      );
+      assert.match(text, /^#.*\/b\/daily\.db/mu);
+      assert.match(text, /^#.*\/var\/lib\/etcd/mu);
+    }
+    const withBase = { ...damaged, salvageTrial: { ...complete, base: newest.path } };
+    assert.match(
+      listAdvice(changeHost(withBase, { installation: { kind } })).join('\n'),
+      /^etcdscope .* --backups .*daily\.db/mu,
+    );
+  }
+});
+
+test('a plain etcd is rescued from its own files, and a comment names the backup', () => {
+  const text = recoveryLines(printGuide(damaged, noCommandFlags)).join('\n');
+  assert.match(text, /^#.*\/b\/daily\.db/mu);
+  assert.match(text, /^etcdscope rescue &&/mu);
+});
+
+test('k0s: a member that does not serve has lost its quorum if the open peer ports are too few', () => {
+  for (const [count, closed, isLost] of [
+    [2, ['m2'], true],
+    [2, [], true],
+    [3, ['m2', 'm3'], true],
+    [3, [], false],
+    [5, ['m2', 'm3', 'm4'], true],
+    [5, ['m2'], false],
+  ] as const) {
+    const { start = assert.fail(), host = assert.fail(), ...rest } = withStartCause(aloneAndDown);
+    const evidence = {
+      ...rest,
+      members: Array.from({ length: count }, (_, at) =>
+        silentMember(at + 1, at === 0 ? 'timeout' : 'not-asked'),
+      ),
+      host: { ...host, isListening: true },
+      start: { ...start, paths: { broken: [], proven: [], closed } },
+    };
+    const findings = judgeCluster(changeHost(evidence, { installation: { kind: 'k0s' } }));
+    const problems = findings.filter(({ severity }) => severity === 'critical' || severity === 'warning');
+    assert.deepEqual(
+      problems.map(({ code }) => code),
+      [isLost ? 'quorum-lost' : 'member-down'],
+    );
+    const commands = problems[0]?.commands?.map((each) => commandText(each, noCommandFlags)) ?? [];
+    assert.equal(commands.join() === 'etcdscope recover', isLost);
   }
 });

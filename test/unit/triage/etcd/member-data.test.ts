@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { describeRecovery, recoveryLines } from '../../../../source/actions/recovery/guide.js';
-import { noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
+import { recoveryLines } from '../../../../source/actions/recovery/render-guide.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
 import { nextText } from '../../../../source/triage/finding.js';
 import { isProblem } from '../../../../source/triage/severity.js';
+import { printGuide } from '../../../support/printed-plans.js';
 import {
   clusterId,
   clusterOf,
@@ -38,7 +39,7 @@ const listProblems = (evidence: ClusterEvidence) =>
   judgeCluster(evidence).filter(({ severity }) => isProblem(severity));
 
 const readGuide = (evidence: ClusterEvidence): string =>
-  recoveryLines(describeRecovery(evidence, noCommandFlags)).join('\n');
+  recoveryLines(printGuide(evidence, noCommandFlags)).join('\n');
 
 const seenBefore = { clusterId: clusterId + 1n, revision: 9e9, seenAtMs: probedAtMs - 1_000, olderData: [] };
 const otherData = { known: true, value: { clusterId: 5n, memberId: 6n, members: [] } } as const;
@@ -100,4 +101,14 @@ test('the advice to start a member first names a newer directory, an absent moun
       assert.ok(text.includes(named) && text.indexOf(named) < text.search(start), text);
     }
   }
+});
+
+test('an old WAL that etcd has replayed is a warning that names the WAL of the restore', () => {
+  const oldWal = { directory: '/wal', restoredWal: '/data/member/wal', isReplayed: true };
+  const problems = listProblems(withHost(clusterOf(membersOf(3)), { oldWal }));
+  assert.deepEqual(
+    problems.map(({ code, severity }) => [code, severity]),
+    [['missing-wal', 'warning']],
+  );
+  assert.match(problems[0]?.evidence ?? '', /\/data\/member\/wal/u);
 });

@@ -94,11 +94,15 @@ test('two voters raise no alarm between two joins', () => {
   assert.deepEqual([judge([memberId(2).toString(16)]), judge([])], ['ok', 'warning']);
 });
 
-function judgePath(fault: PathFault, first: ClusterEvidence['members'][number]) {
+function judgePath(
+  fault: PathFault,
+  first: ClusterEvidence['members'][number],
+  more: Partial<ClusterEvidence> = {},
+) {
   const broken = [{ name: 'm2', url: 'https://m2:2380', isLearner: false, fault, seenAtMs: probedAtMs }];
   const hostChecks = { services: observed({ running: [], causes: [] }), paths: { broken, proven: ['m3'] } };
   return listCodes(
-    clusterOf([first, withMetrics(2), withMetrics(3)], { host: hostOf(), hostChecks }),
+    clusterOf([first, withMetrics(2), withMetrics(3)], { host: hostOf(), hostChecks, ...more }),
     'peer-paths',
   );
 }
@@ -117,4 +121,13 @@ test('a peer port without callers is no fault of a member that has just started'
   assert.deepEqual(judgePath(fault, withMetrics(1, { startedAtSeconds: probedAtMs / 1000 - 2 })), [
     'peer-paths-unknown',
   ]);
+});
+
+test('the flags of a member that has stopped during the check are not blamed for its closed peer port', () => {
+  const judge = (reason: 'timeout' | 'unreachable') =>
+    judgePath({ step: 'inbound', reason: 'not-listening' }, withMetrics(1), {
+      memberReads: [{ id: memberId(1), result: { known: false, why: { reason, message: '' } } }],
+    });
+  assert.deepEqual(judge('timeout'), ['own-peer-port-closed']);
+  assert.deepEqual(judge('unreachable'), ['peer-paths-unknown']);
 });

@@ -7,7 +7,6 @@ import { MetricsReader } from '../../../../source/triage/collect/metrics-reader.
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
 import { findMeasuredMembers } from '../../../../source/triage/etcd/measured-members.js';
-import { joinSteps } from '../../../../source/triage/finding.js';
 import { listLoggedRefusals } from '../../../../source/triage/host-probes/logs/refusals.js';
 import { writeExamplePage } from '../../../support/etcd/example-page.js';
 import {
@@ -20,6 +19,7 @@ import {
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
 import { type Calls, toCounters, withCalls, withSteadyCalls } from '../../../support/triage/refused-calls.js';
+import { stepsText } from '../../../support/triage/steps-text.js';
 
 const judge = (evidence: ClusterEvidence) =>
   judgeCluster(evidence).find(({ code }) => code === 'requests-refused');
@@ -29,6 +29,7 @@ test('each fault of a client is a warning with its own advice', () => {
     ['Range Unauthenticated', /log in again/u],
     ['Range PermissionDenied', /role/u],
     ['Range OutOfRange', /compacted/u],
+    ['RangeStream PermissionDenied', /role/u],
     ['Put InvalidArgument', /--max-request-bytes/u],
     ['Txn InvalidArgument', /--max-txn-ops/u],
     ['Authenticate InvalidArgument', /password/u],
@@ -37,7 +38,7 @@ test('each fault of a client is a warning with its own advice', () => {
     const finding = judge(withSteadyCalls({ [kind]: 15, [`${method} OK`]: 45 }));
     assert.equal(finding?.severity, 'warning', kind);
     assert.match(finding.title, new RegExp(`m1 .*25 % of ${method} .*${code}`, 'u'));
-    assert.match(joinSteps(finding.next), advice);
+    assert.match(stepsText(finding.next), advice);
   }
   assert.equal(judge(withSteadyCalls({ 'Txn InvalidArgument': 1, 'Txn OK': 300 }))?.severity, 'ok');
 });
@@ -46,6 +47,8 @@ const normal: readonly Calls[] = [
   { 'Watch Canceled': 50, 'Watch Unavailable': 50, 'Range Canceled': 20 },
   { 'Range OutOfRange': 1, 'Compact OutOfRange': 1 },
   { 'Put Unauthenticated': 3, 'Authenticate OK': 1, 'Put OK': 3 },
+  { 'RangeStream Canceled': 50, 'RangeStream Unavailable': 50, 'RangeStream Unimplemented': 50 },
+  { 'MemberList OK': 8, 'RangeStream PermissionDenied': 12 },
   { 'LeaseRevoke NotFound': 30 },
   { 'Authenticate FailedPrecondition': 9 },
   { 'MemberList OK': 8, 'Range PermissionDenied': 12, 'UserList PermissionDenied': 2 },
@@ -76,6 +79,14 @@ test('the refusals of an outage belong to its finding, and are no warning after 
   ] as const) {
     assert.equal(judge(withCalls([calls, calls, calls], 3_000, withStatus(1, status))), undefined);
     assert.equal(judge(withSteadyCalls(calls))?.severity, 'ok');
+  }
+});
+
+test('Unavailable from a learner, as in etcd 3.5, is blamed on the client’s URLs', () => {
+  const calls = { 'Put Unavailable': 30 };
+  for (const isLearner of [true, false]) {
+    const finding = judge(withCalls([calls, calls, calls], 3_000, { ...memberOf(1), isLearner }));
+    assert.match(stepsText(finding?.next), isLearner ? /URLs of voting members/u : /elections/u);
   }
 });
 

@@ -11,7 +11,6 @@ import { planMeasurement, showsSlowness } from '../../../../source/triage/etcd/s
 import {
   type Finding,
   ignoreWarnings,
-  joinSteps,
   reportOk,
   reportUnknown,
   toFinding,
@@ -37,6 +36,7 @@ import {
   withHostLoad,
 } from '../../../support/triage/load-evidence.js';
 import { downWithQuorum, staleDatabase, withStartCause } from '../../../support/triage/start-causes.js';
+import { stepsText } from '../../../support/triage/steps-text.js';
 
 const listShown = (evidence: ClusterEvidence) =>
   judgeCluster(evidence).filter((finding) => !isPassed(finding) && finding.severity !== 'unknown');
@@ -156,7 +156,7 @@ test('a shortage that explains a warning comes first with its culprit, and repla
   const [cause, symptom] = listShown(evidence);
   assert.deepEqual(listCodes(evidence), ['warning cpu-shortage', 'warning slow-requests-logged']);
   assert.match(cause?.evidence ?? '', /correlation.*ffmpeg.*pod default\/encoder/u);
-  assert.doesNotMatch(joinSteps(symptom?.next), /disk|network/u);
+  assert.doesNotMatch(stepsText(symptom?.next), /disk|network/u);
 });
 
 test('a member that times out because of its disk is not to be restarted', () => {
@@ -218,6 +218,14 @@ test('a shortage is not the headline of a member that has a fault of its own', (
   const evidence = { ...withHostLoad(starved, silentMember(1, 'timeout')), host: downWithQuorum.host };
   assert.equal(listCodes(evidence)[0], 'critical cpu-shortage');
   assert.equal(listCodes(withStartCause(evidence, staleDatabase))[0], 'critical stale-database');
+  const { start = assert.fail() } = withStartCause(evidence);
+  const fault = { step: 'scheme', served: 'http' } as const;
+  const broken = [{ name: 'm2', url: 'https://m2:2380', isLearner: false, fault, seenAtMs: probedAtMs }];
+  const codes = listCodes({ ...evidence, start: { ...start, paths: { broken, proven: [] } } });
+  assert.ok(
+    codes.includes('warning peer-urls-outdated') && !codes.includes('critical cpu-shortage'),
+    codes.join(),
+  );
 });
 
 test('a link is slow if it delays every read of a follower', () => {
@@ -265,7 +273,7 @@ test('short waits for a CPU explain nothing, and are a remark only next to a bus
   assert.deepEqual(listCodes(withHostLoad({ ...mild, competitors: undefined })), []);
   const evidence = addSlowRequests(withHostLoad(mild));
   assert.deepEqual(listCodes(evidence), ['warning slow-requests-logged', 'ok cpu-shortage']);
-  assert.doesNotMatch(joinSteps(listShown(evidence)[0]?.next), /likely cause/u);
+  assert.doesNotMatch(stepsText(listShown(evidence)[0]?.next), /likely cause/u);
 });
 
 test('short waits for a CPU are measured longer only if etcd is slow during the run', () => {
@@ -340,7 +348,7 @@ test('a request that did slow work is named before the many requests that waited
       assert.fail();
     const [finding] = listShown(addSlowRequests(withHostLoad({}), groups));
     assert.match(finding?.evidence ?? '', first);
-    assert.match(joinSteps(finding?.next), advice);
+    assert.match(stepsText(finding?.next), advice);
   }
 });
 
@@ -359,6 +367,6 @@ test('the CPU time of many password checks is client load', () => {
   };
   const [finding] = judgeLogins(17);
   assert.equal(finding?.code, 'client-load');
-  assert.match(joinSteps(finding.next), /reuse its token/u);
+  assert.match(stepsText(finding.next), /reuse its token/u);
   assert.deepEqual(judgeLogins(1), []);
 });

@@ -3,11 +3,12 @@ import { Readable, Writable } from 'node:stream';
 import { test } from 'node:test';
 import { commandEntries } from '../../../../source/commands/registry.js';
 import { type CommandIo, UsageError } from '../../../../source/commands/shared/command.js';
-import { commandText, noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
+import { commandText } from '../../../../source/messages/command-text.js';
 import { runCommandLine } from '../../../../source/startup/cli.js';
 import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/etcd/evidence.js';
 import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
-import { type Finding, joinSteps } from '../../../../source/triage/finding.js';
+import type { Finding } from '../../../../source/triage/finding.js';
 import { freePorts } from '../../../support/network/free-ports.js';
 import {
   clusterId,
@@ -20,6 +21,7 @@ import {
   unstartedMember,
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
+import { stepsText } from '../../../support/triage/steps-text.js';
 
 const refused = { known: false, why: { reason: 'unreachable', message: 'refused' } } as const;
 const all = (change: Partial<MemberStatus>, count = 3) =>
@@ -121,7 +123,7 @@ test('no finding has a command in its sentences, where it would lack its flags a
   const names = commandEntries.flatMap(({ name, aliases }) => [name, ...aliases]);
   const hidden = new RegExp(String.raw`\b(?:etcdctl|iostat|etcdscope (?:${names.join('|')}))\b`, 'u');
   for (const { title, why, evidence, next } of findings) {
-    const text = [title, why, evidence, joinSteps(next)].join('\n');
+    const text = [title, why, evidence, stepsText(next)].join('\n');
     assert.doesNotMatch(text, hidden, text);
   }
 });
@@ -129,7 +131,7 @@ test('no finding has a command in its sentences, where it would lack its flags a
 test('every problem says what to do next', () => {
   for (const { severity, title, next } of findings) {
     if (severity === 'critical' || severity === 'warning') {
-      assert.notEqual(joinSteps(next), '', title);
+      assert.notEqual(stepsText(next), '', title);
     }
   }
 });

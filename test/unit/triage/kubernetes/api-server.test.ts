@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { StartCause } from '../../../../source/triage/etcd/start/cause.js';
-import { joinSteps } from '../../../../source/triage/finding.js';
 import type { Readiness } from '../../../../source/triage/kubernetes/evidence.js';
 import { judgeKubernetes, worstKubernetesSeverity } from '../../../../source/triage/kubernetes/judge.js';
 import { encryptValue, testKey } from '../../../support/kubernetes/encryption.js';
@@ -31,6 +30,7 @@ import {
 } from '../../../support/kubernetes/objects.js';
 import { clusterOf, hostOf, memberOf } from '../../../support/triage/cluster-evidence.js';
 import { aloneAndDown, staleDatabase, withStartCause } from '../../../support/triage/start-causes.js';
+import { stepsText } from '../../../support/triage/steps-text.js';
 
 const problemsOf = async (kubernetes: FakeKubernetes, atMs = nowMs) =>
   (await judgeFake(kubernetes, atMs)).filter(({ severity }) => severity !== 'ok');
@@ -189,10 +189,10 @@ test('a wrong --etcd-servers is compared with the client URLs of an etcd that re
     'https://etcd.example:2379',
     `${peerUrl},https://10.0.0.241:2379`,
   ]) {
-    assert.match(joinSteps((await judge(url, refused, gaveUp))?.next), /^compare /u, url);
+    assert.match(stepsText((await judge(url, refused, gaveUp))?.next), /^compare /u, url);
   }
   assert.match(
-    joinSteps((await judge('https://10.9.9.9:2379', refused, gaveUp))?.next),
+    stepsText((await judge('https://10.9.9.9:2379', refused, gaveUp))?.next),
     /^bring the etcd at 10\.9\.9\.9/u,
   );
   assert.equal((await judge('https://127.0.0.1:23790', refused))?.code, 'api-server-unhealthy');
@@ -211,7 +211,7 @@ test('a KMS socket that no mount covers is told from a dead plugin', async () =>
   };
   const unmounted = await judge('/var/lib/kms/kms.sock', 'kms-providers');
   assert.equal(unmounted?.code, 'api-server-kms-not-mounted');
-  assert.match(joinSteps(unmounted?.next), /hostPath volume .*\/var\/lib\/kms/u);
+  assert.match(stepsText(unmounted?.next), /hostPath volume .*\/var\/lib\/kms/u);
   assert.equal((await judge('/etc/kubernetes/pki/kms.sock'))?.code, 'api-server-kms-failing');
   const [unhealthy] = await problemsOf(withLog(notReady('kms-providers'), undecrypted));
   assert.equal(unhealthy?.code, 'api-server-kms-failing');
@@ -222,7 +222,7 @@ test('a restart is the remedy only if the configuration on disk reads the object
   const key = '/registry/secrets/default/a';
   const keys = { [key]: encryptValue(old, key, Buffer.from('{"apiVersion":"v1","kind":"Secret"}')) };
   const nextWith = async (more: Partial<FakeKubernetes>) =>
-    joinSteps(
+    stepsText(
       (await problemsOf({ ...withLog(notReady('informer-sync'), undecrypted), keys, ...more })).find(
         ({ rule }) => rule === 'api-server',
       )?.next,
@@ -260,13 +260,13 @@ test('a reference to the wrong namespace or port is corrected, and nothing is de
     assert.equal(findings.length, users.length);
     for (const finding of findings) {
       assert.match(finding.evidence, evidence);
-      assert.match(joinSteps(finding.next), next);
+      assert.match(stepsText(finding.next), next);
       assert.doesNotMatch(JSON.stringify([finding.next, finding.commands]), /delete/iu);
     }
   }
   assert.deepEqual(await codesOf(kubernetesWith([...users, ...serving('kube-system', name, 443)])), []);
   const [gone] = await problemsOf(kubernetesWith(users.slice(0, 1)));
-  assert.match(joinSteps(gone?.next), /deletes all of its objects and runs their finalizers/u);
+  assert.match(stepsText(gone?.next), /deletes all of its objects and runs their finalizers/u);
 });
 
 test('a ready API server 1.17 that cannot decrypt is not healthy', async () => {
@@ -284,7 +284,7 @@ test('the etcd for events is named if the API server cannot reach it', async () 
       ...apiServerLog(unconnected, gaveUp),
     };
     const found = await problemsOf(kubernetesWith([], { readiness: refused, files }));
-    return joinSteps(found.find(({ code }) => code === 'api-server-etcd-unreachable')?.next);
+    return stepsText(found.find(({ code }) => code === 'api-server-etcd-unreachable')?.next);
   };
   assert.match(
     await judge(2399),

@@ -112,7 +112,7 @@ test('leases whose renewals cannot arrive do not count as old, and without etcd 
     const error = new EtcdError('unreachable', 'The watch broke.', '');
     client.tell({ kind: 'interrupted', error, nextRevision: client.store.revision + 1 });
     await screen.advance(25_000);
-    assert.match(cluster.top, /● Kubernetes {2}3\/3 members {2}leader m2/u);
+    assert.match(cluster.top, /○ Kubernetes: stale 25s {2}3\/3 members {2}leader m2/u);
     client.down(screen.clock.nowMs());
     await screen.advance(6_000);
     assert.match(cluster.top, /✖ etcd: no response for .*○ Kubernetes/u);
@@ -167,15 +167,33 @@ test('pods count by their Ready condition, failures that are over do not, and a 
   });
 });
 
+test('workloads are counted by the READY column of kubectl', async () => {
+  const all = [
+    workload('Deployment', 'crashing', { replicas: 2 }),
+    workload('Deployment', 'new', { observedGeneration: 0 }, 0),
+    workload('Deployment', 'surging', { replicas: 3, readyReplicas: 2 }),
+    workload('StatefulSet', 'half', { replicas: 2, readyReplicas: 1 }),
+    workload('DaemonSet', 'agent', { currentNumberScheduled: 2, numberReady: 1 }),
+    workload('DaemonSet', 'whole', { currentNumberScheduled: 2, numberReady: 2 }),
+    workload('DaemonSet', 'nowhere', { desiredNumberScheduled: 0 }),
+  ];
+  await withCluster(kubernetesWith(all.map((each) => inShop(each))), async ({ check }) => {
+    assert.deepEqual(
+      check.workloads?.worst.map(({ name, status }) => `${name} ${status}`),
+      ['crashing 0/2 ready', 'new 0/2 ready', 'half 1/2 ready', 'agent 1/2 ready'],
+    );
+  });
+});
+
 test('workloads that lack pods are followed, and the good verdict then names the control plane', async () => {
   const web = inShop(workload('Deployment', 'web'));
   await withCluster(kubernetesWith([web]), async (cluster) => {
     assert.deepEqual(
       cluster.check.workloads?.worst.map(({ status }) => status),
-      ['0 of 2 pods'],
+      ['0/2 ready'],
     );
     assert.match(cluster.top, /● control plane {2}3\/3 members {2}leader m2/u);
-    cluster.write(keyOf(web), inShop(workload('Deployment', 'web', { replicas: 2 })));
+    cluster.write(keyOf(web), inShop(workload('Deployment', 'web', { replicas: 2, readyReplicas: 2 })));
     await cluster.run(3_000);
     assert.match(cluster.top, /● Kubernetes {2}3\/3 members {2}leader m2/u);
     const dns = workload('Deployment', 'coredns');
@@ -253,7 +271,10 @@ test('a range that follows changes equals a new read of it, and knows its total 
     const random = seededRandom(seed);
     const { kv, watch, store } = new FakeClient(clusterWith({ objects: [] })).up();
     const createReader = () =>
-      new ObjectReader(new EtcdObjects({ kv, watch }, '/registry/'), new AbortController().signal);
+      new ObjectReader(
+        new EtcdObjects({ kv, watch, onDiscontinuity: () => () => undefined }, '/registry/'),
+        new AbortController().signal,
+      );
     const read = (reader: ObjectReader, limit: number) =>
       reader.read(rangeOf('pods', [], limit), (_, { key, revision }) => [`${key} ${revision}`]);
     const change = () => {
@@ -316,7 +337,10 @@ test('objects beyond a limit are read once they fit, but not each time that thei
 
 test('a range that stays close to its limit is read again after ten minutes', async () => {
   const { kv, watch, store } = new FakeClient(clusterWith({ objects: [] })).up();
-  const reader = new ObjectReader(new EtcdObjects({ kv, watch }, '/registry/'), new AbortController().signal);
+  const reader = new ObjectReader(
+    new EtcdObjects({ kv, watch, onDiscontinuity: () => () => undefined }, '/registry/'),
+    new AbortController().signal,
+  );
   const write = (at: number, value?: string) => reader.apply(store.write(`/registry/pods/shop/${at}`, value));
   const readAt = async (minutes: number) => {
     reader.forgetPartialReads(minutes * 60_000);

@@ -33,7 +33,10 @@ const unschedulable = (message: string) => ({
 function createCluster(objects: readonly FakeObject[]) {
   const { kv, watch, store } = new FakeClient(clusterWith(kubernetesWith(objects))).up();
   const createReader = () =>
-    new ObjectReader(new EtcdObjects({ kv, watch }, '/registry/'), new AbortController().signal);
+    new ObjectReader(
+      new EtcdObjects({ kv, watch, onDiscontinuity: () => () => undefined }, '/registry/'),
+      new AbortController().signal,
+    );
   return { store, createReader };
 }
 

@@ -24,6 +24,7 @@ import {
   nowMs,
   timeBefore,
 } from '../../../support/kubernetes/objects.js';
+import { stepsText } from '../../../support/triage/steps-text.js';
 import { test } from '../../../support/untimed-test.js';
 
 const admin: KubeconfigEvidence = {
@@ -117,7 +118,7 @@ test('only a failed connection to a kubelet leads to its port', async () => {
       [finding?.code, finding?.subject, others],
       ['api-server-cannot-reach-kubelet', 'worker-1', []],
     );
-    assert.equal(/\bport\b/u.test(String(finding?.next)), isOfPort, failure);
+    assert.equal(/\bport\b/u.test(stepsText(finding?.next)), isOfPort, failure);
   }
 });
 
@@ -146,7 +147,13 @@ test('a kubelet without a serving certificate names its newest request at once',
   }));
   const [finding, ...others] = await listProblems(requests, failingWith(alert));
   assert.deepEqual([finding?.code, others], ['csr-not-approved', []]);
-  assert.deepEqual(finding?.commands?.at(-1)?.words, ['kubectl', 'certificate', 'approve', 'csr-1']);
+  assert.deepEqual(finding?.commands?.at(-1)?.words, [
+    'kubectl',
+    'certificate',
+    'approve',
+    'csr-1',
+    '--kubeconfig=/etc/kubernetes/admin.conf',
+  ]);
   assert.deepEqual(await listCodes(requests.slice(1)), []);
   assert.deepEqual(await listCodes(requests.slice(1), failingWith(closed)), [
     'api-server-cannot-reach-kubelet',

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { commandText, noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
-import { joinSteps, nextText } from '../../../../source/triage/finding.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
+import { commandText } from '../../../../source/messages/command-text.js';
+import { nextText } from '../../../../source/triage/finding.js';
 import type { KubernetesFinding } from '../../../../source/triage/kubernetes/judge.js';
 import { judgeKubernetes, kubernetesExitCode } from '../../../../source/triage/kubernetes/judge.js';
 import { exampleFaults, masterFiles, stoppedKubernetes } from '../../../support/kubernetes/example-faults.js';
@@ -31,6 +32,7 @@ import {
   webhook,
   workload,
 } from '../../../support/kubernetes/objects.js';
+import { stepsText } from '../../../support/triage/steps-text.js';
 
 const problemsOf = async (kubernetes: FakeKubernetes, atMs = nowMs): Promise<readonly KubernetesFinding[]> =>
   (await judgeFake(kubernetes, atMs)).filter(({ severity }) => severity !== 'ok');
@@ -236,7 +238,7 @@ test('the command that renews certificates can be copied, and the step says that
   const [expired] = exampleFaults['host-certificates'];
   assert.ok(expired !== undefined);
   const [finding] = await problemsOf(expired);
-  assert.match(joinSteps(finding?.next), /one master at a time.*restart/u);
+  assert.match(stepsText(finding?.next), /one master at a time.*restart/u);
   const lines = finding?.commands?.map((command) => commandText(command, noCommandFlags));
   assert.match(String(lines), /^kubeadm certs renew all && pkill /u);
 });
@@ -354,7 +356,7 @@ test('no text of the cluster controls the terminal', async () => {
   assert.ok(findings.length > 5);
   for (const { title, why, evidence, next, subject, commands = [] } of findings) {
     const lines = commands.map((command) => commandText(command, noCommandFlags));
-    for (const text of [title, why, evidence, joinSteps(next), subject, ...lines]) {
+    for (const text of [title, why, evidence, stepsText(next), subject, ...lines]) {
       assert.doesNotMatch(text, /[\u0000-\u001f\u007f-\u009f\u202e]/u);
     }
   }

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { storageText } from '../../../../source/commands/kube/storage/text.js';
-import { commandText, noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
 import { type BackupSurvey, listKeyUses } from '../../../../source/keyspace/storage/key-use.js';
 import { listOldVersions } from '../../../../source/keyspace/storage/old-versions.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
+import { commandText } from '../../../../source/messages/command-text.js';
 import { isControlPlaneProven } from '../../../../source/triage/chain/verdict.js';
-import { joinSteps } from '../../../../source/triage/finding.js';
 import { judgeKubernetes, worstKubernetesSeverity } from '../../../../source/triage/kubernetes/judge.js';
 import { encryptValue, testKey } from '../../../support/kubernetes/encryption.js';
 import { masterFiles } from '../../../support/kubernetes/example-faults.js';
@@ -29,6 +29,7 @@ import {
   service,
   webhook,
 } from '../../../support/kubernetes/objects.js';
+import { stepsText } from '../../../support/triage/steps-text.js';
 
 const object = (apiVersion: string, kind: string): string => JSON.stringify({ apiVersion, kind });
 
@@ -235,7 +236,7 @@ test('each rewrite follows a warning and a snapshot of its own', async () => {
 
 test('a snapshot is saved before a lost version is put back', async () => {
   const [finding] = await listProblems(kubernetesWith([], { keys: widgetKeys('v2') }));
-  assert.match(joinSteps(finding?.next), /drops the fields/u);
+  assert.match(stepsText(finding?.next), /drops the fields/u);
   const lines = finding?.commands?.map((command) => commandText(command, noCommandFlags));
   assert.match(lines?.join('\n') ?? '', /^etcdscope snapshot save \S+\nkubectl patch crd/u);
 });

@@ -4,8 +4,8 @@ import { dirname } from 'node:path';
 import type { TestContext } from 'node:test';
 import { noChoices } from '../../../../source/actions/repair/choices.js';
 import { chooseRemedy, prepareRepair } from '../../../../source/actions/repair/choose-remedy.js';
-import { noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { buildProbeFailure } from '../../../../source/triage/collect/requests.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { type Finding, nextText } from '../../../../source/triage/finding.js';
@@ -40,7 +40,15 @@ import {
   masterOf,
   quorumLost,
 } from '../../../support/repair/diagnoses.js';
-import { clusterOf, hostOf, memberOf, silentMember } from '../../../support/triage/cluster-evidence.js';
+import {
+  clusterOf,
+  hostOf,
+  memberId,
+  memberOf,
+  membersOf,
+  observed,
+  silentMember,
+} from '../../../support/triage/cluster-evidence.js';
 import { aloneAndDown, staleDatabase, withStartCause } from '../../../support/triage/start-causes.js';
 import { test } from '../../../support/untimed-test.js';
 
@@ -148,6 +156,22 @@ test('restarts are consequences of the upgrade, and neither triage nor repair ch
     const given = { choices: noChoices, directory: '/repair', host: filesOf(), environment: {} };
     assert.match(Object((await chooseRemedy(prepareRepair(examined, given))).proposal).reason, /upgrade/u);
   }
+});
+
+test('a member that the upgrade stops between two probes is a consequence too', async () => {
+  const fault = { step: 'inbound', reason: 'not-listening' } as const;
+  const broken = [{ name: 'm1', url: 'https://10.0.0.1:2380', isLearner: false, fault, seenAtMs: nowMs }];
+  const etcd = clusterOf(membersOf(3), {
+    host: hostOf(),
+    hostChecks: { services: observed({ running: [], causes: [] }), paths: { broken, proven: ['m2', 'm3'] } },
+    memberReads: [{ id: memberId(1), result: buildProbeFailure('timeout', '') }],
+  });
+  const { headline, consequences } = await diagnoseWith(etcd, newKubelet);
+  assert.deepEqual(
+    [headline, ...consequences].map((each) => each?.code),
+    ['upgrade-under-way', 'own-peer-port-closed', 'member-cannot-read'],
+  );
+  assert.equal((await diagnoseWith(etcd, undefined)).headline?.code, 'own-peer-port-closed');
 });
 
 test('a diagnosis of etcd alone knows the upgrade too', async () => {

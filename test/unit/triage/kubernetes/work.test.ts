@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listMain } from '../../../../source/commands/diagnose/diagnosis-text.js';
-import { noCommandFlags } from '../../../../source/etcd/distributions/typed-command.js';
+import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { nextText } from '../../../../source/triage/finding.js';
 import { summarizeWork } from '../../../../source/triage/kubernetes/work-summary.js';
 import { isProblem } from '../../../../source/triage/severity.js';

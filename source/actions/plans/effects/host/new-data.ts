@@ -1,5 +1,7 @@
 import type { KeyCheck } from '../../../../etcd/distributions/steps/key-check.js';
 import { findAbsentMounts } from '../../../../host/absent-mounts.js';
+import { message } from '../../../../messages/message.js';
+import { onExamined } from '../../../../messages/typed-command.js';
 import { explainAbsentMounts } from '../../../../triage/etcd/start/mount-cause.js';
 import { examineDirectories } from '../../../../triage/host-probes/configuration/examine-configuration.js';
 import type { PlanCheck } from '../../plan.js';
@@ -15,7 +17,7 @@ export async function checkNewData(
   return [
     ...hidden.map(({ title, evidence }) =>
       cautionCheck(
-        `the member’s data may be intact, because ${title}: ${evidence}. Follow the steps of etcdscope triage first`,
+        message`the member’s data may be intact, because ${title}: ${evidence}. Follow the steps of ${onExamined('triage')} first`,
       ),
     ),
     ...(absent.length === 0 ? [] : [failCheck(explainAbsentMounts(absent))]),

@@ -1,3 +1,5 @@
+import { message } from '../../../../messages/message.js';
+import { onExamined } from '../../../../messages/typed-command.js';
 import { examineOpenFiles } from '../../../../triage/host-probes/configuration/examine-configuration.js';
 import type { PlanCheck } from '../../plan.js';
 import { failCheck } from '../../plan-checks.js';
@@ -7,6 +9,8 @@ import type { HostContext } from './context.js';
 export async function checkOpenData({ files, etcd, nowMs }: HostContext): Promise<readonly PlanCheck[]> {
   const causes = etcd === undefined ? [] : (await examineOpenFiles(files, etcd, nowMs)).causes;
   return causes.map(({ evidence }) =>
-    failCheck(`a restart of etcd would lose writes: ${evidence}. Follow the steps of etcdscope triage first`),
+    failCheck(
+      message`a restart of etcd would lose writes: ${evidence}. Follow the steps of ${onExamined('triage')} first`,
+    ),
   );
 }

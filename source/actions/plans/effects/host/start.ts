@@ -1,6 +1,9 @@
 import { safeText } from '../../../../base/text/safe-text.js';
 import { findAbsentMounts } from '../../../../host/absent-mounts.js';
+import { message } from '../../../../messages/message.js';
+import { onExamined } from '../../../../messages/typed-command.js';
 import type { NewerData } from '../../../../triage/etcd/evidence.js';
+import { startsSecondCluster } from '../../../../triage/etcd/rival-quorum.js';
 import {
   describeDirectory,
   explainMountDoubt,
@@ -9,7 +12,7 @@ import {
 } from '../../../../triage/etcd/start-doubt.js';
 import { surveyData } from '../../../../triage/host-probes/data-directories/newer-data.js';
 import type { PlanCheck } from '../../plan.js';
-import { cautionCheck, doubtCheck, passCheck } from '../../plan-checks.js';
+import { cautionCheck, doubtCheck, failCheck, passCheck } from '../../plan-checks.js';
 import type { HostContext, HostEffectOf } from './context.js';
 
 export function checkStartOn(
@@ -23,7 +26,7 @@ export function checkStartOn(
 
 /** @param declined directories that may be newer */
 export async function checkStart(
-  { files, etcd, effects, nowMs }: HostContext,
+  { files, etcd, effects, nowMs, cluster }: HostContext,
   declined: readonly string[] = [],
 ): Promise<readonly PlanCheck[]> {
   // The plan of the step that replaces the data shows the new data.
@@ -34,6 +37,13 @@ export async function checkStart(
     return [cautionCheck('the files of this host do not say on which data directory etcd starts')];
   }
   const directory = safeText(etcd.dataDirectory);
+  if (cluster !== undefined && startsSecondCluster(cluster, etcd.dataDirectory)) {
+    return [
+      failCheck(
+        message`other members run another cluster, and etcd would start a second cluster on ${directory}: choose which continues with ${onExamined('recover')}`,
+      ),
+    ];
+  }
   const [absent, survey] = await Promise.all([findAbsentMounts(files, etcd), surveyData(files, etcd)]);
   const mounts = absent.length === 0 ? [] : [doubtCheck('absent-mount', explainMountDoubt(absent))];
   if (!survey.known) {

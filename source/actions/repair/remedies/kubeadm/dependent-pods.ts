@@ -2,11 +2,11 @@
 
 import { safeText } from '../../../../base/text/safe-text.js';
 import { runsPrograms } from '../../../../etcd/distributions/steps/host-effect.js';
-import { hostCommand } from '../../../../etcd/distributions/typed-command.js';
 import { findRoot } from '../../../../host/logs/pod-log.js';
 import { readManifests } from '../../../../host/manifests/directory.js';
 import { isValid } from '../../../../host/manifests/manifest.js';
 import type { Container } from '../../../../host/manifests/pod.js';
+import { hostCommand } from '../../../../messages/typed-command.js';
 import type { RemedyContext, RemedyStep } from '../../remedy.js';
 
 export interface DependentPod {

@@ -4,10 +4,10 @@ import { hostname } from 'node:os';
 import { parseEndpointUrl } from '../../../../etcd/connect/endpoint.js';
 import { runsPrograms } from '../../../../etcd/distributions/steps/host-effect.js';
 import { waitWithKubelet } from '../../../../etcd/distributions/steps/pods.js';
-import { etcdscopeCommand } from '../../../../etcd/distributions/typed-command.js';
 import { kubeconfigPath } from '../../../../host/credentials/kubeadm.js';
 import { findKubeletPair, parseBoolean, readKubeletSettings } from '../../../../host/kubelet/settings.js';
 import { formatEndpoint } from '../../../../host/network/address-syntax.js';
+import { onExamined } from '../../../../messages/typed-command.js';
 import { type KubeadmSettings, runPhase } from '../../../../triage/certificate-commands.js';
 import { findHostEtcd } from '../../../../triage/etcd/host.js';
 import { listAlternativeNames } from '../../../../triage/host-probes/configuration/certificates/renewal.js';
@@ -55,7 +55,7 @@ export async function replaceCredentials(
     return refuse(
       'no file of this host has the node name and the address that kubeadm needs',
       'Restore the manifests first',
-      [etcdscopeCommand('triage', '--kubernetes')],
+      [onExamined('triage', '--kubernetes')],
     );
   }
   const isKubeletNew = regenerated.some(({ name }) => name === 'kubelet');

@@ -5,10 +5,10 @@ import { formatList } from '../../../../base/text/format-list.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
 import { controlPlane } from '../../../../etcd/distributions/steps/pods.js';
-import { hostCommand } from '../../../../etcd/distributions/typed-command.js';
 import { readKubeletSettings } from '../../../../host/kubelet/settings.js';
 import { findManifestDirectory, findParkingPath } from '../../../../host/manifests/directory.js';
 import { includesFile } from '../../../../host/resolve-links.js';
+import { hostCommand } from '../../../../messages/typed-command.js';
 import { kubeadmConfiguration } from '../../../../triage/certificate-commands.js';
 import type { Member } from '../../../../triage/host-probes/configuration/member.js';
 import {

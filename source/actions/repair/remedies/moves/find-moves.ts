@@ -5,9 +5,9 @@ import { safeText } from '../../../../base/text/safe-text.js';
 import { capitalize } from '../../../../base/text/sentence.js';
 import { parseEndpointUrl } from '../../../../etcd/connect/endpoint.js';
 import type { KnownMember } from '../../../../etcd/distributions/known-members.js';
-import { etcdscopeCommand, hostCommand } from '../../../../etcd/distributions/typed-command.js';
 import { canonicalHost } from '../../../../host/network/address-syntax.js';
 import { formatUrl, parseUrls } from '../../../../host/network/flag-urls.js';
+import { hostCommand, onExamined } from '../../../../messages/typed-command.js';
 import { findHostEtcd } from '../../../../triage/etcd/host.js';
 import { findValue } from '../../../../triage/etcd/probe-result.js';
 import type { Member } from '../../../../triage/host-probes/configuration/member.js';
@@ -33,10 +33,7 @@ const listAddresses = (urls: readonly string[]): readonly string[] =>
   urls.map((url) => canonicalHost(parseEndpointUrl(url)?.host ?? '')).filter((host) => isIP(host) !== 0);
 
 export const refuseMove = (reason: string, text: string): Refusal =>
-  refuse(safeText(reason), safeText(text), [
-    hostCommand('ip', '-brief', 'address'),
-    etcdscopeCommand('repair'),
-  ]);
+  refuse(safeText(reason), safeText(text), [hostCommand('ip', '-brief', 'address'), onExamined('repair')]);
 
 /** @param member undefined on a master with an external etcd */
 export async function findOwnMoves(

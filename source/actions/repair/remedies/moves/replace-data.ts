@@ -2,7 +2,7 @@
 
 import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
 import { distributionOf } from '../../../../etcd/distributions/registry.js';
-import { etcdscopeCommand } from '../../../../etcd/distributions/typed-command.js';
+import { onExamined } from '../../../../messages/typed-command.js';
 import { hasQuorum } from '../../../../triage/etcd/rules/quorum.js';
 import { type Examination, isOfCertificate } from '../../../../triage/etcd/start/cause.js';
 import { type Refusal, type Remedy, type RemedyContext, type RemedyStep, refuse } from '../../remedy.js';
@@ -39,7 +39,7 @@ export async function replaceData(
           ...edits,
           {
             ...step,
-            command: etcdscopeCommand(...words, `--initial-advertise-peer-urls=${peerUrls.join()}`),
+            command: onExamined(...words, `--initial-advertise-peer-urls=${peerUrls.join()}`),
           },
         ]
       : [step];

@@ -6,7 +6,7 @@ import { formatList } from '../../../../base/text/format-list.js';
 import { formatCount } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { runsPrograms } from '../../../../etcd/distributions/steps/host-effect.js';
-import { hostCommand, shellCommand } from '../../../../etcd/distributions/typed-command.js';
+import { hostCommand, shellCommand } from '../../../../messages/typed-command.js';
 import type { Remedy, RemedyStep } from '../../remedy.js';
 import type { Moves } from './find-moves.js';
 

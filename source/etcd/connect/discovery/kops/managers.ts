@@ -1,5 +1,7 @@
 import type { HostFiles } from '../../../../host/host-files.js';
 import { baseName } from '../../../../host/shell-words.js';
+import { parseEndpointUrl } from '../../endpoint.js';
+import { splitUrls } from '../etcd-server.js';
 import { findFirst } from '../optional-files.js';
 import { findStaticPod, type StaticPod } from '../static-pod.js';
 
@@ -18,3 +20,9 @@ export const findMainManager = (host: HostFiles): Promise<StaticPod | undefined>
   findFirst(listManagers(host), async (pod) =>
     (pod.settings.get('cluster-name') ?? 'etcd') === 'etcd' ? pod : undefined,
   );
+
+/** The address at which the manager's member serves the clients of its own host. */
+export function findClientAddress({ settings }: StaticPod) {
+  const served = parseEndpointUrl(splitUrls(settings.get('client-urls') ?? '')[0] ?? '');
+  return served && { ...served, host: '127.0.0.1' };
+}

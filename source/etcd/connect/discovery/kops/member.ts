@@ -1,20 +1,46 @@
 /** Derives the settings that etcd-manager gives etcd from the manager's own files, so also while etcd is down. */
 
+import { filterAsync } from '../../../../base/collections.js';
 import type { HostFiles } from '../../../../host/host-files.js';
 import { listNames } from '../../../../host/host-files.js';
 import { type Settings, settingsFromVariables } from '../../../../host/settings.js';
 import type { HostEtcd, ManagerSettings } from '../../../distributions/installation.js';
 import { locateManagerKeys, nameManagerKey } from '../../../distributions/procedures/kops-join.js';
-import { parseEndpointUrl } from '../../endpoint.js';
+import { formatEndpointUrl, parseEndpointUrl } from '../../endpoint.js';
 import type { Candidate } from '../candidate.js';
-import { clientRenewal, parseQuota, splitUrls } from '../etcd-server.js';
+import { clientRenewal, createPair, createRemoteCandidate, parseQuota, splitUrls } from '../etcd-server.js';
 import { ignoreUnreadable } from '../optional-files.js';
 import { maskSettings } from '../shown-settings.js';
 import type { StaticPod } from '../static-pod.js';
 import { addMemberAliases } from './addresses.js';
-import { findMainManager } from './managers.js';
+import { findClientAddress, findMainManager } from './managers.js';
 import type { ManagerNode } from './state.js';
 import { findVolume, type ManagerVolume } from './volume.js';
+
+/** Container-Optimized OS has a read-only /srv, and older versions of kops use the last directory. */
+const clientDirectories = ['/srv/kubernetes', '/etc/srv/kubernetes', '/etc/kubernetes/pki'].map(
+  (parent) => `${parent}/kube-apiserver`,
+);
+
+/** Finds the main cluster without the API server's manifest. */
+export async function findManagedEtcd(host: HostFiles): Promise<Candidate | undefined> {
+  const manager = await ignoreUnreadable(findMainManager(host));
+  const served = manager && findClientAddress(manager);
+  if (manager === undefined || served === undefined) {
+    return undefined;
+  }
+  const [directory] = await filterAsync(clientDirectories, (each) => host.exists(`${each}/etcd-ca.crt`));
+  const used = createRemoteCandidate({
+    source: 'kops',
+    evidence: `etcd-manager manifest ${manager.path}`,
+    endpoints: [formatEndpointUrl(served)],
+    ...(directory !== undefined && {
+      authority: `${directory}/etcd-ca.crt`,
+      client: createPair(directory, 'etcd-client'),
+    }),
+  });
+  return addKopsMember(host, used);
+}
 
 /** Adds this host's member to the etcd that the API server uses, and makes the members' names resolve. */
 export async function addKopsMember(host: HostFiles, used: Candidate): Promise<Candidate> {

@@ -1,7 +1,7 @@
 import { safeText } from '../../../../base/text/safe-text.js';
 import { isImageOf } from '../../../../host/container-run.js';
 import type { Container } from '../../../../host/containers/container.js';
-import { guessInVolume, locateInVolume } from '../../../../host/containers/volumes.js';
+import { guessInVolume, locateInVolume, resolveVolumes } from '../../../../host/containers/volumes.js';
 import { type HostFiles, readText } from '../../../../host/host-files.js';
 import { isLoopbackUrl, isWildcard } from '../../../../host/network/address-syntax.js';
 import type { RunningProgram } from '../../../../host/processes/running-program.js';
@@ -15,16 +15,17 @@ import { describeStart, type Instance } from './instance.js';
 /** Undefined if the container is no etcd member. @param program its etcd, if that runs */
 export async function describeContainer(
   host: HostFiles,
-  container: Container,
+  recorded: Container,
   program: RunningProgram | undefined,
 ): Promise<Instance | undefined> {
-  const { handle, image, hasHostNetwork } = container;
+  const { handle, image, hasHostNetwork } = recorded;
   const call = program?.variables
     ? { args: program.args, variables: program.variables, isLiteral: true }
-    : findRecordedCall(container);
+    : findRecordedCall(recorded);
   if (call === undefined) {
     return undefined;
   }
+  const container = await resolveVolumes(host, recorded, program !== undefined);
   const label = safeText(`${handle.runtime} container ${handle.name}`);
   const describing = describeStart(host, {
     source: handle.runtime,

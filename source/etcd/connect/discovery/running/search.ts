@@ -4,6 +4,8 @@ import { safeText } from '../../../../base/text/safe-text.js';
 import { collectFailedReads } from '../../../../host/failed-reads.js';
 import type { HostFiles } from '../../../../host/host-files.js';
 import { findWorker } from '../../../../host/kubelet/worker.js';
+import { renderForCaller } from '../../../../messages/caller.js';
+import { withoutCluster } from '../../../../messages/typed-command.js';
 import { controlPlaneOf, supervisorOf } from '../../../distributions/registry.js';
 import { ConnectionError } from '../../connection-error.js';
 import type { Candidate } from '../candidate.js';
@@ -108,13 +110,13 @@ async function describeInstance(instance: Instance, inputs: DiscoveryInputs): Pr
   const data = findData(instance) === undefined ? '' : `, with its data in ${findData(instance)}`;
   const state = isRunning
     ? `runs${data}:`
-    : `is stopped${data}; its log: ${supervisorOf(candidate.etcd).commands.log}`;
+    : `is stopped${data}; its log: ${renderForCaller(supervisorOf(candidate.etcd).commands.log)}`;
   if (!isRunning && candidate.endpoints.length === 0) {
     return [`${label} ${state}`];
   }
   const { found, attempts } = await connectTo(candidate, inputs);
   const next = found
-    ? [`etcdscope ${formatFlags(found.settings, found.endpoints)}`]
+    ? [`${renderForCaller(withoutCluster())} ${formatFlags(found.settings, found.endpoints)}`]
     : attempts.flatMap(({ problems }) => problems);
   return [`${label} ${state}`, ...next.map((line) => `  ${line}`)];
 }

@@ -4,7 +4,7 @@ import { parseKeyText } from '../../../../base/text/parse-key-text.js';
 import { offeredSeparators, parseSeparator } from '../../../../keyspace/tree/separator.js';
 import { type ActionId, actionItems } from '../../../actions/list.js';
 import { explainNoPermission } from '../../../contexts/permission.js';
-import type { Binding } from '../../../keymap/binding.js';
+import type { Binding, ShortcutRefusal } from '../../../keymap/binding.js';
 import { keyLabels } from '../../../keymap/labels.js';
 import type { KeysEvent } from '../../../keys/reduce.js';
 import { separatorText } from '../../../keys/separator.js';
@@ -18,6 +18,7 @@ import type { ValueState } from '../../../value/state.js';
 import { panes } from '../../layout/panes.js';
 import { hasKubernetes } from '../../registry-root.js';
 import { globalBindings, numberedBindings } from '../bindings.js';
+import { explainNoCursor } from '../cursor-guard.js';
 import type { Command } from './command.js';
 
 type Bound = Pick<Binding<never, never>, 'action' | 'keys'>;
@@ -131,7 +132,7 @@ function chooseWithText(state: AppState, id: ActionId, text: string): readonly A
 const planBinding = panes.actions.bindings.find(({ action }) => action === 'actions.plan');
 
 /** All actions that change the cluster are disabled for the same reasons as the first action. */
-const explainActionsDisabled = ({ actions }: AppState): string | undefined =>
+const explainActionsDisabled = ({ actions }: AppState): ShortcutRefusal | undefined =>
   planBinding?.disabled?.({ ...actions, cursor: 0 });
 
 /**
@@ -141,7 +142,7 @@ const explainActionsDisabled = ({ actions }: AppState): string | undefined =>
 function createBypassCommand(
   word: 'edit' | 'undo' | 'delete',
   type: 'edit-wanted' | 'undo-wanted' | 'delete-wanted',
-  obstacle: (state: ValueState) => string | undefined,
+  obstacle: (state: ValueState) => ShortcutRefusal | undefined,
 ): Command {
   return {
     name: `bypass-${word}`,
@@ -149,7 +150,9 @@ function createBypassCommand(
     needs: 'object',
     description: `${word === 'undo' ? 'undo a change of' : word} an object of Kubernetes without its API server, once its plan is confirmed`,
     keys: '',
-    disabled: ({ value }) => obstacle(value),
+    disabled: (state) =>
+      obstacle(state.value) ??
+      explainNoCursor(state, 'value', { changes: 'cluster', ...(word === 'undo' && { target: 'deleted' }) }),
     run: () => [focusPane('value'), { to: 'value', event: { type, bypasses: true } }],
   };
 }

@@ -1,3 +1,4 @@
+import type { ShortcutRefusal } from '../../../keymap/binding.js';
 import type { AppEvent, AppState } from '../../../state/app.js';
 
 /** A command that the palette runs by name. */
@@ -29,6 +30,6 @@ export interface Command {
   /** Returns false where the command does not exist. Left out for commands that always exist. */
   readonly isOffered?: ((state: AppState) => boolean) | undefined;
   /** Returns why the command cannot run now, or undefined if it can. */
-  readonly disabled?: ((state: AppState) => string | undefined) | undefined;
+  readonly disabled?: ((state: AppState) => ShortcutRefusal | undefined) | undefined;
   readonly run: (state: AppState, argument: string) => readonly AppEvent[];
 }

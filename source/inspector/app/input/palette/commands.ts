@@ -13,6 +13,7 @@ import {
 import { type PaneId, paneIds } from '../../../state/intent.js';
 import { type PaneOf, panes } from '../../layout/panes.js';
 import { globalBindings } from '../bindings.js';
+import { explainNoCursor } from '../cursor-guard.js';
 import { type SubjectAction, selectionOf } from '../subjects/action.js';
 import { type SubjectKind, subjectKinds } from '../subjects/kinds.js';
 import { argumentCommands } from './argument-commands.js';
@@ -45,7 +46,7 @@ function paneCommands<Id extends PaneId>(id: Id): readonly Command[] {
     isChange: binding.changes !== undefined,
     needs: id === 'objects' ? 'registry' : binding.needs,
     isOffered: binding.isOffered && ((state) => binding.isOffered?.(state[id]) !== false),
-    disabled: (state) => binding.disabled?.(state[id]),
+    disabled: (state) => explainNoCursor(state, id, binding) ?? binding.disabled?.(state[id]),
     run: (state) => [
       ...focusPane(state, id),
       ...binding.run(state[id]).map((event) => domainEvent(id, event)),
@@ -71,7 +72,9 @@ function createSubjectCommand(
     isOffered: (state) =>
       (pane !== undefined || isSelected(select(state))) && action.isOffered?.(select(state)) !== false,
     disabled: (state) =>
-      isSelected(select(state)) ? action.disabled?.(select(state)) : `Select a ${noun} first.`,
+      isSelected(select(state))
+        ? (explainNoCursor(state, select(state).pane, action) ?? action.disabled?.(select(state)))
+        : `Select a ${noun} first.`,
     run: (state) => [...focusPane(state, select(state).pane), ...action.run(select(state))],
   };
 }

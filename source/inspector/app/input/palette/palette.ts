@@ -5,7 +5,8 @@ import { safeText } from '../../../../base/text/safe-text.js';
 import { isApiServerKey, isRegistryKey } from '../../../../kubernetes/codec/registry-key.js';
 import type { PaletteContent } from '../../../components/palette.js';
 import { createTypingHandler } from '../../../components/text-field.js';
-import type { KeyPress } from '../../../keymap/binding.js';
+import type { KeyPress, ShortcutRefusal } from '../../../keymap/binding.js';
+import { formatRefusal } from '../../../keymap/refusal.js';
 import type { AppEvent, AppState } from '../../../state/app.js';
 import type { UiEvent } from '../../../ui/reduce.js';
 import { storedValue } from '../../../value/state.js';
@@ -25,7 +26,7 @@ function showsObject({ value }: AppState): boolean {
   return key !== undefined && (isRegistryKey(key, stored) || isApiServerKey(key, stored));
 }
 
-function explainRefusal(state: AppState, { needs, disabled }: Command): string | undefined {
+function explainRefusal(state: AppState, { needs, disabled }: Command): ShortcutRefusal | undefined {
   const needsRegistry = needs === 'registry' || (needs === 'object' && !showsObject(state));
   return (needsRegistry ? explainNoRegistry(state) : undefined) ?? disabled?.(state);
 }
@@ -38,7 +39,7 @@ function runLine(state: AppState, line: string): readonly AppEvent[] {
   }
   const reason = explainRefusal(state, command);
   if (reason !== undefined) {
-    return showProblem(reason);
+    return showProblem(formatRefusal(reason));
   }
   if (argument !== '' && command.argument === undefined) {
     return showProblem(`${name} takes no argument.`);
@@ -116,11 +117,12 @@ export function handlePaletteKey(state: AppState, press: KeyPress): readonly App
 
 function lineOf(state: AppState, { line, command, isRecent }: Suggestion) {
   const label = command.argument === undefined || line.includes(' ') ? '' : ` ${command.argument.label}`;
+  const refusal = command.disabled?.(state);
   return {
     line: safeText(`${line}${label}`),
     keys: isRecent ? 'again' : command.keys,
     description: command.description,
-    reason: command.disabled?.(state),
+    reason: refusal && formatRefusal(refusal),
   };
 }
 

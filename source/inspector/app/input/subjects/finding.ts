@@ -1,5 +1,5 @@
 import { canRepairHost } from '../../../../triage/etcd/rules/repair.js';
-import { findHostLog, findTableCommand, readObjectsRequest } from '../../../../triage/finding-targets.js';
+import { findHostLog, findObjectsView, findTableCommand } from '../../../../triage/finding-targets.js';
 import { chooseRepair } from '../../../components/finding-shortcuts.js';
 import { domainEvent } from '../../../state/app.js';
 import type { Intent } from '../../../state/intent.js';
@@ -29,7 +29,7 @@ const findLog = ({ app: { triage }, subject: { finding } }: Selection) =>
 function listTableIntents({ app, subject: { finding } }: Selection): readonly Intent[] {
   const { kubernetes } = app.triage;
   const command = finding && findTableCommand(finding, kubernetes);
-  const request = command && readObjectsRequest(command);
+  const request = command && findObjectsView(command);
   return request === undefined || kubernetes.kind !== 'judged' || kubernetes.root === undefined
     ? []
     : [{ ...request, type: 'show-objects', root: kubernetes.root, argument: request.namespace }];
@@ -43,6 +43,7 @@ export const findingActions: readonly SubjectAction[] = [
     description: 'show the plan that repairs the first problem on this host, or the action for the finding',
     hint: (selection) => findRepair(selection) && 'repair',
     changes: 'cluster',
+    target: 'diagnosis',
     disabled: ({ app }) => explainNoPlan(app.actions),
     run: (selection) => [
       domainEvent('actions', { type: 'repair-wanted', command: findRepair(selection) ?? 'repair' }),

@@ -9,9 +9,9 @@ export const memberActions: readonly SubjectAction[] = [...processBindings, ...m
   (binding) =>
     adaptBinding(
       binding,
-      ({ app, subject: { member = 0 } }: Selection) => ({ ...app.members, cursor: member }),
-      (events, { app, subject: { member = 0 } }) =>
-        [{ type: 'cursor-moved', by: member - app.members.cursor } as const, ...events].map((event) =>
+      ({ app, subject: { member = 0 } }: Selection) => ({ ...app.members, cursor: member, gone: undefined }),
+      (events, { subject: { member = 0 } }) =>
+        [{ type: 'cursor-placed', cursor: member } as const, ...events].map((event) =>
           domainEvent('members', event),
         ),
     ),

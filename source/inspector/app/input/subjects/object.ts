@@ -2,6 +2,7 @@ import { type ByteString, toBytes } from '../../../../base/bytes/byte-string.js'
 import { isObjectPlace, registryKey } from '../../../../kubernetes/codec/registry-key.js';
 import { builtInKinds } from '../../../../kubernetes/objects/built-in-kinds.js';
 import type { ObjectKind } from '../../../../kubernetes/objects/kind.js';
+import { advise } from '../../../keymap/refusal.js';
 import { hasPods, offerFormat } from '../../../objects/query.js';
 import { type AppEvent, domainEvent } from '../../../state/app.js';
 import type { Intent } from '../../../state/intent.js';
@@ -77,7 +78,9 @@ export const objectActions: readonly SubjectAction[] = [
     description: 'describe the object, with its events',
     hint: 'describe',
     disabled: ({ subject }) =>
-      subject.change?.type === 'deleted' ? 'The object was deleted. Press h for its history.' : undefined,
+      subject.change?.type === 'deleted'
+        ? ['The object was deleted.', advise('h', 'for its history')]
+        : undefined,
     run(selection) {
       const object = findObject(selection);
       return object === undefined ? [] : [domainEvent('objects', { type: 'description-wanted', ...object })];
@@ -109,7 +112,7 @@ export const objectActions: readonly SubjectAction[] = [
     disabled: (selection) =>
       findObject(selection)?.kind?.kind === 'Secret'
         ? undefined
-        : 'x decodes Secrets. Press ctrl+w to show more columns.',
+        : ['x decodes Secrets.', advise('ctrl+w', 'to show more columns')],
     run: (selection) => openValue(selection, 'secret'),
   },
 ];

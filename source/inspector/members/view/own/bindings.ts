@@ -30,6 +30,7 @@ export const drillsBinding: OwnBinding = {
   keys: ['D'],
   action: 'members.drills',
   changes: 'this-host',
+  target: 'none',
   description: 'choose a drill, such as losing the leader, or end the drill (local clusters only)',
   hint: ({ own }) => (own?.drill === undefined ? 'drills' : 'end the drill'),
   isOffered,

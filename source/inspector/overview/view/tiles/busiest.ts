@@ -51,6 +51,7 @@ export function busiestTile(state: OverviewState, room: ScreenRoom): Tile {
   }));
   return {
     ...tile,
+    note: state.changes?.only && 'readable keys only',
     summary: { text: `changes ${formatRate(table.eventsPerSecond)}` },
     items: items.length > 0 ? items : [textItem('no key has changed lately', watchLink, room)],
   };

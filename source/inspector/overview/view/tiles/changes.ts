@@ -6,12 +6,13 @@ import { rowWidth, span, spreadRow } from '../../../../base/text/rows.js';
 import { keyText, safeText } from '../../../../base/text/safe-text.js';
 import { findIdentifyingValue } from '../../../../keyspace/watch/changed-object.js';
 import { describeChange } from '../../../../keyspace/watch/describe-change.js';
-import type { LoggedChange } from '../../../../keyspace/watch/log-entry.js';
+import { isGap, type LoggedChange, type LoggedMark } from '../../../../keyspace/watch/log-entry.js';
 import { previewText } from '../../../../keyspace/watch/preview.js';
 import { nameStore } from '../../../../triage/etcd/sql-store/store.js';
 import { changeSigns } from '../../../components/change-signs.js';
 import { joinParts, partSpans } from '../../../components/change-words.js';
 import { keyName } from '../../../components/key-name.js';
+import { markRow } from '../../../components/mark-row.js';
 import type { ScreenRoom } from '../../../components/screen-room.js';
 import { isCutOff, type LatestChanges, type OverviewState } from '../../state.js';
 import { watchLink } from '../links.js';
@@ -20,7 +21,10 @@ import type { Item, Statement, Tile } from '../tile.js';
 const keyPrefix = 'change ';
 
 /** The items of the last frame, because reading and describing a change is costly. */
-const drawn = new WeakMap<LatestChanges['log'], { width: number; items: ReadonlyMap<number, Item> }>();
+const drawn = new WeakMap<
+  LatestChanges['log'],
+  { width: number; gap: LoggedMark | undefined; items: ReadonlyMap<number, Item> }
+>();
 
 export const findHeldChange = ({ selected }: OverviewState): number | undefined =>
   selected?.key.startsWith(keyPrefix) ? Number(selected.key.slice(keyPrefix.length)) : undefined;
@@ -49,12 +53,14 @@ function listChanges(
     if (items.size >= rows) {
       break;
     }
-    const item = (known?.width === width && known.items.get(number)) || createItem(log, number, width);
+    const item =
+      (known?.width === width && known.gap === log.lastGap && known.items.get(number)) ||
+      createItem(log, number, width);
     if (item !== undefined) {
       items.set(number, item);
     }
   }
-  drawn.set(log, { width, items });
+  drawn.set(log, { width, gap: log.lastGap, items });
   return [...items].toSorted(([one], [other]) => other - one).map(([, item]) => item);
 }
 
@@ -64,6 +70,9 @@ function createItem(log: LatestChanges['log'], number: number, width: number): I
     hint: 'show it',
     intents: [{ type: 'select-change', number }, ...watchLink.intents],
   } as const;
+  if (change !== undefined && isGap(change)) {
+    return { key: `${keyPrefix}${number}`, rows: [markRow(change, width)], link };
+  }
   return change?.kind === 'change'
     ? {
         key: `${keyPrefix}${number}`,
@@ -79,7 +88,7 @@ function describeStream(state: OverviewState, hasChanges: boolean): Statement {
   if (isCutOff(state)) {
     return {
       severity: 'unknown',
-      text: `${hasChanges ? 'stale' : 'unknown'}: ${nameStore(state.evidence)} does not respond`,
+      text: `${hasChanges ? '' : 'unknown: '}${nameStore(state.evidence)} does not respond`,
     };
   }
   if (changes?.isLive !== true) {
@@ -89,7 +98,8 @@ function describeStream(state: OverviewState, hasChanges: boolean): Statement {
       text: problem === undefined ? 'starting' : `unknown: ${safeText(problem)}`,
     };
   }
-  const scope = changes.prefix === '' ? '' : ` below ${keyText(toBytes(changes.prefix))}`;
+  const limit = changes.only === undefined ? '' : `, only ${changes.only}`;
+  const scope = changes.prefix === '' ? limit : ` below ${keyText(toBytes(changes.prefix))}`;
   if (file !== undefined) {
     return {
       severity: 'ok',

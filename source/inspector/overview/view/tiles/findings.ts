@@ -10,9 +10,10 @@ import { findFindingKey } from '../../../../triage/finding-targets.js';
 import { isProblem, severityOrder } from '../../../../triage/severity.js';
 import { createShortcutAdapter } from '../../../components/finding-shortcuts.js';
 import type { ScreenRoom } from '../../../components/screen-room.js';
+import { markStaleVerdict } from '../../../components/stale.js';
 import { isCutOff, type OverviewState } from '../../state.js';
 import { type Link, linkToTriage } from '../links.js';
-import { type Item, labelWidth, markStale, type Statement, statementRows, type Tile } from '../tile.js';
+import { type Item, labelWidth, type Statement, statementRows, type Tile } from '../tile.js';
 import { describeAll, diagnoseOverview, type Judged, listJudged, mayHideFault } from '../verdicts.js';
 import { countUnhealthy } from './pods.js';
 
@@ -79,26 +80,26 @@ function verdictRow(verdict: Required<Statement>, state: OverviewState): Row {
   ];
 }
 
-/** The worst finding has the key of its subject. Backups without a problem are in the Space tile. */
+/** Backups without a problem are in the Space tile. */
 function listEntries(judged: Judged): readonly Entry[] {
-  const { name, label = name, severity, text, findings, consequences = [], staleSinceMs } = judged;
+  const { name, label = name, severity, text, findings, consequences = [], ageMs } = judged;
   const problems = findings.filter((each) => isProblem(each.severity));
   if (problems.length === 0) {
     return name === 'Backups'
       ? []
       : [{ key: name, label, severity, text, link: linkToTriage(consequences[0]) }];
   }
-  return problems.map((finding, index) => {
+  return problems.map((finding) => {
     const { rule, subject } = finding;
     const alike = findings.filter((each) => each.rule === rule && each.subject === subject);
     const now = { severity: finding.severity, text: finding.title };
     return {
-      ...(staleSinceMs === undefined ? now : markStale(now, staleSinceMs)),
-      key: index === 0 ? name : `finding ${name} ${rule} ${subject} ${alike.indexOf(finding)}`,
+      ...(ageMs === undefined ? now : markStaleVerdict(now, ageMs)),
+      key: `finding ${name} ${rule} ${subject} ${alike.indexOf(finding)}`,
       label,
       link: linkToTriage(finding),
       finding,
-      isStale: staleSinceMs !== undefined,
+      isStale: ageMs !== undefined,
     };
   });
 }

@@ -1,20 +1,20 @@
 import { toBytes } from '../../../../base/bytes/byte-string.js';
 import { sumOf } from '../../../../base/collections.js';
 import { fit, fitRight } from '../../../../base/text/cells.js';
-import { byteSize, clockTime, formatCount, formatNumber } from '../../../../base/text/quantities.js';
+import { byteSize, formatCount, formatNumber } from '../../../../base/text/quantities.js';
 import type { Row } from '../../../../base/text/row.js';
 import { span } from '../../../../base/text/rows.js';
 import { keyText } from '../../../../base/text/safe-text.js';
 import type { ScreenRoom } from '../../../components/screen-room.js';
 import { columnWidth } from '../../../components/table.js';
-import type { Filler, OverviewState } from '../../state.js';
+import { type Filler, type OverviewState, weigh } from '../../state.js';
 import { gaugeRow } from '../graph.js';
 import { linkToDirectory, linkToUsage } from '../links.js';
 import { type Tile, textItem } from '../tile.js';
 import { formatRate, measureRates, rateWidth } from './busiest.js';
 
 export function keysTile(state: OverviewState, room: ScreenRoom): Tile {
-  const { usage, file } = state;
+  const { usage } = state;
   const tile = { name: 'Keys', link: { hint: 'keys', intents: [{ type: 'focus', pane: 'keys' }] } } as const;
   if (usage.kind === 'failed') {
     return {
@@ -26,13 +26,14 @@ export function keysTile(state: OverviewState, room: ScreenRoom): Tile {
   if (usage.kind !== 'measured') {
     return { ...tile, summary: { severity: 'unknown', text: 'counting' }, items: [] };
   }
-  const { fillers, atMs } = usage;
+  const { fillers, isRestricted } = usage;
   const shown = fillers.slice(0, room.rows);
   const drawRow = createRowDrawer(shown, state, room.columns);
   return {
     ...tile,
-    summary: { text: `${formatNumber(sumOf(fillers, ({ keys }) => keys))} in all` },
-    note: file === undefined ? `measured at ${clockTime(atMs)}` : undefined,
+    summary: {
+      text: `${formatNumber(sumOf(fillers, ({ keys }) => keys))} ${isRestricted ? 'readable' : 'in all'}`,
+    },
     items: shown.map((filler) => ({
       key: `part ${filler.name}`,
       rows: [drawRow(filler)],
@@ -42,7 +43,6 @@ export function keysTile(state: OverviewState, room: ScreenRoom): Tile {
   };
 }
 
-const weigh = ({ bytes, keys }: Filler): number => bytes ?? keys;
 const nameOf = ({ name }: Filler): string =>
   name === '' ? '(other keys)' : keyText(toBytes(name.slice(0, 256)));
 const countOf = ({ keys }: Filler): string => formatCount(keys, 'key');
@@ -59,6 +59,7 @@ function createRowDrawer(
   width: number,
 ): (filler: Filler) => Row {
   const rates = measureRates(state)?.rows ?? [];
+  const all = state.usage.kind === 'measured' ? state.usage.fillers : [];
   const largest = Math.max(...fillers.map(weigh));
   const sizeWidth = 1 + columnWidth(fillers.map(sizeOf), 0, 15);
   const hasCount = width >= countColumnsMin && fillers[0]?.bytes !== undefined;
@@ -66,9 +67,10 @@ function createRowDrawer(
   const room = width - sizeWidth - countWidth - rateWidth - 1;
   const nameWidth = columnWidth(fillers.map(nameOf), 8, Math.max(8, Math.min(24, room - barWidthMin)));
   return (filler) => {
-    const own = rates.filter(
-      ({ name }) => name === filler.name || (filler.path && name.startsWith(filler.path)),
-    );
+    const { path } = filler;
+    // The row of a readable prefix has only the keys that are in none of its directories.
+    const isWhole = path !== undefined && !all.some((each) => each !== filler && each.path?.startsWith(path));
+    const own = rates.filter(({ name }) => name === filler.name || (isWhole && name.startsWith(path)));
     const rate = sumOf(own, ({ eventsPerSecond }) => eventsPerSecond);
     return [
       span(fit(nameOf(filler), nameWidth), 'key'),

@@ -26,10 +26,10 @@ import type { ShownFile } from '../../../state/session.js';
 import type { OverviewState } from '../../state.js';
 import { graphRows } from '../graph.js';
 import { linkToMember } from '../links.js';
-import { type Item, markStale, type Statement, type Tile, textItem } from '../tile.js';
+import { type Item, type Statement, type Tile, textItem } from '../tile.js';
 
 export function membersTile(state: OverviewState, room: ScreenRoom): Tile {
-  const { evidence, file, downSinceMs } = state;
+  const { evidence, file } = state;
   const link = linkToMember();
   const explain = (text: string, reason: string): Tile => ({
     name: 'Members',
@@ -46,9 +46,6 @@ export function membersTile(state: OverviewState, room: ScreenRoom): Tile {
   const responding = findRespondingMembers(evidence);
   if (evidence.isProxied === true && responding.length > 0) {
     return explain('hidden by a gRPC proxy', 'name their own URLs with --endpoints');
-  }
-  if (downSinceMs !== undefined && evidence.probedAtMs <= downSinceMs && responding.length > 0) {
-    return explain('checking', markStale(summarizeMembers(evidence, state), evidence.probedAtMs).text);
   }
   const versions = new Set(responding.map(({ status }) => safeText(status.version)));
   return {

@@ -24,15 +24,17 @@ interface Listed extends Omit<Item, 'rows'> {
   readonly severity?: 'critical' | 'warning';
 }
 
+/** The tile is shown from the start, before Kubernetes is found. */
+export const hasPodsTile = (check: OverviewState['kubernetes']): boolean =>
+  check.kind === 'failed' ? check.isFound : check.kind !== 'absent';
+
 /** Undefined for a cluster without Kubernetes. */
 export function podsTile({ kubernetes: check }: OverviewState, room: ScreenRoom): Tile | undefined {
-  if (check.kind === 'absent' || (check.kind === 'failed' && !check.isFound)) {
+  if (!hasPodsTile(check)) {
     return undefined;
   }
   if (check.kind !== 'judged' || check.root === undefined) {
-    const text = { searching: 'checking', reading: 'counting', failed: 'unknown', judged: 'unknown' }[
-      check.kind
-    ];
+    const text = check.kind === 'searching' ? 'checking' : check.kind === 'reading' ? 'counting' : 'unknown';
     return { name: 'Pods', summary: { severity: 'unknown', text }, link: linkToTriage(undefined), items: [] };
   }
   const { root, findings } = check;
@@ -77,12 +79,22 @@ const linkToTail = (namespace?: string): Link => ({
   intents: [{ type: 'tail-pods', ...(namespace === undefined ? {} : { namespace }) }],
 });
 
-/** The kinds share the first `rows`, so that many nodes do not crowd out the pods. */
+/** The kinds share the first `rows`, so that many nodes do not crowd out the pods. A workload that has its pods comes last. */
 function listUnhealthy(
   { nodes, pods, workloads }: JudgedKubernetes,
   root: string,
   rows: number,
 ): readonly Listed[] {
+  const listWorkloads = (lacksPods: boolean): readonly Listed[] =>
+    (workloads?.worst ?? [])
+      .filter((each) => each.lacksPods === lacksPods)
+      .map(({ kind, namespace, name, status }) => ({
+        key: `${kind} ${namespace}/${name}`,
+        subject: { root, key: `${root}${kind.toLowerCase()}s/${namespace}/${name}` },
+        name: `${namespace}/${name}`,
+        status,
+        link: linkToTail(namespace),
+      }));
   const lists: readonly (readonly Listed[])[] = [
     (nodes?.worst ?? []).map(({ name, status }) => ({
       key: `node ${name}`,
@@ -100,16 +112,14 @@ function listUnhealthy(
       detail: restarts === 0 ? '' : `, ${group ? 'up to ' : ''}${formatCount(restarts, 'restart')}`,
       link: linkToObjects('show it', { root, kind: 'pods', argument: namespace, selected: key }),
     })),
-    (workloads?.worst ?? []).map(({ kind, namespace, name, status }) => ({
-      key: `${kind} ${namespace}/${name}`,
-      subject: { root, key: `${root}${kind.toLowerCase()}s/${namespace}/${name}` },
-      name: `${namespace}/${name}`,
-      status,
-      link: linkToTail(namespace),
-    })),
+    listWorkloads(true),
   ].filter((list) => list.length > 0);
   const share = lists.flat().length <= rows ? rows : Math.floor(rows / lists.length);
-  return [...lists.flatMap((list) => list.slice(0, share)), ...lists.flatMap((list) => list.slice(share))];
+  return [
+    ...lists.flatMap((list) => list.slice(0, share)),
+    ...lists.flatMap((list) => list.slice(share)),
+    ...listWorkloads(false),
+  ];
 }
 
 /** A namespace gives way before the name does. */
@@ -196,13 +206,13 @@ function summarizeCensus(kind: string, census: Census<unknown> | undefined): Req
     return { severity: 'unknown', text: 'counting' };
   }
   const { total, read, unhealthy, superseded = 0, problem } = census;
-  // A workload is judged only by the number of its pods.
-  const [good, bad] = kind === 'workloads' ? ['with all pods', 'short of pods'] : ['healthy', 'unhealthy'];
+  const good = kind === 'workloads' ? 'ready' : 'healthy';
   const past = superseded === 0 ? '' : `, ${formatNumber(superseded)} failed earlier`;
   const isWhole = read >= total && problem === undefined;
   const unread = `${total > read ? `${formatNumber(total - read)} ` : ''}unknown: ${problem ?? 'not read yet'}`;
   if (unhealthy > 0) {
-    const text = `${formatNumber(unhealthy)} of ${formatNumber(total)} ${bad}${past}`;
+    const [count, word] = kind === 'workloads' ? [read - unhealthy, good] : [unhealthy, 'unhealthy'];
+    const text = `${formatNumber(count)} of ${formatNumber(total)} ${word}${past}`;
     return { severity: 'warning', text: isWhole ? text : `${text}, ${unread}` };
   }
   if (!isWhole) {

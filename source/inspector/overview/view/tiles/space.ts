@@ -105,14 +105,14 @@ function listParts(fullness: Fullness, state: OverviewState): readonly Part[] {
       ];
 }
 
-/** Returns the bytes in use that no key explains. Growth since the keys were measured may be new keys, so it does not count. */
-function estimateOldBytes(inUse: number, { usage, measured }: OverviewState): number {
-  if (usage.kind !== 'measured' || usage.fillers.some(({ bytes }) => bytes === undefined)) {
-    return 0;
-  }
-  return (
-    Math.min(inUse, measured?.fullness?.dbSizeInUse ?? 0) - sumOf(usage.fillers, ({ bytes = 0 }) => bytes)
-  );
+/** Returns the bytes in use that no key explains; 0 unless the current sizes of all keys are known. */
+function estimateOldBytes(inUse: number, { usage }: OverviewState): number {
+  const isKnown =
+    usage.kind === 'measured' &&
+    !usage.isRestricted &&
+    usage.staleSinceMs === undefined &&
+    usage.fillers.every(({ bytes }) => bytes !== undefined);
+  return isKnown ? inUse - sumOf(usage.fillers, ({ bytes = 0 }) => bytes) : 0;
 }
 
 function backupItems(state: OverviewState, room: ScreenRoom): readonly Item[] {

@@ -1,5 +1,8 @@
 import { byteSize, duration, perSecond } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
+import type { Text } from '../../../../messages/message.js';
+import { message } from '../../../../messages/message.js';
+import { onExamined } from '../../../../messages/typed-command.js';
 import { defineRule, type Verdict } from '../../../finding.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence.js';
 import { memberLabel } from '../../responding-members.js';
@@ -47,13 +50,13 @@ function reportLoad(
         (client) => client.sentBytes + client.receivedBytes,
       ),
     ].join('; '),
-    next: `if this load is not expected, ${next}`,
+    next: message`if this load is not expected, ${next}`,
   };
 }
 
 function describeLoad({ logins, clientSentBytes = 0, clientReceivedBytes = 0 }: BusyLoad): {
   readonly figure: string;
-  readonly next: string;
+  readonly next: Text;
 } {
   if (logins !== undefined) {
     return {
@@ -69,6 +72,6 @@ function describeLoad({ logins, clientSentBytes = 0, clientReceivedBytes = 0 }: 
       }
     : {
         figure: `it receives ${byteSize(clientReceivedBytes)}/s`,
-        next: 'find the keys that are written with etcdscope top',
+        next: message`find the keys that are written with ${onExamined('top')}`,
       };
 }

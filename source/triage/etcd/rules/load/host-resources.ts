@@ -2,7 +2,9 @@ import { byteSize, duration, percent, perSecond, shortDuration } from '../../../
 import { type Advice, defineRule, type Verdict } from '../../../finding.js';
 import { findDownMember } from '../../down-member.js';
 import type { ClusterEvidence } from '../../evidence.js';
+import { findPeerPaths } from '../../host.js';
 import type { HostLoad } from '../../load-evidence.js';
+import type { PathFault } from '../../path-evidence.js';
 import { memberLabel } from '../../responding-members.js';
 import { describeCompetitors, formatCores, suggestLifting } from '../../slowness/culprits.js';
 import { isFailing } from '../../slowness/failing-members.js';
@@ -48,8 +50,12 @@ function judgeHostResources(evidence: ClusterEvidence): readonly Verdict<(typeof
 /** A shortage can bring these about. */
 const timeoutCauses: readonly StartCause['id'][] = ['peers-unreachable', 'probe-failed'];
 
-/** More CPU time or memory would not bring back a member whose configuration, data or membership is wrong. */
+/** Unlike the other faults of a path, these are not concluded from a timeout. */
+const certainSteps: readonly PathFault['step'][] = ['moved', 'scheme', 'route', 'certificate'];
+
+/** More CPU time or memory would not bring back a member whose configuration, data, membership or peer path is wrong. */
 const hasOwnFault = (evidence: ClusterEvidence): boolean =>
+  findPeerPaths(evidence)?.broken.some(({ fault }) => certainSteps.includes(fault.step)) ||
   findDownMember(evidence)?.causes.some(
     (cause) =>
       (cause.concerns === 'configuration' && !timeoutCauses.includes(cause.id)) ||

@@ -1,7 +1,8 @@
 import { formatAge, formatCount, formatNumber, percent } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
-import { etcdscopeCommand } from '../../../../etcd/distributions/typed-command.js';
 import { type LeaseCount, leaseBytes, revokeUnusedCommand } from '../../../../keyspace/leases/pile.js';
+import { message } from '../../../../messages/message.js';
+import { onExamined, onOtherHost } from '../../../../messages/typed-command.js';
 import { buildStep, defineRule, joinAdvice, type Verdict } from '../../../finding.js';
 import type { ClusterEvidence } from '../../evidence.js';
 import { describeFillingLeases, measureUsedBytes } from '../../lease-space.js';
@@ -70,7 +71,7 @@ function judgeWatchers(
         code: 'many-watchers',
         title: `${name} has ${total}`,
         evidence: isPile ? `they belong to at most ${formatCount(clientsMax, 'client')}` : steadiness,
-        next: 'if the clients do not need so many, find the client that never cancels its watches (etcdscope top --by client, on the member’s host). A restart of that client frees them',
+        next: message`if the clients do not need so many, find the client that never cancels its watches (${onOtherHost('top', '--by', 'client')}, on the member’s host). A restart of that client frees them`,
       };
 }
 
@@ -83,7 +84,7 @@ const aboutLeases = {
 } as const;
 
 const fixClient = joinAdvice(
-  buildStep('find the client by the TTL and the keys of the leases', etcdscopeCommand('lease', 'list')),
+  buildStep('find the client by the TTL and the keys of the leases', onExamined('lease', 'list')),
   'make it reuse or revoke its leases, or shorten their TTL',
 );
 

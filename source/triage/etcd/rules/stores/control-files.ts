@@ -5,7 +5,7 @@ import {
   locateInStore,
   type ManagerStore,
 } from '../../../../etcd/distributions/manager-store.js';
-import { hostCommand, shellCommand } from '../../../../etcd/distributions/typed-command.js';
+import { hostCommand, shellCommand } from '../../../../messages/typed-command.js';
 import { buildStep, joinAdvice, type Verdict } from '../../../finding.js';
 import type { LoggedLoss } from '../../log-evidence.js';
 import type { StoreContents, StoreEvidence } from '../../store-evidence.js';

@@ -2,7 +2,7 @@ import { formatList } from '../../../../base/text/format-list.js';
 import { formatAge, hourMs, minuteMs } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../../base/text/sentence.js';
-import { etcdscopeCommand, hostCommand } from '../../../../etcd/distributions/typed-command.js';
+import { onExamined, withoutCluster } from '../../../../messages/typed-command.js';
 import { defineRule, reportUnknown, type Verdict } from '../../../finding.js';
 import type { ClusterEvidence } from '../../evidence.js';
 import { findValue } from '../../probe-result.js';
@@ -79,12 +79,12 @@ function reportSkipped(
       ? {
           reason: `${names} ${stores.length === 1 ? 'was' : 'were'} not asked`,
           next: 'turn on the check of the store; the choice is remembered. The check only reads, and uses the credentials of the upload',
-          command: etcdscopeCommand('triage', '--check-store', 'on'),
+          command: onExamined('triage', '--check-store', 'on'),
         }
       : {
           reason: `this host uploads to ${names}, but its member is not known to belong to the cluster that you named`,
           next: 'run triage here without endpoints or a context, or name the store with --backups',
-          command: hostCommand('etcdscope', 'triage'),
+          command: withoutCluster('triage'),
         };
   return stores.length === 0
     ? []

@@ -1,7 +1,7 @@
 import { dayMs, formatAge, formatCount } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
-import { hostCommand } from '../../../../etcd/distributions/typed-command.js';
 import { parseS3Url } from '../../../../etcd/s3/location.js';
+import { hostCommand } from '../../../../messages/typed-command.js';
 import { reportOk, type Verdict } from '../../../finding.js';
 import type { LifecycleThreat, StoreContents } from '../../store-evidence.js';
 

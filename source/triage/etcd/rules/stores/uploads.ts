@@ -2,7 +2,7 @@ import { dayMs, formatAge } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../../base/text/sentence.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
-import { hostCommand, shellCommand } from '../../../../etcd/distributions/typed-command.js';
+import { hostCommand, shellCommand, withoutCluster } from '../../../../messages/typed-command.js';
 import { type Advice, reportOk, reportUnknown, type Verdict } from '../../../finding.js';
 import type { BackupDirectory, ClusterEvidence } from '../../evidence.js';
 import { findHostEtcd } from '../../host.js';
@@ -143,7 +143,7 @@ function findMissingUpload(
 
 function suggestLog(evidence: ClusterEvidence, { name, uploader }: Store, { url }: StoreContents): Advice {
   // `snapshot list` is advised only for a plain URL, because it does not read a store's settings from a Secret.
-  const list = name === url ? [hostCommand('etcdscope', 'snapshot', 'list', url)] : [];
+  const list = name === url ? [withoutCluster('snapshot', 'list', url)] : [];
   if (uploader === 'operator') {
     return { next: 'find out why no good backup arrives: read the log of the backup job', commands: list };
   }

@@ -1,5 +1,7 @@
 /** The messages of etcd 3.4 to 3.7, of its bbolt and Raft, and of k3s and RKE2. */
 
+import { message, setting } from '../../../../messages/message.js';
+import { hostCommand, onExamined } from '../../../../messages/typed-command.js';
 import type { Catalogue } from './message.js';
 
 /**
@@ -10,7 +12,7 @@ const hostMessages = {
     texts: ['Failed at step NAMESPACE', 'Failed to set up mount namespacing', 'status=226/NAMESPACE'],
     title: 'the sandbox of its unit lacks or denies a path',
     concerns: 'configuration',
-    next: 'check that each path in ReadWritePaths=, BindPaths= and similar settings of the unit exists, and run "systemctl daemon-reload"',
+    next: message`check that each path in ReadWritePaths=, BindPaths= and similar settings of the unit exists, and run "${hostCommand('systemctl', 'daemon-reload')}"`,
   },
   'disk-full': {
     texts: ['no space left on device', 'disk quota exceeded'],
@@ -52,7 +54,7 @@ const hostMessages = {
     texts: ['bind: address already in use'],
     title: 'another process uses its port',
     concerns: 'host',
-    next: 'find that process with "ss -ltnp", and stop it or give it another port',
+    next: message`find that process with "${hostCommand('ss', '-ltnp')}", and stop it or give it another port`,
   },
   'port-forbidden': {
     texts: ['bind: permission denied'],
@@ -135,13 +137,13 @@ const versionMessages = {
     ],
     title: 'it has v2 data, which this version refuses',
     concerns: 'configuration',
-    next: 'go back to etcd 3.5, with --enable-v2. "etcdscope check upgrade 3.6" then shows how to remove the v2 data',
+    next: message`go back to etcd 3.5, with ${setting('enable-v2')}. "${onExamined('check', 'upgrade', '3.6')}" then shows how to remove the v2 data`,
   },
   'leftover-learners': {
     texts: ['too many learner members in cluster'],
     title: 'its database lists more learners than are allowed',
     concerns: 'configuration',
-    next: 'after an upgrade to 3.6: go back to 3.5.26 or later, which repairs the member list, then upgrade again. Otherwise raise --max-learners',
+    next: message`after an upgrade to 3.6: go back to 3.5.26 or later, which repairs the member list, then upgrade again. Otherwise raise ${setting('max-learners')}`,
   },
 } as const satisfies Catalogue;
 
@@ -266,13 +268,13 @@ const flagMessages = {
     texts: ['error validating peerURLs', 'member count is unequal', 'no match found for existing member'],
     title: '--initial-cluster differs from the member list',
     concerns: 'configuration',
-    next: 'add this member to the cluster if it is not listed, and set --initial-cluster to exactly the listed members',
+    next: message`add this member to the cluster if it is not listed, and set ${setting('initial-cluster')} to exactly the listed members`,
   },
   'peers-unreachable': {
     texts: ['cannot fetch cluster info from peer urls'],
     title: 'it wants to join, and no peer responds',
     concerns: 'configuration',
-    next: 'check that the members in --initial-cluster run, the network to their peer ports, and the peer certificates',
+    next: message`check that the members in ${setting('initial-cluster')} run, the network to their peer ports, and the peer certificates`,
   },
   'initial-cluster': {
     texts: [
@@ -285,7 +287,7 @@ const flagMessages = {
     ],
     title: '--initial-cluster does not match its name or peer URL',
     concerns: 'configuration',
-    next: 'list the member in --initial-cluster once, with its --name and its --initial-advertise-peer-urls',
+    next: message`list the member in ${setting('initial-cluster')} once, with its ${setting('name')} and its ${setting('initial-advertise-peer-urls')}`,
   },
   'unknown-flag': {
     texts: ['flag provided but not defined', 'unrecognized feature gate'],
@@ -360,7 +362,7 @@ export const waitingMessages = {
     ],
     title: 'it and its peers do not trust the same CA',
     concerns: 'configuration',
-    next: 'sign the peer certificates of all members with a CA that is in the --peer-trusted-ca-file of every member',
+    next: message`sign the peer certificates of all members with a CA that is in the ${setting('peer-trusted-ca-file')} of every member`,
   },
   'certificate-names': {
     texts: [
@@ -382,7 +384,7 @@ export const waitingMessages = {
     texts: ['first record does not look like a TLS handshake', 'server gave HTTP response to HTTPS client'],
     title: 'it and its peers disagree about TLS',
     concerns: 'configuration',
-    next: 'on each member, set --listen-peer-urls back to the scheme in the member list, and restart it. To switch the scheme once there is a quorum, run "etcdscope member update" and restart, one member at a time',
+    next: message`on each member, set ${setting('listen-peer-urls')} back to the scheme in the member list, and restart it. To switch the scheme once there is a quorum, run "${onExamined('member', 'update', 'NAME', 'PEER_URL')}" and restart, one member at a time`,
   },
   'database-locked': {
     texts: [

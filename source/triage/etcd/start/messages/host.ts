@@ -1,5 +1,7 @@
 /** The messages of the programs that start etcd: the kubelet, the container runtime, systemd and the kernel. */
 
+import { message, setting } from '../../../../messages/message.js';
+import { hostCommand } from '../../../../messages/typed-command.js';
 import type { Catalogue } from './message.js';
 
 /** Messages with which the kubelet exits. While it is down, no static pod is started. */
@@ -8,19 +10,19 @@ export const kubeletMessages = {
     texts: ['running with swap on is not supported', 'Running with swap on is not supported'],
     title: 'the kubelet is down, because swap is on',
     concerns: 'host',
-    next: 'turn swap off with "swapoff -a", and in /etc/fstab; or set failSwapOn: false in the configuration of the kubelet',
+    next: message`turn swap off with "${hostCommand('swapoff', '-a')}", and in /etc/fstab; or set failSwapOn: false in the configuration of the kubelet`,
   },
   'kubelet-certificate': {
     texts: ['part of the existing bootstrap client certificate…expired'],
     title: 'the kubelet is down: its client certificate has expired',
     concerns: 'host',
-    next: 'make a new kubelet.conf with "kubeadm kubeconfig user": "kubeadm certs renew" does not renew it. "Kubelet client certificate rotation fails" in Kubernetes’ page "Troubleshooting kubeadm" has the steps',
+    next: message`make a new kubelet.conf with "${hostCommand('kubeadm', 'kubeconfig', 'user')}": kubeadm’s "certs renew" does not renew it. "Kubelet client certificate rotation fails" in Kubernetes’ page "Troubleshooting kubeadm" has the steps`,
   },
   'kubelet-kubeconfig': {
     texts: ['unable to load bootstrap kubeconfig', 'invalid kubeconfig'],
     title: 'the kubelet is down: its kubeconfig cannot be used',
     concerns: 'host',
-    next: 'restore its kubeconfig and the certificate that it names, or create a new kubelet.conf with "kubeadm kubeconfig user". It is normal that bootstrap-kubelet.conf is missing',
+    next: message`restore its kubeconfig and the certificate that it names, or create a new kubelet.conf with "${hostCommand('kubeadm', 'kubeconfig', 'user')}". It is normal that bootstrap-kubelet.conf is missing`,
   },
   'runtime-without-cri': {
     texts: ['unknown service runtime.v1'],
@@ -117,7 +119,7 @@ export const podMessages = {
     ],
     title: 'the kubelet stops it, because its probe fails',
     concerns: 'configuration',
-    next: 'compare the address of the probe in the manifest with --listen-metrics-urls. If they agree, etcd was unhealthy or too slow: check the disk, or raise failureThreshold',
+    next: message`compare the address of the probe in the manifest with ${setting('listen-metrics-urls')}. If they agree, etcd was unhealthy or too slow: check the disk, or raise failureThreshold`,
   },
   'stopped-repeatedly': {
     texts: ['CrashLoopBackOff'],
@@ -139,13 +141,16 @@ export const systemdMessages = {
     texts: ['Dependency failed for'],
     title: 'a unit that it depends on has failed',
     concerns: 'host',
-    next: 'find that unit with "systemctl --failed". It is often the mount of the data disk',
+    next: message`find that unit with "${hostCommand('systemctl', '--failed')}". It is often the mount of the data disk`,
   },
   'start-limit': {
     texts: ['Start request repeated too quickly'],
     title: 'systemd has given up restarting it',
     concerns: 'host',
-    next: ['correct the cause of the failures', 'reset the start limit with "systemctl reset-failed"'],
+    next: [
+      'correct the cause of the failures',
+      message`reset the start limit with "${hostCommand('systemctl', 'reset-failed')}"`,
+    ],
   },
 } as const satisfies Catalogue;
 

@@ -1,19 +1,15 @@
 import { join } from 'node:path';
-import { buffer } from 'node:stream/consumers';
-import { hasMomentMark } from '../../../../../node-core/formats/schema/moment-mark.js';
 import { formatCount, formatNumber } from '../../../../base/text/quantities.js';
 import { dropPeriod } from '../../../../base/text/sentence.js';
 import type { StoredBackup } from '../../../../etcd/backup-store/list-backups.js';
+import { openObjectSource } from '../../../../etcd/backup-store/object-source.js';
 import type { Bucket } from '../../../../etcd/s3/bucket.js';
 import { isTransient } from '../../../../etcd/s3/failure.js';
 import { parseS3Url } from '../../../../etcd/s3/location.js';
 import { S3Error } from '../../../../etcd/s3/s3-error.js';
-import { findLabel, isAgeFile } from '../../../../etcd/snapshots/age.js';
-import { findPacker } from '../../../../etcd/snapshots/compression.js';
 import { splitPath } from '../../../../etcd/snapshots/gardener/part-name.js';
-import { inspectFile, isDatabase, type ListedSnapshot } from '../../../../etcd/snapshots/listed-file.js';
-import { measureDatabase } from '../../../../etcd/snapshots/snapshot-file.js';
-import { gunzipBeginning } from '../../../../etcd/snapshots/unpacker.js';
+import { type Flaw, judgeBackup, judgeUnread } from '../../../../etcd/snapshots/judge-backup.js';
+import { inspectFile, isBackup, type ListedSnapshot } from '../../../../etcd/snapshots/listed-file.js';
 import { type BrokenUpload, findSeries } from '../../../etcd/store-evidence.js';
 
 export interface SeriesOptions {
@@ -48,12 +44,8 @@ const isUnread = (quality: Quality | undefined): quality is Unread =>
 const isGood = (quality: Quality | undefined): boolean => quality === 'good' || isUnread(quality);
 
 const examinedMax = 10;
-/** Enough for gzip's header and first tables, and it unpacks to 4 MB at most. */
-const beginningBytes = 4096;
-/** bbolt's magic number and the mark of a past moment end before this. */
-const headerBytes = 256;
 
-/** Finds the newest backup of a series that its size, first bytes and metadata do not rule out. */
+/** Finds the newest backup of a series that neither `judgeBackup` nor its metadata rules out. */
 export async function findGoodBackup(
   series: readonly StoredBackup[],
   options: SeriesOptions,
@@ -85,7 +77,7 @@ async function examineBackup(backup: StoredBackup, options: SeriesOptions): Prom
   // An access key that may only list objects gets neither metadata nor bytes.
   const [stored, read, localBytes] = await Promise.all([
     clusterUid === undefined ? undefined : bucket.stat(object.key).catch(() => undefined),
-    object.bytes === 0 ? undefined : buffer(bucket.read(object, 0, beginningBytes)).catch(keepS3Error),
+    judgeBackup(openObjectSource(bucket, object), true).catch(keepS3Error),
     measureLocalCopy(backup, options),
   ]);
   const { metadata = {} } = stored ?? {};
@@ -98,9 +90,9 @@ async function examineBackup(backup: StoredBackup, options: SeriesOptions): Prom
     };
   }
   if (!(read instanceof S3Error)) {
-    return judgeBytes(backup, read);
+    return read.isPastMoment === true ? 'unrelated' : toQuality(backup, read.flaw, read.format === 'foreign');
   }
-  const bySize = judgeBytes(backup, undefined);
+  const bySize = toQuality(backup, judgeUnread(splitPath(object.key)[1], object.bytes), false);
   return bySize === 'good' ? judgeFailedRead(read, object.isArchived) : bySize;
 }
 
@@ -150,41 +142,15 @@ async function measureLocalCopy({ url }: StoredBackup, { uploadedDirectory }: Se
     uploadedDirectory === undefined || findSeries(url) === undefined
       ? undefined
       : await inspectFile(join(uploadedDirectory, name), name);
-  return file?.kind === 'compressed' || (file?.kind === 'snapshot' && file.hasHash) ? file.bytes : undefined;
+  return file !== undefined && isBackup(file) ? file.bytes : undefined;
 }
 
-function judgeBytes(
-  { url, object: { bytes }, revision }: StoredBackup,
-  beginning: Buffer | undefined,
-): Quality {
-  const [, name] = splitPath(url);
-  const isOfProgram = revision !== undefined || findSeries(url) !== undefined;
+function toQuality({ url, revision }: StoredBackup, flaw: Flaw | undefined, isForeign: boolean): Quality {
+  if (flaw === undefined) {
+    return 'good';
+  }
   // A job may keep a note such as `backup-status` next to its backups.
-  const reject = (reason: string): Quality => (isOfProgram || name.includes('.') ? { reason } : 'unrelated');
-  const bySize = measureDatabase(bytes).hasHash
-    ? 'good'
-    : {
-        reason: `no snapshot has ${formatCount(bytes, 'byte')}: it is cut off, or a database without its checksum`,
-      };
-  if (bytes === 0) {
-    return reject('it is empty');
-  }
-  if (beginning === undefined) {
-    return isOfProgram && !/\.(?:zip|age|gz|zlib|Z|final)$/u.test(name) ? bySize : 'good';
-  }
-  const isGzip = findPacker(beginning)?.name === 'gzip';
-  const content = isGzip ? gunzipBeginning(beginning) : beginning;
-  if (content === undefined) {
-    return { reason: 'its gzip is damaged' };
-  }
-  if (isDatabase(content)) {
-    return hasMomentMark(content) ? 'unrelated' : isGzip ? 'good' : bySize;
-  }
-  if (findLabel(content)?.isPastMoment) {
-    return 'unrelated';
-  }
-  const isUndecided = content.length < headerBytes && bytes > beginningBytes;
-  return isUndecided || isAgeFile(content) || findPacker(content) !== undefined
-    ? 'good'
-    : reject(`it has ${formatCount(bytes, 'byte')}, and does not begin like a snapshot`);
+  const isNote =
+    isForeign && revision === undefined && findSeries(url) === undefined && !splitPath(url)[1].includes('.');
+  return isNote || flaw.kind === 'unrelated' ? 'unrelated' : { reason: flaw.reason };
 }

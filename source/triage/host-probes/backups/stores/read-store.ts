@@ -78,7 +78,7 @@ const seriesMax = 16;
 const backupsForGap = 8;
 
 /**
- * Lists a store's backups, and looks at its control files and lifecycle rules. It reads only the first bytes of the newest.
+ * Lists a store's backups, and looks at its control files and lifecycle rules. It reads only parts of the newest backups.
  * @throws NoUploadError, and what makes the store unknown
  */
 export async function readStore(

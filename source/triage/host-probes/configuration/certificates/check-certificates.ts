@@ -4,6 +4,7 @@ import { parseChain, parseKey } from '../../../../host/credentials/go-pem.js';
 import { findMatchingKey } from '../../../../host/credentials/keys.js';
 import type { FlagUrl } from '../../../../host/network/flag-urls.js';
 import { describeSetting } from '../../../../host/setting-sources.js';
+import { message, setting } from '../../../../messages/message.js';
 import type { Correction } from '../../../etcd/start/cause.js';
 import { isEnabled, listListeners, type Member } from '../member.js';
 import { configurationCause, isResult, type Result, type Results } from '../result.js';
@@ -48,7 +49,7 @@ function reportMissingPair({ sources }: Member, prefix: string, { flag }: FlagUr
   return configurationCause('certificate-file', {
     title: `--${flag} has https, but no certificate`,
     evidence: `${describeSetting(sources, flag)}; --${prefix}cert-file is not set`,
-    next: `set --${prefix}cert-file and --${prefix}key-file`,
+    next: message`set ${setting(`${prefix}cert-file`)} and ${setting(`${prefix}key-file`)}`,
   });
 }
 

@@ -5,6 +5,7 @@ import { maskUrls } from '../../../../base/text/mask-secrets.js';
 import { findAbsentMounts } from '../../../../host/absent-mounts.js';
 import { findMountOf, listMounts, type Mount, type PlannedMount } from '../../../../host/mount-tables.js';
 import { describeSetting, locateWord } from '../../../../host/setting-sources.js';
+import { message, setting } from '../../../../messages/message.js';
 import type { Correction } from '../../../etcd/start/cause.js';
 import { createMountCause, describeAbsentMounts } from '../../../etcd/start/mount-cause.js';
 import { hasName, type Member } from '../member.js';
@@ -76,14 +77,14 @@ export function checkVolumes(member: Member): readonly Correction[] {
       return configurationCause('missing-volume', {
         title: 'it keeps its data inside its container',
         evidence: `${describeSetting(sources, flag)} is ${path}, which is in no volumeMount`,
-        next: `set --${flag} back to the path that the pod mounts. The writes since etcd's last start are then lost: to keep a copy, save a snapshot first`,
+        next: message`set ${setting(flag)} back to the path that the pod mounts. The writes since etcd's last start are then lost: to keep a copy, save a snapshot first`,
       });
     }
     return hasWal === true
       ? configurationCause('missing-volume', {
           title: 'its data is not mounted into the pod',
           evidence: `${describeSetting(sources, flag)} is ${path}, which has data on the host, but is in no volumeMount`,
-          next: `to continue with the data in ${path}, set both mountPath and hostPath of the data volume to it. That leaves the later writes in the former directory behind. To keep them, set --${flag} back to the path that the pod mounts`,
+          next: message`to continue with the data in ${path}, set both mountPath and hostPath of the data volume to it. That leaves the later writes in the former directory behind. To keep them, set ${setting(flag)} back to the path that the pod mounts`,
         })
       : [];
   });

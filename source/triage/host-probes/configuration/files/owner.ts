@@ -3,9 +3,10 @@
 import { posix } from 'node:path';
 import { locateWal } from '../../../../../node-core/shared/wal-location.js';
 import { listAncestors } from '../../../../base/files/real-path.js';
-import { hostCommand } from '../../../../etcd/distributions/typed-command.js';
 import { listNames } from '../../../../host/host-files.js';
 import { isWithin } from '../../../../host/resolve-links.js';
+import { message } from '../../../../messages/message.js';
+import { hostCommand } from '../../../../messages/typed-command.js';
 import type { Correction } from '../../../etcd/start/cause.js';
 import { correctBy } from '../../../etcd/start/cause.js';
 import { isKeptData } from '../../data-directories/kept-data.js';
@@ -138,7 +139,7 @@ async function reportParent(member: Member, user: EtcdUser, denial: Denial): Pro
   return hostCause('wrong-owner', {
     title: `${user.name} may not enter ${denial.path}`,
     evidence: `${await describeDenial(member, denial)}, and the data is below it; ${describeUser(member, user)}`,
-    next: `let ${user.name} enter that directory, for example with chmod o+x, if that is safe for the other files in it`,
+    next: message`let ${user.name} enter that directory, for example with ${hostCommand('chmod', 'o+x')}, if that is safe for the other files in it`,
   });
 }
 

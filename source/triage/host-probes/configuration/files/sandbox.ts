@@ -4,7 +4,6 @@ import { shellWord } from '../../../../../node-core/shared/shell-word.js';
 import { formatList } from '../../../../base/text/format-list.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { listStopCommands } from '../../../../etcd/distributions/printed-steps.js';
-import { hostCommand, shellCommand } from '../../../../etcd/distributions/typed-command.js';
 import { readText } from '../../../../host/host-files.js';
 import { findFlagPath } from '../../../../host/host-path.js';
 import { isWithin, resolveLinks } from '../../../../host/resolve-links.js';
@@ -12,6 +11,8 @@ import { type Line, readLines } from '../../../../host/setting-sources.js';
 import { baseName, directoryOf } from '../../../../host/shell-words.js';
 import { listDropIns } from '../../../../host/systemd/read-unit.js';
 import { findDenyingRule, type PathRule, pathLists, readSandbox } from '../../../../host/systemd/sandbox.js';
+import { message } from '../../../../messages/message.js';
+import { hostCommand, shellCommand } from '../../../../messages/typed-command.js';
 import { type Advice, buildStep, joinAdvice } from '../../../finding.js';
 import type { Member } from '../member.js';
 import { configurationCause, type Result } from '../result.js';
@@ -59,7 +60,7 @@ export async function checkSandbox(member: Member): Promise<Result | undefined> 
     ...joinAdvice(
       suggestDirectories(member, absent),
       corrected === undefined || listDenials(corrected, needs).length > 0
-        ? 'correct that setting, and run "systemctl daemon-reload"'
+        ? message`correct that setting, and run "${hostCommand('systemctl', 'daemon-reload')}"`
         : suggestDropIn(name, files.slice(1), dropIn),
     ),
   });

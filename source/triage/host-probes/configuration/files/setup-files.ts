@@ -7,7 +7,6 @@ import { findStaticPod } from '../../../../etcd/connect/discovery/static-pod.js'
 import { findService } from '../../../../etcd/connect/discovery/system-service.js';
 import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
-import { hostCommand } from '../../../../etcd/distributions/typed-command.js';
 import { findCertificateDirectory } from '../../../../host/credentials/directory.js';
 import { pairPath } from '../../../../host/credentials/kubeadm.js';
 import type { HostFiles } from '../../../../host/host-files.js';
@@ -24,6 +23,8 @@ import { isValid, type Manifest } from '../../../../host/manifests/manifest.js';
 import { findProgram } from '../../../../host/manifests/pod.js';
 import { baseName } from '../../../../host/shell-words.js';
 import { loadYamlFile } from '../../../../host/yaml/yaml-file.js';
+import { message } from '../../../../messages/message.js';
+import { hostCommand } from '../../../../messages/typed-command.js';
 import type { Correction } from '../../../etcd/start/cause.js';
 import type { Member } from '../member.js';
 import { configurationCause, type Result, type Results } from '../result.js';
@@ -81,7 +82,7 @@ async function findMissingManifest(host: HostFiles, path: string): Promise<Corre
         evidence: `${certificate} shows that kubeadm has set up a member on this host`,
         next: [
           'check that the data directory still has its data, because etcd could otherwise bootstrap an empty cluster',
-          'put the manifest back from a backup, or generate it with this cluster’s configuration: kubeadm init phase etcd local --config FILE',
+          message`put the manifest back from a backup, or generate it with this cluster’s configuration: ${hostCommand('kubeadm', 'init', 'phase', 'etcd', 'local', '--config', 'FILE')}`,
         ],
       })
     : undefined;

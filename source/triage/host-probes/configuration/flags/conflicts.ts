@@ -3,9 +3,11 @@
 import { formatList } from '../../../../base/text/format-list.js';
 import { findFlagProblem } from '../../../../etcd/distributions/etcd-flags.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
-import { hostCommand } from '../../../../etcd/distributions/typed-command.js';
 import { type FlagUrl, formatAddress, isSameSocket } from '../../../../host/network/flag-urls.js';
 import { describeSetting, locateWord, variableName } from '../../../../host/setting-sources.js';
+import type { Text } from '../../../../messages/message.js';
+import { message, setting } from '../../../../messages/message.js';
+import { hostCommand } from '../../../../messages/typed-command.js';
 import type { Correction } from '../../../etcd/start/cause.js';
 import { isEnabled, listListeners, type Member } from '../member.js';
 import { configurationCause, type Results } from '../result.js';
@@ -29,7 +31,7 @@ function reportConflict(
   { sources }: Member,
   flags: readonly string[],
   title: string,
-  next: string,
+  next: Text,
 ): Correction {
   const evidence = [...new Set(flags)].map((flag) => describeSetting(sources, flag)).join('; ');
   return configurationCause('conflicting-flags', { title, evidence, next });
@@ -90,7 +92,7 @@ async function findFlagsWithSuccessor(member: Member): Promise<readonly Correcti
           member,
           [flag, successor],
           `a setting is given twice, by its old and its new name`,
-          `remove --${flag}`,
+          message`remove ${setting(flag)}`,
         )
       : [];
   });
@@ -110,7 +112,7 @@ function checkTimeouts(member: Member): Correction | undefined {
     (heartbeat === 0 && 'the heartbeat interval is 0') ||
     (election > electionMaxMs && `the election timeout of ${election} ms is too long`) ||
     (5 * heartbeat > election && `an election timeout of ${election} ms is under 5 heartbeats`);
-  const next = `set --election-timeout to at least 5 times --heartbeat-interval and at most ${electionMaxMs}, as on the other members`;
+  const next = message`set ${setting('election-timeout')} to at least 5 times ${setting('heartbeat-interval')} and at most ${electionMaxMs}, as on the other members`;
   return title === false
     ? undefined
     : reportConflict(member, ['election-timeout', 'heartbeat-interval'], title, next);
@@ -138,7 +140,7 @@ function checkAdvertisedUrls(member: Member): Correction | undefined {
         member,
         ['listen-client-urls'],
         '--listen-client-urls needs --advertise-client-urls',
-        'add --advertise-client-urls with the URL at which clients reach this member',
+        message`add ${setting('advertise-client-urls')} with the URL at which clients reach this member`,
       )
     : undefined;
 }

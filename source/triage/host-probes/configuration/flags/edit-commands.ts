@@ -2,14 +2,10 @@
 
 import type { Argument } from '../../../../../node-core/shared/go-flags.js';
 import type { FlagProblem } from '../../../../etcd/distributions/etcd-flags.js';
-import {
-  commandUnless,
-  hostCommand,
-  type TypedCommand,
-} from '../../../../etcd/distributions/typed-command.js';
 import { parking } from '../../../../host/manifests/directory.js';
 import { variableName } from '../../../../host/setting-sources.js';
 import { baseName } from '../../../../host/shell-words.js';
+import { commandUnless, hostCommand, type TypedCommand } from '../../../../messages/typed-command.js';
 import type { Member } from '../member.js';
 
 interface RefusedFlag {

@@ -23,7 +23,14 @@ export async function readIgnoredKeys({
 export const describeKey = ({ sources }: Member, { key, section }: IgnoredKey): string =>
   `${key} in ${locateKey(sources, key, section)}`;
 
-export function describeKeyCorrection({ key, section, nearest, problem }: IgnoredKey): string {
+/** The operator relies on such a key, and a later etcd may enforce it, so its removal is never advised. */
+const isProtection = ({ key, section, nearest }: IgnoredKey): boolean =>
+  /security|allowed|auth|cert|cipher|cors|crl|tls|whitelist|ca.?file|corrupt|hash.?check|strict/iu.test(
+    [section, key, nearest?.section, nearest?.key].join(' '),
+  );
+
+export function describeKeyCorrection(ignored: IgnoredKey): string {
+  const { key, section, nearest, problem } = ignored;
   if (nearest !== undefined) {
     const place = nearest.section === undefined ? 'at the top level' : `under ${nearest.section}`;
     return nearest.section === section
@@ -32,6 +39,11 @@ export function describeKeyCorrection({ key, section, nearest, problem }: Ignore
   }
   if (problem?.replacement !== undefined) {
     return `replace ${key} with "${problem.replacement.slice(2).replace('=', ': ')}"`;
+  }
+  if (isProtection(ignored)) {
+    return problem?.kind === 'not-yet'
+      ? `upgrade to etcd ${problem.since} or later, which reads ${key}`
+      : `do not rely on ${key}: look up how this version of etcd takes that setting`;
   }
   return problem === undefined
     ? `correct or remove ${key}`
@@ -49,13 +61,18 @@ export async function checkIgnoredKeys(member: Member): Promise<readonly Correct
       evidence: describeKey(member, ignored) + (harm ?? ''),
       next:
         nearest && unsetFlag === undefined
-          ? `remove ${key}, because ${nearest.key} is set`
+          ? describeDuplicate(ignored, nearest.key)
           : describeKeyCorrection(ignored) + (movesData(member, unsetFlag) ? movingHint : ''),
       ...(harm === undefined && { remark: { unsetFlag } }),
     });
   });
   return Promise.all(reports);
 }
+
+const describeDuplicate = (ignored: IgnoredKey, realKey: string): string =>
+  isProtection(ignored)
+    ? `check that ${realKey}${ignored.nearest?.section ? ` under ${ignored.nearest.section}` : ''} has the value that you want, because etcd reads only that key`
+    : `remove ${ignored.key}, because ${realKey} is set`;
 
 const movingHint = ', but only once the data is in the directory that etcd then uses';
 

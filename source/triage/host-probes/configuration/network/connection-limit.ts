@@ -11,6 +11,8 @@ import {
   type ListeningSocket,
   readFileUse,
 } from '../../../../host/network/sockets.js';
+import { message } from '../../../../messages/message.js';
+import { hostCommand } from '../../../../messages/typed-command.js';
 import { reservedFiles } from '../../../etcd/rules/process-limits.js';
 import { listListeners, type Member } from '../member.js';
 import { isMemberProcess } from '../process/holders.js';
@@ -77,8 +79,8 @@ function reportFull(
   const more = clients.length - named.length;
   const search =
     culprit === undefined
-      ? 'see which clients hold the connections (ss -tnp, on this host), and stop any client that leaks them'
-      : `on ${isLoopback(culprit.host) ? 'this host' : culprit.host}, find the process that holds these connections (ss -tnp dport = :${port}), and stop it or make it close them`;
+      ? message`see which clients hold the connections (${hostCommand('ss', '-tnp')}, on this host), and stop any client that leaks them`
+      : message`on ${isLoopback(culprit.host) ? 'this host' : culprit.host}, find the process that holds these connections (${hostCommand('ss', '-tnp', 'dport', '=', `:${port}`)}), and stop it or make it close them`;
   return hostCause('open-files', {
     title: `it accepts no more connections${culprit === undefined ? '' : `, and ${formatNumber(culprit.count)} come from ${culprit.host}`}`,
     evidence: [
@@ -87,7 +89,7 @@ function reportFull(
       ...(more > 0 ? [formatCount(more, 'more address', 'more addresses')] : []),
     ].join('; '),
     next: [
-      `${search}. etcd then accepts connections again by itself`,
+      message`${search}. etcd then accepts connections again by itself`,
       'only if the clients need so many: raise LimitNOFILE in the unit of etcd or of the container runtime. It applies from the next start of etcd',
     ],
     isLastStep: true,

@@ -1,7 +1,6 @@
 /** Finds addresses that etcd listens on, and that the host no longer has. */
 
 import { isIP } from 'node:net';
-import { shellWord } from '../../../../../node-core/shared/shell-word.js';
 import { filterAsync } from '../../../../base/collections.js';
 import { formatList } from '../../../../base/text/format-list.js';
 import { distributionOf, supervisorOf } from '../../../../etcd/distributions/registry.js';
@@ -9,6 +8,9 @@ import { isWildcard } from '../../../../host/network/address-syntax.js';
 import { readNetwork } from '../../../../host/network/addresses.js';
 import { type FlagUrl, formatUrl, parseUrls } from '../../../../host/network/flag-urls.js';
 import { canBind, hasAddress } from '../../../../host/network/local-address.js';
+import type { Text } from '../../../../messages/message.js';
+import { message } from '../../../../messages/message.js';
+import { hostCommand, onExamined, onOtherHost, onThisHost } from '../../../../messages/typed-command.js';
 import { findMove } from '../../network/judge-move.js';
 import { hasPeers, listListeners, type Member, readOwnEntry } from '../member.js';
 import { hostCause, type Result } from '../result.js';
@@ -59,8 +61,8 @@ async function reportMissing(member: Member, address: string): Promise<Result> {
     evidence: `it has ${present.length === 0 ? 'only loopback addresses' : formatList(present.slice(0, 8))}; ${address} is in ${formatList(named) || "the member's data"}`,
     next:
       'reason' in move
-        ? `${move.next}. No move is possible yet, because ${move.reason}. Once the host has moved, ${change}`
-        : `give the host ${address} again, if no other host has it${move.doubt === undefined ? '' : `: ${move.doubt}`}. Or ${change}`,
+        ? message`${move.next}. No move is possible yet, because ${move.reason}. Once the host has moved, ${change}`
+        : message`give the host ${address} again, if no other host has it${move.doubt === undefined ? '' : `: ${move.doubt}`}. Or ${change}`,
   });
 }
 
@@ -69,17 +71,17 @@ async function describeChange(
   old: string,
   address: string,
   hasCertificates: boolean,
-): Promise<string> {
+): Promise<Text> {
   const { installation, name = 'MEMBER' } = member.etcd;
   const isAlone = !(await hasPeers(member));
   const { rancherProgram, canMove, canIssueCertificates } = distributionOf(installation);
   if (rancherProgram !== undefined) {
     return isAlone
-      ? `correct node-ip if it is set, stop the service, and run "${rancherProgram} server --cluster-reset" once`
+      ? message`correct node-ip if it is set, stop the service, and run "${hostCommand(rancherProgram, 'server', '--cluster-reset')}" once`
       : 'remove this server from the cluster, and join it again with an empty db directory';
   }
   if (canMove && (canIssueCertificates || !hasCertificates)) {
-    return 'move the member to the new address with etcdscope repair. With --dry-run it prints each command';
+    return message`move the member to the new address with ${onThisHost('repair')}. With --dry-run it prints each command`;
   }
   const entry = await readOwnEntry(member);
   const peerUrl = parseUrls('', (entry?.peerUrls ?? member.etcd.peerUrls).join()).find(
@@ -93,8 +95,8 @@ async function describeChange(
   if (peerUrl === undefined || member.hasWal === false) {
     return edit;
   }
-  const update = `"etcdscope member update ${shellWord(entry?.name || name)} ${shellWord(formatUrl({ ...peerUrl, host: address }))}"`;
+  const update = ['member', 'update', entry?.name || name, formatUrl({ ...peerUrl, host: address })];
   return isAlone
-    ? `${edit}; when etcd runs, type ${update}`
-    : `${edit}, and type ${update} on a healthy member. If no quorum is left, then stop etcd and use etcdscope recover`;
+    ? message`${edit}; when etcd runs, type "${onThisHost(...update)}"`
+    : message`${edit}, and type "${onOtherHost(...update)}" on a healthy member. If no quorum is left, then stop etcd and use ${onExamined('recover')}`;
 }

@@ -6,7 +6,6 @@
 import { stat } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
-import { etcdscopeCommand, hostCommand } from '../../../../etcd/distributions/typed-command.js';
 import { tryRead } from '../../../../host/failed-reads.js';
 import { findFlagPath } from '../../../../host/host-path.js';
 import { readKernelFile } from '../../../../host/kernel-files.js';
@@ -14,6 +13,7 @@ import { readManifests } from '../../../../host/manifests/directory.js';
 import { selectRunning } from '../../../../host/manifests/manifest.js';
 import { findProgram } from '../../../../host/manifests/pod.js';
 import { listDescriptors } from '../../../../host/network/sockets.js';
+import { onExamined, withoutCluster } from '../../../../messages/typed-command.js';
 import type { Correction } from '../../../etcd/start/cause.js';
 import { buildStep, joinAdvice } from '../../../finding.js';
 import { identifyFile, listPlacesNextTo, readDataDirectories } from '../../data-directories/older-data.js';
@@ -24,7 +24,7 @@ import { findDatabaseHolder, isMemberProcess } from './holders.js';
 import { findListeningProcess } from './listening-process.js';
 
 const databaseName = '/member/snap/db';
-const commands = [etcdscopeCommand('snapshot', 'save', 'before-restart.db')];
+const commands = [onExamined('snapshot', 'save', 'before-restart.db')];
 
 const readFileId = (path: string): Promise<string | undefined> =>
   tryRead(path, () => stat(path, { bigint: true }).then(identifyFile));
@@ -84,7 +84,7 @@ async function findManifestCopy({ host, etcd }: Member, openId: string): Promise
       buildStep('save a snapshot now, and do not rename either directory', ...commands),
       buildStep(
         'compare them, and decide which data is to continue',
-        hostCommand('etcdscope', 'open', dataDirectory ?? ''),
+        withoutCluster('open', dataDirectory ?? ''),
       ),
       `leave only the manifest that names it in the kubelet's directory, as ${posix.basename(own.path)}`,
     ),

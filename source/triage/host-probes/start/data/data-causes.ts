@@ -6,8 +6,9 @@ import { segmentName } from '../../../../../node-core/formats/wal/segment-name.j
 import type { Metadata } from '../../../../../proto/generated/etcdserverpb.js';
 import { hexId } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
-import { hostCommand } from '../../../../etcd/distributions/typed-command.js';
 import type { MemberFiles } from '../../../../host/member-data/member-files.js';
+import type { OldWal } from '../../../../host/member-data/old-wal.js';
+import { hostCommand, onThisHost } from '../../../../messages/typed-command.js';
 import type { StartCause } from '../../../etcd/start/cause.js';
 import type { DatabaseScan } from './database-scan.js';
 import type { SoundWal, WalScan } from './wal-scan.js';
@@ -181,6 +182,22 @@ export function reportSecondWal(scans: DataScans, expected: string): StartCause 
         walMove: hostCommand('sh', '-c', script, 'sh', files.walDirectory, expected),
       }
     : undefined;
+}
+
+/** @param fitting the cause that moves the WAL of the restore to the wal-dir, if that is possible */
+export function reportOldWal({ directory }: OldWal, fitting: StartCause | undefined): StartCause {
+  return {
+    ...(fitting ?? {
+      id: 'missing-wal',
+      concerns: 'host',
+      evidence: `its database was restored, and the WAL in ${safeText(directory)} is not from that restore. etcd would apply its writes again.`,
+      next: 'do not start etcd. Restore the backup again with the rescue command, which also replaces the WAL',
+      commands: [onThisHost('rescue', 'SNAPSHOT')],
+      isLastStep: true,
+    }),
+    title: 'an old WAL in its wal-dir would undo the restore',
+    isNoFailure: true,
+  };
 }
 
 function findMixedSegments({ files, owners }: DataScans): StartCause | undefined {

@@ -17,10 +17,17 @@ import {
   stampOf,
   stampOfAll,
 } from '../../../../host/member-data/member-files.js';
+import { findOldWal } from '../../../../host/member-data/old-wal.js';
 import { findSecondWal } from '../../../../host/member-data/second-wal.js';
 import type { CauseId, Examination, StartCause } from '../../../etcd/start/cause.js';
 import { needsReplacementData } from '../../../etcd/start/cause.js';
-import { type DataScans, findDataCauses, reportMisplacedWal, reportSecondWal } from './data-causes.js';
+import {
+  type DataScans,
+  findDataCauses,
+  reportMisplacedWal,
+  reportOldWal,
+  reportSecondWal,
+} from './data-causes.js';
 import { type DatabaseScan, scanDatabase } from './database-scan.js';
 import { type ReadOptions, readMemberFile, requireResponse } from './file-access.js';
 import { scanWal, type WalScan } from './wal-scan.js';
@@ -105,13 +112,22 @@ export async function examineData(
   }
 }
 
-/** Data may look damaged only because its WAL is outside the wal-dir. */
+type Directories = Readonly<Record<'dataDirectory' | 'walDirectory', string>>;
+
+/** Data may look damaged only because its WAL is outside the wal-dir, and may look sound with the wrong WAL. */
 async function considerOtherWal(
   host: HostFiles,
-  { dataDirectory, walDirectory }: Readonly<Record<'dataDirectory' | 'walDirectory', string>>,
+  directories: Directories,
   causes: readonly StartCause[],
   options: ReadOptions,
 ): Promise<readonly StartCause[]> {
+  const { dataDirectory, walDirectory } = directories;
+  if (!causes.some(needsReplacementData)) {
+    const old = await requireResponse(walDirectory, findOldWal(host, dataDirectory, walDirectory));
+    return old === undefined || old.isReplayed
+      ? causes
+      : [reportOldWal(old, await findFittingWal(host, directories, old.restoredWal, options))];
+  }
   const [first, ...others] = causes;
   const second = first?.concerns === 'data' && (await findSecondWal(host, dataDirectory, walDirectory));
   if (first === undefined || !second) {
@@ -123,11 +139,23 @@ async function considerOtherWal(
       ),
     );
   }
-  const files = await requireResponse(second, listMemberFiles(host, dataDirectory, second));
-  const isStopped = files.database !== undefined && findLockHolder(files.database.actualPath) === undefined;
-  const cause = isStopped && reportSecondWal(await scanFiles(files, options), walDirectory);
+  const cause = await findFittingWal(host, directories, second, options);
   const evidence = `${dropPeriod(first.evidence)}. ${safeText(second)} has a second WAL, which etcd does not read.`;
   return cause ? [cause] : [{ ...first, evidence }, ...others];
+}
+
+async function findFittingWal(
+  host: HostFiles,
+  { dataDirectory, walDirectory }: Directories,
+  second: string | undefined,
+  options: ReadOptions,
+): Promise<StartCause | undefined> {
+  if (second === undefined) {
+    return undefined;
+  }
+  const files = await requireResponse(second, listMemberFiles(host, dataDirectory, second));
+  const isStopped = files.database !== undefined && findLockHolder(files.database.actualPath) === undefined;
+  return isStopped ? reportSecondWal(await scanFiles(files, options), walDirectory) : undefined;
 }
 
 /** A WAL at another place counts only if etcd would start on it, because it may be left from earlier times. */

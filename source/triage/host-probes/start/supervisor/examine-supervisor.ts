@@ -2,9 +2,9 @@
 
 import { minuteMs } from '../../../../base/text/quantities.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
-import { hostCommand } from '../../../../etcd/distributions/typed-command.js';
 import { citeLine } from '../../../../host/logs/quote.js';
 import type { Run } from '../../../../host/logs/runs.js';
+import { hostCommand } from '../../../../messages/typed-command.js';
 import { type Examination, findCause, type StartCause } from '../../../etcd/start/cause.js';
 import { systemdMessages } from '../../../etcd/start/messages/host.js';
 import { findOomKill } from '../../logs/kernel-log.js';

@@ -6,13 +6,13 @@ import type { HostEtcd, Installation } from '../../../../etcd/distributions/inst
 import { controlPlaneOf, supervisorOf } from '../../../../etcd/distributions/registry.js';
 import { endProgramCommand } from '../../../../etcd/distributions/steps/pods.js';
 import { enableUnit } from '../../../../etcd/distributions/supervisors/unit.js';
-import { hostCommand } from '../../../../etcd/distributions/typed-command.js';
 import { type HostFiles, statFile } from '../../../../host/host-files.js';
 import { findProcesses } from '../../../../host/kernel-files.js';
 import { readUnitJournal } from '../../../../host/logs/journal.js';
 import { citeLine } from '../../../../host/logs/quote.js';
 import { findFailedRun, findRuns, type Run } from '../../../../host/logs/runs.js';
 import { isUnitDisabled, readUnitActivity } from '../../../../host/units.js';
+import { hostCommand } from '../../../../messages/typed-command.js';
 import type { Services } from '../../../etcd/host-check-evidence.js';
 import { correctBy, type Examination, findCause, type StartCause } from '../../../etcd/start/cause.js';
 import { fatalMessages, waitingMessages } from '../../../etcd/start/messages/etcd.js';

@@ -1,8 +1,8 @@
 import { sumOf } from '../../../../base/collections.js';
 import { formatCount, formatNumber } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
-import { etcdscopeCommand } from '../../../../etcd/distributions/typed-command.js';
 import { isReadWhole, sumCounts } from '../../../../keyspace/storage/kind-storage.js';
+import { onExamined } from '../../../../messages/typed-command.js';
 import { defineRule, reportUnknown, type Verdict } from '../../../finding.js';
 import type { KubernetesEvidence } from '../../evidence.js';
 import { formatNames } from '../../finding.js';
@@ -14,7 +14,7 @@ const title = 'encryption, versions, damage and sizes';
 
 const reportUnread = (what: string, reason: string): Verdict<never> => ({
   ...reportUnknown(`${title} of ${what}`, reason, 'check all objects'),
-  commands: [etcdscopeCommand('kube', 'storage')],
+  commands: [onExamined('kube', 'storage')],
   traits: ['about-unread-objects'],
 });
 

@@ -1,9 +1,9 @@
 import { sumOf } from '../../../../base/collections.js';
 import { formatCount } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
-import { etcdscopeCommand } from '../../../../etcd/distributions/typed-command.js';
 import { countChecked, sumCounts } from '../../../../keyspace/storage/kind-storage.js';
 import { defineRule, reportOk, type Verdict } from '../../../finding.js';
+import { showDamaged } from '../../../view-commands.js';
 import type { KubernetesEvidence } from '../../evidence.js';
 import { formatKeys, listLiveKinds, wholeListFails } from './kinds.js';
 
@@ -33,7 +33,7 @@ export function judgeValues({ damaged, storage }: KubernetesEvidence): readonly 
       why: wholeListFails,
       evidence: `${formatKeys(keys, count)}: ${safeText(first.problem)}`,
       next: 'list all damaged values. The list says how to repair each value',
-      commands: [etcdscopeCommand('damaged')],
+      commands: [showDamaged],
     },
   ];
 }

@@ -1,6 +1,5 @@
 import { formatCount, formatNumber } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
-import { etcdscopeCommand } from '../../../../etcd/distributions/typed-command.js';
 import {
   type Counted,
   isPlain,
@@ -11,6 +10,7 @@ import {
   sumCounts,
 } from '../../../../keyspace/storage/kind-storage.js';
 import type { ConfiguredKey, KeyringOrigin } from '../../../../kubernetes/encryption/keyring.js';
+import { onExamined } from '../../../../messages/typed-command.js';
 import {
   addNote,
   defineRule,
@@ -131,7 +131,7 @@ function reportObstacle(
         : 'once the API server has loaded this configuration, a single such object makes every list of its kind fail. kubectl then fails for the kind, and most controllers stop',
     evidence: `${formatAtLeast(kinds)}${formatCount(count, 'object')}: ${formatKeys(keys, count)}; ${evidence}`,
     next: [...addNote(next, 'do not delete the objects'), 'check that all objects can be decrypted'],
-    commands: [etcdscopeCommand('kube', 'storage')],
+    commands: [onExamined('kube', 'storage')],
   };
 }
 

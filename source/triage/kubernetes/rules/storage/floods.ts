@@ -2,13 +2,14 @@ import { sumOf } from '../../../../base/collections.js';
 import { byteSize, formatNumber, percent } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { defaultQuotaBytes } from '../../../../etcd/distributions/installation.js';
-import { etcdscopeCommand } from '../../../../etcd/distributions/typed-command.js';
 import {
   countChecked,
   isReadWhole,
   type KindStorage,
   sumCounts,
 } from '../../../../keyspace/storage/kind-storage.js';
+import { message } from '../../../../messages/message.js';
+import { onExamined } from '../../../../messages/typed-command.js';
 import { findRespondingMembers } from '../../../etcd/responding-members.js';
 import { measureQuotaUse } from '../../../etcd/rules/storage.js';
 import { defineRule, reportOk, type Verdict } from '../../../finding.js';
@@ -107,9 +108,9 @@ function reportKind(evidence: KubernetesEvidence, kind: KindStorage, shares: str
       ? 'fix the problem that the events report, or stop their source. Events expire automatically, after an hour by default. Check which namespaces have them'
       : [
           'stop the writer or shorten its retention',
-          'delete unneeded objects with kubectl, or with etcdscope del --prefix if kubectl fails. Check which namespaces have the objects',
+          message`delete unneeded objects with kubectl, or with ${onExamined('del', '--prefix', 'PREFIX')} if kubectl fails. Check which namespaces have the objects`,
         ],
-    commands: [etcdscopeCommand('du', '--by', 'namespace', '--kind', kind.resource)],
+    commands: [onExamined('du', '--by', 'namespace', '--kind', kind.resource)],
   };
 }
 

@@ -1,8 +1,8 @@
 import { toBytes } from '../../../../base/bytes/byte-string.js';
 import { byteSize, dayMs, formatCount } from '../../../../base/text/quantities.js';
 import { keyText, safeText } from '../../../../base/text/safe-text.js';
-import { etcdscopeCommand } from '../../../../etcd/distributions/typed-command.js';
 import type { LargeObject } from '../../../../keyspace/storage/kind-storage.js';
+import { onExamined } from '../../../../messages/typed-command.js';
 import { defineRule, reportOk, type Verdict } from '../../../finding.js';
 import { findClusterTime } from '../../cluster-time.js';
 import type { KubernetesEvidence } from '../../evidence.js';
@@ -62,7 +62,7 @@ function judgeLargeObjects(evidence: KubernetesEvidence): readonly Verdict<'obje
       why: `an object that grows beyond the limit cannot be updated: etcd refuses requests above ${byteSize(requestLimit)} by default, and the API server refuses more than ${byteSize(mebibyte)} of data in a ConfigMap or Secret. Each update also stores a full copy of the object`,
       evidence: formatNames(large.map(describeLargeObject)),
       next: `${changing.length > 0 ? '' : 'if it has to grow, '}change the program that writes the object so that it splits the data, or keeps it outside etcd. List the largest objects`,
-      commands: [etcdscopeCommand('kube', 'storage')],
+      commands: [onExamined('kube', 'storage')],
     },
   ];
 }

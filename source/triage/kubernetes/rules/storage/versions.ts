@@ -1,13 +1,11 @@
 import { type ByteString, toBytes } from '../../../../base/bytes/byte-string.js';
 import { formatCount } from '../../../../base/text/quantities.js';
 import { keyText, safeText } from '../../../../base/text/safe-text.js';
-import {
-  type EtcdscopeCommand,
-  etcdscopeCommand,
-  hostCommand,
-} from '../../../../etcd/distributions/typed-command.js';
 import { sumCounts } from '../../../../keyspace/storage/kind-storage.js';
 import type { TypeFault } from '../../../../kubernetes/objects/versions/readable-types.js';
+import { changeWithKubectl } from '../../../../messages/kubectl.js';
+import { message } from '../../../../messages/message.js';
+import { type EtcdscopeCommand, onExamined } from '../../../../messages/typed-command.js';
 import {
   type Advice,
   addNote,
@@ -17,6 +15,7 @@ import {
   reportOk,
   type Verdict,
 } from '../../../finding.js';
+import { showDamaged, showObjects } from '../../../view-commands.js';
 import type { KubernetesEvidence } from '../../evidence.js';
 import { formatAtLeast, formatKeys, formatResource, listLiveKinds, wholeListFails } from './kinds.js';
 
@@ -49,8 +48,8 @@ export function judgeStoredVersions({ storage }: KubernetesEvidence): readonly V
         ...advice,
         ...(count > 1 &&
           code === 'stored-type-unreadable' && {
-            next: addNote(advice.next, 'etcdscope damaged lists the other affected objects'),
-            commands: [...advice.commands, etcdscopeCommand('damaged', survey.root + kind.directory)],
+            next: addNote(advice.next, message`${showDamaged} lists the other affected objects`),
+            commands: [...advice.commands, onExamined('damaged', survey.root + kind.directory)],
           }),
       };
     }),
@@ -70,7 +69,7 @@ interface ObjectPlace {
 
 /** @param stamp a revision or a time, so that the command of a later run does not replace this snapshot */
 export const saveBefore = (change: string, stamp: number): EtcdscopeCommand =>
-  etcdscopeCommand('snapshot', 'save', `before-${change}-${stamp}.db`);
+  onExamined('snapshot', 'save', `before-${change}-${stamp}.db`);
 
 /** Returns a remedy that keeps the object. Safe text. */
 export function adviseOnType(
@@ -90,7 +89,7 @@ export function adviseOnType(
       ),
       buildStep(
         'add the version back to the CRD. The version need not be served, but a conversion webhook must support it. Remove the version only after all objects have been rewritten',
-        hostCommand('kubectl', 'patch', 'crd', resource, '--type=json', `-p=${patch}`),
+        changeWithKubectl('patch', 'crd', resource, '--type=json', `-p=${patch}`),
       ),
     );
   }
@@ -98,16 +97,15 @@ export function adviseOnType(
   const isTyped = keyText(bytes) === key;
   const operand = isTyped ? [key] : [Buffer.from(bytes).toString('hex'), '--hex'];
   const [name = '', namespace] = path.split('/').toReversed();
-  const place = namespace === undefined ? [] : ['-n', namespace];
   return joinAdvice(
     buildStep(
-      'save a snapshot and the object’s YAML from etcdscope kube get',
+      'save a snapshot and the object’s YAML',
       saveBefore(resource, stamp),
-      etcdscopeCommand('kube', 'get', resource, name, ...place, '-o', 'yaml'),
+      showObjects(resource, { name, namespace }),
     ),
-    buildStep('delete the key', etcdscopeCommand('del', ...operand, '--bypass-kubernetes')),
+    buildStep('delete the key', onExamined('del', ...operand, '--bypass-kubernetes')),
     cause === 'other-kind'
       ? 'create the object again'
-      : 'kubectl apply the saved object with a current apiVersion. If an upgrade caused this, you can instead start the previous API server version and rewrite all objects with it',
+      : 'kubectl apply the saved object with a current apiVersion to this cluster. If an upgrade caused this, you can instead start the previous API server version and rewrite all objects with it',
   );
 }

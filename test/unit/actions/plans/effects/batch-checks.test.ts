@@ -7,6 +7,7 @@ import {
 import { BatchChecks, CheckFailure } from '../../../../../source/actions/plans/effects/batch-checks.js';
 import type { KeysEffect } from '../../../../../source/actions/plans/effects/effect.js';
 import type { CallOptions } from '../../../../../source/etcd/client/api.js';
+import { noCommandFlags } from '../../../../../source/messages/command-flags.js';
 import { clusterOf, observed, silentMember } from '../../../../support/triage/cluster-evidence.js';
 import { test } from '../../../../support/untimed-test.js';
 import {
@@ -28,6 +29,7 @@ function startStep(effect: KeysEffect = writeOf({ storedBytes: 500e6 }), scene: 
     nowMs: 0,
     sizes: { dbSize: 100e6, dbSizeInUse: 100e6 },
     silent: [] as string[],
+    silentUntilMs: Infinity,
   };
   let events: string[] = [];
   const status = async (options?: CallOptions) => {
@@ -35,10 +37,12 @@ function startStep(effect: KeysEffect = writeOf({ storedBytes: 500e6 }), scene: 
       [1, 2, 3].map(planMember).find(({ endpoint }) => endpoint === options?.endpoint) ?? assert.fail();
     assert.equal(options?.timeoutMs, 1_000);
     events.push(name);
-    return cluster.silent.includes(name) ? refuseWith('timeout')() : StatusResponse.create(cluster.sizes);
+    const isSilent = cluster.silent.includes(name) && cluster.nowMs < cluster.silentUntilMs;
+    return isSilent ? refuseWith('timeout')() : StatusResponse.create(cluster.sizes);
   };
   const ports = portsOf(scene);
   const checks = new BatchChecks(effect, evidence, {
+    commandFlags: noCommandFlags,
     ...ports,
     client: { ...ports.client, maintenance: { ...ports.client.maintenance, status } },
     nowMs: () => cluster.nowMs,
@@ -48,10 +52,10 @@ function startStep(effect: KeysEffect = writeOf({ storedBytes: 500e6 }), scene: 
     },
   });
   /** Checks a batch after `laterMs`. Returns the members that were asked for their sizes, and the pauses. */
-  const send = async (storedBytes: number, laterMs = 0): Promise<string> => {
+  const send = async (storedBytes: number, laterMs = 0, largestBytes = 0): Promise<string> => {
     events = [];
     cluster.nowMs += laterMs;
-    await checks.check(writeOf({ storedBytes }).volume);
+    await checks.check(writeOf({ storedBytes, largestBytes }).volume);
     return events.join(', ');
   };
   const fill = (dbSize: number, dbSizeInUse = dbSize): void => {
@@ -179,6 +183,30 @@ test('a step stops once the disk is full, and opens the host only once', async (
   freeBytes = 500;
   await assertRefused(send(1e6, 250), /\/var\/lib\/etcd has 500 B free/u);
   assert.equal(openings, 1);
+});
+
+test('a large value that only may fill the quota does not stop a step', async () => {
+  const { send, fill } = startStep(writeOf({ storedBytes: 20e6 }));
+  fill(910e6);
+  assert.equal(await send(20e6, 0, 20e6), 'm1');
+});
+
+test('batches count until a member has reported its size', async () => {
+  const { cluster, send, fill } = startStep();
+  fill(925e6);
+  await send(10e6);
+  cluster.silent = ['m1'];
+  await assertRefused(send(10e6), /of its quota/u);
+  cluster.silent = [];
+  assert.equal(await send(10e6), 'pause 300, m1');
+});
+
+test('near the quota, a step waits until a silent member reports its size', async () => {
+  const { cluster, send, fill } = startStep();
+  fill(925e6);
+  await send(10e6);
+  Object.assign(cluster, { silent: ['m1'], silentUntilMs: cluster.nowMs + 600 });
+  assert.equal(await send(10e6), 'pause 300, m1, pause 300, m1');
 });
 
 const twoOfThree = { evidence: clusterOf([sizedMember(1, 100e6), sizedMember(2, 100e6), silentMember(3)]) };

@@ -7,6 +7,7 @@ import { canRun, type MaintenancePlan, type PlanStep } from '../../../../../sour
 import { cautionCheck, failCheck, passCheck } from '../../../../../source/actions/plans/plan-checks.js';
 import { EtcdError } from '../../../../../source/etcd/client/errors.js';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
+import { renderPlain } from '../../../../../source/messages/render.js';
 import type { QuotaEvidence } from '../../../../../source/triage/etcd/evidence.js';
 import { emptyFolder } from '../../../../support/empty-folder.js';
 import { writeExamplePage } from '../../../../support/etcd/example-page.js';
@@ -111,7 +112,7 @@ test('the keys that several steps create must fit together', async () => {
     );
   const together = await check({});
   assertChecks(
-    together.filter(({ text }) => text.includes('quota')),
+    together.filter(({ text }) => renderPlain(text).includes('quota')),
     ['failed', /96 % of its quota/u],
   );
   assertObjections(await check({ kind: 'deletes-keys' }));

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { checkDiskSpace } from '../../../../../source/actions/plans/disk-checks.js';
 import type { PlanStep } from '../../../../../source/actions/plans/plan.js';
+import { renderPlain } from '../../../../../source/messages/render.js';
 import type {
   ClusterEvidence,
   DiskEvidence,
@@ -97,7 +98,7 @@ for (const [name, [stepOf, refusedBy]] of Object.entries(needs)) {
       const failures = await listFailures(evidence);
       const isExpected = refusedBy.some((each) => each === fault);
       assert.ok(
-        isExpected ? failures.some((text) => facts.test(text)) : failures.length === 0,
+        isExpected ? failures.some((text) => facts.test(renderPlain(text))) : failures.length === 0,
         `${fault}: ${failures}`,
       );
     }

@@ -95,7 +95,10 @@ test('a member is added only while no other member is being added', async () => 
   const add = (third: MemberEvidence) =>
     check({ kind: 'add-member', member: { name: 'm4', peerUrls: memberOf(4).peerUrls } }, ...two, third);
   assertObjections(await add(memberOf(3)));
-  assertObjections(await add(learnerOf(3)), ['failed', /m3 is being added: promote or remove it/u]);
+  assertObjections(await add(learnerOf(3)), [
+    'failed',
+    /m3 is being added: promote or remove it.* etcdscope member promote \w+$/u,
+  ]);
   assertObjections(await add({ ...unstartedMember(3), isLearner: true }), [
     'failed',
     /243:2380 is being added: start or remove it/u,

@@ -1,5 +1,6 @@
 import type { KeysEffect } from '../../../../../source/actions/plans/effects/effect.js';
 import { checkRoom } from '../../../../../source/actions/plans/effects/room.js';
+import { renderPlain } from '../../../../../source/messages/render.js';
 import type {
   ClusterEvidence,
   DiskEvidence,
@@ -13,13 +14,13 @@ import { checkAsPlan, diskOf, sizedMember, stepWith, withDisks, writeOf } from '
 /** Leaves out the checks that every write has. */
 async function checkWrite(effect: KeysEffect, evidence: ClusterEvidence) {
   const checks = await checkAsPlan(stepWith(effect), { evidence });
-  return checks.filter(({ result, text }) => result !== 'passed' || /quota|disk/u.test(text));
+  return checks.filter(({ result, text }) => result !== 'passed' || /quota|disk/u.test(renderPlain(text)));
 }
 
 /** The only member has a quota of 1 GB, and a disk whose check is left out. */
 async function checkQuota(effect: KeysEffect, dbSize: number, status: Partial<MemberStatus> = {}) {
   const checks = await checkWrite(effect, withDisks([sizedMember(1, dbSize, status)], diskOf(1e12)));
-  return checks.filter(({ text }) => !text.startsWith('space on the disk'));
+  return checks.filter(({ text }) => !renderPlain(text).startsWith('space on the disk'));
 }
 
 const megabyte = writeOf({ storedBytes: 1e6 });
@@ -70,6 +71,15 @@ test('large values need room for copies of the last leaf: 8 values, but no more 
     'passed',
     /59 %/u,
   ]);
+});
+
+test('a large value warns if copies of earlier values may fill the quota, and is refused only above 95 %', async () => {
+  const value = writeOf({ storedBytes: 1e6, largestBytes: 1e6 });
+  const check = (dbSize: number) => checkQuota(value, dbSize, { quota: { kind: 'reported', bytes: 12e6 } });
+  assertChecks(await check(3e6 - 1), ['passed', /42 % of its quota$/u]);
+  assertChecks(await check(3e6), ['caution', /42 % .* may fill it: raise .*etcdscope reclaim/u]);
+  assertChecks(await check(9.4e6), ['caution', /95 % .* may fill it/u]);
+  assertChecks(await check(9.4e6 + 1), ['failed', /95 % of its quota: raise/u]);
 });
 
 test('the member with the worst result decides', async () => {

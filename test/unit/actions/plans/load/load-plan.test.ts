@@ -15,6 +15,7 @@ import type { LoadOptions } from '../../../../../source/actions/plans/load/load-
 import { type ExistingKeys, planLoad } from '../../../../../source/actions/plans/load/load-plan.js';
 import { loadSizes } from '../../../../../source/actions/plans/load/load-size.js';
 import { failedChecks } from '../../../../../source/actions/plans/plan.js';
+import { renderPlain } from '../../../../../source/messages/render.js';
 import type { ClusterEvidence } from '../../../../../source/triage/etcd/evidence.js';
 import {
   clusterOf,
@@ -61,10 +62,13 @@ test('a load test leaves keys alone that are there already', () => {
   const foreign = plan(clusterOf(membersOf(1)), {}, { count: 2, leftSeconds: undefined });
   assert.ok(
     foreign.kind === 'refused' &&
-      /2 keys below \/test\/ already; give another --prefix/u.test(foreign.reason),
+      /2 keys below \/test\/ already; give another --prefix/u.test(renderPlain(foreign.reason)),
   );
   const left = plan(clusterOf(membersOf(1)), {}, { count: 900, leftSeconds: 42 });
-  assert.ok(left.kind === 'refused' && /removes its keys by itself; try again in 42 s/u.test(left.reason));
+  assert.ok(
+    left.kind === 'refused' &&
+      /removes its keys by itself; try again in 42 s/u.test(renderPlain(left.reason)),
+  );
 });
 
 const figures = (change: Partial<LoadFigures> = {}): LoadFigures => ({
@@ -144,8 +148,8 @@ test('the limit is what a write waited for', () => {
     'a fast test says nothing about what was not measured',
   );
   const far = find({ path: { ...near, roundTripMs: 133, nearest: { name: 'm2', roundTripMs: 2 } } });
-  assert.match(far.help[0] ?? '', /let m2 lead/u);
-  assert.match(far.help.join(), /--heartbeat-interval=140 and --election-timeout=1400/u);
+  assert.match(renderPlain(far.help[0] ?? ''), /let m2 lead/u);
+  assert.match(far.help.map(renderPlain).join(), /--heartbeat-interval=140 and --election-timeout=1400/u);
   const unstable = find({ isPassed: true }, { elections: 2 });
-  assert.match(unstable.help.join(), /lost its leader 2 times .* --election-timeout/u);
+  assert.match(unstable.help.map(renderPlain).join(), /lost its leader 2 times .* --election-timeout/u);
 });

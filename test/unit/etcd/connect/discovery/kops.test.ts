@@ -6,10 +6,10 @@ import { startRun } from '../../../../../source/base/current-run.js';
 import { findMember } from '../../../../../source/etcd/connect/discovery/discover.js';
 import { findEndpointMember } from '../../../../../source/etcd/connect/discovery/endpoint-member.js';
 import { decodeManagerState } from '../../../../../source/etcd/connect/discovery/kops/state.js';
-import { describeNewHost } from '../../../../../source/etcd/distributions/new-member.js';
-import { findRecoveryProcedure, supervisorOf } from '../../../../../source/etcd/distributions/registry.js';
+import { supervisorOf } from '../../../../../source/etcd/distributions/registry.js';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { findAliasAddress } from '../../../../../source/host/network/host-aliases.js';
+import { renderPlain } from '../../../../../source/messages/render.js';
 import { readKubernetesHost } from '../../../../../source/triage/kubernetes/host/read-host.js';
 import { createAuthority } from '../../../../support/etcd/certificates.js';
 import {
@@ -20,6 +20,7 @@ import {
   kopsSuffix,
   kopsVolume,
 } from '../../../../support/hosts/kops-host.js';
+import { printNewHost, printProcedure } from '../../../../support/printed-plans.js';
 import { seededRandom, testSeed } from '../../../../support/seeded-random.js';
 import { test } from '../../../../support/untimed-test.js';
 
@@ -101,7 +102,7 @@ test('the join empties only the volume of the stopped member, and keeps its file
   const list = async (path: string) => (await readdir(host.root + path)).toSorted().join();
   const paste = (name: string, listener = '') => {
     const member = { name, peerUrls: [`http://${name}${kopsSuffix}:2380`], clientUrls: [] };
-    const lines = describeNewHost(etcd, { member, cluster: [], otherHost: '', version: undefined });
+    const lines = printNewHost(etcd, { member, cluster: [], otherHost: '', version: undefined });
     const script = lines.join('\n').replaceAll(/ (?=\/mnt|\/etc)/gu, ' .');
     const mocks = `ss() { echo ${listener}; }; pkill() { printf restarted; }`;
     return spawnSync('sh', ['-c', `${mocks}\n${script}`], { cwd: host.root, encoding: 'utf8' }).stdout;
@@ -147,13 +148,12 @@ test('the port of events chooses its member, and no step for it touches main', a
   const member = { name: 'etcd-events-a', peerUrls: etcd.peerUrls, clientUrls: [] };
   const steps = [true, false].flatMap(
     (hasQuorum) =>
-      findRecoveryProcedure(etcd, { survivor: member, isSurvivorHere: false, others: [], hasQuorum })
-        ?.steps ?? [],
+      printProcedure(etcd, { survivor: member, isSurvivorHere: false, others: [], hasQuorum })?.steps ?? [],
   );
   const script = [
-    ...describeNewHost(etcd, { member, cluster: [], otherHost: '', version: undefined }),
+    ...printNewHost(etcd, { member, cluster: [], otherHost: '', version: undefined }),
     ...steps.flatMap(({ text, lines }) => [text, ...lines]),
-    ...Object.values(supervisorOf(etcd).commands),
+    ...Object.values(supervisorOf(etcd).commands).map(renderPlain),
   ].join('\n');
   assert.match(script, /etcd-manager-events\/.*--cluster-name=etcd-events.*\/events restore-backup/su);
   assert.doesNotMatch(script, /\bmain\b|name=etcd\(|\^etcd-manager\$|etcd\.log|masterleases/u);

@@ -3,6 +3,7 @@ import { chmod, mkdir, symlink } from 'node:fs/promises';
 import { DatabaseSync } from 'node:sqlite';
 import { after, test } from 'node:test';
 import { locateMember } from '../../../../../source/actions/rescue/situation.js';
+import { requireMountedVolumes } from '../../../../../source/actions/rescue/volume-checks.js';
 import { noContexts } from '../../../../../source/etcd/connect/contexts/saved-context.js';
 import { listInstances } from '../../../../../source/etcd/connect/discovery/running/list-instances.js';
 import {
@@ -11,8 +12,11 @@ import {
 } from '../../../../../source/etcd/connect/resolve-connection.js';
 import { listStopCommands } from '../../../../../source/etcd/distributions/printed-steps.js';
 import { supervisorOf } from '../../../../../source/etcd/distributions/registry.js';
-import { formatForRoot } from '../../../../../source/etcd/distributions/typed-command.js';
+import { findAbsentMounts } from '../../../../../source/host/absent-mounts.js';
+import { readPorts } from '../../../../../source/host/containers/containerd.js';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
+import { formatForRoot } from '../../../../../source/messages/command-text.js';
+import { renderPlain } from '../../../../../source/messages/render.js';
 import { createAuthority, loopbackHosts } from '../../../../support/etcd/certificates.js';
 import type { HostTree } from '../../../../support/hosts/host-tree.js';
 import { tree } from '../../../../support/hosts/searching.js';
@@ -229,7 +233,7 @@ test("Podman's SQLite database has the name and a range of ports", async (t) => 
     [ownMember?.clientUrls, ownMember?.dataDirectory],
     [['http://10.0.0.1:5001'], '/srv/data'],
   );
-  assert.equal(supervisorOf(ownMember).commands.log, 'podman logs store');
+  assert.equal(renderPlain(supervisorOf(ownMember).commands.log), 'podman logs store');
 });
 
 test('a record with any field of a wrong type does not hide the other containers', async (t) => {
@@ -283,4 +287,80 @@ test('an endpoint chooses its container, unless that is in doubt', async (t) => 
 test('a configuration file that cannot be parsed is named in the first line', async (t) => {
   const host = await tree(t, { '/etc/etcd/etcd.yml': 'name: m1\nlisten-client-urls: "http://a\n' });
   await assert.rejects(resolve(host), /^[^\n]*\/etc\/etcd\/etcd\.yml [^\n]*cannot be parsed, line \d/u);
+});
+
+const volume = '/var/lib/docker/volumes/etcd';
+const describeVolume = (MountType: string, MountOpts: string, MountDevice: string) => ({
+  [`${volume}/opts.json`]: JSON.stringify({ MountType, MountOpts, MountDevice, Quota: { Size: 0 } }),
+});
+
+test('the bare mount point of a Docker volume is neither taken for the data nor written to', async (t) => {
+  const point = `${volume}/_data`;
+  for (const [files, directory, absent, refusal] of [
+    [describeVolume('', '', ''), `${point}/m1`, [], undefined],
+    [describeVolume('none', 'rw,bind', '/srv/etcd'), '/srv/etcd/m1', [], /use \/srv\/etcd\/m1 /u],
+    [describeVolume('tmpfs', '', 'tmpfs'), undefined, [], /is a tmpfs/u],
+    [
+      describeVolume('xfs', 'noatime', '/dev/sdb'),
+      `${point}/m1`,
+      [point],
+      /mount -t xfs -o noatime \/dev\/sdb .*umount /u,
+    ],
+    [describeVolume('nfs', 'addr=nas,rw', ':/etcd'), `${point}/m1`, [point], / nas:\/etcd /u],
+    [
+      describeVolume('cifs', 'password=sEcReT', '//nas/etcd'),
+      `${point}/m1`,
+      [point],
+      /^(?!.*sEcReT).*mount -t cifs/u,
+    ],
+  ] as const) {
+    const host = await tree(t, { ...describeDocker('etcd', plain(2379, '/data/m1')), ...files });
+    const member = (await resolve(host)).ownMember ?? assert.fail();
+    const listAbsent = async () =>
+      (await findAbsentMounts(machineHostFiles(host.root), member)).map((each) => each.point);
+    assert.deepEqual([member.dataDirectory, await listAbsent()], [directory, absent]);
+    const checking = requireMountedVolumes({ data: `${host.root}${point}/m1`, wal: undefined });
+    await (refusal === undefined ? assert.doesNotReject(checking) : assert.rejects(checking, refusal));
+    await host.write({
+      '/proc/1/mountinfo': `1 0 8:1 / / rw - xfs /dev/sda rw\n2 1 8:16 / ${point} rw - xfs /dev/sdb rw`,
+    });
+    assert.deepEqual(await listAbsent(), []);
+  }
+});
+
+test('the empty mount point of a volume plugin is no data directory', async (t) => {
+  const MountPoints = { '/data': { Source: '/mnt/ebs', Name: 'etcd', Driver: 'rexray' } };
+  const host = await tree(t, describeDocker('etcd', plain(2379), { MountPoints }));
+  assert.equal((await resolve(host)).ownMember?.dataDirectory, undefined);
+  await host.write({ '/mnt/ebs/member/snap/db': '' });
+  assert.equal((await resolve(host)).ownMember?.dataDirectory, '/mnt/ebs');
+});
+
+test('Podman’s database has the device of a volume', async (t) => {
+  const root = '/var/lib/containers/storage';
+  const host = await tree(t, { [`${root}/db.sql`]: '' });
+  const database = new DatabaseSync(`${host.root}${root}/db.sql`);
+  database.exec(`CREATE TABLE VolumeConfig (Name TEXT, JSON TEXT); INSERT INTO VolumeConfig VALUES
+    ('disk', '{"volumeOptions":{"device":"/dev/sdb","type":"xfs"}}'), ('plain', '{"volumeOptions":{"o":"uid=5","UID":"5"}}')`);
+  database.close();
+  const absent = await findAbsentMounts(machineHostFiles(host.root), {
+    dataDirectory: `${root}/volumes/plain/_data`,
+    walDirectory: `${root}/volumes/disk/_data/wal`,
+  });
+  assert.deepEqual(
+    absent.map(({ device }) => device),
+    ['/dev/sdb'],
+  );
+});
+
+test('nerdctl has the ports in a file, and before 2.1.3 in a label', async (t) => {
+  const publish = (HostPort: number) => [{ HostPort, ContainerPort: 2379, Protocol: 'tcp', HostIP: '' }];
+  const host = await tree(t, { '/new/network-config.json': JSON.stringify({ portMappings: publish(1) }) });
+  const read = (labels: Readonly<Record<string, string>>) =>
+    readPorts(machineHostFiles(host.root), async (name) => labels[name] ?? '');
+  assert.deepEqual(await read({ 'nerdctl/state-dir': '/new' }), publish(1));
+  assert.deepEqual(
+    await read({ 'nerdctl/state-dir': '/old', 'nerdctl/ports': JSON.stringify(publish(2)) }),
+    publish(2),
+  );
 });

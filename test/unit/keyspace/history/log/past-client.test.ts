@@ -5,6 +5,7 @@ import { RangeRequest, RangeResponse, RequestOp } from '../../../../../proto/gen
 import { KeyValue } from '../../../../../proto/generated/mvccpb.js';
 import { fromBytes, toBytes } from '../../../../../source/base/bytes/byte-string.js';
 import type { EtcdClient, KvApi, WatchMessage, WatchOptions } from '../../../../../source/etcd/client/api.js';
+import type { Discontinuity } from '../../../../../source/etcd/client/continuity/discontinuity.js';
 import { EtcdError } from '../../../../../source/etcd/client/errors.js';
 import type { OpenHistory } from '../../../../../source/keyspace/history/log/open-history.js';
 import { noGaps } from '../../../../../source/keyspace/history/log/past.js';
@@ -60,7 +61,20 @@ function setUp(page: Partial<ChangesPage> = {}) {
     opened.count += 1;
     return { ...history, walDirectory: '/wal' };
   };
-  return { stored: { kv, watch } as EtcdClient, openHistory, opened, watches };
+  const listeners = new Set<(found: Discontinuity) => void>();
+  const onDiscontinuity: EtcdClient['onDiscontinuity'] = (listener) => {
+    listeners.add(listener);
+    return () => listeners.delete(listener);
+  };
+  let last: Discontinuity | undefined;
+  Object.assign(openHistory, { getDiscontinuity: () => last });
+  const restore = (): void => {
+    last = { kind: 'broken', seenRevision: 200, revision: 40 };
+    for (const listener of listeners) {
+      listener(last);
+    }
+  };
+  return { stored: { kv, watch, onDiscontinuity } as EtcdClient, openHistory, opened, watches, restore };
 }
 
 const range = { key: toBytes('a'), rangeEnd: toBytes('z') };
@@ -155,4 +169,29 @@ test('a watch delivers the log in order with its holes, and then resumes at etcd
     [resumed.options.startRevision, watches.map(({ isCancelled }) => isCancelled)],
     [101, [true, true]],
   );
+});
+
+test('a break while the log fills a hole resets a watch, and ends a replay', async () => {
+  for (const isReplay of [false, true]) {
+    const { stored, openHistory, watches, restore } = setUp();
+    const kinds: string[] = [];
+    createPastClient(stored, openHistory).watch({ ...range, startRevision: 20, isReplay }, ({ kind }) =>
+      kinds.push(kind),
+    );
+    watches[0]?.send({ kind: 'hole', fromRevision: 20, toRevision: compactedAt });
+    restore();
+    await eventually('a message', () => kinds.length > 0);
+    assert.deepEqual(kinds, [isReplay ? 'refused' : 'reset']);
+    assert.equal(watches[1]?.options.startRevision, isReplay ? undefined : 41);
+  }
+});
+
+test('the reach of the log is read again after a break', async () => {
+  const { stored, openHistory, opened, restore } = setUp();
+  const { past } = createPastClient(stored, openHistory);
+  await past.reachBack(20, undefined);
+  restore();
+  assert.equal(past.reach, undefined);
+  await past.reachBack(20, undefined);
+  assert.equal(opened.count, 2);
 });

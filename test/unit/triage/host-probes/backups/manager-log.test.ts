@@ -4,13 +4,17 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import type { TestContext } from 'node:test';
-import { formatForRoot } from '../../../../../source/etcd/distributions/typed-command.js';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
+import { noCommandFlags } from '../../../../../source/messages/command-flags.js';
+import { formatForRoot } from '../../../../../source/messages/command-text.js';
+import { judgeSameCluster } from '../../../../../source/triage/etcd/rules/same-cluster.js';
 import { judgeStores } from '../../../../../source/triage/etcd/rules/stores/judge-stores.js';
 import { readLogEvidence } from '../../../../../source/triage/host-probes/logs/running-member.js';
 import { search, tree } from '../../../../support/hosts/searching.js';
 import { kopsFiles } from '../../../../support/hosts/uploading-hosts.js';
-import { clusterOf } from '../../../../support/triage/cluster-evidence.js';
+import { printGuide } from '../../../../support/printed-plans.js';
+import { clusterOf, hostOf, withStatus } from '../../../../support/triage/cluster-evidence.js';
+import { stepsText } from '../../../../support/triage/steps-text.js';
 import { test } from '../../../../support/untimed-test.js';
 
 const line = (message: string, time = '09:02:09') =>
@@ -67,4 +71,54 @@ test('the only command writes the marker, into the store of the cluster that has
       "echo '{}' | aws s3 cp - s3://b/backups/etcd/main/control/etcd-cluster-created --endpoint-url=https://s3.test",
     ],
   );
+});
+
+const served = ['Running: ', 'ready to serve client requests']
+  .map((msg) => `${JSON.stringify({ level: 'info', msg })}\n`)
+  .join('');
+const stop = line('Stopping etcd for reconfigure request: header:{}') + line('killing etcd with datadir /d');
+const exit = line('etcd process exited (datadir /d; pid=7); exitCode=-1, exitErr=<nil>');
+
+async function readLog(t: TestContext, log: string) {
+  const host = await tree(t, {
+    ...kopsFiles('http://127.0.0.1:4001', 'gs://b', {}),
+    '/var/log/etcd.log': log,
+  });
+  const etcd = (await search(host)).etcd ?? assert.fail('no member');
+  // No line is too old at this time.
+  const hostLog = { ...(await readLogEvidence(machineHostFiles(host.root), etcd, 0)), readAtMs: 0 };
+  return { host: hostOf(etcd), hostLog };
+}
+
+test('a run has crashed only if it ended before etcd-manager announced a stop', async (t) => {
+  const restore =
+    line('starting etcd to read backup') + served + line('stopping etcd that was reading backup');
+  for (const [end, crashes] of [
+    [stop + exit, 0],
+    [restore + exit + stop + exit, 0],
+    [exit, 3],
+    [exit + stop, 3],
+    [`panic: bad page\n${stop}`, 3],
+  ] as const) {
+    const { hostLog } = await readLog(t, (served + end).repeat(3) + served);
+    assert.equal(hostLog.known && hostLog.value.failedRuns.length, crashes, end);
+  }
+});
+
+test('lost control files are the proven cause of a wipe only if they were missed while etcd served', async (t) => {
+  const seenBefore = { clusterId: 1n, revision: 9e9, seenAtMs: 0, olderData: [] };
+  for (const [log, isProven] of [
+    [served + noFiles + stop + served, true],
+    [noFiles + served + stop + served, false],
+    ['', false],
+  ] as const) {
+    const evidence = clusterOf([withStatus(1, { revision: 5 })], { ...(await readLog(t, log)), seenBefore });
+    for (const text of [
+      stepsText(judgeSameCluster(evidence)[0]?.next),
+      printGuide(evidence, noCommandFlags).first.join(),
+    ]) {
+      assert.match(text, /lifecycle rule.*gs:\/\/b\/backups\/etcd\/main\/control\//u);
+      assert.equal(text.includes('not proven'), !isProven, text);
+    }
+  }
 });

@@ -46,9 +46,14 @@ function respond(
     return list ?? `<ListBucketResult>${entries.join('')}</ListBucketResult>`;
   }
   const data = objects[url.pathname.slice('/b/'.length)] ?? Buffer.alloc(0);
-  const body = data.subarray(0, Number(range.split('-')[1]) + 1);
+  const [start = 0, last = 0] = range.match(/\d+/gu)?.map(Number) ?? [];
+  const body = data.subarray(start, last + 1);
   return (
-    read ?? { status: 206, body, headers: { 'content-range': `bytes 0-${body.length - 1}/${data.length}` } }
+    read ?? {
+      status: 206,
+      body,
+      headers: { 'content-range': `bytes ${start}-${start + body.length - 1}/${data.length}` },
+    }
   );
 }
 

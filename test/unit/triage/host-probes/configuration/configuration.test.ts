@@ -5,14 +5,15 @@ import { after, type TestContext } from 'node:test';
 import { findMember } from '../../../../../source/etcd/connect/discovery/discover.js';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import type { Examination } from '../../../../../source/triage/etcd/start/cause.js';
-import { joinSteps } from '../../../../../source/triage/finding.js';
 import { examineSetup } from '../../../../../source/triage/host-probes/configuration/examine-configuration.js';
 import { type CertificateRequest, createAuthority } from '../../../../support/etcd/certificates.js';
 import { type HostTree, kubeadmManifest } from '../../../../support/hosts/host-tree.js';
 import { tree } from '../../../../support/hosts/searching.js';
 import { examineHost, listCommandLines } from '../../../../support/hosts/service-host.js';
 import { freePorts } from '../../../../support/network/free-ports.js';
+import { scaleRounds } from '../../../../support/rounds.js';
 import { seededRandom, testSeed } from '../../../../support/seeded-random.js';
+import { stepsText } from '../../../../support/triage/steps-text.js';
 import { test } from '../../../../support/untimed-test.js';
 
 const authority = await createAuthority();
@@ -60,7 +61,7 @@ async function findCause(host: HostTree, id: string): Promise<string> {
   return [
     cause?.title,
     cause?.evidence,
-    cause && 'next' in cause ? joinSteps(cause.next) : '',
+    cause && 'next' in cause ? stepsText(cause.next) : '',
     ...listCommandLines(examination),
   ].join('\n');
 }
@@ -381,7 +382,7 @@ test('no check fails on damaged files', async (t) => {
   const damage = (text: string, at = random.below(text.length)) =>
     `${text.slice(0, at)}${random.pick(pieces)}${text.slice(at + random.below(3))}`;
   const host = await createMaster(t);
-  for (let round = 0; round < Number(process.env['ETCDSCOPE_SEEDS'] ?? 15); round += 1) {
+  for (let round = 0; round < Number(process.env['ETCDSCOPE_SEEDS'] ?? scaleRounds(15)); round += 1) {
     await host.write(
       Object.fromEntries(
         files.map(([path, text]) => [path, random.chance(50) ? text : damage(damage(text))]),

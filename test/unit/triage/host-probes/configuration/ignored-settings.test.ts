@@ -6,6 +6,7 @@ import { settingsFromConfiguration } from '../../../../../source/host/settings.j
 import { parseYaml } from '../../../../../source/host/yaml/read-yaml.js';
 import { findDownMember } from '../../../../../source/triage/etcd/down-member.js';
 import { examineSetup } from '../../../../../source/triage/host-probes/configuration/examine-configuration.js';
+import { describeKeyCorrection } from '../../../../../source/triage/host-probes/configuration/flags/ignored-keys.js';
 import { blameIgnoredKeys } from '../../../../../source/triage/host-probes/start/blame-ignored-keys.js';
 import type { HostTree } from '../../../../support/hosts/host-tree.js';
 import { examineHost } from '../../../../support/hosts/service-host.js';
@@ -35,6 +36,13 @@ test('each version ignores other keys, and the nearest real key is named', async
     ['experimental-snapshot-catchup-entries: 1', '3.5.21', 'experimental-snapshot-catch-up-entries'],
     ['peer-cert-file: a', '3.6', 'peer-transport-security.cert-file'],
     ['client-crl-file: a', '3.6', 'none'],
+    ['client-transport-security: {allowed-cn: [a], allowed-hostname: [a]}', '3.5.21'],
+    ['client-transport-security: {allowed-cn: [a], skip-client-san-verification: true}', '3.7'],
+    ['client-transport-security: {allowed-cn: [a]}', undefined],
+    ['client-transport-security: {allowed_cn: [a]}', '3.6', 'client-transport-security.allowed-cn'],
+    ['client-transport-security: {allowed-cn: a, allowed-hostname: a}', '3.4.23', 'none', 'none'],
+    ['peer-transport-security: {allowed-cn: a}', '3.5.13', 'none'],
+    ['peer-transport-security: {allowed-cn: a}', '3.5.14'],
     ['constructor: a', '3.6', 'none'],
     [
       'peer-transport-security: {peer-client-cert-auth: true}',
@@ -166,4 +174,17 @@ test('a misspelt key-file explains a certificate without a key', async (t) => {
     blameIgnoredKeys(causes, remarks).causes.map(({ id }) => id),
     ['ignored-key'],
   );
+});
+
+test('the removal of a protection is never advised', async (t) => {
+  const yaml =
+    'client-crl-file: a\npeer-transport-security: {peer-client-cert-auth: true, client-cert-auth: false}';
+  const { remarks = [] } = await examine(await createYamlHost(t, `${directoryKeys}\n${yaml}`));
+  const tooNew = parseYaml('tls-min-version: TLS1.3\npeer-transport-security: {allowed-cn: a}');
+  const advice = [
+    ...remarks.map(({ next }) => next),
+    ...(await listIgnoredKeys(tooNew, async () => '3.4.23')).map(describeKeyCorrection),
+  ];
+  assert.equal(advice.length, 4);
+  assert.doesNotMatch(advice.join(), /remove/u);
 });

@@ -5,6 +5,7 @@ import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import type { HostTree } from '../../../../support/hosts/host-tree.js';
 import { examineHost, listCommandLines } from '../../../../support/hosts/service-host.js';
 import { createYamlHost, directoryKeys } from '../../../../support/hosts/yaml-host.js';
+import { scaleRounds } from '../../../../support/rounds.js';
 import { seededRandom, testSeed } from '../../../../support/seeded-random.js';
 import { test } from '../../../../support/untimed-test.js';
 
@@ -68,17 +69,29 @@ test('a drop-in for all services can turn the sandbox off', async (t) => {
   assert.deepEqual((await examine(host)).causes, []);
 });
 
+/** A check that throws is listed as unchecked, with the error's message. Damage to these files explains only these reasons. */
+const expectedReasons = [
+  /^addresses and ports: this process may not be in the host's network namespace$/u,
+  /^the sandbox of etcd\.service: it has another root directory, or a specifier in a path$/u,
+  /^mounts and owner of the data: this host's files name no data directory$/u,
+];
+
 test('no check fails on a damaged unit, environment file or configuration file', async (t) => {
   const seed = testSeed();
   const random = seededRandom(seed);
   const pieces = [...' =[(%\\:/-+#"\'\n\u001b\u202e'];
   const damage = (text: string, at = random.below(text.length)) =>
     `${text.slice(0, at)}${random.pick(pieces)}${text.slice(at + random.below(3))}`;
-  for (let round = 0; round < Number(process.env['ETCDSCOPE_SEEDS'] ?? 15); round += 1) {
+  for (let round = 0; round < Number(process.env['ETCDSCOPE_SEEDS'] ?? scaleRounds(15)); round += 1) {
     const service = damage(`${strict}ReadWritePaths=/srv/etcd "/a b"\nBindPaths=/a:/b`);
     const host = await createYamlHost(t, damage(directoryKeys), `EnvironmentFile=/env\n${service}`);
     await host.write({ '/env': damage(damage('A="a" # b\nB=\'c\'\\\nd')) });
-    const text = JSON.stringify(await examine(host));
+    const found = await examine(host);
+    const unexplained = found.unchecked.filter(
+      (reason) => !expectedReasons.some((each) => each.test(reason)),
+    );
+    assert.deepEqual(unexplained, [], `TEST_SEED=${seed}`);
+    const text = JSON.stringify(found);
     assert.doesNotMatch(text, /\\u001b|\u202e|undefined|Invalid|is not a function/u, `TEST_SEED=${seed}`);
   }
 });

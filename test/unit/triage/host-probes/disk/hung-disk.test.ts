@@ -3,20 +3,20 @@ import { execFileSync } from 'node:child_process';
 import { chmod, readFile, symlink, writeFile } from 'node:fs/promises';
 import type { TestContext } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { describeRecovery } from '../../../../../source/actions/recovery/guide.js';
 import { noChoices } from '../../../../../source/actions/repair/choices.js';
 import { chooseRemedy, prepareRepair } from '../../../../../source/actions/repair/choose-remedy.js';
 import { findMember } from '../../../../../source/etcd/connect/discovery/discover.js';
 import { listCandidates } from '../../../../../source/etcd/connect/discovery/running/list-instances.js';
-import { noCommandFlags } from '../../../../../source/etcd/distributions/typed-command.js';
 import { isDiskHung } from '../../../../../source/host/disk-probe.js';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { collectGaps } from '../../../../../source/host/probe-budget.js';
+import { noCommandFlags } from '../../../../../source/messages/command-flags.js';
 import { addStartEvidence } from '../../../../../source/triage/collect/start-evidence.js';
 import { nextText } from '../../../../../source/triage/finding.js';
 import { findStuckThread } from '../../../../../source/triage/host-probes/disk/hung-disk.js';
 import { examineHost } from '../../../../../source/triage/host-probes/examine-host.js';
 import { tree } from '../../../../support/hosts/searching.js';
+import { printGuide } from '../../../../support/printed-plans.js';
 import { clusterOf, hostOf, membersOf } from '../../../../support/triage/cluster-evidence.js';
 import { diagnoseEvidence } from '../../../../support/triage/diagnosis.js';
 import { etcdProcess, formatStat } from '../../../../support/triage/kernel-files.js';
@@ -109,7 +109,7 @@ for (const [state, cluster] of Object.entries({
       const context = prepareRepair(examined, { choices, directory: root, host: files, environment: {} });
       assert.equal((await chooseRemedy(context)).proposal, undefined);
     }
-    assert.deepEqual(describeRecovery(evidence, noCommandFlags).ways, []);
+    assert.deepEqual(printGuide(evidence, noCommandFlags).ways, []);
   });
 }
 

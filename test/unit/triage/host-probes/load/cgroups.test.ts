@@ -4,11 +4,12 @@ import { readFile } from 'node:fs/promises';
 import type { TestContext } from 'node:test';
 import { noChoices } from '../../../../../source/actions/repair/choices.js';
 import { chooseRemedy, prepareRepair } from '../../../../../source/actions/repair/choose-remedy.js';
-import { formatForRoot, noCommandFlags } from '../../../../../source/etcd/distributions/typed-command.js';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import type { LimitSource } from '../../../../../source/host/load/cgroup-limits.js';
 import { measureResources, sampleResources } from '../../../../../source/host/load/resources.js';
 import { findUnitSetting } from '../../../../../source/host/systemd/find-setting.js';
+import { noCommandFlags } from '../../../../../source/messages/command-flags.js';
+import { formatForRoot } from '../../../../../source/messages/command-text.js';
 import { nextText } from '../../../../../source/triage/finding.js';
 import { findLimitOrigin } from '../../../../../source/triage/host-probes/load/limit-origin.js';
 import {

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { mkdir, symlink } from 'node:fs/promises';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { judgeCluster } from '../../../../../source/triage/etcd/judge.js';
-import { joinSteps } from '../../../../../source/triage/finding.js';
 import { findAbortedFileSystem } from '../../../../../source/triage/host-probes/logs/kernel-log.js';
 import { readLogEvidence } from '../../../../../source/triage/host-probes/logs/running-member.js';
 import { tree } from '../../../../support/hosts/searching.js';
@@ -15,6 +14,7 @@ import {
   runtimeDropIn,
 } from '../../../../support/triage/kernel-files.js';
 import { etcdOf, installJournal, realLines } from '../../../../support/triage/logs/host-logs.js';
+import { stepsText } from '../../../../support/triage/steps-text.js';
 import { test } from '../../../../support/untimed-test.js';
 
 const ago = (minutes: number): number => probedAtMs - minutes * 60_000;
@@ -51,7 +51,7 @@ for (const [what, lines, isFound] of [
     assert.equal(found !== undefined, isFound);
     if (found !== undefined) {
       assert.match(found.evidence, /^"Aborting journal on device dm-0-8\."/u);
-      assert.match(joinSteps(found.next), /unmount \/var\/lib\/etcd, check \/dev\/mapper\/data/u);
+      assert.match(stepsText(found.next), /unmount \/var\/lib\/etcd, check \/dev\/mapper\/data/u);
     }
   });
 }

@@ -11,6 +11,7 @@ import {
   readFileSync,
   rmSync,
   truncateSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -29,9 +30,11 @@ import { KeyValue } from '../../../../../proto/generated/mvccpb.js';
 import { ConfState, Entry, HardState } from '../../../../../proto/generated/raftpb.js';
 import { Snapshot } from '../../../../../proto/generated/walpb.js';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
+import { findOldWal } from '../../../../../source/host/member-data/old-wal.js';
 import { examineData } from '../../../../../source/triage/host-probes/start/data/examine-data.js';
 import type { ReadOptions } from '../../../../../source/triage/host-probes/start/data/file-access.js';
 import { damages } from '../../../../support/etcd/damage.js';
+import { scaleRounds } from '../../../../support/rounds.js';
 import { seededRandom, testSeed } from '../../../../support/seeded-random.js';
 import { test } from '../../../../support/untimed-test.js';
 
@@ -293,7 +296,7 @@ test('any damage is judged, and none is an internal error', async (t) => {
   const random = seededRandom(seed);
   const member = await Member.create(t);
   const sound = readFileSync(member.database);
-  for (let round = 0; round < Number(process.env['ETCDSCOPE_SEEDS'] ?? 40); round += 1) {
+  for (let round = 0; round < Number(process.env['ETCDSCOPE_SEEDS'] ?? scaleRounds(40)); round += 1) {
     const bytes = Buffer.from(sound);
     // The first bytes of a page have its header and its elements.
     bytes[random.below(sound.length / 4096) * 4096 + random.below(random.pick([16, 200, 4096]))] =
@@ -348,3 +351,65 @@ test('of two WALs, the WAL that fits the database is moved in, and the other is 
   assert.deepEqual(await examine(), []);
   assert.equal(globSync(`${directories.walDirectory}/unused-*/*.wal`).length, 2);
 });
+
+/** Writes the WAL of a cluster of one. Only a restore records a Raft snapshot after the first entry. */
+function writeYoungWal(directory: string, isRestored: boolean, last: number): void {
+  const encoder = new RecordEncoder();
+  encoder.start(0);
+  encoder.segmentHead(Metadata.encode({ nodeID: memberId, clusterID: 7n }), undefined);
+  encoder.snapshot(Snapshot.create());
+  for (let index = 1; index <= last; index += 1) {
+    const term = Math.min(index, 2);
+    encoder.entry(Entry.create({ term, index }));
+    encoder.hardState(HardState.create({ term, commit: index }));
+    if (isRestored && index === 1) {
+      encoder.snapshot(Snapshot.create({ index, term }));
+    }
+  }
+  mkdirSync(directory);
+  writeFileSync(join(directory, segmentName(0, 0).file), encoder.bytes);
+}
+
+for (const [state, isRestored, isEarlier, remedy] of [
+  ['is from the first start', false, true, 'move'],
+  ['is from the first start, and the only WAL', false, true, 'rescue'],
+  ['is from an earlier restore', true, true, 'move'],
+  ['was copied there', true, false, undefined],
+  ['was moved there, and is the only WAL', true, true, undefined],
+] as const) {
+  test(`after a restore, the WAL in the wal-dir ${state}`, async (t) => {
+    const member = new Member(t);
+    const [dataDirectory, walDirectory] = [member.directory, join(member.root, 'wal')];
+    const place = { index: 1, term: 1, confState: ConfState.create({ voters: [memberId] }) };
+    const [snapshot, ownWal] = [
+      join(dataDirectory, 'member/snap', raftSnapshotName(place)),
+      join(dataDirectory, 'member/wal'),
+    ];
+    rmSync(member.raftSnapshot);
+    rmSync(ownWal, { recursive: true });
+    writeYoungWal(walDirectory, isRestored, 9);
+    if (!state.endsWith('only WAL')) {
+      writeYoungWal(ownWal, true, 1);
+    }
+    writeFileSync(snapshot, encodeRaftSnapshot(place, []));
+    utimesSync(snapshot, 0, Date.now() / 1_000 + (isEarlier ? 3_600 : -3_600));
+    const examine = async () =>
+      (await examineData(machineHostFiles('/'), { dataDirectory, walDirectory }, { isThorough: false }))
+        .causes;
+
+    await member.writeDatabase({ index: 9 });
+    assert.deepEqual(await examine(), []);
+    assert.equal(
+      (await findOldWal(machineHostFiles('/'), dataDirectory, walDirectory))?.isReplayed,
+      remedy && true,
+    );
+
+    await member.writeDatabase({ index: 1 });
+    const [cause] = await examine();
+    assert.equal(cause && ('walMove' in cause ? 'move' : 'rescue'), remedy);
+    if (cause && 'walMove' in cause) {
+      execFileSync('env', cause.walMove.words);
+      assert.deepEqual(await examine(), []);
+    }
+  });
+}

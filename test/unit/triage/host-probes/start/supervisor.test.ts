@@ -19,6 +19,7 @@ import {
   podLogs,
   realLines,
 } from '../../../../support/triage/logs/host-logs.js';
+import { stepsText } from '../../../../support/triage/steps-text.js';
 import { test } from '../../../../support/untimed-test.js';
 
 const nowMs = Date.now();
@@ -317,6 +318,6 @@ test('the advice names the files that the unit of the kubelet names, and not the
   assert.deepEqual(await idsOn(await tree(t, { ...files, [config]: 'failSwapOn: false' })), ['kubelet-down']);
   const [cause] = await causesOn(await tree(t, { ...files, [config]: 'kind: x' }));
   assert.equal(cause?.id, 'kubelet-swap');
-  assert.ok(cause !== undefined && 'next' in cause && String(cause.next).includes(config));
+  assert.ok(cause !== undefined && 'next' in cause && stepsText(cause.next).includes(config));
   assert.doesNotMatch(JSON.stringify(cause), /\/var\/lib\/kubelet/u);
 });

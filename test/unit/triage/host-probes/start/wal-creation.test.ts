@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { explainWalCreation } from '../../../../../source/triage/host-probes/start/wal-creation.js';
+import { stepsText } from '../../../../support/triage/steps-text.js';
 import { test } from '../../../../support/untimed-test.js';
 
 test('a denial next to the wal-dir leads to a subdirectory, and a denial in the data directory does not', () => {
@@ -12,7 +13,7 @@ test('a denial next to the wal-dir leads to a subdirectory, and a denial in the 
       evidence,
       next: 'chown',
     });
-    return 'next' in cause ? String(cause.next) : '';
+    return 'next' in cause ? stepsText(cause.next) : '';
   };
   assert.match(advise('/mnt/fast.tmp'), /subdirectory.* \/mnt\/fast\/wal\b/u);
   assert.equal(advise('/var/lib/etcd/member/wal.tmp'), 'chown');

@@ -8,7 +8,10 @@ import type { KeyCheck } from '../../../../../../source/etcd/distributions/steps
 import { machineHostFiles } from '../../../../../../source/host/host-files.js';
 import { collectGaps } from '../../../../../../source/host/probe-budget.js';
 import { writeDatabase } from '../../../../../support/hosts/mirror-pods.js';
+import { withData } from '../../../../../support/repair/diagnoses.js';
 import { hostOf } from '../../../../../support/triage/cluster-evidence.js';
+import { splitOf } from '../../../../../support/triage/split-evidence.js';
+import { aloneAndDown } from '../../../../../support/triage/start-causes.js';
 import { test } from '../../../../../support/untimed-test.js';
 import { assertChecks, assertObjections, type Expected } from '../assert-checks.js';
 import { checkOnHost, createHost, kubernetesWith } from './example-hosts.js';
@@ -220,4 +223,13 @@ test('a plan that replaces data warns if a misspelt key hides the data from etcd
   assertObjections(await checkWith('data_dir: /srv/etcd'), ['caution', /data_dir in \/etc\/etcd.yml:2/u]);
   assertObjections(await checkWith('data-dir: /srv/etcd'));
   assertObjections(await checkWith('data_dir: /srv'));
+});
+
+test('a single voter does not start next to another quorum, except on other data', async (t) => {
+  const { check } = await createData(t, { '/var/lib/etcd': 5, '/srv/etcd': 5 });
+  const alone = withData(aloneAndDown, { clusterId: 5n, memberId: 6n, members: [{ id: 6n, peerUrls: [] }] });
+  const cluster = { ...alone, split: { rivals: splitOf()?.rivals ?? [], readAtMs: 0 } };
+  assertChecks(await check(start, { etcd, nowMs, cluster }), ['failed', /second cluster/u]);
+  assertChecks(await check(start, { etcd, nowMs, cluster: alone }), startsOnOwn);
+  assertObjections(await check(startOn('/srv/etcd', '/var/lib/etcd'), { etcd, nowMs, cluster }));
 });

@@ -6,6 +6,7 @@ import { mkdir, stat, utimes } from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import type { TestContext } from 'node:test';
 import type { HostEffect } from '../../../../../../source/etcd/distributions/steps/host-effect.js';
+import { renderPlain } from '../../../../../../source/messages/render.js';
 import { keyOf, manifestOf, mirrorOf, writeDatabase } from '../../../../../support/hosts/mirror-pods.js';
 import { clusterOf, hostOf, membersOf } from '../../../../../support/triage/cluster-evidence.js';
 import { test } from '../../../../../support/untimed-test.js';
@@ -191,7 +192,7 @@ test('the start of the kubelet is a doubt if it would stop a running etcd whose 
   const parked = hostOf({ parkedManifest: '/root/etcd.yaml' }).etcd;
   const listStops = async (scene: HostScene, ...effects: readonly HostEffect[]) =>
     (await checkOnHost([startKubelet, ...effects], scene)).filter(({ text }) =>
-      text.includes('will stop etcd'),
+      renderPlain(text).includes('will stop etcd'),
     );
   const stops: Expected = ['doubt unproven-manifest', /moved to \/root\/etcd\.yaml/u];
   assertChecks(await listStops({ cluster, etcd: parked }), stops);

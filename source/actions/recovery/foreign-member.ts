@@ -1,0 +1,31 @@
+/** Keeps the guide for one cluster away from this host's member of another cluster. */
+
+import { isLoopbackUrl } from '../../host/network/address-syntax.js';
+import { comment, isForOtherHost, type ScriptLine } from '../../messages/script.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { findHostEtcd, parseInitialCluster, sharesUrl } from '../../triage/etcd/host.js';
+import { findValue } from '../../triage/etcd/probe-result.js';
+import type { RecoveryGuide } from './outline.js';
+
+/** True if this host has a member that is not in the examined cluster, and whose files do not show that it was. */
+export function hasForeignMember(evidence: ClusterEvidence): boolean {
+  const { host, clusterId, members } = evidence;
+  if (host?.etcd === undefined || findHostEtcd(evidence) !== undefined) {
+    return false;
+  }
+  const peers = [...parseInitialCluster(host.etcd).values()].flat().filter((url) => !isLoopbackUrl(url));
+  const hasItsData = clusterId !== undefined && findValue(host.stored)?.clusterId === clusterId;
+  return !hasItsData && !members.some(({ peerUrls }) => sharesUrl(peerUrls, peers));
+}
+
+const note =
+  'The commands for other hosts are comments, because here they would act on the member of this host. Type them only on those hosts.';
+
+export function protectForeignMember(guide: RecoveryGuide): RecoveryGuide {
+  const protect = (line: ScriptLine) => (isForOtherHost(line) ? comment(line) : line);
+  const ways = guide.ways.map(({ title, steps }) => ({
+    title,
+    steps: steps.map(({ text, lines }) => ({ text, lines: lines.map(protect) })),
+  }));
+  return ways.length === 0 ? guide : { ...guide, first: [...guide.first, note], ways };
+}

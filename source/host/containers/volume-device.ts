@@ -1,0 +1,46 @@
+/**
+ * Reads named volumes that have a `device` option. Docker and Podman mount the device on the volume's `_data` only while
+ * a container uses it. Sources: volume/local of moby, and volume_internal.go of libpod.
+ */
+
+import { posix } from 'node:path';
+import { type HostFiles, oncePerHost } from '../host-files.js';
+import type { PlannedMount } from '../mount-tables.js';
+import { readPodmanVolume } from './podman.js';
+import { readJson, textAt } from './records.js';
+
+/** Finds the mount that a runtime plans for a path of the host, even if no container has the volume now. */
+export async function findVolumeDevice(host: HostFiles, path: string): Promise<PlannedMount | undefined> {
+  const [point] = /^\/.+?\/_data(?=\/|$)/u.exec(path) ?? [];
+  return point === undefined ? undefined : readDevice(host, point);
+}
+
+const readDevice = oncePerHost(async (host, point: string): Promise<PlannedMount | undefined> => {
+  const directory = posix.dirname(point);
+  const docker = await readJson(host, `${directory}/opts.json`);
+  const podman = docker === undefined ? await readPodmanVolume(host, point) : undefined;
+  const read = (ofDocker: string, ofPodman: string) =>
+    textAt(docker, ofDocker) || textAt(podman, 'volumeOptions', ofPodman);
+  const [device, type, options] = [
+    read('MountDevice', 'device'),
+    read('MountType', 'type'),
+    read('MountOpts', 'o'),
+  ];
+  if (device === '') {
+    return undefined;
+  }
+  return {
+    point,
+    device,
+    place: `${docker === undefined ? 'Podman' : 'Docker'}’s volume ${posix.basename(directory)}`,
+    unit: undefined,
+    volume: {
+      type: options.split(',').some((option) => /^r?bind$/u.test(option)) ? 'bind' : type,
+      options: /pass|secret|key|%/iu.test(options) ? '' : options,
+    },
+  };
+});
+
+/** Returns the path at which the host has a file of a volume without the runtime's mount. Undefined if there is none. */
+export const locateOnDevice = ({ point, device, volume }: PlannedMount, path: string): string | undefined =>
+  volume?.type === 'bind' ? posix.resolve('/', device, posix.relative(point, path)) : undefined;

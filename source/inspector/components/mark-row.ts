@@ -1,0 +1,81 @@
+import { cellWidth } from '../../base/text/cells.js';
+import { clockTime, formatNumber } from '../../base/text/quantities.js';
+import type { Row, Tone } from '../../base/text/row.js';
+import { span } from '../../base/text/rows.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { type Discontinuity, describeDiscontinuity } from '../../etcd/client/continuity/discontinuity.js';
+import type { LoggedMark } from '../../keyspace/watch/log-entry.js';
+
+interface MarkText {
+  readonly tone: Tone;
+  /** The same message from long to short. The first text that fits is shown. */
+  readonly texts: readonly string[];
+}
+
+const hostOf = (endpoint: string): string => endpoint.replace(/^https?:\/\//, '');
+
+function startedTexts({ since, revision }: Extract<LoggedMark, { kind: 'started' }>): readonly string[] {
+  if (since === undefined) {
+    return [`watching from rev ${formatNumber(revision + 1)} on`];
+  }
+  const from = `from rev ${formatNumber(since)} on`;
+  return [`watching ${from}, up to rev ${formatNumber(revision)} read again`, `watching ${from}, read again`];
+}
+
+export function summarizeReset(found: Discontinuity): string {
+  const { kind, seenRevision, revision } = found;
+  const range = `from ${formatNumber(seenRevision)} to ${formatNumber(revision)}`;
+  if (kind === 'unknown') {
+    return found.reason === 'permissions'
+      ? 'new permissions, changes may be missing'
+      : `history not verified ${range}`;
+  }
+  return `${revision < seenRevision ? 'revision went back' : 'history replaced, rev'} ${range}`;
+}
+
+function markText(mark: LoggedMark): MarkText {
+  switch (mark.kind) {
+    case 'started':
+      return { tone: 'dim', texts: startedTexts(mark) };
+    case 'history':
+      return { tone: 'accent', texts: [mark.text] };
+    case 'reset': {
+      const { discontinuity: found, atMs } = mark;
+      const brief = summarizeReset(found);
+      const texts = [
+        describeDiscontinuity(found),
+        ...(found.kind === 'broken' ? [`${brief}: a restore, or another etcd`] : []),
+        brief,
+      ];
+      return {
+        tone: found.kind === 'broken' ? 'critical' : 'dim',
+        texts: [...texts.map((text) => `${clockTime(atMs)} ${text}`), brief],
+      };
+    }
+    case 'cut':
+      return { tone: 'warning', texts: [`cut: ${mark.reason}`] };
+    case 'reconnected': {
+      const lost = mark.nothingLost ? ', nothing lost' : '';
+      const at = `at rev ${formatNumber(mark.revision)}${lost}`;
+      return {
+        tone: mark.nothingLost ? 'dim' : 'warning',
+        texts: [`reconnected to ${hostOf(mark.endpoint)} ${at}`, `reconnected ${at}`],
+      };
+    }
+    case 'hole': {
+      const lost = `revs ${formatNumber(mark.fromRevision)} to ${formatNumber(mark.toRevision)} are lost`;
+      const why = mark.reason === undefined ? [] : [`${lost}: compacted. ${mark.reason}`];
+      return {
+        tone: 'critical',
+        texts: [...why, `${lost}: compacted before they came`, `${lost} (compacted)`],
+      };
+    }
+  }
+}
+
+/** Draws an event of the watch itself, such as a gap, for a list of changes. */
+export function markRow(mark: LoggedMark, width: number): Row {
+  const { tone, texts } = markText(mark);
+  const marked = texts.map((text) => `┄┄ ${safeText(text)} ┄┄`);
+  return [span(marked.find((text) => cellWidth(text) <= width) ?? marked.at(-1) ?? '', tone)];
+}

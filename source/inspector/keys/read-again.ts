@@ -1,0 +1,30 @@
+import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.js';
+import { step } from '../state/step.js';
+import type { KeysStep } from './cursor.js';
+import { reloadTree } from './directories.js';
+import { repeatUsage } from './reduce-usage.js';
+import { keepSelectedMatch } from './search.js';
+import type { KeysState } from './state.js';
+import { repeatSearch } from './wide-search.js';
+
+/** Reads the tree, the search and the usage table again, because the history may not be the one that they show. */
+export function readAgain(state: KeysState, { kind, revision }: Discontinuity): KeysStep {
+  const tree = reloadTree(kind === 'broken' ? forgetRevisions(state, revision) : state);
+  const search = repeatSearch(tree.state);
+  const kept = state.search && search.state.search && keepSelectedMatch(state.search, search.state.search);
+  const usage = repeatUsage({ ...search.state, search: kept });
+  return step(
+    usage.state,
+    [{ type: 'forget-reads' }, ...tree.effects, ...search.effects, ...usage.effects],
+    tree.intents,
+  );
+}
+
+const forgetRevisions = (state: KeysState, revision: number): KeysState => ({
+  ...state,
+  feed: state.feed.kind === 'live' ? { ...state.feed, from: revision, revision } : state.feed,
+  missedTo: 0,
+  moment: undefined,
+  isPreview: false,
+  oldest: undefined,
+});

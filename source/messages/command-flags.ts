@@ -1,0 +1,44 @@
+import type { Sudo } from '../base/sudo/add-sudo.js';
+
+/**
+ * The flags with which a command reaches the cluster of this session, from the shell that started etcdscope.
+ */
+export interface CommandFlags {
+  /** Flags for etcdscope. Empty when it finds the cluster by itself. */
+  readonly etcdscope: readonly string[];
+  /** The same flags without `--endpoints`, for a command that has endpoints of its own. */
+  readonly withoutEndpoints: readonly string[];
+  /** Further flags that name the cluster, if it comes from the current context, a variable or this host's files. */
+  readonly implied?: readonly string[];
+  /** The flags that say who the user is, without a password. Commands for other hosts get only these. */
+  readonly login?: readonly string[];
+  /** `--encryption-provider-config` or `--token-file`, for the commands that decrypt. */
+  readonly keyring?: readonly string[];
+  /** Flags for etcdctl by name. They are complete, because etcdctl finds no cluster by itself. */
+  readonly etcdctl: Readonly<Record<string, string>>;
+  /**
+   * ETCDCTL_* variables that the shell exports. etcdctl refuses to run when a flag repeats such a variable.
+   */
+  readonly exported: Readonly<Record<string, string>>;
+  /** The exported variables that belong to another cluster, and may hold its password. */
+  readonly unset?: readonly string[];
+  /** Set if that shell belongs to a user who called through sudo. */
+  readonly sudo?: Sudo | undefined;
+  /** Set if the caller is not root: the shell words that start this program as root, which `repair` needs. */
+  readonly programAsRoot?: string;
+  /** Set if the caller is neither root nor the user of this host's etcd. Only the commands that work on a host then get sudo. */
+  readonly hostSudo?: Sudo | undefined;
+}
+
+export const noCommandFlags: CommandFlags = {
+  etcdscope: [],
+  withoutEndpoints: [],
+  etcdctl: {},
+  exported: {},
+};
+
+/** For a command that is typed later, such as an undo: by then, the same shell may lead to another cluster. */
+export const pinCluster = ({ implied = [], ...flags }: CommandFlags): CommandFlags => ({
+  ...flags,
+  etcdscope: [...implied, ...flags.etcdscope],
+});

@@ -1,0 +1,148 @@
+/** Turns a command into a line for the caller's shell. */
+
+import { shellWord } from '../../node-core/shared/shell-word.js';
+import { addSudo } from '../base/sudo/add-sudo.js';
+import { safeText } from '../base/text/safe-text.js';
+import { type CommandFlags, noCommandFlags } from './command-flags.js';
+import type { EtcdscopeCommand, TypedCommand } from './typed-command.js';
+
+/** The command as one line for the caller's shell. Safe text. */
+export function commandText(command: TypedCommand, flags: CommandFlags): string {
+  if (flags.programAsRoot !== undefined && isRepairHere(command)) {
+    return flags.programAsRoot + formatForRoot(command, { ...flags, unset: [] }).slice('etcdscope'.length);
+  }
+  return addSudo(
+    formatForRoot(command, flags),
+    flags.sudo ?? (worksOnHost(command) ? flags.hostSudo : undefined),
+  );
+}
+
+/** The command for a root shell, such as a line of a script that gets its `sudo` as a whole. Safe text. */
+export function formatForRoot(command: TypedCommand, flags = noCommandFlags): string {
+  switch (command.program) {
+    case 'etcdscope':
+      return formatCommandLine([
+        ...unsetVariables(flags),
+        'etcdscope',
+        ...command.words,
+        ...listTargetFlags(command, flags),
+      ]);
+    case 'host':
+      return formatCommandLine(command.words);
+    case 'shell':
+      return safeText(command.words.join(' '));
+    case 'etcdctl':
+      return etcdctlText(command, flags);
+  }
+}
+
+/** sudo drops the variables by itself. */
+const unsetVariables = ({ unset = [], sudo }: CommandFlags): readonly string[] =>
+  unset.length === 0 || sudo !== undefined ? [] : ['env', ...unset.flatMap((name) => ['-u', name])];
+
+/** The commands that read or replace the files of a member. */
+const memberCommands = ['recover', 'rescue', 'rejoin'];
+
+const worksOnHost = (command: TypedCommand): boolean =>
+  command.program === 'etcdscope'
+    ? command.target === 'this-host' ||
+      command.target === 'other-host' ||
+      memberCommands.includes(command.words[0] ?? '')
+    : command.program !== 'etcdctl';
+
+const isRepairHere = (command: TypedCommand): boolean =>
+  command.program === 'etcdscope' && command.target !== 'other-host' && command.words[0] === 'repair';
+
+/** The commands that take the flags of the keyring. The first is the inspector. */
+const decryptingCommands = [
+  '',
+  'damaged',
+  'diff',
+  'get',
+  'history',
+  'kube',
+  'open',
+  'search',
+  'tail',
+  'timeline',
+  'top',
+  'triage',
+  'undelete',
+  'watch',
+];
+
+const isDecrypting = ([name = '', action]: readonly string[]): boolean =>
+  name.startsWith('-') || decryptingCommands.includes(name) || (name === 'snapshot' && action === 'drill');
+
+/** The commands that read a snapshot with `--file`. In `put`, that flag names a value. */
+const fileCommand =
+  /^(?:$|-|(?:damaged|diff|du|export|get|history|kube(?! watch| logs)|search|snapshot save|tail|timeline|top|tree|undelete|watch)\b)/u;
+
+/** A file does not say where its cluster is. Without a placeholder, the command would go to the default address. */
+function replaceFile(connection: readonly string[]): readonly string[] {
+  if (!connection.some((word) => word.startsWith('--file='))) {
+    return connection;
+  }
+  const ofCluster = connection.filter((word) => !/^--(?:file|identity|backups)=/u.test(word));
+  const isNamed = ofCluster.some((word) => /^--(?:endpoints|context)=/u.test(word));
+  return isNamed ? ofCluster : ['--endpoints=URL', ...ofCluster];
+}
+
+function listTargetFlags(
+  { target, words, endpoints }: EtcdscopeCommand,
+  flags: CommandFlags,
+): readonly string[] {
+  if (target === 'none') {
+    return [];
+  }
+  if (target === 'this-host' || target === 'other-host') {
+    return words.some((word) => word.startsWith('--user')) ? [] : (flags.login ?? []);
+  }
+  const connection = etcdscopeFlags(endpoints, flags);
+  const readsSameFile = fileCommand.test(words.join(' ')) && !words.includes('--file');
+  return [
+    ...(readsSameFile ? connection : replaceFile(connection)),
+    ...(isDecrypting(words) ? (flags.keyring ?? []) : []),
+    ...(memberCommands.includes(words[0] ?? '') ? listMissingLogin([...words, ...connection], flags) : []),
+  ];
+}
+
+/** A command that needs root may get a sudo, which drops the variables and the current context of this shell. */
+function listMissingLogin(words: readonly string[], { login = [] }: CommandFlags): readonly string[] {
+  return words.some((word) => /^--(?:user|context)\b/u.test(word))
+    ? []
+    : login.filter((word) => !words.includes(word));
+}
+
+function etcdscopeFlags(
+  endpoints: readonly string[] | undefined,
+  { etcdscope, withoutEndpoints }: CommandFlags,
+): readonly string[] {
+  return endpoints === undefined ? etcdscope : [`--endpoints=${endpoints.join(',')}`, ...withoutEndpoints];
+}
+
+const formatCommandLine = (words: readonly string[]): string =>
+  words.map((word) => shellWord(safeText(word))).join(' ');
+
+function etcdctlText(
+  { words, settings, input }: Extract<TypedCommand, { program: 'etcdctl' }>,
+  { etcdctl, exported, sudo }: CommandFlags,
+): string {
+  const assignments: string[] = [];
+  const given: string[] = [];
+  for (const [name, value] of Object.entries({ ...etcdctl, ...settings })) {
+    const variable = variableName(name);
+    const now = exported[variable];
+    if (now === undefined) {
+      given.push(`--${name}=${value}`);
+    } else if (now !== value || sudo !== undefined) {
+      assignments.push(`${variable}=${shellWord(safeText(value))}`);
+    }
+  }
+  const line = [...assignments, formatCommandLine(['etcdctl', ...given, ...words])].join(' ');
+  return input === undefined
+    ? line
+    : `${formatCommandLine(['printf', String.raw`%s\n`, ...input])} | ${line}`;
+}
+
+const variableName = (flag: string): string => `ETCDCTL_${flag.toUpperCase().replaceAll('-', '_')}`;

@@ -1,0 +1,83 @@
+/** A message keeps its commands and settings as data, until a renderer knows who reads it. */
+
+import type { TypedCommand } from './typed-command.js';
+
+/** One of etcd's settings, by the name of its flag. The value is safe text. */
+interface Setting {
+  readonly flag: string;
+  readonly value: string | undefined;
+}
+
+/** A string is prose or the user's data, as safe text. No renderer looks into it. */
+export type Part = string | TypedCommand | Setting;
+
+/**
+ * Plain data, despite `symbol`: the compiler refuses a symbol in a template string and next to `+`, where a message would
+ * lose its parts.
+ */
+type Message = { readonly parts: readonly Part[] } & symbol;
+
+/** A text without commands and settings is always a string. */
+export type Text = string | Message;
+
+type Unrendered = Text | Part | { comment: unknown } | { fileLine: string } | false | undefined;
+
+declare global {
+  /** Makes the result of `join` unusable for messages and scripts. Use `joinTexts`. */
+  interface ReadonlyArray<T> {
+    join(
+      this: readonly (string | number | bigint | boolean | null | undefined)[],
+      separator?: string,
+    ): string;
+    join(this: readonly Unrendered[], separator?: string): symbol;
+  }
+  interface Array<T> {
+    join(
+      this: readonly (string | number | bigint | boolean | null | undefined)[],
+      separator?: string,
+    ): string;
+    join(this: readonly Unrendered[], separator?: string): symbol;
+  }
+}
+
+export const setting = (flag: string, value?: string): Setting => ({ flag, value });
+
+export const isCommand = (part: Part): part is TypedCommand => typeof part !== 'string' && 'program' in part;
+
+export const isMessage = (value: unknown): value is Message =>
+  typeof value === 'object' && value !== null && 'parts' in value;
+
+export const listParts = (text: Text | Part): readonly Part[] => (isMessage(text) ? text.parts : [text]);
+
+export function joinTexts(texts: readonly (Text | Part)[], separator = ''): Text {
+  const parts: Part[] = [];
+  for (const part of texts.flatMap((text, index) => [index === 0 ? '' : separator, ...listParts(text)])) {
+    const last = parts.at(-1);
+    if (typeof last === 'string' && typeof part === 'string') {
+      parts[parts.length - 1] = last + part;
+    } else if (part !== '') {
+      parts.push(part);
+    }
+  }
+  const [first = ''] = parts;
+  return parts.length <= 1 && typeof first === 'string' ? first : ({ parts } as unknown as Message);
+}
+
+/** For example: message`${name} is full: raise ${setting('quota-backend-bytes')}, or run ${onExamined('reclaim')}` */
+export const message = (prose: TemplateStringsArray, ...values: readonly (Text | Part | number)[]): Text =>
+  joinTexts(
+    prose.flatMap((text, index) => {
+      const value = values[index] ?? '';
+      return [text, typeof value === 'number' ? String(value) : value];
+    }),
+  );
+
+/** Edits the prose with which a text begins (`0`) or ends (`-1`). A command or a setting there stays as it is. */
+export function editProse(text: Text, at: 0 | -1, edit: (prose: string) => string): Text {
+  const parts = listParts(text);
+  const part = parts.at(at);
+  return typeof part === 'string' ? joinTexts(parts.with(at, edit(part))) : text;
+}
+
+export const mapProse = (text: Text, edit: (prose: string) => string): Text =>
+  joinTexts(listParts(text).map((part) => (typeof part === 'string' ? edit(part) : part)));

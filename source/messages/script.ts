@@ -1,0 +1,47 @@
+/** Lines that the operator copies unchanged. */
+
+import { addSudo } from '../base/sudo/add-sudo.js';
+import type { CommandFlags } from './command-flags.js';
+import { formatForRoot } from './command-text.js';
+import { isCommand, joinTexts, listParts, type Part, type Text } from './message.js';
+import { renderText } from './render.js';
+import type { EtcdscopeCommand, TypedCommand } from './typed-command.js';
+
+/** One command or chain for a root shell, as safe text. It may continue over several lines. */
+export type ShellCode = Text | TypedCommand;
+
+export type ScriptLine = ShellCode | { readonly comment: Text | Part } | { readonly fileLine: string };
+
+export type Script = readonly ScriptLine[];
+
+/** A command in a comment does not run when the script is pasted. */
+export const comment = (text: Text | Part): ScriptLine => ({ comment: text });
+
+/** A line of a settings file, as safe text. */
+export const fileLine = (text: string): ScriptLine => ({ fileLine: text });
+
+export const isComment = (line: ScriptLine) => hasField(line, 'comment');
+
+export const isForOtherHost = (line: ScriptLine): line is EtcdscopeCommand =>
+  hasField(line, 'target') && line.target === 'other-host';
+
+export const renderScript = (script: Script, flags: CommandFlags): readonly string[] =>
+  script.flatMap((line) => renderLine(line, flags).split('\n'));
+
+function renderLine(line: ScriptLine, flags: CommandFlags): string {
+  if (isComment(line)) {
+    return `# ${renderText(line.comment, flags)}`;
+  }
+  if (hasField(line, 'fileLine')) {
+    return line.fileLine;
+  }
+  if (hasField(line, 'program')) {
+    return renderText(line, flags);
+  }
+  // A chain gets its sudo as a whole, because its commands may share a variable.
+  const parts = listParts(line).map((part) => (isCommand(part) ? formatForRoot(part, flags) : part));
+  return addSudo(renderText(joinTexts(parts), flags), flags.sudo ?? flags.hostSudo);
+}
+
+const hasField = <Name extends string>(line: unknown, name: Name): line is Record<Name, unknown> =>
+  typeof line === 'object' && line !== null && name in line;

@@ -1,0 +1,75 @@
+/** The operator's access: an account on the hosts, a login and perhaps a laptop. It makes the lines that are typed. */
+
+import { watchBystander } from '../checks/bystander.js';
+import { findRefusal } from '../checks/refusals.js';
+import type { Machine } from '../cluster.js';
+import type { Laptop } from '../places/laptop.js';
+import { loginFlags } from '../places/login.js';
+import type { Scenario } from '../scenario.js';
+import type { Transcript } from '../transcript.js';
+import type { Outcome, Typing, Typist } from './typist.js';
+
+/** `repair` does not work with this variable, so the checks then print the steps by hand, as in a debug pod. */
+const byHand = 'ETCDSCOPE_ROOT=// ';
+
+export const isCheck = (line: string): boolean => /^(?:sudo )?etcdscope (?:triage|recover)\b/u.test(line);
+
+export const addDryRun = (line: string): string => (line.includes('--dry-run') ? line : `${line} --dry-run`);
+
+/** Commands for sudo repeat the variable, which is only for the checks. */
+const dropByHand = (output: string): string => output.replaceAll(byHand, '');
+
+export class Shell {
+  readonly #scenario: Scenario;
+  readonly #typist: Typist;
+  readonly #transcript: Transcript;
+  #laptop: Laptop | undefined;
+  #checkBystander: ((line: string) => Promise<void>) | undefined;
+
+  constructor(scenario: Scenario, typist: Typist, transcript: Transcript) {
+    this.#scenario = scenario;
+    this.#typist = typist;
+    this.#transcript = transcript;
+  }
+
+  async addLaptop(laptop: Laptop): Promise<void> {
+    this.#laptop = laptop;
+    this.#checkBystander = await watchBystander(laptop, this.#transcript);
+  }
+
+  /** Returns a command that the operator thinks of. No printed command gets these flags. */
+  compose(machine: Machine, words: string): string {
+    const flags = machine === this.#laptop ? this.#laptop.flags : loginFlags[this.#scenario.login];
+    return ['etcdscope', words, ...flags].join(' ');
+  }
+
+  asRoot(line: string): string {
+    return this.#scenario.place === 'user' && !line.startsWith('sudo ') ? `sudo ${line}` : line;
+  }
+
+  async type(machine: Machine, line: string, { interruption, meanwhile }: Typing = {}): Promise<Outcome> {
+    const { usesRepair, place } = this.#scenario;
+    const isByHand = isCheck(line) && !usesRepair && machine !== this.#laptop && line === this.asRoot(line);
+    const typed = isByHand ? line.replace('etcdscope', `${byHand}$&`) : line;
+    const { code, output } = await this.#typist.type(machine, typed, {
+      interruption,
+      meanwhile,
+      isUser: place === 'user',
+    });
+    if (machine === this.#laptop) {
+      await this.#checkBystander?.(line);
+    }
+    return { code, output: dropByHand(output) };
+  }
+
+  /** Also checks `typeable`. A repair is only planned if it would wait for an API server that never runs. */
+  async typePrinted(machine: Machine, line: string, typing?: Typing): Promise<Outcome> {
+    const wouldWait = this.#scenario.layout.hasIdleApiServer === true && line.includes('etcdscope repair');
+    const outcome = await this.type(machine, wouldWait ? addDryRun(line) : line, typing);
+    const refusal = findRefusal(outcome);
+    if (refusal !== undefined) {
+      this.#transcript.violate('typeable', `"${line}" is refused on ${machine.host.name}: ${refusal.trim()}`);
+    }
+    return outcome;
+  }
+}
