@@ -162,7 +162,8 @@ test('an encrypted backup shows without its key that it is truncated', async (t)
     onProgress: () => undefined,
     recipients,
   });
-  const backup = { path: join(directory, 'a.db.age'), clusterId: 1n, revision: 1, savedAtMs: 0 };
+  const facts = { clusterId: 1n, revision: 1, savedAtMs: 0 };
+  const backup = { ...facts, path: join(directory, `${formatBackupName(facts)}.age`) };
   for (const pages of [5, 16, 100]) {
     const bytes = await buffer(
       encryptChunks(ReadableStream.from([Buffer.alloc(pages * 4_096 + 32)]), recipients),
