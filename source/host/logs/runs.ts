@@ -2,6 +2,7 @@
 
 import { type Entry, flagErrors, joinLongErrors, parseEntry } from './entry.js';
 import { isTraceFrame, type Log, type LogPart } from './log.js';
+import { findRunEnd, type RunEnd } from './run-end.js';
 
 export interface Run extends Omit<LogPart, 'lines'> {
   readonly entries: readonly Entry[];
@@ -14,6 +15,8 @@ export interface Run extends Omit<LogPart, 'lines'> {
   readonly hasServed: boolean;
   /** True when it was asked to stop. */
   readonly isStopped: boolean;
+  /** The reason for its end, according to systemd. */
+  readonly end: RunEnd | undefined;
   readonly startMs: number | undefined;
   /** The time of the program's last line. */
   readonly endMs: number | undefined;
@@ -54,10 +57,6 @@ const isSignal = beginsWith(
   'received interrupt signal',
 );
 
-/** Not `Stopped`, which systemd also writes before it restarts a unit that failed. */
-const isStop = (entry: Entry): boolean =>
-  isSignal(entry) || (entry.kind === 'systemd' && entry.message.startsWith('Stopping '));
-
 /** etcd-manager stops etcd with SIGKILL. During a restore, a second etcd writes to the same log. */
 const isPlannedEnd = beginsWith(
   'Stopping etcd for ',
@@ -67,7 +66,8 @@ const isPlannedEnd = beginsWith(
 );
 
 /** etcd-manager also announces the stop of an etcd that has already crashed. */
-function findStopIndex(entries: readonly Entry[]): number {
+function findStopIndex(entries: readonly Entry[], end: RunEnd | undefined): number {
+  const isStop = (entry: Entry) => isSignal(entry) || (end?.reason === 'planned' && entry === end.entry);
   const exit = entries.findIndex(beginsWith('etcd process exited '));
   return entries.findIndex((entry, at) => isStop(entry) || (isPlannedEnd(entry) && (exit < 0 || at < exit)));
 }
@@ -110,7 +110,8 @@ function splitAtStarts(entries: readonly Entry[]): readonly (readonly Entry[])[]
 }
 
 function describeRun(part: Omit<LogPart, 'lines'>, entries: readonly Entry[]): Run {
-  const stop = findStopIndex(entries);
+  const end = findRunEnd(entries);
+  const stop = findStopIndex(entries, end);
   const served = entries.findLastIndex(isServing);
   const fatal = findFatal(entries.slice(served + 1, stop < 0 ? undefined : stop));
   const isMarkMissing =
@@ -121,6 +122,7 @@ function describeRun(part: Omit<LogPart, 'lines'>, entries: readonly Entry[]): R
     fatal,
     hasServed: served >= 0 || (isMarkMissing && !entries.some(isWaiting)),
     isStopped: stop >= 0,
+    end,
     startMs: entries.find(({ atMs }) => atMs !== undefined)?.atMs,
     endMs: entries.findLast(({ kind }) => kind !== 'systemd' && kind !== 'other')?.atMs,
   };

@@ -1,0 +1,37 @@
+import { readEnvironment } from '../../base/current-run.js';
+import { oncePerHost } from '../host-files.js';
+import { isThisMachine, readOutput } from '../programs.js';
+
+/** The state of a service in the memory of systemd, which its files do not show. */
+export interface LoadedState {
+  /** True if the unit's file or a drop-in has changed since systemd read it. A start would use the old settings. */
+  readonly needsReload: boolean;
+  /** The time that a start may take, such as `1min 30s`. Undefined if it has no limit. Safe text. */
+  readonly startTimeout: string | undefined;
+}
+
+const timeoutMs = 1_500;
+
+/**
+ * Asks systemd about a service. `unit` has no `.service`. Undefined below another root directory, for a unit that
+ * systemd does not know, and if systemd does not respond.
+ */
+export const readLoadedState = oncePerHost(async (host, unit: string): Promise<LoadedState | undefined> => {
+  if (!(await isThisMachine(host)) || !(await host.exists('/run/systemd/system'))) {
+    return undefined;
+  }
+  const properties = '--property=LoadState,NeedDaemonReload,TimeoutStartUSec';
+  const command = ['systemctl', 'show', properties, '--', `${unit}.service`];
+  return parseLoadedState((await readOutput(command, readEnvironment(), timeoutMs)) ?? '');
+});
+
+export function parseLoadedState(output: string): LoadedState | undefined {
+  if (!/^LoadState=(?!not-found)/mu.test(output)) {
+    return undefined;
+  }
+  return {
+    needsReload: /^NeedDaemonReload=yes$/mu.test(output),
+    // No limit is `infinity`, or `0` before systemd 229.
+    startTimeout: /^TimeoutStartUSec=([1-9][\w. ]{1,40})$/mu.exec(output)?.[1],
+  };
+}
