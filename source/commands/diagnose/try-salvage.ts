@@ -1,13 +1,15 @@
 import { findDamagedDirectory } from '../../actions/recovery/restore-source.js';
 import { explainError } from '../../base/errors/explain-error.js';
+import { byteSize } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { isS3Url } from '../../etcd/s3/location.js';
-import { openHost } from '../../host/host-files.js';
+import { type HostFiles, listNames, openHost, statFile } from '../../host/host-files.js';
 import { findLastWrite } from '../../host/last-write.js';
 import { summarizeSalvage } from '../../local/salvage/text.js';
 import type { ClusterEvidence, SalvageTrial } from '../../triage/etcd/evidence.js';
 import { findLastBackup } from '../../triage/etcd/rules/backups.js';
+import { writeHint } from '../shared/output/hint.js';
 import { backupsFlag } from '../shared/salvage-flags.js';
 import { type FileRequest, serveWholeFile } from '../shared/served-file.js';
 
@@ -21,19 +23,32 @@ export async function trySalvage(
     return undefined;
   }
   const host = openHost(io.env);
-  const readWriteTime = () => findLastWrite(host, `${directory}/member`, evidence.host?.etcd?.walDirectory);
+  const wal = evidence.host?.etcd?.walDirectory ?? `${directory}/member/wal`;
+  const readWriteTime = () => findLastWrite(host, `${directory}/member`, wal);
   const writtenAtMs = await readWriteTime();
-  const alone = await readDirectory(directory, io);
   const backup = findLastBackup(evidence)?.path;
+  const base = backup === undefined || isS3Url(backup) ? undefined : backup;
+  await writeHint(io, `${await describeCost(host, directory, wal, base)}\n`);
+  const alone = await readDirectory(directory, io);
   const withBase =
-    alone.outcome === 'complete' || backup === undefined || isS3Url(backup)
-      ? alone
-      : await readDirectory(directory, io, backup);
+    alone.outcome === 'complete' || base === undefined ? alone : await readDirectory(directory, io, base);
   if (withBase.outcome === 'complete') {
     return { ...withBase, writtenAtMs };
   }
   // A start in a crash loop may have disturbed the trial.
   return (await readWriteTime()) === writtenAtMs ? { ...alone, writtenAtMs } : undefined;
+}
+
+async function describeCost(host: HostFiles, directory: string, wal: string, base?: string): Promise<string> {
+  const segments = (await listNames(host, wal, /\.wal$/u)).map((name) => `${wal}/${name}`);
+  const stats = await Promise.allSettled(
+    [`${directory}/member/snap/db`, ...segments].map((path) => statFile(host, path)),
+  );
+  const bytes = stats.reduce((sum, each) => sum + (each.status === 'fulfilled' ? each.value.size : 0), 0);
+  const again = base === undefined ? '' : ` If keys are missing, a second trial also reads ${base}.`;
+  return safeText(
+    `A trial salvage reads up to ${byteSize(bytes)} of ${directory}, and changes nothing there.${again}`,
+  );
 }
 
 async function readDirectory(directory: string, io: FileRequest['io'], base?: string): Promise<SalvageTrial> {

@@ -48,6 +48,8 @@ test('recover restores a damaged member of k3s with its last write, and the last
   await cp(`${etcd.directory}/m1`, root + data, { recursive: true });
   await writeFile(`${root}${data}/member/snap/db`, Buffer.alloc(32_768));
   assert.deepEqual(await listRestoredKeys(), ['/early', '/saved', '/unsaved']);
+  // etcd preallocates 64 MB for the one segment of the WAL.
+  assert.match((await runProgram(['recover'], { env })).stderr, /reads up to 64(?:\.0)? MB .*last\.db/u);
 
   await rm(`${root}${data}/member/wal`, { recursive: true });
   assert.deepEqual(await listRestoredKeys(), ['/early', '/saved']);
