@@ -6,7 +6,7 @@ import type { BackupSource } from '../snapshots/judge-backup.js';
 
 /** The facts of a sound database are in about ten pages. The last value may have some megabytes. */
 const usualLimits = { requests: 42, bytes: 16 << 20 };
-const unpackBytesMax = 2 << 20;
+const packedBytesMax = 2 << 20;
 
 /** Reads an object with range requests, and keeps the responses. A read throws S3Error, also beyond the limits. */
 export function openObjectSource(bucket: Bucket, object: ListedObject, limits = usualLimits): BackupSource {
@@ -30,5 +30,5 @@ export function openObjectSource(bucket: Bucket, object: ListedObject, limits = 
       ranges.find((each) => each.start <= offset && end <= each.end) ?? request(offset, end);
     return (await data).subarray(offset - start, end - start);
   };
-  return { name: basename(object.key), size: object.bytes, read, unpackBytesMax };
+  return { name: basename(object.key), size: object.bytes, read, packedBytesMax };
 }

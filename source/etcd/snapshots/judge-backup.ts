@@ -18,7 +18,7 @@ export interface BackupSource extends ReadAt {
   /** Without its directory. */
   readonly name: string;
   /** A compressed file up to this size is unpacked if its end does not prove that it is complete. */
-  readonly unpackBytesMax: number;
+  readonly packedBytesMax: number;
 }
 
 /** The reason why a file does not count as a backup. */
@@ -178,7 +178,7 @@ async function checkByUnpacking(
   unpacker: Unpacker,
   databaseBytes: number,
 ): Promise<boolean | undefined> {
-  if (source.size > source.unpackBytesMax) {
+  if (source.size > source.packedBytesMax) {
     return undefined;
   }
   const { bytes, hasFailed } = await unpackPart(

@@ -112,7 +112,7 @@ export async function inspectFile(
   );
 }
 
-const unpackBytesMax = 16 << 20;
+const packedBytesMax = 16 << 20;
 
 /** @throws the errors of the file system, and of `use` */
 export async function withFileSource<T>(path: string, use: (source: BackupSource) => Promise<T>): Promise<T> {
@@ -120,7 +120,7 @@ export async function withFileSource<T>(path: string, use: (source: BackupSource
   try {
     const { size } = await file.stat();
     const read = (offset: number, length: number) => readAt(file, offset, Math.min(length, size - offset));
-    return await use({ name: basename(path), size, read, unpackBytesMax });
+    return await use({ name: basename(path), size, read, packedBytesMax });
   } finally {
     await file.close();
   }

@@ -80,7 +80,7 @@ test('a cut that leaves a plausible size is noticed', async (t) => {
 
 test('a gzip file that is too large to unpack is judged by its end', async () => {
   const judge = async (data: Uint8Array) =>
-    (await judgeBackup({ ...readFromMemory(data), name: 'a.gz', unpackBytesMax: 0 }, true)).flaw?.kind;
+    (await judgeBackup({ ...readFromMemory(data), name: 'a.gz', packedBytesMax: 0 }, true)).flaw?.kind;
   assert.equal(await judge(gzipSync(snapshot)), undefined);
   assert.equal(await judge(gzipSync(snapshot).subarray(0, -100)), 'damaged');
 });
