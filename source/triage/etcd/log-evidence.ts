@@ -29,7 +29,7 @@ export interface LogEvidence {
 }
 
 /** The part of a client's request because of which etcd refuses it. */
-export type ClientFault = 'token' | 'password' | 'permission' | 'argument' | 'revision';
+export type ClientFault = 'token' | 'password' | 'permission' | 'argument' | 'revision' | 'lease';
 
 export interface LoggedRefusal {
   readonly fault: ClientFault;

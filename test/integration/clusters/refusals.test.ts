@@ -61,6 +61,10 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
     assert.match(finding.evidence, / Put [^;]*InvalidArgument/u);
     assert.match(finding.evidence, / DeleteRange [^;]*PermissionDenied/u);
 
+    const ofLease = await judgeDuring(endpoints, () => failure(root.kv.put({ key, lease: 404n })));
+    assert.equal(ofLease?.severity, 'warning');
+    assert.match(ofLease.evidence, / Put [^;]*NotFound/u);
+
     const [afterwards] = await Promise.all([
       judgeDuring(endpoints, () => Promise.all([root.kv.put({ key }), failure(root.lease.revoke(404n))])),
       triage(endpoints, ['--user=guest:secret']),

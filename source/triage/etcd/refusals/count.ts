@@ -27,7 +27,7 @@ export interface Refusal {
   /** The requests of this method to these members. */
   readonly requests: number;
   readonly refused: number;
-  /** The refusals that probes and renewed tokens do not explain. May be negative. */
+  /** The refusals that probes, renewed tokens and new leases do not explain. May be negative. */
   readonly unexplained: number;
 }
 
@@ -42,6 +42,8 @@ const faults: ReadonlyMap<string, ClientFault> = new Map([
   ['PermissionDenied', 'permission'],
   ['InvalidArgument', 'argument'],
   ['OutOfRange', 'revision'],
+  // A missing key is an invalid argument, so these methods have this code only for a missing lease.
+  ['NotFound', 'lease'],
 ]);
 
 function findFault(method: string, code: string): ClientFault | undefined {
@@ -102,8 +104,8 @@ function countCode(samples: readonly CallSample[], method: string, code: string)
   return { ...counted, unexplained: refused - countNormal(samples, counted) };
 }
 
-/** The requests of one client that are under way when its token expires. */
-const refusalsPerLogin = 4;
+/** The requests of one client that are under way when its token or its lease expires. */
+const refusalsPerRenewal = 4;
 /** On each member. A health check reads a key that its user need not be allowed to read. */
 const healthChecksPerSecond = 1;
 /** etcdscope makes such reads too, and searches for the oldest revision with reads that fail. */
@@ -113,9 +115,10 @@ function countNormal(
   samples: readonly CallSample[],
   { method, fault, members, seconds }: Omit<Refusal, 'unexplained'>,
 ): number {
-  if (fault === 'token') {
-    // A client that renews its token logs in, and its second attempt is served.
-    return Math.min(refusalsPerLogin * countServed(samples, 'Authenticate'), countServed(samples, method));
+  if (fault === 'token' || fault === 'lease') {
+    // A correct client logs in again or grants a new lease, and its second attempt is served.
+    const renewals = countServed(samples, fault === 'token' ? 'Authenticate' : 'LeaseGrant');
+    return Math.min(refusalsPerRenewal * renewals, countServed(samples, method));
   }
   if (method === 'MemberList') {
     // A probe without a login may ask each member for the list, and its read is refused too.

@@ -102,8 +102,8 @@ function advise(evidence: ClusterEvidence, { fault, method, code, members }: Ref
       return 'make the client read the current revision, or restart it: its revision was compacted, or was lost in a restore';
     case 'argument':
       return adviseOnArgument(method);
-    case 'NotFound':
-      return 'make the client grant a new lease when its lease has expired';
+    case 'lease':
+      return 'make the client grant a new lease, or restart it: etcd answers "requested lease not found". Its lease has expired, was revoked, or was lost in a restore';
     case 'FailedPrecondition':
       return method === 'LeaseGrant'
         ? 'let etcd choose the lease id, and give the client only the URLs of voting members'

@@ -10,6 +10,7 @@ const reasons: readonly (readonly [fault: ClientFault, reason: string, line: Reg
   ['token', 'token is expired', /^failed to parse (?:a )?JWT token.*token is expired/iu],
   ['password', 'invalid authentication', /^invalid authentication /u],
   ['permission', 'permission denied', /^failed to apply request.*auth: permission denied$/u],
+  ['lease', 'lease not found', /^failed to apply request.*lease not found$/u],
   ['argument', 'user name is empty', /^failed to apply request.*auth: user name is empty$/u],
   [
     'argument',
@@ -21,10 +22,15 @@ const reasons: readonly (readonly [fault: ClientFault, reason: string, line: Reg
 /** A reason repeats if it was logged in this many different seconds of this time. */
 const repetition = { seconds: 3, withinMs: 15_000 };
 
+/** Correct clients revoke leases that have expired. etcd 3.4 has the request in the message. */
+const isRevocation = ({ message, fields }: Entry): boolean =>
+  `${fields?.['request'] ?? message}`.includes('> lease_revoke:');
+
 /** @param entries of the last minute */
 export function listLoggedRefusals(entries: readonly Entry[], nowMs: number): readonly LoggedRefusal[] {
+  const refused = entries.filter((entry) => !isRevocation(entry));
   return reasons.flatMap(([fault, reason, line]) => {
-    const timesMs = entries.filter(({ message }) => line.test(message)).map(({ atMs = 0 }) => atMs);
+    const timesMs = refused.filter(({ message }) => line.test(message)).map(({ atMs = 0 }) => atMs);
     const seconds = new Set(
       timesMs.filter((atMs) => nowMs - atMs < repetition.withinMs).map((atMs) => Math.floor(atMs / 1000)),
     );

@@ -33,6 +33,8 @@ test('each fault of a client is a warning with its own advice', () => {
     ['Put InvalidArgument', /--max-request-bytes/u],
     ['Txn InvalidArgument', /--max-txn-ops/u],
     ['Authenticate InvalidArgument', /password/u],
+    ['Put NotFound', /new lease/u],
+    ['Txn NotFound', /new lease/u],
   ] as const) {
     const [method, code] = kind.split(' ');
     const finding = judge(withSteadyCalls({ [kind]: 15, [`${method} OK`]: 45 }));
@@ -50,6 +52,7 @@ const normal: readonly Calls[] = [
   { 'RangeStream Canceled': 50, 'RangeStream Unavailable': 50, 'RangeStream Unimplemented': 50 },
   { 'MemberList OK': 8, 'RangeStream PermissionDenied': 12 },
   { 'LeaseRevoke NotFound': 30 },
+  { 'Put NotFound': 3, 'LeaseGrant OK': 1, 'Put OK': 3 },
   { 'Authenticate FailedPrecondition': 9 },
   { 'MemberList OK': 8, 'Range PermissionDenied': 12, 'UserList PermissionDenied': 2 },
   { 'MemberList OK': 2, 'Range InvalidArgument': 4 },
@@ -70,6 +73,10 @@ test('logins do not excuse a client that is never served', () => {
     judge(withSteadyCalls({ 'Put Unauthenticated': 3, 'Authenticate OK': 3 }))?.severity,
     'warning',
   );
+});
+
+test('new leases do not excuse a client whose writes all fail', () => {
+  assert.equal(judge(withSteadyCalls({ 'Put NotFound': 3, 'LeaseGrant OK': 3 }))?.severity, 'warning');
 });
 
 test('the refusals of an outage belong to its finding, and are no warning after the repair', () => {
@@ -111,6 +118,17 @@ test('the log gives the reason of the same fault, and never the token', () => {
   assert.match(describe({ 'Put Unauthenticated': 1 }), /3 × "invalid auth token"/u);
   assert.doesNotMatch(describe({ 'Put InvalidArgument': 1 }), /token/u);
   assert.doesNotMatch(tokenLines.map(quoteLine).join(), /sEcReT/u);
+});
+
+test('a write with a lost lease counts in the log, and a revocation does not', () => {
+  const count = (request: string) => {
+    const fields = { level: 'warn', msg: 'failed to apply request', request, error: 'lease not found' };
+    const of34 = `2026-11-21 10:42:01.000000 W | etcdserver: failed to apply request ${JSON.stringify(request)} with response "" took (26µs) to execute, err is lease not found`;
+    const entries = [JSON.stringify(fields), of34].map((text) => parseEntry({ text, atMs: probedAtMs }));
+    return listLoggedRefusals(entries, probedAtMs).map(({ fault, count }) => `${count} ${fault}`);
+  };
+  assert.deepEqual(count('header:<ID:1004 > put:<key:"a" value_size:1 lease:119 >'), ['2 lease']);
+  assert.deepEqual(count('header:<ID:1004 > lease_revoke:<id:0000000000000077>'), []);
 });
 
 test('refused watches are a warning only if the log and the streams both show them', () => {
