@@ -1,8 +1,10 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, percent, shortDuration } from '../../../base/text/quantities.js';
 import { message, setting, type Text } from '../../../messages/message.js';
-import { onExamined, shellCommand } from '../../../messages/typed-command.js';
+import { shellCommand } from '../../../messages/typed-command.js';
+import { adviseNearerLeader } from '../../../triage/etcd/rules/advised-commands.js';
 import { diskGuidanceMs } from '../../../triage/etcd/slowness/disk-delay.js';
+import { listSteps } from '../../../triage/finding.js';
 import type { LoadFigures } from './load-figures.js';
 
 /**
@@ -126,16 +128,11 @@ function findSlowNetwork({ medianMs }: LoadFigures, path: WritePath | undefined)
     return undefined;
   }
   const { roundTripMs, nearest } = path;
-  const isNearer = nearest !== undefined && nearest.roundTripMs < roundTripMs / 2;
   return {
     part: 'network',
     text: `the network between the members: each write waits for a majority, and that takes ${shortDuration(roundTripMs)} from the leader and back`,
     help: [
-      ...(isNearer
-        ? [
-            message`let ${nearest.name} lead, because it reaches a majority in ${shortDuration(nearest.roundTripMs)}: ${onExamined('move-leader', nearest.name)}`,
-          ]
-        : []),
+      ...listSteps(adviseNearerLeader(roundTripMs, nearest)),
       'put the members closer together, in one data center',
       'prioritize peer traffic (port 2380) over client traffic: tc, as in etcd’s tuning guide',
       ...(roundTripMs > usualHeartbeatMs ? [adviseTimes(roundTripMs)] : []),

@@ -1,7 +1,7 @@
 /** Commands that several findings recommend. They have no placeholders, so the operator can run them unchanged. */
 
-import { calendarDay, clockTime, hexId } from '../../../base/text/quantities.js';
-import type { Text } from '../../../messages/message.js';
+import { calendarDay, clockTime, hexId, shortDuration } from '../../../base/text/quantities.js';
+import { message, type Text } from '../../../messages/message.js';
 import { type EtcdscopeCommand, onExamined, type TypedCommand } from '../../../messages/typed-command.js';
 import type { Advice } from '../../finding.js';
 import { showLargestKeys, showUsage } from '../../view-commands.js';
@@ -65,6 +65,18 @@ const keptPart = 0.1;
 export function revisionsToKeep(evidence: ClusterEvidence): number {
   return Math.min(keptMax, Math.floor(newestRevision(evidence) * keptPart));
 }
+
+/**
+ * Undefined unless the member reaches a majority in less than half of the leader's time.
+ * @param leaderMs the round trip in which the leader reaches a majority
+ */
+export const adviseNearerLeader = (
+  leaderMs: number,
+  nearest: { readonly name: string; readonly roundTripMs: number } | undefined,
+): Text | undefined =>
+  nearest !== undefined && nearest.roundTripMs < leaderMs / 2
+    ? message`let ${nearest.name} lead, because it reaches a majority in ${shortDuration(nearest.roundTripMs)}: ${onExamined('move-leader', nearest.name)}`
+    : undefined;
 
 export const promotionCommand = (id: bigint): TypedCommand => onExamined('member', 'promote', hexId(id));
 

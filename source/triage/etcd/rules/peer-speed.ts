@@ -1,7 +1,7 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, shortDuration } from '../../../base/text/quantities.js';
-import { message, setting } from '../../../messages/message.js';
-import { buildSubject, defineRule, reportOk, type Verdict } from '../../finding.js';
+import { message, setting, type Text } from '../../../messages/message.js';
+import { buildSubject, defineRule, listSteps, reportOk, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import {
   areSlow,
@@ -11,9 +11,10 @@ import {
   findMeasuredMembers,
   formatPeriod,
 } from '../measured-members.js';
-import { labelOf, memberLabel } from '../responding-members.js';
+import { findRespondingLeader, findVoters, labelOf, memberLabel, quorumSize } from '../responding-members.js';
 import { describeUnmeasuredHosts } from '../slowness/culprits.js';
 import { findSlowReads, roundTripGuidanceMs, type SlowLink } from '../slowness/slow-reads.js';
+import { adviseNearerLeader } from './advised-commands.js';
 
 /**
  * The limit of etcd's own alert rules is 150 ms. This is the next bucket boundary of the histogram: values inside a
@@ -73,6 +74,7 @@ function listPaths(evidence: ClusterEvidence, reads: readonly SlowLink[]) {
         source: `measured by ${name} ${formatPeriod(metrics, figures.period)}`,
         isPresent: describesPresent(metrics, figures) || recentMs > roundTripWarningMs,
         timeMs: figures.p99Ms,
+        medianMs,
         isSlow: areSlow(metrics, figures, roundTripWarningMs, slowMin),
         isDistant: figures.count >= slowMin && medianMs > roundTripGuidanceMs,
       };
@@ -105,6 +107,28 @@ function reportPaths(
       ...new Set(paths.flatMap(({ source }) => source ?? [])),
       ...describeUnmeasuredHosts(evidence, members),
     ].join('; '),
-    next: message`check the network between their hosts for congestion and packet loss. If the distance between the hosts explains the delay, raise ${setting('heartbeat-interval')} to the round-trip time and ${setting('election-timeout')} to ten times that, on all members`,
+    next: listSteps(
+      tense === 'was at times' ? undefined : adviseLeaderMove(evidence),
+      message`check the network between their hosts for congestion and packet loss. If the distance between the hosts explains the delay, raise ${setting('heartbeat-interval')} to the round-trip time and ${setting('election-timeout')} to ten times that, on all members`,
+    ),
   };
+}
+
+/** Longer timeouts only prevent elections. If the leader is the distant member, another leader also makes writes fast. */
+function adviseLeaderMove(evidence: ClusterEvidence): Text | undefined {
+  const [voters, paths] = [findVoters(evidence), listPaths(evidence, [])];
+  const serving = voters.filter(({ status }) => status.known).map(memberLabel);
+  const times = serving.flatMap((name) => {
+    // The two ends may disagree, because a member records zero until its first probe has succeeded.
+    const toOthers = serving.flatMap((other) => {
+      const both = paths.filter(({ names }) => names.includes(name) && names.includes(other));
+      return other === name || both.length === 0 ? [] : Math.max(...both.map(({ medianMs }) => medianMs));
+    });
+    const roundTripMs = [0, ...toOthers.toSorted((a, b) => a - b)][quorumSize(voters.length) - 1];
+    return roundTripMs === undefined ? [] : { name, roundTripMs };
+  });
+  const leader = findRespondingLeader(evidence)?.member;
+  const leaderMs = times.find(({ name }) => leader && name === memberLabel(leader))?.roundTripMs ?? 0;
+  const [nearest] = times.toSorted((a, b) => a.roundTripMs - b.roundTripMs);
+  return leaderMs > roundTripGuidanceMs ? adviseNearerLeader(leaderMs, nearest) : undefined;
 }

@@ -16,6 +16,7 @@ import {
   withMetrics,
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
+import { stepsText } from '../../../support/triage/steps-text.js';
 
 const minuteMs = 60_000;
 
@@ -137,6 +138,28 @@ test('network: old totals are a remark that names its period, unless a recent ro
     ['ok', undefined, 'warning'],
   );
   assert.match(past?.evidence ?? '', /19d/u);
+});
+
+test('network: the leadership moves only if the leader is the distant member', () => {
+  const advise = (isFar: (one: number, other: number) => boolean) => {
+    const members = [1, 2, 3].map((own) => {
+      const trips = [1, 2, 3]
+        .filter((other) => other !== own)
+        .map((other) => [memberId(other).toString(16), [[isFar(own, other) ? 0.1 : 0.001, 20]]]);
+      return withMetrics(own, { roundTrips: Object.fromEntries(trips) });
+    });
+    const finding = judgeCluster(clusterOf(members)).find(({ code }) => code === 'slow-peer-network');
+    return /move-leader (\w+)/u.exec(stepsText((finding ?? assert.fail()).next))?.[1];
+  };
+  assert.match(advise((...pair) => pair.includes(1)) ?? '', /^m[23]$/u, 'm1 leads');
+  assert.equal(
+    advise((...pair) => pair.includes(3)),
+    undefined,
+  );
+  assert.equal(
+    advise(() => true),
+    undefined,
+  );
 });
 
 test('connections: two readings have to lack one, and only voters that respond count', () => {
