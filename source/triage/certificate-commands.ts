@@ -1,11 +1,12 @@
 /** The commands with which kubeadm and openssl replace a certificate or a kubeconfig. They need no API server and no internet. */
 
+import { shellWord } from '../../node-core/shared/shell-word.js';
 import { safeText } from '../base/text/safe-text.js';
 import { runsPrograms } from '../etcd/distributions/steps/host-effect.js';
 import type { RemedyStep } from '../etcd/distributions/steps/remedy-step.js';
 import { findKeyPath } from '../host/credentials/kubeadm.js';
-import type { HostCommand } from '../messages/typed-command.js';
-import { hostCommand, repairCommand } from '../messages/typed-command.js';
+import type { HostCommand, TypedCommand } from '../messages/typed-command.js';
+import { hostCommand, repairCommand, shellCommand } from '../messages/typed-command.js';
 
 /** The advice for certificates of this host that `repair` replaces. */
 export const replaceWithRepair = (certificates: string) => ({
@@ -84,18 +85,35 @@ export const renewCertificate = (name: string, version: number): HostCommand =>
   );
 
 /** Certificates stay valid when their CA is signed again with the same key and name. */
+export const signAuthority = (from: string, key: string, to: string): HostCommand =>
+  hostCommand('openssl', 'x509', '-in', from, '-signkey', key, '-days', '3650', '-out', to);
+
 export const signAuthorityAgain = (path: string): readonly HostCommand[] => [
   hostCommand('cp', '--backup=numbered', path, `${path}.old`),
-  hostCommand(
-    'openssl',
-    'x509',
-    '-in',
-    `${path}.old`,
-    '-signkey',
-    findKeyPath(path),
-    '-days',
-    '3650',
-    '-out',
-    path,
-  ),
+  signAuthority(`${path}.old`, findKeyPath(path), path),
 ];
+
+/** The operator replaces it with the path of a CA's key that is kept elsewhere. */
+export const keyPlaceholder = 'CA_KEY';
+
+/** Joins programs with a shell operator, and quotes their arguments. */
+export const joinCommands = (
+  operator: '|' | '&&',
+  ...commands: readonly (readonly string[])[]
+): TypedCommand =>
+  shellCommand(
+    commands.map((words) => words.map((word) => shellWord(safeText(word))).join(' ')).join(` ${operator} `),
+  );
+
+/**
+ * Overwrites a certificate in place, so that it keeps its owner and its mode. A signing that has failed, or has used
+ * another CA, changes nothing.
+ * @param verified the arguments of `openssl verify`
+ */
+export const installVerified = (from: string, path: string, verified: readonly string[]): TypedCommand =>
+  joinCommands(
+    '&&',
+    ['openssl', 'verify', ...verified],
+    ['cp', '-p', '--backup=numbered', path, `${path}.old`],
+    ['cp', from, path],
+  );

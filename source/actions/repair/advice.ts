@@ -1,6 +1,8 @@
 /** Tells triage and the inspector what `repair` would do, so that they print its steps and no others. */
 
 import { listStepEffects } from '../../etcd/distributions/steps/remedy-step.js';
+import { joinTexts, message } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { observe } from '../../triage/collect/observe.js';
 import { findValue } from '../../triage/etcd/probe-result.js';
 import type { Examined } from '../../triage/observations.js';
@@ -12,6 +14,7 @@ import { noChoices } from './choices.js';
 import { chooseRemedy, hasOtherRoot, prepareRepair } from './choose-remedy.js';
 import { explainGaps } from './gaps.js';
 import { nameRepairDirectory } from './journal.js';
+import { explainMissingInput } from './missing-input.js';
 import type { RemedyContext, RepairContext } from './remedy.js';
 import { describeDiagnosedHost } from './repair-plan.js';
 
@@ -22,7 +25,7 @@ const timeoutMs = 15_000;
 export const adviseCaller: typeof findRepairAdvice = async (examined, given, nowMs) =>
   process.geteuid?.() === 0 ? findRepairAdvice(examined, given, nowMs) : undefined;
 
-/** Undefined if `repair` has nothing to offer, or its plan would be refused. Never rejects. */
+/** Undefined if `repair` has nothing to offer, or its plan would be refused for more than a missing program. Never rejects. */
 export function findRepairAdvice(
   examined: Examined,
   given: Pick<RemedyContext, 'host' | 'environment'>,
@@ -42,7 +45,7 @@ async function advise(context: RepairContext, nowMs: number): Promise<RepairAdvi
   if (headline?.rule === 'repair' || hasOtherRoot(context.environment)) {
     return undefined;
   }
-  const { finding, proposal } = await chooseRemedy(context);
+  const { finding, proposal } = await explainMissingInput(await chooseRemedy(context), context);
   if (finding === undefined || proposal === undefined || isOfOtherHosts(finding, context.etcd)) {
     return undefined;
   }
@@ -60,12 +63,22 @@ async function advise(context: RepairContext, nowMs: number): Promise<RepairAdvi
   // Triage skips the check of kubeadm's configuration, because that check runs kubeadm.
   const checked = effects.filter(({ kind }) => kind !== 'configures-kubeadm');
   const signal = AbortSignal.timeout(timeoutMs);
-  const checks = await deriveHostChecks({
-    ...describeDiagnosedHost(context),
-    effects: checked,
-    signal,
-    nowMs,
-  });
-  const doubts = [...listDoubts({ checks }).map(({ text }) => text), explainGaps(context) ?? []].flat();
-  return failedChecks(checks).length > 0 ? undefined : { finding: about, ...proposal, doubts };
+  const check = (some: typeof effects) =>
+    deriveHostChecks({ ...describeDiagnosedHost(context), effects: some, signal, nowMs });
+  const checks = await check(checked);
+  if (failedChecks(checks).length === 0) {
+    const doubts = [...listDoubts({ checks }).map(({ text }) => text), explainGaps(context) ?? []].flat();
+    return { finding: about, ...proposal, doubts };
+  }
+  const missing = failedChecks(await check(checked.filter(({ kind }) => kind === 'runs-program')));
+  return missing.length < failedChecks(checks).length
+    ? undefined
+    : {
+        finding: about,
+        reason: message`repair has the remedy “${proposal.title}”, but ${joinTexts(
+          missing.map(({ text }) => text),
+          '; ',
+        )}`,
+        options: [{ text: 'Then run', commands: [onExamined('repair')] }],
+      };
 }

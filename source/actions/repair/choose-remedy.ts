@@ -39,14 +39,16 @@ export function prepareRepair(
 export const listBreaks = (findings: readonly Finding[]): readonly Finding[] =>
   linkIds.flatMap((id) => sortWorstFirst(findings.filter(({ link, ignored }) => link === id && !ignored)));
 
+const findCritical = (findings: readonly Finding[]): Finding | undefined =>
+  findings.find(({ severity, link }) => severity === 'critical' && link !== undefined);
+
 /**
- * Finds the remedy for the first broken link. A warning without a remedy does not hide later problems. A critical
- * problem does: no link after it is repaired.
+ * Lists the problems that may be repaired now, the first broken link first. A warning without a remedy does not hide
+ * later problems. A critical problem does: no link after it is repaired. Undefined stands for a flag such as `--from`.
  */
-export async function chooseRemedy(context: RemedyContext, finders = remedyFinders): Promise<ChosenRemedy> {
+export function listCandidates(context: RemedyContext): readonly (Finding | undefined)[] {
   const { findings, choices } = context;
-  const breaks = listBreaks(findings);
-  const critical = findings.find(({ severity, link }) => severity === 'critical' && link !== undefined);
+  const [breaks, critical] = [listBreaks(findings), findCritical(findings)];
   // Wrong data is repaired before the earlier links, because a kubelet that starts on it terminates the pods that the
   // data lacks.
   const first = critical?.rule === 'same-cluster' ? breaks.indexOf(critical) : 0;
@@ -55,7 +57,13 @@ export async function chooseRemedy(context: RemedyContext, finders = remedyFinde
       ? [...breaks, ...findings.filter(({ link }) => link === undefined)]
       : breaks.slice(first, breaks.findLastIndex(({ link }) => link === critical.link) + 1);
   const attempts = [...candidates, ...(hasChoice(choices) ? [undefined] : [])];
-  for (const finding of explainNoRepair(context) === undefined ? attempts : []) {
+  return explainNoRepair(context) === undefined ? attempts : [];
+}
+
+/** Finds the remedy for the first candidate that has one. */
+export async function chooseRemedy(context: RemedyContext, finders = remedyFinders): Promise<ChosenRemedy> {
+  const { findings, choices } = context;
+  for (const finding of listCandidates(context)) {
     for (const find of finders) {
       const proposal = await find(finding, context);
       if (proposal !== undefined && !(hasChoice(choices) && ignoresChoice(proposal))) {
@@ -64,7 +72,7 @@ export async function chooseRemedy(context: RemedyContext, finders = remedyFinde
     }
   }
   return {
-    finding: critical ?? breaks[0],
+    finding: findCritical(findings) ?? listBreaks(findings)[0],
     proposal: explainNoRepair(context) === undefined ? adviseOnContainer(context) : undefined,
   };
 }

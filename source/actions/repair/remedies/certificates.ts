@@ -16,7 +16,7 @@ import { type FindRemedy, type Refusal, type RemedyContext, type RemedyStep, ref
 import type { Credential } from './kubeadm/credentials.js';
 import { type DependentPod, endPod, findDependentPods } from './kubeadm/dependent-pods.js';
 import { replaceCredentials } from './kubeadm/replace-credentials.js';
-import { planSignings } from './openssl-renewal.js';
+import { planSignings } from './openssl/signing-steps.js';
 
 /** Checks the files themselves to decide whether new certificates or kubeconfigs fix the finding. */
 export const findCertificateRemedy: FindRemedy = async (finding, context) => {
@@ -49,7 +49,9 @@ export const findCertificateRemedy: FindRemedy = async (finding, context) => {
   const canServe = (hasQuorum(etcd) || isOnlyMember) && findHostEtcd(etcd)?.parkedManifest === undefined;
   const hasExpired = signings.length > 0 || replaced.some(({ state }) => state === 'expired');
   const forOthers = {
-    text: 'The certificates of the other masters probably expire at the same time. On each of them, run',
+    text: signings.some(({ addedHosts }) => addedHosts.length > 0)
+      ? 'The certificates of the other members may lack their addresses too. On each of their hosts, run'
+      : 'The certificates of the other masters probably expire at the same time. On each of them, run',
     commands: [onOtherHost('repair')],
   };
   const later = {

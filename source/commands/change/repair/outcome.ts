@@ -12,12 +12,13 @@ import {
 } from '../../../actions/repair/choose-remedy.js';
 import { type Journal, removeJournal } from '../../../actions/repair/journal.js';
 import { locateCopy } from '../../../actions/repair/kept-files.js';
-import type { RemedyContext } from '../../../actions/repair/remedy.js';
+import { explainMissingInput } from '../../../actions/repair/missing-input.js';
+import type { Refusal, RemedyContext } from '../../../actions/repair/remedy.js';
 import { isEtcdLeftStopped, replacesData } from '../../../actions/repair/resume.js';
 import type { RepairOutcome } from '../../../actions/repair/screen.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { dropPeriod } from '../../../base/text/sentence.js';
+import { capitalize, dropPeriod } from '../../../base/text/sentence.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import { renderForCaller } from '../../../messages/caller.js';
 import type { CommandFlags } from '../../../messages/command-flags.js';
@@ -116,23 +117,29 @@ export async function printOutcome(
   return 0;
 }
 
-export function reportNoRemedy(
-  { finding, proposal }: ChosenRemedy,
+/** A certificate that will expire breaks no link, but its steps are still worth printing. */
+const listRiskSteps = (refusal: Refusal | undefined): Outcome['next'] =>
+  refusal === undefined ? [] : [{ text: capitalize(refusal.reason), commands: [] }, ...refusal.options];
+
+export async function reportNoRemedy(
+  chosen: ChosenRemedy,
   diagnosis: RemedyContext,
   flags: CommandFlags,
   invocation: Invocation,
 ): Promise<number> {
   const { findings, choices, etcd } = diagnosis;
+  const { finding, proposal } = await explainMissingInput(chosen, diagnosis);
   const refusal = proposal !== undefined && 'reason' in proposal ? proposal : undefined;
-  const headline = finding ?? findings.find(({ severity }) => severity === 'critical');
+  const critical = findings.find(({ severity }) => severity === 'critical');
+  const headline = finding ?? critical;
   if (
-    refusal === undefined &&
-    headline === undefined &&
+    (chosen.proposal ?? chosen.finding ?? critical) === undefined &&
     hasQuorum(etcd) &&
     (!hasChoice(choices) || (choices.joinUrl !== undefined && explainNoRepair(diagnosis) === undefined))
   ) {
     const message = 'nothing to repair: no link of the chain is broken';
-    return printOutcome({ outcome: 'needless', message, findings, next: [] }, flags, invocation);
+    const next = listRiskSteps(refusal);
+    return printOutcome({ outcome: 'needless', message, findings, next }, flags, invocation);
   }
   const isLeftToDistribution = hasChoice(choices) && distributionOf(etcd.host?.etcd?.installation).isManaged;
   const advice =

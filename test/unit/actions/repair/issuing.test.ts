@@ -17,7 +17,7 @@ import {
   readKubeadmMinor,
   readProfile,
 } from '../../../../source/actions/repair/remedies/kubeadm/profiles.js';
-import { planSignings } from '../../../../source/actions/repair/remedies/openssl-renewal.js';
+import { planSignings } from '../../../../source/actions/repair/remedies/openssl/signing-steps.js';
 import { listKubeadmCredentials, readCredential } from '../../../../source/host/credentials/inventory.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { HostReader } from '../../../../source/host/host-reader.js';

@@ -125,7 +125,7 @@ async function checkAuthority(subject: Subject, trusted: Authorities): Promise<C
     title: `the CA of its ${role} certificate ${describeInvalidity(issuer, member.nowMs)}`,
     path: trusted.path,
     evidence: `${trusted.path} is valid from ${formatDay(issuer.validFrom)} to ${formatDay(issuer.validTo)}; ${setting}`,
-    ...(await describeAuthorityRenewal(member, trusted)),
+    ...(await describeAuthorityRenewal(member, trusted, path)),
   });
 }
 

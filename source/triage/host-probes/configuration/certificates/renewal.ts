@@ -6,7 +6,14 @@ import { canSignAgain } from '../../../../host/credentials/keys.js';
 import { findKeyPath, pairPath } from '../../../../host/credentials/kubeadm.js';
 import { canonicalHost } from '../../../../host/network/address-syntax.js';
 import { includesFile } from '../../../../host/resolve-links.js';
-import { replaceWithRepair, signAuthorityAgain } from '../../../certificate-commands.js';
+import { hostCommand } from '../../../../messages/typed-command.js';
+import {
+  installVerified,
+  keyPlaceholder,
+  replaceWithRepair,
+  signAuthority,
+  signAuthorityAgain,
+} from '../../../certificate-commands.js';
 import type { Correction } from '../../../etcd/start/cause.js';
 import { buildStep, joinAdvice } from '../../../finding.js';
 import type { Member } from '../member.js';
@@ -34,20 +41,44 @@ async function canKubeadmSign({ etcd, settings, hostPath, host }: Member, flag: 
 export const describeReissue = async (member: Member, flag: string, next: string): Promise<Renewal> =>
   (await canKubeadmSign(member, flag)) ? replaceWithRepair('the certificate') : { next };
 
+/** @param issued the path of a certificate that the CA has signed */
 export async function describeAuthorityRenewal(
   { host, nowMs }: Member,
   { path, certificates }: { readonly path: string; readonly certificates: readonly X509Certificate[] },
+  issued: string,
 ): Promise<Renewal> {
-  const check = "check this host's clock";
-  return certificates.every((each) => isExpired(each, nowMs)) && (await canSignAgain(host, path))
-    ? joinAdvice(
-        check,
-        buildStep('sign the CA certificate again with its key', ...signAuthorityAgain(path)),
-        'copy it to all members and clients',
-      )
-    : {
-        next: `${check}; if it is right, issue the CA certificate again with the same key, for all members and clients`,
-      };
+  const [check, spread] = ["check this host's clock", 'copy it to all members and clients'];
+  const [only, ...others] = certificates;
+  if (only === undefined || others.length > 0 || only.issuer !== only.subject || !isExpired(only, nowMs)) {
+    return {
+      next: `${check}; if it is right, issue the CA certificate again with the same key, for all members and clients`,
+    };
+  }
+  if (await canSignAgain(host, path)) {
+    return joinAdvice(
+      check,
+      buildStep('sign the CA certificate again with its key', ...signAuthorityAgain(path)),
+      spread,
+    );
+  }
+  const [expired, renewed] = ['expired-ca.crt', 'renewed-ca.crt'];
+  return joinAdvice(
+    check,
+    buildStep(
+      `the CA's key was not found at ${findKeyPath(path)}. Copy the CA certificate, and take the copy to the host that has the key`,
+      hostCommand('cp', path, expired),
+    ),
+    buildStep(
+      `there, sign it again, with the path of the key in place of ${keyPlaceholder}`,
+      signAuthority(expired, keyPlaceholder, renewed),
+    ),
+    buildStep(
+      `bring ${renewed} here, and install it`,
+      // openssl signs with any key. Only a certificate of the CA shows that the key was the right one.
+      installVerified(renewed, path, ['-no_check_time', '-CAfile', renewed, issued]),
+    ),
+    spread,
+  );
 }
 
 /** The DNS names and addresses among a certificate's SANs. */
