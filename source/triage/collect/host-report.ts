@@ -82,6 +82,7 @@ export async function addHostReport(
     before?.sqlStore !== undefined ||
     findValue(before?.repair) !== undefined ||
     findValue(before?.leftOver) !== undefined ||
+    findValue(before?.missedListener) !== undefined ||
     before?.indexAheadOfLog !== undefined ||
     before?.stored !== undefined
       ? troubledAgeMaxMs

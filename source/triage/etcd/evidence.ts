@@ -11,7 +11,7 @@ import type { OldWal } from '../../host/member-data/old-wal.js';
 import type { StoredCluster } from '../../host/member-data/stored-cluster.js';
 import type { PlannedMount } from '../../host/mount-tables.js';
 import type { LeaseCount } from '../../keyspace/leases/pile.js';
-import type { RepairJournal, Services } from './host-check-evidence.js';
+import type { MissedListener, RepairJournal, Services } from './host-check-evidence.js';
 import type { LoadEvidence } from './load-evidence.js';
 import type { LogEvidence } from './log-evidence.js';
 import type { PeerPaths } from './path-evidence.js';
@@ -261,6 +261,8 @@ export interface HostEvidence {
    * identify the member.
    */
   readonly provenMemberId?: bigint | undefined;
+  /** Only searched for an endpoint that accepts no connection. The value is undefined if it has another reason. */
+  readonly missedListener?: ProbeResult<MissedListener | undefined> | undefined;
   /** The journal of an unfinished `repair`. The value is undefined when there is none. */
   readonly repair?: ProbeResult<RepairJournal | undefined> | undefined;
   readonly clock?: ProbeResult<ClockEvidence> | undefined;

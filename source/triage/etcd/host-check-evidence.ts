@@ -29,3 +29,24 @@ export interface SetupUrls {
   readonly provenUrls: readonly string[];
   readonly outdatedPeerUrls: readonly string[];
 }
+
+interface SocketAddress {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** An endpoint that leads to this host, where etcd listens on that port only at other addresses. Hostile text. */
+export interface MissedListener {
+  readonly endpoint: string;
+  /** The IP address and the port of the endpoint. */
+  readonly address: SocketAddress;
+  readonly sockets: readonly SocketAddress[];
+  /** The value of `--listen-client-urls`. Missing if no file describes this etcd. */
+  readonly configured?: {
+    readonly urls: readonly string[];
+    /** The setting with its file and line. */
+    readonly source: string;
+    /** True if the files have the address, so that etcd was not restarted since their edit. */
+    readonly hasAddress: boolean;
+  };
+}

@@ -12,6 +12,7 @@ import { observe, observeOrDefault } from '../collect/observe.js';
 import { buildProbeFailure } from '../collect/requests.js';
 import type { ClusterEvidence, HostEvidence } from '../etcd/evidence.js';
 import { findMemberOnHost, plainUrl } from '../etcd/host.js';
+import { listUnreachedEndpoints } from '../etcd/missed-listener.js';
 import { isRunning, isUnstarted } from '../etcd/responding-members.js';
 import { readClusterBeforeRescue } from './data-directories/kept-data.js';
 import { explainFullDisks, readDisks } from './disk/data-disk.js';
@@ -44,7 +45,23 @@ export async function examineHost(
   const clock = observe(gap, readClock(host, etcd, ports.nowMs()), clockTimeoutMs);
   const proven = { ...evidence.host, provenMemberId: await identifyLoopbackMember(host, evidence) };
   const ofMember = etcd && (await examineMember(host, { ...evidence, host: proven }, etcd, ports));
-  return { ...proven, ...ofMember, clock: await clock };
+  const missedListener = await examineListeners(host, evidence, ports.nowMs());
+  return { ...proven, ...ofMember, ...(missedListener && { missedListener }), clock: await clock };
+}
+
+/** Endpoints from this host's files are judged with its member. */
+async function examineListeners(
+  host: HostFiles,
+  evidence: ClusterEvidence,
+  nowMs: number,
+): Promise<HostEvidence['missedListener']> {
+  const endpoints = evidence.host?.isSource ? [] : listUnreachedEndpoints(evidence);
+  if (endpoints.length === 0) {
+    return undefined;
+  }
+  const { findMissedListener } = await import('./network/client-listeners.js');
+  const search = findMissedListener(host, evidence.host?.etcd, endpoints, nowMs);
+  return observe("the search for etcd's listeners", search);
 }
 
 /** A member that cannot write still responds with its status, but applies nothing, so linearizable reads wait. */

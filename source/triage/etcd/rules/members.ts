@@ -2,7 +2,9 @@ import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
-import { message, setting } from '../../../messages/message.js';
+import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
+import { message, setting, type Text } from '../../../messages/message.js';
+import { onOtherHost } from '../../../messages/typed-command.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import { findDownMember } from '../down-member.js';
 import type {
@@ -14,6 +16,7 @@ import type {
 } from '../evidence.js';
 import { commandsOf, describeFirstChecks, findHostEtcd } from '../host.js';
 import { measureMargin } from '../margin.js';
+import { explainMissedListener } from '../missed-listener.js';
 import {
   advertisesLoopback,
   findRespondingMembers,
@@ -120,10 +123,22 @@ function reportNoResponses(evidence: ClusterEvidence): readonly ResponseVerdict[
     why: 'nothing can be read or written from here',
     evidence: describeFailures(members) || 'no member is known',
     ...(findHostEtcd(evidence) === undefined
-      ? { next: check }
+      ? { next: message`${check}${describeListenerCheck(members)}` }
       : suggestWithoutQuorum(evidence, members.every((member) => member === own) ? '' : check)),
+    ...explainMissedListener(
+      evidence,
+      members.map(({ endpoint }) => endpoint),
+    ),
   };
   return [...judgeUnknownMembers(evidence), ...judgeRequiredUnstartedVoters(evidence), verdict];
+}
+
+/** Only the host of a refused address can compare that address with the sockets of its etcd. */
+function describeListenerCheck(members: ClusterEvidence['members']): Text {
+  const [url] = members.flatMap(({ id, endpoint }) => (id === undefined ? (endpoint ?? []) : []));
+  return url === undefined || isLoopbackUrl(url)
+    ? ''
+    : message`. If etcd runs there, it may not listen on that address. To find out, run on that host: ${onOtherHost('triage', `--endpoints=${url}`)}`;
 }
 
 /** The members run. The problem is a certificate, or an address that the certificate does not have. */
@@ -188,7 +203,7 @@ export function judgeEndpoints(evidence: ClusterEvidence): readonly EndpointVerd
   const ownUrls = findDownMember(evidence)?.etcd.clientUrls ?? [];
   const dead = evidence.deadEndpoints
     .filter(({ endpoint }) => !ownUrls.includes(endpoint))
-    .map(judgeDeadEndpoint);
+    .map((each) => ({ ...judgeDeadEndpoint(each), ...explainMissedListener(evidence, [each.endpoint]) }));
   const cutOff = evidence.cutOff === undefined ? [] : [reportEndpointsDown(evidence, evidence.cutOff)];
   const bad = [...clusters, ...cutOff, ...unlisted, ...dead, ...judgeAdvertised(evidence)];
   if (bad.length > 0 || (evidence.split?.rivals.length ?? 0) > 0) {

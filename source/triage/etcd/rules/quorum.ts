@@ -9,7 +9,7 @@ import { onOtherHost } from '../../../messages/typed-command.js';
 import { type Advice, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import { findDownMember } from '../down-member.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
-import { commandsOf, describeFirstChecks, findHostEtcd, findPeerPaths } from '../host.js';
+import { commandsOf, describeFirstChecks, findHostEtcd, findPeerPaths, isManagedCluster } from '../host.js';
 import { countUnseenVoters, type Margin, measureMargin } from '../margin.js';
 import { findFailure } from '../probe-result.js';
 import {
@@ -244,7 +244,7 @@ function judgeMemberCount(evidence: ClusterEvidence): readonly Verdict<CountCode
   }
   const all = findVoters(evidence);
   if (all.length === 1) {
-    return [judgeSingle(all)];
+    return [judgeSingle(evidence, all)];
   }
   if (all.length % 2 === 1) {
     return [reportOk(formatCount(all.length, 'voting member'))];
@@ -298,9 +298,12 @@ function suggestNextMember(evidence: ClusterEvidence, learner: MemberEvidence | 
 }
 
 /** This is a remark and not a warning, because kind, minikube and a first k3s server have a single member. */
-function judgeSingle(all: readonly MemberEvidence[]): Verdict<CountCode> {
+function judgeSingle(evidence: ClusterEvidence, all: readonly MemberEvidence[]): Verdict<CountCode> {
   if (all.every(({ clientUrls }) => clientUrls.length > 0 && clientUrls.every(isLoopbackUrl))) {
-    return reportOk('a single member, for clients on its own host only');
+    return {
+      ...reportOk('a single member, for clients on its own host only'),
+      ...explainDefaultListener(evidence),
+    };
   }
   return {
     ...reportOk('a single member: any failure stops the cluster'),
@@ -308,3 +311,17 @@ function judgeSingle(all: readonly MemberEvidence[]): Verdict<CountCode> {
     why: 'if its disk or host is lost, only a snapshot that is kept elsewhere still has the data',
   };
 }
+
+/** Makes a remark of etcd's default listener, which an operator may have overlooked. */
+function explainDefaultListener(evidence: ClusterEvidence): Pick<Verdict, 'why' | 'next'> | undefined {
+  const etcd = findHostEtcd(evidence);
+  const urls = etcd?.settings && (etcd.settings.get('listen-client-urls') ?? defaultListener);
+  return urls === defaultListener && !isManagedCluster(evidence)
+    ? {
+        why: `etcd listens only on its default, ${defaultListener}, so this host refuses clients on other hosts`,
+        next: message`if they need it, add an address of this host to ${setting('listen-client-urls')} and ${setting('advertise-client-urls')}, and restart etcd`,
+      }
+    : undefined;
+}
+
+const defaultListener = 'http://localhost:2379';

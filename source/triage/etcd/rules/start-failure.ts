@@ -40,6 +40,7 @@ import {
   isManagedCluster,
 } from '../host.js';
 import { findMountFault } from '../mount-fault.js';
+import { findValue } from '../probe-result.js';
 import { memberLabel } from '../responding-members.js';
 import {
   type CauseId,
@@ -99,7 +100,8 @@ function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>
   const causes = down.causes.toSorted((a, b) => rankLink(findCauseLink(a)) - rankLink(findCauseLink(b)));
   const name = nameOf(down);
   const isWaiting = listBrokenVoterPaths(evidence).length + listRequiredUnstartedVoters(evidence).length > 0;
-  if (causes.length === 0 && down.isRunning && isWaiting) {
+  const isMissed = findValue(evidence.host?.missedListener) !== undefined;
+  if (causes.length === 0 && down.isRunning && (isWaiting || isMissed)) {
     return [];
   }
   if (causes.length === 0) {
