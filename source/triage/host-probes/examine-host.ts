@@ -59,7 +59,7 @@ async function examineListeners(
   if (endpoints.length === 0) {
     return undefined;
   }
-  const { findMissedListener } = await import('./network/client-listeners.js');
+  const { findMissedListener } = await import('./configuration/network/client-listeners.js');
   const search = findMissedListener(host, evidence.host?.etcd, endpoints, nowMs);
   return observe("the search for etcd's listeners", search);
 }

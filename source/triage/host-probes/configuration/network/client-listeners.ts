@@ -1,22 +1,22 @@
 /** Compares an endpoint of this host that refuses connections with the sockets of this host's etcd. */
 
 import { lookup } from 'node:dns/promises';
-import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
-import type { HostEtcd } from '../../../etcd/distributions/installation.js';
-import type { HostFiles } from '../../../host/host-files.js';
-import { readHostView } from '../../../host/host-view.js';
-import { canonicalHost, isWildcard } from '../../../host/network/address-syntax.js';
-import { type FlagUrl, formatUrl, isSameSocket } from '../../../host/network/flag-urls.js';
-import { isLocal } from '../../../host/network/local-address.js';
+import { parseEndpointUrl } from '../../../../etcd/connect/endpoint.js';
+import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
+import type { HostFiles } from '../../../../host/host-files.js';
+import { readHostView } from '../../../../host/host-view.js';
+import { canonicalHost, isWildcard } from '../../../../host/network/address-syntax.js';
+import { type FlagUrl, formatUrl, isSameSocket } from '../../../../host/network/flag-urls.js';
+import { isLocal } from '../../../../host/network/local-address.js';
 import {
   findSocketHolders,
   type ListeningSocket,
   listListeningSockets,
-} from '../../../host/network/sockets.js';
-import { describeSetting } from '../../../host/setting-sources.js';
-import type { MissedListener } from '../../etcd/host-check-evidence.js';
-import { listListeners, type Member, readMember } from '../configuration/member.js';
-import { isMemberProcess } from '../configuration/process/holders.js';
+} from '../../../../host/network/sockets.js';
+import { describeSetting } from '../../../../host/setting-sources.js';
+import type { MissedListener } from '../../../etcd/host-check-evidence.js';
+import { listListeners, type Member, readMember } from '../member.js';
+import { isMemberProcess } from '../process/holders.js';
 
 /** Returns the first endpoint that leads to this host, but to another address than etcd has bound on that port. */
 export async function findMissedListener(
