@@ -61,7 +61,11 @@ const ids = / ?"?\b[\da-f]{64}\b"?|\([\da-f-]{32,36}\)/gu;
  */
 export function findInnermostClause(message: string, required = /^/u): string {
   const clauses = message.replaceAll(ids, '').split(': ');
-  const ends = clauses.map((_, index) => clauses.slice(index).join(': '));
+  const isInParentheses = (before: string): boolean => before.split('(').length > before.split(')').length;
+  // An error in parentheses is a detail of its clause, such as a failed lookup of a name.
+  const ends = clauses.flatMap((_, index) =>
+    isInParentheses(clauses.slice(0, index).join()) ? [] : clauses.slice(index).join(': '),
+  );
   return (
     ends.findLast((end) => end.split(' ').length >= clauseWordsMin && required.test(end)) ??
     clauses.join(': ')
