@@ -80,6 +80,7 @@ function judgeMemberResponses(evidence: ClusterEvidence): readonly ResponseVerdi
   return silent.length > 0 || down !== undefined
     ? [
         ...(down === undefined || isReported ? [] : [judgeDownMember(evidence, down, margin)]),
+        ...judgeRequiredUnstartedVoters(evidence),
         ...judgeSilentMembers(evidence, silent),
       ]
     : [reportOk(describeResponses(evidence))];

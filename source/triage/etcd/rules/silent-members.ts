@@ -313,12 +313,17 @@ export function listRequiredUnstartedVoters(evidence: ClusterEvidence): readonly
 export const describeFirstStart = (awaited: readonly MemberEvidence[]): Text =>
   message`start etcd at ${formatList(awaited.map(({ peerUrls }) => safeText(peerUrls.join())))} with ${setting('initial-cluster-state', 'existing')}, and all members in ${setting('initial-cluster')}`;
 
-/** Some versions of etcd serve no request before their first quorum, so only the data shows such a member. */
+/**
+ * The finding does not depend on whether the remaining members respond. Before their first quorum, some versions of
+ * etcd serve no request, and only the data shows the added member. Other versions return their status and member list.
+ */
 export function judgeRequiredUnstartedVoters(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const awaited = listRequiredUnstartedVoters(evidence);
   const urls = awaited.map(({ peerUrls }) => safeText(peerUrls.join()));
   const voters = findVoters(evidence).length;
-  return awaited.length === 0 || findDownMember(evidence)?.data !== 'intact'
+  const isListed = evidence.membership.known;
+  const isProven = isListed ? isQuorumLost(evidence) : findDownMember(evidence)?.data === 'intact';
+  return awaited.length === 0 || !isProven
     ? []
     : [
         {
@@ -329,7 +334,7 @@ export function judgeRequiredUnstartedVoters(evidence: ClusterEvidence): readonl
           traits: ['blames-no-file'],
           title: `no quorum: ${formatList(urls)} ${urls.length === 1 ? 'was' : 'were'} added, and never started`,
           why: 'a new voting member counts at once, and no member can be removed without a quorum',
-          evidence: `the data of this host lists ${voters} voting members, ${awaited.length} without a name; a quorum needs ${quorumSize(voters)}`,
+          evidence: `${isListed ? 'the cluster' : 'the data of this host'} lists ${voters} voting members, ${awaited.length} without a name; a quorum needs ${quorumSize(voters)}`,
           ...joinAdvice(
             describeFirstStart(awaited),
             suggestRecover('if that is not possible, continue alone: the recover command shows how'),

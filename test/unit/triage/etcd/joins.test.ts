@@ -182,6 +182,19 @@ test('a voter that never started explains a member that does not respond, if the
   assert.equal(find(waiting(silentMember(2)), 'member-never-started'), undefined);
 });
 
+test('a voter that never started is the headline also if the other member returns its status', () => {
+  const quorumRead = { known: false, why: { reason: 'no-leader', message: 'no leader' } } as const;
+  const members = [withStatus(1, { leader: undefined }), unstartedMember(2)];
+  const evidence = clusterOf(members, { quorumRead });
+  for (const each of [evidence, { ...evidence, host: hostOf() }]) {
+    const critical = judgeCluster(each).filter(({ severity }) => severity === 'critical');
+    assert.deepEqual(
+      critical.map(({ code }) => code),
+      ['member-never-started', 'quorum-lost'],
+    );
+  }
+});
+
 test('with a damaged database, a member without a name may have started', async () => {
   const members = [silentMember(1), ...[2, 3].map((ordinal) => ({ ...silentMember(ordinal), name: '' }))];
   const evidence = withStartCause({ ...aloneAndDown, members }, staleDatabase);
