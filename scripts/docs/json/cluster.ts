@@ -230,6 +230,7 @@ export const clusterShapes: readonly Shape[] = [
       ['start.unchecked', 'string[]', 'what could not be examined, and why'],
       ['start.log', 'string', 'file or unit of etcd’s log', 'a log was found'],
       ['start.failures', 'number', 'number of consecutive failed starts', 'with `log`'],
+      ['start.ending', 'string', 'why the last run ended', 'the journal has systemd’s line about it'],
       ['start.fatalLine', 'string', 'the line with which the last run ended', 'the log has such a line'],
       ['host', 'object', 'the host that etcdscope ran on'],
       ['host.system', 'prose', 'operating system'],

@@ -61,6 +61,8 @@ export interface HostEtcd {
   readonly user?: string | undefined;
   /** The present path of a static pod's manifest that was moved away to stop it. `installation` has its proper path. */
   readonly parkedManifest?: string | undefined;
+  /** Set if systemd has not read the last edit of its unit. Only triage's examination of the host asks systemd. */
+  readonly needsReload?: boolean | undefined;
   /** The file that its running process has as stderr. */
   readonly outputFile?: string | undefined;
   /** The files that set `force-new-cluster`; undefined when it is not set. */

@@ -51,6 +51,13 @@ export const isServing = beginsWith(
 /** etcd repeats it every seven seconds until it has joined a quorum. */
 export const isWaiting = beginsWith('failed to publish local member', 'publish error: ');
 
+/** A member that is far behind serves only after the leader has sent it the whole database. */
+export const isSnapshotStart = beginsWith('receiving database snapshot');
+export const isSnapshotFailure = beginsWith(
+  'failed to save incoming database snapshot',
+  'failed to save KV snapshot',
+);
+
 const isSignal = beginsWith(
   'received signal; shutting down',
   'received terminated signal',

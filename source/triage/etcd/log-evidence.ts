@@ -80,6 +80,8 @@ export interface FailedRun {
   readonly isStopped: boolean;
   /** The fatal line with its place and time. Undefined when the run was killed or stopped. */
   readonly fatal: string | undefined;
+  /** The reason for its end, according to systemd. */
+  readonly ending?: string | undefined;
   /** The title of the cause, if the line is known. */
   readonly cause: string | undefined;
 }

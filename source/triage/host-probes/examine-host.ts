@@ -3,10 +3,12 @@
 import { findRescuedRevision } from '../../../node-core/formats/membership/rescued-cluster.js';
 import { parseVersion } from '../../../node-core/shared/etcd-version.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
+import { supervisorOf } from '../../etcd/distributions/registry.js';
 import { findAbsentMounts } from '../../host/absent-mounts.js';
 import { readClock } from '../../host/clock/read-clock.js';
 import type { HostFiles } from '../../host/host-files.js';
 import { findSecondWal } from '../../host/member-data/second-wal.js';
+import { readLoadedState } from '../../host/systemd/loaded-state.js';
 import { needsDataExamination } from '../collect/host-report.js';
 import { observe, observeOrDefault } from '../collect/observe.js';
 import { buildProbeFailure } from '../collect/requests.js';
@@ -44,9 +46,16 @@ export async function examineHost(
   const gap = { probe: 'checking the clock', hides: 'host' } as const;
   const clock = observe(gap, readClock(host, etcd, ports.nowMs()), clockTimeoutMs);
   const proven = { ...evidence.host, provenMemberId: await identifyLoopbackMember(host, evidence) };
+  const loading = etcd && addReloadNeed(host, etcd);
   const ofMember = etcd && (await examineMember(host, { ...evidence, host: proven }, etcd, ports));
   const missedListener = await examineListeners(host, evidence, ports.nowMs());
-  return { ...proven, ...ofMember, ...(missedListener && { missedListener }), clock: await clock };
+  return {
+    ...proven,
+    ...ofMember,
+    etcd: await loading,
+    ...(missedListener && { missedListener }),
+    clock: await clock,
+  };
 }
 
 /** Endpoints from this host's files are judged with its member. */
@@ -62,6 +71,13 @@ async function examineListeners(
   const { findMissedListener } = await import('./configuration/network/client-listeners.js');
   const search = findMissedListener(host, evidence.host?.etcd, endpoints, nowMs);
   return observe("the search for etcd's listeners", search);
+}
+
+/** All checks judge the files of the unit, so each start must use them too. */
+async function addReloadNeed(host: HostFiles, etcd: HostEtcd): Promise<HostEtcd> {
+  const { etcdUnit } = supervisorOf(etcd);
+  const state = etcdUnit === undefined ? undefined : await readLoadedState(host, etcdUnit);
+  return state?.needsReload ? { ...etcd, needsReload: true } : etcd;
 }
 
 /** A member that cannot write still responds with its status, but applies nothing, so linearizable reads wait. */

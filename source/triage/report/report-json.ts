@@ -63,6 +63,7 @@ function describeStart({ causes, unchecked, lastRun }: StartEvidence): Json {
     causes: causes.map(({ id, title, evidence }) => ({ id, title, evidence })),
     unchecked,
     ...(lastRun === undefined ? {} : { log: lastRun.source, failures: lastRun.failures.count }),
+    ...(lastRun?.ending === undefined ? {} : { ending: lastRun.ending }),
     ...(lastRun?.fatal === undefined ? {} : { fatalLine: lastRun.fatal.text }),
   };
 }

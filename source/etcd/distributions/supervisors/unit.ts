@@ -6,8 +6,14 @@ import type { Condition, RemedyStep } from '../steps/remedy-step.js';
 import type { SupervisedMember, Supervisor } from './supervisor.js';
 import { findLogOutput, starting, stopping } from './supervisor.js';
 
+export const reloadUnits: RemedyStep = {
+  text: 'Reload the units',
+  command: hostCommand('systemctl', 'daemon-reload'),
+};
+
 export function superviseUnit(unit: string, member: SupervisedMember): Supervisor {
   const start = (until?: Condition): readonly RemedyStep[] => [
+    ...(member.needsReload ? [reloadUnits] : []),
     {
       text: 'Reset the start limit of etcd',
       command: hostCommand('systemctl', 'reset-failed', unit),

@@ -114,23 +114,34 @@ function reportStops(
   };
 }
 
-function describeEnd({ fatal, cause, isStopped }: FailedRun, when: string, { oomKill }: LogEvidence): string {
+function describeEnd(
+  { fatal, cause, isStopped, ending }: FailedRun,
+  when: string,
+  { oomKill }: LogEvidence,
+): string {
   if (fatal !== undefined) {
     return `it last failed ${when}${cause === undefined ? '' : `, because ${cause}`}: ${fatal}`;
   }
   if (!isStopped && oomKill !== undefined) {
     return `the kernel last killed it ${when} for lack of memory: ${oomKill}`;
   }
+  if (!isStopped && ending !== undefined) {
+    return `its last failed run ended ${when}: ${ending}`;
+  }
   return isStopped
     ? `it was last stopped ${when}, soon after its start. The kubelet stops etcd when a probe fails, or when the kubelet and the container runtime use different cgroup drivers`
     : `it last ended ${when} without a message: it was killed, or the host went down`;
 }
 
-function suggestReading(evidence: ClusterEvidence, { fatal }: FailedRun, { oomKill }: LogEvidence): Text {
+function suggestReading(
+  evidence: ClusterEvidence,
+  { fatal, ending }: FailedRun,
+  { oomKill }: LogEvidence,
+): Text {
   if (fatal === undefined && oomKill !== undefined) {
     return kernelMessages['oom-killed'].next;
   }
-  return fatal === undefined
+  return fatal === undefined && ending === undefined
     ? message`see whether it ran out of memory: ${shellCommand('journalctl -k -g "Killed process"')}`
     : message`find the cause in the lines before its failure: ${commandsOf(evidence).log}`;
 }

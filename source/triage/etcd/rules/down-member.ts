@@ -43,6 +43,7 @@ import {
 } from '../responding-members.js';
 import { findRivalOfData } from '../split-brain.js';
 import { isPending } from '../start/cause.js';
+import { describeEnding } from '../start/last-lines.js';
 import { listStartDoubts } from '../start-doubt.js';
 import { describeReplacement, replacementCommand, suggestRecover } from './advised-commands.js';
 
@@ -73,6 +74,7 @@ export function judgeDownMember(
     evidence: [
       down.member && findFailure(down.member.status)?.replace(/\.$/u, ''),
       describeData(evidence, down),
+      ...describeEnding(evidence.start?.lastRun),
       ...describeRepeatedError(evidence),
     ]
       .filter((part) => part !== undefined)
@@ -178,6 +180,9 @@ const describeEmpty = (down: DownMember): string =>
   `do not start ${nameOf(down)} without its data: it could bootstrap an empty cluster. Check that the disk of ${directoryOf(down)} is mounted`;
 
 function suggestStart(evidence: ClusterEvidence, down: DownMember): Advice {
+  if (down.isRunning && listBrokenVoterPaths(evidence).length > 0) {
+    return { next: repairPathFirst };
+  }
   const commands = listSafeStartCommands(down);
   const { member } = down;
   // A new member votes only once it is promoted.

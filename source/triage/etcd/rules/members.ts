@@ -24,6 +24,7 @@ import {
   memberLabel,
   namesOf,
 } from '../responding-members.js';
+import { describeEnding } from '../start/last-lines.js';
 import { judgeDownMember, judgeUnknownMembers, suggestWithoutQuorum } from './down-member.js';
 import { clusterCodes, judgeClusters } from './other-clusters.js';
 import { hasQuorum, isQuorumLost } from './quorum.js';
@@ -122,7 +123,10 @@ function reportNoResponses(evidence: ClusterEvidence): readonly ResponseVerdict[
         ? 'no member responds'
         : `no member responds, and the manifest of etcd was moved to ${safeText(parked)}`,
     why: 'nothing can be read or written from here',
-    evidence: describeFailures(members) || 'no member is known',
+    evidence: [
+      describeFailures(members) || 'no member is known',
+      ...describeEnding(down && evidence.start?.lastRun),
+    ].join('; '),
     ...(findHostEtcd(evidence) === undefined
       ? { next: message`${check}${describeListenerCheck(members)}` }
       : suggestWithoutQuorum(evidence, members.every((member) => member === own) ? '' : check)),

@@ -164,6 +164,23 @@ function describeSteps(fault: PathFault): string {
   }
 }
 
+/** These errors of Node are about the certificate that the peer has shown. */
+const certificateFaults: Readonly<Record<string, readonly [one: string, many: string]>> = {
+  ERR_TLS_CERT_ALTNAME_INVALID: ['lacks its address', 'lack their addresses'],
+  CERT_HAS_EXPIRED: ['or its CA has expired', 'or their CA have expired'],
+};
+
+function blameCertificates(group: readonly BrokenPath[], names: string): string | undefined {
+  const [error = '', other] = new Set(group.map(({ fault }) => ('error' in fault ? fault.error : '')));
+  const [one, many] = (other === undefined && certificateFaults[error]) || [];
+  return (
+    one &&
+    (group.length === 1
+      ? `the peer certificate of ${names} ${one}`
+      : `the peer certificates of ${names} ${many}`)
+  );
+}
+
 function advise(
   step: PathFault['step'],
   group: readonly BrokenPath[],
@@ -200,7 +217,7 @@ function advise(
       };
     case 'certificate':
       return {
-        title: `the TLS handshake with ${names} fails on port ${ports}`,
+        title: blameCertificates(group, names) ?? `the TLS handshake with ${names} fails on port ${ports}`,
         next: [
           message`run ${onOtherHost('triage')} on ${names}`,
           message`compare the peer certificates and the ${setting('peer-trusted-ca-file')} of all members`,

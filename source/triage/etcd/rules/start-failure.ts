@@ -5,6 +5,7 @@ import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { listStopCommands } from '../../../etcd/distributions/printed-steps.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
+import { reloadUnits } from '../../../etcd/distributions/supervisors/unit.js';
 import type { Text } from '../../../messages/message.js';
 import { message } from '../../../messages/message.js';
 import { hostCommand, isRepairCommand, onExamined, onThisHost } from '../../../messages/typed-command.js';
@@ -54,10 +55,13 @@ import {
   isOfCertificate,
   isOutOfConnections,
   isPending,
+  needsNoRestart,
   needsReplacementData,
   type StartCause,
   type StartEvidence,
 } from '../start/cause.js';
+import { checkAgainstCluster } from '../start/cluster-facts.js';
+import { describeLog } from '../start/last-lines.js';
 import { listStartDoubts } from '../start-doubt.js';
 import { suggestRecover } from './advised-commands.js';
 import {
@@ -94,7 +98,7 @@ function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>
   }
   const down = findDownMember(evidence);
   if (down === undefined) {
-    return judgeConfiguration(evidence, start);
+    return judgeConfiguration(evidence);
   }
   // The findings are shown in the order of the chain, and the last of them says how to start the member.
   const causes = down.causes.toSorted((a, b) => rankLink(findCauseLink(a)) - rankLink(findCauseLink(b)));
@@ -188,17 +192,18 @@ function judgeServingWithoutDisk(evidence: ClusterEvidence): Verdict<CauseId> | 
 function reportObservations(
   evidence: ClusterEvidence,
   down: DownMember,
-  { unchecked }: StartEvidence,
+  { unchecked, lastRun, dismissed: byFiles = [] }: StartEvidence,
 ): Verdict<CauseId> {
   const name = nameOf(down);
-  if (unchecked.length === 0 && describeRepeatedError(evidence).length === 0) {
+  const dismissed = [...byFiles, ...checkAgainstCluster(evidence, down.data !== 'empty').dismissed];
+  if (unchecked.length + dismissed.length + describeRepeatedError(evidence).length === 0) {
     return reportOk(`no fault in the log, data and configuration of ${name}`, name);
   }
   const observed = [
     down.isRunning
       ? 'its client port accepts connections, but etcd does not respond'
       : 'its client port accepts no connections',
-    ...describeRepeatedError(evidence),
+    ...(dismissed.length === 0 ? describeRepeatedError(evidence) : describeLog(lastRun, dismissed)),
   ];
   const rest = unchecked.length === 0 ? '' : `. Not checked: ${unchecked.join('; ')}`;
   return reportUnknown(`why ${name} does not serve`, observed.join('; ') + rest, '', name);
@@ -208,10 +213,8 @@ function reportObservations(
  * Reports faults of the configuration if `findDownMember` finds no member. That happens if the member responds without
  * a leader, if its certificates keep clients out, or if its configuration cannot be parsed.
  */
-function judgeConfiguration(
-  evidence: ClusterEvidence,
-  { causes }: StartEvidence,
-): readonly Verdict<CauseId>[] {
+function judgeConfiguration(evidence: ClusterEvidence): readonly Verdict<CauseId>[] {
+  const { causes } = checkAgainstCluster(evidence, true);
   const member = findMemberOnHost(evidence);
   const report = (failure: string, found: readonly StartCause[], then: Text): readonly Verdict<CauseId>[] =>
     found
@@ -325,7 +328,7 @@ function describeConsequence(
 function suggestRemedy(
   evidence: ClusterEvidence,
   down: DownMember,
-): (Partial<Advice> & { readonly note?: string }) | undefined {
+): (Partial<Advice> & { readonly note?: Text }) | undefined {
   if (hasCompetingCluster(evidence) && !hasQuorum(evidence)) {
     return suggestWithoutQuorum(evidence, '');
   }
@@ -334,6 +337,12 @@ function suggestRemedy(
   }
   if (down.causes.every(isFrozenOrBlocked)) {
     return { note: 'the member needs no restart' };
+  }
+  if (down.isRunning && down.causes.every(needsNoRestart)) {
+    return { note: `do not restart ${nameOf(down)}, because its start would begin again` };
+  }
+  if (down.isRunning && down.causes.every(({ concerns }) => concerns === 'unknown')) {
+    return { note: message`unless it is making progress, restart it: ${commandsOf(evidence).restart}` };
   }
   if (down.causes.some(needsReplacementData) || (down.data === 'ahead' && !down.causes.some(isMisdirected))) {
     return hasQuorum(evidence) ? suggestRejoin(evidence, down) : suggestRescue(evidence, down);
@@ -356,6 +365,7 @@ function suggestStart(evidence: ClusterEvidence, down: DownMember): Advice {
   const isReset = down.causes.some(({ id }) => id === 'start-limit');
   const commands = listSafeStartCommands({
     ...down,
+    etcd: { ...down.etcd, needsReload: needsReloadBeforeStart(down) },
     causes: [],
     ...(leadsToData && { data: 'intact' }),
   }).filter(({ words }) => !(isReset && words.join().includes('reset-failed')));
@@ -379,6 +389,19 @@ function suggestStart(evidence: ClusterEvidence, down: DownMember): Advice {
         commands,
       };
 }
+
+/** The operator may correct a setting in the unit. A correction that reloads the units itself needs no second reload. */
+function needsReloadBeforeStart({ etcd, causes }: DownMember): boolean {
+  const corrections = causes.flatMap((cause) => ('next' in cause ? [cause] : []));
+  const mayEditUnit = (cause: (typeof corrections)[number]): boolean =>
+    cause.concerns === 'configuration' ? !isOfCertificate(cause) : unitSettingCauses.includes(cause.id);
+  const hasReload = corrections
+    .at(-1)
+    ?.commands?.some(({ words }) => words.join() === reloadUnits.command.words.join());
+  return hasReload !== true && (etcd.needsReload === true || corrections.some(mayEditUnit));
+}
+
+const unitSettingCauses: readonly CauseId[] = ['open-files', 'out-of-memory', 'oom-killed', 'cannot-execute'];
 
 /** Triage may not know the client URLs of the other members. `rejoin` asks their peer ports, and refuses without a leader. */
 function describeEmptyStart(evidence: ClusterEvidence, down: DownMember): Text {

@@ -1,5 +1,7 @@
 import type { RemedyStep } from '../../../etcd/distributions/steps/remedy-step.js';
 import type { ManifestProof } from '../../../host/last-run/last-run.js';
+import type { Entry } from '../../../host/logs/entry.js';
+import { citeLine, quoteLine } from '../../../host/logs/quote.js';
 import { isRepairCommand, type TypedCommand } from '../../../messages/typed-command.js';
 import type { LinkId } from '../../chain/links.js';
 import type { FindingCode, Steps } from '../../finding.js';
@@ -8,6 +10,7 @@ import type { PeerPaths } from '../path-evidence.js';
 import { fatalMessages, waitingMessages } from './messages/etcd.js';
 import { kernelMessages, kubeletMessages, podMessages, systemdMessages } from './messages/host.js';
 import { type Catalogue, type KnownMessage, matchesMessage } from './messages/message.js';
+import type { Dismissal, Fact, Witness } from './witness.js';
 
 const logged = {
   ...fatalMessages,
@@ -119,6 +122,8 @@ export type StartCause = {
   readonly path?: string | undefined;
   /** Set if etcd may start in spite of it. */
   readonly isNoFailure?: true;
+  /** Set if only a log line shows it. */
+  readonly witness?: Witness;
 } & (
   | {
       /**
@@ -134,6 +139,10 @@ export type StartCause = {
       readonly steps?: readonly RemedyStep[];
       /** Set if the correction also starts the member. */
       readonly isLastStep?: true;
+      /** Set if an etcd that runs continues its start after the correction. */
+      readonly needsNoRestart?: true;
+      /** Set if the files only suggest it, as behind a script, so that a log line must confirm it. */
+      readonly needsWitness?: true;
       /** Set if etcd runs, and has as many connections as it accepts. */
       readonly isOutOfConnections?: true;
       /** Set if etcd finds existing data after the correction, although its present directory has none. */
@@ -187,11 +196,21 @@ export interface LastRun {
   readonly isRetried?: boolean;
   /** The restarts that the kubelet or systemd has counted. The kubelet keeps only the logs of the last two runs. */
   readonly restarts?: number | undefined;
+  /** The reason for the last end of a run, according to systemd. Undefined if the present run has served. */
+  readonly ending?: string | undefined;
+  /** The last lines that differ in more than their numbers, quoted, the oldest first. */
+  readonly lastLines?: readonly string[];
+  /** The quoted line with which the present run has begun to receive a snapshot, unless that transfer has failed. */
+  readonly snapshotTransfer?: string | undefined;
 }
 
 /** All examinations of this host while its member does not serve. */
 export interface StartEvidence extends Examination {
   readonly lastRun: LastRun | undefined;
+  /** The log lines that this host's files contradict. */
+  readonly dismissed?: readonly Dismissal[];
+  /** True if the log has an error about a certificate, and the peer certificate of this host has passed all checks. */
+  readonly hasValidPeerCertificate?: boolean;
   readonly paths?: PeerPaths | undefined;
   /** Set if the manifest is parked. */
   readonly manifestProof?: ManifestProof | undefined;
@@ -227,10 +246,26 @@ export const needsReplacementData = ({ concerns }: StartCause): boolean =>
 export const isOfCertificate = ({ id }: Pick<StartCause, 'id'>): boolean =>
   hasCauseTrait(id, 'about-certificate') && !hasCauseTrait(id, 'about-kubelet');
 
-/** The cause that a message shows. Undefined if the catalogue does not have it. */
-export function findCause(catalogue: Catalogue, message: string, evidence: string): StartCause | undefined {
+export const createWitness = (requires: readonly Fact[], entry: Entry): Witness => ({
+  requires,
+  line: quoteLine(entry),
+  atMs: entry.atMs,
+});
+
+/**
+ * The cause that a log line claims, for `checkWitnesses`. Undefined if the catalogue does not have the line.
+ * @param message the text to match, if it is more than the line
+ */
+export function findCause(
+  catalogue: Catalogue,
+  source: string,
+  entry: Entry,
+  message = entry.message,
+): StartCause | undefined {
   const [id, known] = Object.entries(catalogue).find(([, each]) => matchesMessage(each, message)) ?? [];
-  return id === undefined || known === undefined ? undefined : buildCause(id, known, evidence);
+  return id === undefined || known === undefined
+    ? undefined
+    : { ...buildCause(id, known, citeLine(source, entry)), witness: createWitness(known.requires, entry) };
 }
 
 /** @param key a key of one of the catalogues */
@@ -254,6 +289,8 @@ export const isPending = ({ id }: StartCause): boolean => id === 'start-pending'
 /** True if the member's process runs, but is frozen or cannot be reached. The member needs no restart. */
 export const isFrozenOrBlocked = ({ id }: StartCause): boolean =>
   id === 'port-blocked' || id === 'process-frozen' || id === 'cgroup-frozen';
+
+export const needsNoRestart = (cause: StartCause): boolean => 'needsNoRestart' in cause;
 
 export const isOutOfConnections = (cause: StartCause): cause is Correction & { isOutOfConnections: true } =>
   'isOutOfConnections' in cause;

@@ -3,9 +3,12 @@ import { findMemberOnHost } from '../host.js';
 import { findValue } from '../probe-result.js';
 import { isUnstarted } from '../responding-members.js';
 import { isMisdirected, isPending, needsReplacementData, type StartCause } from './cause.js';
+import { checkAgainstCluster } from './cluster-facts.js';
 import { describeJoinObstacle, findRejection, isNewMember } from './join-obstacle.js';
+import { createUnknownCause } from './last-lines.js';
 import { findJoinMismatch } from './member-list.js';
 import { createMountCause } from './mount-cause.js';
+import type { Dismissal } from './witness.js';
 
 /**
  * The content of a member's data directory. `other-cluster` and `unlisted` are data that the cluster which responds
@@ -32,7 +35,7 @@ const missingMountSymptoms = [
 const wrongDirectorySymptoms = [...missingMountSymptoms, 'read-only-directory'];
 
 /** If the peers reject this host's connections, the log shows only these symptoms. */
-const rejectionSymptoms = ['peers-unreachable', 'no-quorum', 'start-pending'];
+const rejectionSymptoms = ['peers-unreachable', 'start-pending'];
 
 const isRefusal = ({ id }: StartCause): boolean => Object.values(refusals).some((each) => each.id === id);
 
@@ -46,12 +49,13 @@ export function selectCauses(
   data: DataState,
   describeData: () => string,
 ): readonly StartCause[] {
-  const { start, membership, quorumRead, host } = evidence;
+  const { start, membership, host } = evidence;
   if (start === undefined) {
     return [];
   }
-  // Waiting for a quorum is a fault of this host only while the others have a quorum.
-  const isCutOff = quorumRead.known && host?.isListening === true;
+  const { causes: standing, dismissed } = checkAgainstCluster(evidence, data !== 'empty');
+  // The finding about the quorum reports a member that waits for it.
+  const causes = standing.filter(({ id }) => id !== 'no-quorum');
   // A start that is known to fail is not worth the wait.
   const mayStart =
     data === 'intact' &&
@@ -60,14 +64,10 @@ export function selectCauses(
   const isNew = isNewMember(evidence, data !== 'empty');
   const rejection = findRejection(evidence, isNew);
   const found = rejection
-    ? [...start.causes.filter(({ id }) => !rejectionSymptoms.includes(id)), rejection]
-    : start.causes;
+    ? [...causes.filter(({ id }) => !rejectionSymptoms.includes(id)), rejection]
+    : causes;
   const corrections = found.filter(
-    (cause) =>
-      'next' in cause &&
-      cause.concerns !== 'unknown' &&
-      (!isPending(cause) || mayStart) &&
-      (cause.id !== 'no-quorum' || (isCutOff && start.causes.length === 1)),
+    (cause) => 'next' in cause && cause.concerns !== 'unknown' && (!isPending(cause) || mayStart),
   );
   // Without its volume, the directory says nothing about the member's real data.
   if (corrections.some(({ id }) => id === 'unmounted-directory')) {
@@ -95,23 +95,46 @@ export function selectCauses(
     const member = findMemberOnHost(evidence);
     // A member that has run and lost its data cannot join by its flags: with correct flags, it panics at the
     // first heartbeat.
-    const moot = ['no-quorum', ...(member === undefined || isUnstarted(member) ? [] : ['member-list'])];
+    const moot = member === undefined || isUnstarted(member) ? [] : ['member-list'];
     return [
       ...corrections.filter(({ id }) => !moot.includes(id)),
       { ...refusal, concerns: 'membership', evidence: parts.join('. Its log: ') },
     ];
   }
-  // A healthy member also logs a cluster id mismatch if the other side is wrong, so a logged refusal must agree with
-  // the data directory.
-  const isRefuted = (cause: StartCause): boolean =>
-    isRefusal(cause)
-      ? membership.known || (cause.id === 'empty-directory') !== (data === 'empty')
-      : data === 'empty';
-  const damages = start.causes.filter((cause) => needsReplacementData(cause) && !isRefuted(cause));
+  // The comparison with the responding cluster has found no refusal, and an empty directory has no damage.
+  const damages = causes
+    .filter((cause) => needsReplacementData(cause) && !(membership.known && isRefusal(cause)))
+    .filter(({ id }) => data !== 'empty' || id === 'empty-directory');
   const known = [...corrections, ...damages];
-  return known.length > 0
-    ? known
-    : start.causes.filter(({ concerns }) => concerns === 'unknown' || concerns === 'self-repair');
+  const rest = causes.filter(({ concerns }) => concerns === 'unknown' || concerns === 'self-repair');
+  return [known, rest].find(({ length }) => length > 0) ?? explainRunning(evidence, dismissed);
+}
+
+/** Explains a member that runs, and does not serve although the others have a quorum. */
+function explainRunning(
+  { start, quorumRead, host }: ClusterEvidence,
+  dismissed: readonly Dismissal[],
+): readonly StartCause[] {
+  // A broken path has its own finding.
+  if (!quorumRead.known || host?.isListening !== true || (start?.paths?.broken.length ?? 0) > 0) {
+    return [];
+  }
+  const transfer = start?.lastRun?.snapshotTransfer;
+  if (transfer === undefined) {
+    return dismissed.every(({ isOutdated }) => isOutdated)
+      ? []
+      : [createUnknownCause(start?.lastRun, dismissed)];
+  }
+  return [
+    {
+      id: 'no-quorum',
+      concerns: 'host',
+      title: 'it is still receiving a snapshot from the leader',
+      evidence: transfer,
+      next: 'wait until the transfer has ended, then run triage again',
+      needsNoRestart: true,
+    },
+  ];
 }
 
 /** Returns the causes if they explain why a new member cannot join. Its empty directory is then no fault. */
@@ -123,5 +146,5 @@ function selectJoinCauses(
     return corrections;
   }
   const mismatch = findJoinMismatch(evidence, corrections);
-  return mismatch && [...corrections.filter(({ id }) => id !== mismatch.id && id !== 'no-quorum'), mismatch];
+  return mismatch && [...corrections.filter(({ id }) => id !== mismatch.id), mismatch];
 }

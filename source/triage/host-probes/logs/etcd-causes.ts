@@ -1,10 +1,19 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import type { Entry } from '../../../host/logs/entry.js';
 import { citeLine, quoteLine } from '../../../host/logs/quote.js';
-import { findFailedRun, isServing, type Run, readFailure } from '../../../host/logs/runs.js';
-import { buildCause, findCause, type LastRun, type StartCause } from '../../etcd/start/cause.js';
+import { describeRunEnd } from '../../../host/logs/run-end.js';
+import {
+  findFailedRun,
+  isServing,
+  isSnapshotFailure,
+  isSnapshotStart,
+  type Run,
+  readFailure,
+} from '../../../host/logs/runs.js';
+import { findCause, type LastRun, type StartCause } from '../../etcd/start/cause.js';
 import { fatalMessages, waitingMessages } from '../../etcd/start/messages/etcd.js';
 import { matchesMessage } from '../../etcd/start/messages/message.js';
+import { listLastDistinct } from './repeated-error.js';
 
 export function describeLastRun(runs: readonly Run[]): LastRun | undefined {
   const run = findFailedRun(runs) ?? runs.at(-1);
@@ -13,11 +22,17 @@ export function describeLastRun(runs: readonly Run[]): LastRun | undefined {
   }
   const upToIt = runs.slice(0, runs.indexOf(run) + 1);
   const failed = upToIt.slice(upToIt.findLastIndex(({ fatal }) => fatal === undefined) + 1);
+  const end = run.end ?? (run.hasServed ? undefined : runs.at(-2)?.end);
+  const transfer = run.entries.findLast((entry) => isSnapshotStart(entry) || isSnapshotFailure(entry));
+  const isReceiving = !run.hasServed && transfer !== undefined && isSnapshotStart(transfer);
   return {
     source: safeText(run.source),
     fatal: run.fatal && { text: quoteLine(run.fatal), atMs: run.fatal.atMs },
     failures: { count: failed.length, sinceMs: failed[0]?.fatal?.atMs },
     restarts: countRestarts(runs),
+    ending: end && describeRunEnd(end),
+    lastLines: listLastDistinct(run.entries).map((entry) => `"${quoteLine(entry)}"`),
+    snapshotTransfer: isReceiving ? citeLine(run.source, transfer) : undefined,
     ...(run === runs.at(-1) ? {} : { isRetried: true }),
   };
 }
@@ -34,15 +49,14 @@ function countRestarts(runs: readonly Run[]): number | undefined {
 
 /** The cause of a failed run. `unknown` if its fatal line is in no catalogue. */
 export function explainFailure(run: Run, fatal: Entry): StartCause {
-  const evidence = citeLine(run.source, fatal);
   // A runtime error in bbolt shows damage at the start. Later it may as well be a bug.
   const failure =
     run.hasServed && fatal.message.startsWith('panic: runtime') ? fatal.message : readFailure(run);
   return (
-    findCause(fatalMessages, failure, evidence) ?? {
+    findCause(fatalMessages, run.source, fatal, failure) ?? {
       id: 'unknown-failure',
       title: 'it exits with an error that etcdscope does not know',
-      evidence,
+      evidence: citeLine(run.source, fatal),
       concerns: 'unknown',
       next: 'read the lines before it in the log, and copy the data directory before you change anything in it',
     }
@@ -83,8 +97,9 @@ function explainWaiting(run: Run, nowMs: number): readonly StartCause[] {
   };
   for (const [id, known] of Object.entries(waitingMessages)) {
     const entry = candidates(id).findLast(({ message }) => matchesMessage(known, message));
-    if (entry !== undefined) {
-      return [buildCause(id, known, citeLine(run.source, entry))];
+    const cause = entry && findCause({ [id]: known }, run.source, entry);
+    if (cause !== undefined) {
+      return [cause];
     }
   }
   return [];

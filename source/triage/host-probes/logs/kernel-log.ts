@@ -53,7 +53,7 @@ export async function findOomKill(
     entries.filter(({ kind }) => kind === 'systemd').map((entry) => ({ source, entry })),
   );
   const cause = [...ofSystemd, ...ofKernel]
-    .flatMap(({ source, entry }) => findCause(kernelMessages, entry.message, citeLine(source, entry)) ?? [])
+    .flatMap(({ source, entry }) => findCause(kernelMessages, source, entry) ?? [])
     .at(-1);
   const unit = cause && supervisorOf(etcd).unit;
   const limit = unit && (await findUnitSetting(host, `${unit}.service`, ['MemoryMax', 'MemoryLimit']));

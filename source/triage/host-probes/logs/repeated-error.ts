@@ -30,6 +30,28 @@ export function findRepeatedError(entries: readonly Entry[], nowMs: number): Rep
   return largest[0] && { line: quoteLine(largest[0]), count: largest.length };
 }
 
+const lastLinesMax = 5;
+
+/**
+ * Lists the last lines of a program that differ in more than their numbers, the oldest first. Raft's elections are left
+ * out, because each has several lines.
+ */
+export function listLastDistinct(entries: readonly Entry[]): readonly Entry[] {
+  const lines = entries.filter(
+    ({ kind, message, fields }) =>
+      kind !== 'systemd' &&
+      kind !== 'other' &&
+      message.trim() !== '' &&
+      fields?.['logger'] !== 'raft' &&
+      !portCheck.test(message),
+  );
+  const groups = [...Map.groupBy(lines.toReversed(), maskDetails).values()];
+  return groups
+    .slice(0, lastLinesMax)
+    .flatMap(([last]) => last ?? [])
+    .toReversed();
+}
+
 /**
  * Finds the error that best explains a program's state. If the program is down, the fatal line of its last two runs
  * comes first, because a new run logs other errors until it fails in the same way.

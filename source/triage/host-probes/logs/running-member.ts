@@ -2,6 +2,7 @@ import { minuteMs } from '../../../base/text/quantities.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import type { HostFiles } from '../../../host/host-files.js';
+import { describeRunEnd } from '../../../host/logs/run-end.js';
 import { findRuns, isServing, type Run } from '../../../host/logs/runs.js';
 import { readUnitActivity } from '../../../host/units.js';
 import { buildProbeFailure } from '../../collect/requests.js';
@@ -62,7 +63,10 @@ export async function readLogEvidence(
       run.endMs === undefined && run.fatal !== undefined ? { ...run, endMs: findNextStart(runs, run) } : run,
     )
     .filter(({ endMs = 0 }) => nowMs - endMs < failureWindowMs);
-  const killed = failed.filter(({ fatal, isStopped }) => fatal === undefined && !isStopped).slice(-1);
+  const killed = failed
+    .filter(({ fatal, isStopped }) => fatal === undefined && !isStopped)
+    .slice(-1)
+    .filter(({ end }) => end === undefined || end.reason === 'oom-kill' || end.reason === 'signal');
   const kill =
     killed.length === 0 ? undefined : await findOomKill({ host, etcd, runs }, killed, nowMs, 1_500);
   const value = {
@@ -108,21 +112,26 @@ const findNextStart = (runs: readonly Run[], run: Run): number | undefined =>
  * True if the run failed or was killed. With a `--log-level` above info, a stop is not logged, so only a fatal line
  * counts.
  */
-const hasCrashed = ({ fatal, isStopped, isQuiet }: Run): boolean =>
-  fatal !== undefined || (!isStopped && !isQuiet);
+const hasCrashed = (run: Run): boolean =>
+  run.fatal !== undefined || isEndedBySystemd(run) || (!run.isStopped && !run.isQuiet);
+
+/** etcd logs the signal after a timeout like a requested stop. */
+const isEndedBySystemd = ({ end }: Run): boolean =>
+  end?.reason === 'start-timeout' || end?.reason === 'watchdog';
 
 /** True for a run that was stopped within minutes, as the kubelet does after failed liveness probes. */
 const isShort = ({ isStopped, isCut, startMs = 0, endMs = 0 }: Run): boolean =>
   isStopped && !isCut && endMs - startMs < 10 * minuteMs;
 
 function describeRun(run: Run): FailedRun {
-  const { fatal, isCut, startMs, endMs = 0, hasServed, isStopped } = run;
+  const { fatal, isCut, startMs, endMs = 0, hasServed, isStopped, end } = run;
   const cause = fatal && explainFailure(run, fatal);
   return {
     startMs: isCut ? undefined : startMs,
     endMs: fatal?.atMs ?? endMs,
     hasServed,
-    isStopped: isStopped && fatal === undefined,
+    isStopped: isStopped && fatal === undefined && !isEndedBySystemd(run),
+    ending: end && describeRunEnd(end),
     fatal: cause?.evidence,
     cause: cause?.concerns === 'unknown' ? undefined : cause?.title,
   };

@@ -1,22 +1,22 @@
 /** Finds out from this host's files and logs why its member does not start. */
 
-import { stat } from 'node:fs/promises';
-import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { locateWal } from '../../../../node-core/shared/wal-location.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { reloadUnits } from '../../../etcd/distributions/supervisors/unit.js';
 import { type HostFiles, machineHostFiles } from '../../../host/host-files.js';
 import { findSecondWal } from '../../../host/member-data/second-wal.js';
 import type { ExaminationTask, ExaminedStart } from '../../collect/host-report.js';
-import { observeOrDefault } from '../../collect/observe.js';
 import {
+  correctBy,
   type Examination,
   isOfCertificate,
-  type LastRun,
+  needsNoRestart,
   needsReplacementData,
   type StartCause,
 } from '../../etcd/start/cause.js';
+import { createUnknownCause } from '../../etcd/start/last-lines.js';
+import { checkWitnesses, type Dismissal, describeDismissal } from '../../etcd/start/witness.js';
 import { prefixSteps } from '../../finding.js';
 import { examineConfiguration } from '../configuration/examine-configuration.js';
 import { findAbortedFileSystem } from '../logs/kernel-log.js';
@@ -24,6 +24,7 @@ import { blameIgnoredKeys } from './blame-ignored-keys.js';
 import { examineData } from './data/examine-data.js';
 import { examineDisk } from './examine-disk.js';
 import { examineLogs } from './examine-logs.js';
+import { readFileFacts } from './file-facts.js';
 import { adviceMaxMs, proveParkedManifest } from './prove-manifest.js';
 import { explainWalCreation } from './wal-creation.js';
 
@@ -90,13 +91,16 @@ async function examineOnce(
     ),
     examineData(host, etcd, { isThorough: false, signal }),
   ]);
-  const isOutdated = await hasDataChanged(host, etcd, logs.lastRun);
-  const logged = logs.causes
-    .filter((cause) => !(isOutdated && needsReplacementData(cause)))
-    .map(explainWalCreation);
+  const { checks, hasValidPeerCertificate } = await readFileFacts(host, etcd, logs.causes, nowMs);
+  const { causes: standing, dismissed } = checkWitnesses(logs.causes, checks);
+  const logged = standing.map(explainWalCreation);
   // systemd skips a sandbox that it may not set up, as in some containers. So a run that has not failed refutes it.
   const hasRun = logs.lastRun !== undefined && logs.lastRun.fatal === undefined;
-  const configured = configuration.causes.filter(({ id }) => !(hasRun && id === 'unit-sandbox'));
+  const configured = configuration.causes.filter(
+    (cause) =>
+      !(hasRun && cause.id === 'unit-sandbox') &&
+      (!('needsWitness' in cause) || logged.some(({ id }) => id === cause.id)),
+  );
   const listCauses = (data: Examination) =>
     joinCauses([...configured, ...disk.causes, ...data.causes], logged);
   const isKnown = listCauses(quick).some(
@@ -110,11 +114,44 @@ async function examineOnce(
     (isKnown && !hasTwoWals) || !isThorough
       ? quick
       : await examineData(host, etcd, { isThorough, signal, ...(onProgress && { onProgress }) });
+  const known = await addKernelLine(host, etcd, listCauses(data));
+  const causes = known.every(({ id }) => id === 'start-limit' || id === 'no-quorum')
+    ? (replaceDismissed(etcd, dismissed, logs.lastRun) ?? known)
+    : known;
   return {
-    ...blameIgnoredKeys(await addKernelLine(host, etcd, listCauses(data)), configuration.remarks),
+    ...blameIgnoredKeys(causes, configuration.remarks),
+    dismissed: dismissed.map(({ claim: _, ...dismissal }) => dismissal),
+    hasValidPeerCertificate,
     unchecked: [logs, configuration, disk, data].flatMap(({ unchecked }) => unchecked),
     lastRun: logs.lastRun,
   };
+}
+
+/** Says what remains of a failure whose line is no cause. Undefined if only a new start can show that. */
+function replaceDismissed(
+  { needsReload }: HostEtcd,
+  dismissed: readonly (Dismissal & { readonly claim: StartCause })[],
+  lastRun: ExaminedStart['lastRun'],
+): readonly StartCause[] | undefined {
+  const ofOldUnit = dismissed.find(
+    ({ claim }) => needsReload && claim.witness?.requires.includes('same-settings'),
+  );
+  if (ofOldUnit !== undefined) {
+    return [
+      {
+        id: ofOldUnit.claim.id,
+        concerns: 'configuration',
+        title: 'systemd has not loaded the edit of its unit',
+        evidence: describeDismissal(ofOldUnit),
+        next: 'reload the units',
+        ...correctBy([reloadUnits]),
+        ...(needsNoRestart(ofOldUnit.claim) && { needsNoRestart: true }),
+      },
+    ];
+  }
+  return dismissed.every(({ isOutdated }) => isOutdated)
+    ? undefined
+    : [createUnknownCause(lastRun, dismissed)];
 }
 
 /** etcd only sees that a write fails. The kernel says why, and that decides the remedy. */
@@ -198,31 +235,3 @@ const mayExplain = (cause: StartCause, line: StartCause): boolean =>
   (cause.concerns === 'data' && (line.concerns === 'data' || line.concerns === 'unknown')) ||
   (cause.id === 'unit-sandbox' && sandboxSymptoms.includes(line.id)) ||
   (isOfCertificate(cause) && isOfCertificate(line));
-
-/** Some logs have whole seconds. */
-const clockSlackMs = 2_000;
-
-/** True if the data was replaced or changed after the failure, as by a rescue. The log then says nothing about it. */
-async function hasDataChanged(
-  host: HostFiles,
-  { dataDirectory, walDirectory }: HostEtcd,
-  lastRun: LastRun | undefined,
-): Promise<boolean> {
-  const failedAtMs = lastRun?.fatal?.atMs;
-  if (dataDirectory === undefined || failedAtMs === undefined) {
-    return false;
-  }
-  const member = join(dataDirectory, 'member');
-  const readChangeTimes = async (directory: string): Promise<readonly number[]> => {
-    const actual = await host.actualPath(directory);
-    const paths = [actual, ...(await host.list(directory)).map((name) => join(actual, name))];
-    return Promise.all(paths.map(async (path) => (await stat(path)).ctimeMs));
-  };
-  const directories = [member, join(member, 'snap'), locateWal(dataDirectory, walDirectory)];
-  const times = await Promise.all(
-    directories.map((each) =>
-      observeOrDefault({ probe: `reading ${each}`, hides: 'member' }, readChangeTimes(each), []),
-    ),
-  );
-  return times.flat().some((changedAtMs) => changedAtMs > failedAtMs + clockSlackMs);
-}

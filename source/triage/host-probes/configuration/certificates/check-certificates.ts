@@ -18,7 +18,7 @@ export async function checkCertificates(member: Member): Promise<Results> {
     : [];
 }
 
-async function checkRole(member: Member, role: Role): Promise<Results> {
+export async function checkRole(member: Member, role: Role): Promise<Results> {
   const prefix = role === 'peer' ? 'peer-' : '';
   const isSet = (suffix: string) => Boolean(member.settings.get(`${prefix}${suffix}`));
   const secure = listListeners(member).find(

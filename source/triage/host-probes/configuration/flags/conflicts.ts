@@ -15,7 +15,9 @@ import { isKnownFlag, parseCommandLine } from './command-line.js';
 
 export async function checkConflicts(member: Member): Promise<Results> {
   if (!member.isLiteral) {
-    return [];
+    // A script may unset a variable, and a container gets none of the variables of its unit.
+    const shadowed = member.isManaged ? undefined : await findShadowedVariables(member);
+    return [shadowed && { ...shadowed, needsWitness: true }];
   }
   return [
     await findShadowedVariables(member),

@@ -2,7 +2,6 @@
 
 import { minuteMs } from '../../../../base/text/quantities.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
-import { citeLine } from '../../../../host/logs/quote.js';
 import type { Run } from '../../../../host/logs/runs.js';
 import { hostCommand } from '../../../../messages/typed-command.js';
 import { type Examination, findCause, type StartCause } from '../../../etcd/start/cause.js';
@@ -10,11 +9,21 @@ import { systemdMessages } from '../../../etcd/start/messages/host.js';
 import { findOomKill } from '../../logs/kernel-log.js';
 import type { SupervisorContext } from './context.js';
 import { examineKubelet } from './kubelet.js';
+import { findStartTimeout } from './start-timeout.js';
 
 export async function examineSupervisor(context: SupervisorContext): Promise<Examination> {
-  const [kernel, kubelet] = await Promise.all([examineKernel(context), examineKubelet(context)]);
+  const [kernel, kubelet, timeout] = await Promise.all([
+    examineKernel(context),
+    examineKubelet(context),
+    findStartTimeout(context),
+  ]);
   return {
-    causes: [...kernel.causes, ...kubelet.causes, ...findSystemdCauses(context)],
+    causes: [
+      ...kernel.causes,
+      ...kubelet.causes,
+      ...findSystemdCauses(context),
+      ...(timeout ? [timeout] : []),
+    ],
     unchecked: [...kernel.unchecked, ...kubelet.unchecked],
   };
 }
@@ -27,7 +36,7 @@ function findSystemdCauses({ etcd, runs }: SupervisorContext): readonly StartCau
   }
   const causes = last.entries
     .slice(last.entries.findLastIndex(({ kind }) => kind !== 'systemd') + 1)
-    .flatMap((entry) => findCause(systemdMessages, entry.message, citeLine(last.source, entry)) ?? []);
+    .flatMap((entry) => findCause(systemdMessages, last.source, entry) ?? []);
   return [...new Map(causes.map((cause) => [cause.id, cause])).values()].map((cause) =>
     cause.id === 'start-limit' && cause.concerns === 'host'
       ? {
@@ -42,7 +51,8 @@ function findSystemdCauses({ etcd, runs }: SupervisorContext): readonly StartCau
 /** The run that a kill may have ended: the last run, or the previous run while the last does not serve yet. */
 function listPossiblyKilled(runs: readonly Run[]): readonly Run[] {
   const last = runs.at(-1);
-  const hasEnded = ({ fatal, isStopped }: Run): boolean => fatal !== undefined || isStopped;
+  const hasEnded = ({ fatal, isStopped, end }: Run): boolean =>
+    end?.reason !== 'oom-kill' && (fatal !== undefined || isStopped || end?.reason === 'start-timeout');
   const isPast = last?.hasServed === true || (last?.endMs ?? 0) - (last?.startMs ?? 0) > minuteMs;
   return last !== undefined && hasEnded(last)
     ? []

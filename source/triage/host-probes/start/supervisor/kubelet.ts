@@ -18,6 +18,7 @@ import { correctBy, type Examination, findCause, type StartCause } from '../../.
 import { fatalMessages, waitingMessages } from '../../../etcd/start/messages/etcd.js';
 import { kubeletMessages } from '../../../etcd/start/messages/host.js';
 import { matchesMessage } from '../../../etcd/start/messages/message.js';
+import { checkWitnesses, type FactChecks, type ServiceFact } from '../../../etcd/start/witness.js';
 import { findHungKubelet, findHungRuntime } from '../../services/hung-services.js';
 import { findKubeletFileCauses, findRuntimeUnit, nameKubeletFiles } from '../../services/kubelet-files.js';
 import { dropUnreadCauses } from '../drop-unread-causes.js';
@@ -122,8 +123,14 @@ async function explainDown(
 ): Promise<readonly StartCause[]> {
   const logged = explainKubeletFailure(kubelet);
   const ofRuntime = runtime && (await explainRuntime(host, runtime));
-  // After a boot, the kubelet often starts before the runtime listens. Its last error is then outdated.
-  if (logged?.id === 'runtime-down' && runtime?.isActive === true && ofRuntime === undefined) {
+  const checks: FactChecks<ServiceFact, StartCause> = {
+    // After a boot, the kubelet often starts before the runtime listens.
+    'runtime-is-down': () =>
+      runtime?.isActive === true && ofRuntime === undefined
+        ? { reason: 'the container runtime responds', isOutdated: true }
+        : undefined,
+  };
+  if (logged !== undefined && checkWitnesses([logged], checks).causes.length === 0) {
     return [reportDown({ ...kubelet, failed: undefined }, 'kubelet-down', 'the kubelet')];
   }
   if (logged !== undefined) {
@@ -170,7 +177,7 @@ function explainKubeletFailure({ unit, failed }: Service): StartCause | undefine
     ? entries.findLast(({ message }) => matchesMessage(kubeletMessages['kubelet-certificate'], message))
     : undefined;
   const catalogue = unit === 'kubelet' ? kubeletMessages : rke2Messages;
-  return findCause(catalogue, (expiry ?? fatal).message, citeLine(source, expiry ?? fatal));
+  return findCause(catalogue, source, expiry ?? fatal);
 }
 
 function reportDown({ unit, failed, isDisabled }: Service, id: StartCause['id'], name: string): StartCause {

@@ -4,11 +4,11 @@ import { minuteMs } from '../../../../base/text/quantities.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
 import type { Entry } from '../../../../host/logs/entry.js';
 import { readLogFile, readWriteTime } from '../../../../host/logs/log-file.js';
-import { citeLine } from '../../../../host/logs/quote.js';
 import { findRuns, type Run } from '../../../../host/logs/runs.js';
-import { buildCause, type StartCause } from '../../../etcd/start/cause.js';
+import { findCause, type StartCause } from '../../../etcd/start/cause.js';
 import { kubeletMessages, podMessages } from '../../../etcd/start/messages/host.js';
 import { matchesMessage } from '../../../etcd/start/messages/message.js';
+import { checkWitnesses, type FactChecks, type PodFact } from '../../../etcd/start/witness.js';
 import type { SupervisorContext } from './context.js';
 
 /**
@@ -50,42 +50,43 @@ export async function findPodErrorCauses(
       return nowMs - atMs < agesMaxMs.runtime;
     }
     const isOfPod = id === 'invalid-manifest' ? isAboutFile(message, manifest) : isAboutEtcd(message);
-    return atMs >= sinceMs && isOfPod && fitsRuns(id, atMs, runs);
+    return atMs >= sinceMs && isOfPod;
   };
   for (const [id, known] of Object.entries({
     'runtime-down': kubeletMessages['runtime-down'],
     ...podMessages,
   })) {
-    const entry = run?.entries.findLast((each) => isCurrent(id, each) && matchesMessage(known, each.message));
-    if (run !== undefined && entry !== undefined) {
-      return [
-        buildCause(
-          id,
-          known,
-          citeLine(run.source, id === 'pod-not-created' || id === 'image-missing' ? shorten(entry) : entry),
-        ),
-      ];
+    const claims = (run?.entries ?? [])
+      .filter((entry) => isCurrent(id, entry) && matchesMessage(known, entry.message))
+      .flatMap((entry) => {
+        const shown = id === 'pod-not-created' || id === 'image-missing' ? shorten(entry) : entry;
+        return findCause({ [id]: known }, run?.source ?? '', shown, entry.message) ?? [];
+      });
+    const { causes } = checkWitnesses(claims, listPodChecks(runs));
+    if (causes.length > 0) {
+      return causes.slice(-1);
     }
   }
   return [];
 }
 
-/**
- * True if the runs of etcd agree with an error of the kubelet. For example, a failed liveness probe is a cause only if
- * etcd was stopped at that time.
- */
-function fitsRuns(id: string, atMs: number, runs: readonly Run[]): boolean {
+function listPodChecks(runs: readonly Run[]): FactChecks<PodFact, StartCause> {
   const [last, before] = [runs.at(-1), runs.at(-2)];
-  switch (id) {
-    case 'invalid-manifest':
-      return true;
-    case 'probe-failed':
-      return last?.isStopped === true && Math.abs((last.endMs ?? 0) - atMs) < minuteMs;
-    case 'stopped-repeatedly':
-      return last?.isStopped === true && before?.isStopped === true && before.pod === last.pod;
-    default:
-      return atMs > (last?.endMs ?? 0);
-  }
+  const endMs = last?.endMs ?? 0;
+  const objectUnless = (isTrue: boolean, reason: string) => (isTrue ? undefined : { reason });
+  return {
+    'no-later-run': ({ atMs = 0 }) => objectUnless(atMs > endMs, 'etcd has run since'),
+    'stopped-then': ({ atMs = 0 }) =>
+      objectUnless(
+        last?.isStopped === true && Math.abs(endMs - atMs) < minuteMs,
+        'etcd was not stopped then',
+      ),
+    'stopped-twice': () =>
+      objectUnless(
+        last?.isStopped === true && before?.isStopped === true && before.pod === last.pod,
+        'its last two runs were not stopped',
+      ),
+  };
 }
 
 /** Finds the kubelet's last line that says why it does not start the containers of a static pod. */

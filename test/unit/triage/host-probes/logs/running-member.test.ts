@@ -11,6 +11,7 @@ import { clusterOf, hostOf, membersOf, probedAtMs } from '../../../../support/tr
 import {
   criFile,
   etcdOf,
+  installJournal,
   type LoggedVersion,
   podLogs,
   realLines,
@@ -63,6 +64,31 @@ test('what is over, old, single or asked for is no warning', async (t) => {
   assert.deepEqual(await severitiesOf(runsBefore(crash, 5)), []);
   assert.deepEqual(await severitiesOf(runsBefore([...serving, ...stop], 5, 4, 3)), []);
   assert.deepEqual(await severitiesOf([]), []);
+});
+
+test('systemd tells a planned restart from a timeout and a kill', async (t) => {
+  const judgeEnds = async (...ends: readonly string[]) => {
+    const host = await tree(t);
+    const lines = [...serving, ...ends.map((end) => `systemd: ${end}`)];
+    const earlier = [50, 30, 10].map((minutes) => ({ atMs: ago(minutes), lines }));
+    await installJournal(t, host, { etcd: [...earlier, { atMs: ago(1), lines: serving }] });
+    const etcd = etcdOf({ kind: 'service', unit: 'etcd' });
+    const log = await readLogEvidence(machineHostFiles(host.root), etcd, probedAtMs);
+    const evidence = clusterOf(membersOf(3), { host: hostOf(), hostLog: { ...log, readAtMs: probedAtMs } });
+    return judgeCluster(evidence).find(({ rule }) => rule === 'crash-loop')?.evidence;
+  };
+  assert.equal(
+    await judgeEnds('etcd.service: Deactivated successfully.', 'Stopped etcd.service.'),
+    undefined,
+  );
+  assert.match(
+    (await judgeEnds('etcd.service: start operation timed out. Terminating.')) ?? '',
+    /TimeoutStartSec/u,
+  );
+  assert.match(
+    (await judgeEnds('etcd.service: Main process exited, code=killed, status=9/KILL')) ?? '',
+    /SIGKILL/u,
+  );
 });
 
 test('a run that has ended with its host is no crash', async (t) => {
