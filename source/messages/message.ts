@@ -20,7 +20,8 @@ type Message = { readonly parts: readonly Part[] } & symbol;
 /** A text without commands and settings is always a string. */
 export type Text = string | Message;
 
-type Unrendered = Text | Part | { comment: unknown } | { fileLine: string } | false | undefined;
+type Unrendered =
+  Text | Part | { comment: unknown } | { fileLine: string } | { userShell: unknown } | false | undefined;
 
 declare global {
   /** Makes the result of `join` unusable for messages and scripts. Use `joinTexts`. */

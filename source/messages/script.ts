@@ -10,7 +10,11 @@ import type { EtcdscopeCommand, TypedCommand } from './typed-command.js';
 /** One command or chain for a root shell, as safe text. It may continue over several lines. */
 export type ShellCode = Text | TypedCommand;
 
-export type ScriptLine = ShellCode | { readonly comment: Text | Part } | { readonly fileLine: string };
+export type ScriptLine =
+  | ShellCode
+  | { readonly comment: Text | Part }
+  | { readonly fileLine: string }
+  | { readonly userShell: readonly string[] };
 
 export type Script = readonly ScriptLine[];
 
@@ -19,6 +23,9 @@ export const comment = (text: Text | Part): ScriptLine => ({ comment: text });
 
 /** A line of a settings file, as safe text. */
 export const fileLine = (text: string): ScriptLine => ({ fileLine: text });
+
+/** Lines of safe text that get no sudo, because they need the user's own kubeconfig. */
+export const userShell = (lines: readonly string[]): ScriptLine => ({ userShell: lines });
 
 export const isComment = (line: ScriptLine) => hasField(line, 'comment');
 
@@ -34,6 +41,9 @@ function renderLine(line: ScriptLine, flags: CommandFlags): string {
   }
   if (hasField(line, 'fileLine')) {
     return line.fileLine;
+  }
+  if (hasField(line, 'userShell')) {
+    return line.userShell.join('\n');
   }
   if (hasField(line, 'program')) {
     return renderText(line, flags);

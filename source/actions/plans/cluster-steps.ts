@@ -11,6 +11,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
+import { findPod } from '../../etcd/distributions/pod-names.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findRespondingLeader } from '../../triage/etcd/responding-members.js';
 import type { MembershipStep } from './membership-checks.js';
@@ -149,7 +150,9 @@ async function changeOnce(step: MembershipStep, ports: MembershipPorts): Promise
       const { name, peerUrls } = step.member;
       const { member } = await cluster.memberAdd({ peerURLs: [...peerUrls], isLearner: true });
       const id = hexId(member?.id ?? 0n);
-      const advice = step.isStartedByPlan ? '' : ': start it on its host';
+      const advice = step.isStartedByPlan
+        ? ''
+        : `: start ${findPod(peerUrls) ? 'its pod' : 'it on its host'}`;
       return {
         outcome: 'done',
         message: safeText(`${name} is added as learner ${id}${advice}`),

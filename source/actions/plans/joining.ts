@@ -3,11 +3,12 @@
 import { formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { addsMembersItself, describeNewHost } from '../../etcd/distributions/new-member.js';
+import { findPod, isInSet, type Pod } from '../../etcd/distributions/pod-names.js';
 import { message } from '../../messages/message.js';
 import { comment, type Script } from '../../messages/script.js';
 import { onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
-import { findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
+import { findHostEtcd, findMemberOnHost, findStatefulSet } from '../../triage/etcd/host.js';
 import { findFailure } from '../../triage/etcd/probe-result.js';
 import {
   describeRefusal,
@@ -20,10 +21,20 @@ import {
 import { explainDataGap, learnerProgress, listUnreached } from '../../triage/etcd/rules/learner-progress.js';
 import { findNewMember, findQuotaFlag, hostOf, sharePeerUrl } from './new-member.js';
 import type { NewMember, PlanStep } from './plan.js';
+import { describeForwarding, describeStartedPod } from './pod-start.js';
 import { describeTolerance } from './tolerance.js';
 
 export const manualStartText =
   'Shows what to start on its host, and waits until it has all data. You can stop the wait, and continue later.';
+
+const podStartText =
+  'Shows the kubectl commands that start its pod, and waits until it has all data. You can stop the wait, and continue later.';
+
+/** Undefined unless the new member is a pod of the StatefulSet that has the other members. */
+export function findNewPod(evidence: ClusterEvidence, { peerUrls }: NewMember): Pod | undefined {
+  const [set, pod] = [findStatefulSet(evidence), findPod(peerUrls)];
+  return set !== undefined && isInSet(pod, set) ? pod : undefined;
+}
 
 /** The steps that are left until the new member votes, and what they do. */
 export interface Joining {
@@ -55,7 +66,7 @@ export function planJoining(
     ],
     happens: [
       ...(isListed ? [] : [describeAddition(member, isAdded)]),
-      manualStartText,
+      findNewPod(evidence, member) === undefined ? manualStartText : podStartText,
       `Promotes ${name}: the cluster then has ${describeTolerance(voters, 1)}.`,
     ],
     start: describeStart(evidence, member, clientUrls, without),
@@ -76,6 +87,11 @@ export function describeStart(
   without?: bigint,
 ): Script {
   const found = findNewMember(evidence, member);
+  const pod = findNewPod(evidence, member);
+  const forwarding = pod === undefined ? [] : describeForwarding(evidence, member, clientUrls);
+  if (pod !== undefined && found !== undefined && found.id !== without && !isUnstarted(found)) {
+    return [...describeStartedPod(pod), ...(found.status.known ? [] : forwarding)];
+  }
   if (found !== undefined && found.id !== without && hasDataOnHost(evidence, found)) {
     return [
       comment(
@@ -85,7 +101,7 @@ export function describeStart(
   }
   const others = evidence.members.filter((each) => each.id !== without && !sharePeerUrl(each, member));
   const [running] = findRespondingMembers({ ...evidence, members: others });
-  return describeNewHost(findHostEtcd(evidence), {
+  const host = {
     member: {
       name: member.name,
       peerUrls: member.peerUrls,
@@ -95,7 +111,10 @@ export function describeStart(
     cluster: [...others, member].flatMap((each) => each.peerUrls.map((url) => `${each.name}=${url}`)),
     otherHost: hostOf(running?.member.peerUrls[0] ?? ''),
     version: running?.status.version,
-  });
+  };
+  return pod === undefined
+    ? describeNewHost(findHostEtcd(evidence), host)
+    : [...describeNewHost(undefined, host, pod.set), ...forwarding];
 }
 
 /** True for this host's member after a rejoin, which needs no flags. */
@@ -113,6 +132,21 @@ export type JoiningState =
   | { readonly kind: 'lacks-data' | 'out-of-reach'; readonly text: string }
   /** Somebody has removed it. */
   | { readonly kind: 'removed'; readonly text: string };
+
+/** Judges a member that runs, but whose progress cannot be read from this host. k0s promotes its learners itself. */
+function judgeHiddenMember(member: MemberEvidence, isAdded: boolean): JoiningState {
+  const name = memberLabel(member);
+  if (!member.isLearner) {
+    return { kind: 'ready', text: `${name} is connected and votes` };
+  }
+  const state = 'a learner, and cannot be reached from this host';
+  return isAdded
+    ? {
+        kind: 'out-of-reach',
+        text: `${name} stays ${state}: name an endpoint that leads to it with --endpoints`,
+      }
+    : { kind: 'waiting', text: `${name} runs as ${state}: waiting for its promotion`, ratio: undefined };
+}
 
 export function judgeJoining(evidence: ClusterEvidence, member: NewMember, isAdded: boolean): JoiningState {
   const found = findNewMember(evidence, member);
@@ -134,16 +168,11 @@ export function judgeJoining(evidence: ClusterEvidence, member: NewMember, isAdd
     // etcd would promote it, but does not check that it has all keys.
     return {
       kind: 'out-of-reach',
-      text: `${memberLabel(found)} stays a learner, because ${refusal}. Then repeat this command`,
+      text: `${memberLabel(found)} stays a learner, because ${refusal}`,
     };
   }
   if (!found.status.known && isRunning(found)) {
-    // Its progress cannot be read from this host. k0s promotes its learners itself.
-    return found.isLearner
-      ? wait(
-          `${memberLabel(found)} runs as a learner, and cannot be reached from this host: waiting for its promotion`,
-        )
-      : { kind: 'ready', text: `${memberLabel(found)} is connected and votes` };
+    return judgeHiddenMember(found, isAdded);
   }
   if (!found.status.known) {
     return wait(`${memberLabel(found)} has started, but does not respond: ${findFailure(found.status)}`);

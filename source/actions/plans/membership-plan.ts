@@ -20,7 +20,7 @@ import { learnerProgress } from '../../triage/etcd/rules/learner-progress.js';
 import { omitLeftOverMembers } from '../../triage/etcd/rules/left-over-members.js';
 import { confirmationFor } from './confirmation.js';
 import { findSuccessor } from './defragment-plan.js';
-import { describeStart, planJoining } from './joining.js';
+import { describeStart, findNewPod, planJoining } from './joining.js';
 import { checkLeaderMove, checkMembership } from './membership-checks.js';
 import { findNewMember, guessClientUrls, sharePeerUrl } from './new-member.js';
 import type { RememberedMember } from './new-member-log.js';
@@ -179,7 +179,9 @@ export function planAddition(facts: MembershipFacts, member: NewMember, waits = 
     title: `Add ${safeText(name)} at ${safeText(peerUrls.join())}`,
     happens: joining?.happens ?? [
       'It joins as a learner: it receives all data, and has no vote until it is promoted.',
-      'Then start etcd on its host, with an empty data directory.',
+      findNewPod(evidence, member) === undefined
+        ? 'Then start etcd on its host, with an empty data directory.'
+        : 'Then start its pod on a new volume.',
     ],
     sameAs: [addCommand(member)],
     checks: [...checkMembership(evidence, step), ...(waits ? [] : checkInstaller(evidence))],

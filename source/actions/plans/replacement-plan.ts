@@ -9,7 +9,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
 import { findFailure } from '../../triage/etcd/probe-result.js';
 import { isRunning, isUnstarted, memberLabel } from '../../triage/etcd/responding-members.js';
-import { planJoining } from './joining.js';
+import { findNewPod, planJoining } from './joining.js';
 import {
   checkMembership,
   checkOtherNewMembers,
@@ -35,6 +35,7 @@ import {
   refusePlan,
 } from './plan.js';
 import { checkInReach, checkQuorum, failCheck } from './plan-checks.js';
+import { describeMissingForwards } from './pod-start.js';
 
 /**
  * @param lost the member to replace, or its replacement if that is a learner already
@@ -122,6 +123,8 @@ function planFromStart(facts: MembershipFacts, lost: MemberEvidence, replacement
   const joining = planJoining(evidence, member, clientUrls, lost.id);
   const own = checkOthers(evidence, lost, member);
   const name = memberLabel(lost);
+  const isSamePod = sharePeerUrl(member, lost) && findNewPod(evidence, member) !== undefined;
+  const next = isSamePod ? describeMissingForwards(evidence, lost) : undefined;
   return buildPlan(facts, {
     action: 'replace-member',
     title: titleOf(replacement),
@@ -139,6 +142,7 @@ function planFromStart(facts: MembershipFacts, lost: MemberEvidence, replacement
     undo: `${name} cannot come back with its old data. The new member can be removed again.`,
     steps: [remove, ...joining.steps],
     start: joining.start,
+    ...(next && { next }),
     replacement,
   });
 }

@@ -16,7 +16,13 @@ import {
   listBrokenVoterPaths,
 } from '../../triage/etcd/down-member.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { commandsOf, findHostEtcd, findMemberOnHost, isManagedCluster } from '../../triage/etcd/host.js';
+import {
+  commandsOf,
+  findHostEtcd,
+  findMemberOnHost,
+  findStatefulSet,
+  isManagedCluster,
+} from '../../triage/etcd/host.js';
 import { measureMargin } from '../../triage/etcd/margin.js';
 import { findMountFault } from '../../triage/etcd/mount-fault.js';
 import { describeWrongClusterRisk, hasNoWrites, keepOwnDataSteps } from '../../triage/etcd/own-data.js';
@@ -46,6 +52,7 @@ import { describeDataDoubt, describeDifferentData, type KeyCounts } from './diff
 import { hasForeignMember, protectForeignMember } from './foreign-member.js';
 import { describeLeftCluster, describeManagedRejoin } from './left-cluster.js';
 import type { RecoveryGuide, RecoveryProcedure } from './outline.js';
+import { adaptToPods } from './pods.js';
 import { offersChoice, preferRepair } from './prefer-repair.js';
 import {
   describeDistributionRestore,
@@ -68,6 +75,10 @@ export function describeRecovery(
     split === undefined
       ? (describeDifferentData(evidence, keyCounts) ?? describeQuorum(evidence))
       : describeSplitBrain(split, evidence, offersChoice(advice, '--join'));
+  const set = findStatefulSet(evidence);
+  if (set !== undefined) {
+    return adaptToPods(guide, evidence, set);
+  }
   if (hasForeignMember(evidence)) {
     return protectForeignMember(guide);
   }

@@ -19,8 +19,17 @@ export type Installation =
   | { readonly kind: 'talos' }
   /** A container that no unit or manifest describes. */
   | { readonly kind: 'container'; readonly container: ContainerHandle }
+  | StatefulSet
   /** A plain etcd. `unit` is its systemd unit without `.service`, and is missing if the host has none. */
   | { readonly kind: 'service'; readonly unit?: string | undefined };
+
+/** Pods of Kubernetes. Unlike the other kinds, it is known from the member list, and not from a host's files. */
+export interface StatefulSet {
+  readonly kind: 'stateful-set';
+  readonly name: string;
+  /** Undefined if the pods' DNS names leave it out. */
+  readonly namespace: string | undefined;
+}
 
 /** A flag of a distribution's unit, without dashes. The value is `hiddenSetting` if it may be a secret. */
 export type UnitFlag = readonly [name: string, value: string];

@@ -31,14 +31,18 @@ export function addsMembersItself(installation: Installation | undefined): boole
 /**
  * @param like the member on this host, whose settings the new member gets. undefined when they are not known
  */
-export function describeNewHost(like: HostEtcd | undefined, host: NewHost): Script {
-  const { describeJoin, isManaged } = distributionOf(like?.installation);
+export function describeNewHost(
+  like: HostEtcd | undefined,
+  host: NewHost,
+  installation = like?.installation,
+): Script {
+  const { describeJoin, isManaged } = distributionOf(installation);
   if (describeJoin === undefined) {
     return describeEtcd(like, host);
   }
   return [
     ...(isManaged ? [] : [mentionRejoin(host, like)]),
-    ...(addsMembersItself(like?.installation) ? [] : mentionHidden(like)),
+    ...(addsMembersItself(installation) ? [] : mentionHidden(like)),
     ...describeJoin(host, listJoinSettings(like, host)),
   ];
 }

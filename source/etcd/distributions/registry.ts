@@ -8,6 +8,7 @@ import { openShiftDistribution } from './kinds/openshift.js';
 import { defineK3s, defineRke2 } from './kinds/rancher.js';
 import { rke1Distribution } from './kinds/rke1.js';
 import { defineService, remoteDistribution } from './kinds/service.js';
+import { defineStatefulSet } from './kinds/stateful-set.js';
 import { defineStaticPod, plainControlPlane } from './kinds/static-pod.js';
 import { talosDistribution } from './kinds/talos.js';
 import type { LostQuorum } from './procedures/script.js';
@@ -22,6 +23,8 @@ export function distributionOf(installation: Installation | undefined): Distribu
       return defineService(installation.unit);
     case 'container':
       return defineContainer(installation.container);
+    case 'stateful-set':
+      return defineStatefulSet(installation);
     case 'static-pod':
       return defineStaticPod(installation.manifest);
     case 'kubeadm':

@@ -81,6 +81,7 @@ export async function collectEvidence(
     knownFrom: sources,
     strangers: list.known ? findUnlistedMembers(results, listed, clusterId) : [],
     deadEndpoints: list.known ? findDeadEndpoints(results, members) : [],
+    silentEndpoints: results.flatMap(({ endpoint, status }) => (status.known ? [] : endpoint)),
     cutOff: list.known && list.value.isUndecided ? undefined : describeCutOff(context, responding),
     quorumRead: preferVoterFailure(
       await retryOnOthers(firstRead, responding, ({ endpoint }) =>

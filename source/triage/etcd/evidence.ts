@@ -57,6 +57,8 @@ export interface ClusterEvidence {
    * another URL.
    */
   readonly deadEndpoints: readonly DeadEndpoint[];
+  /** The same endpoints, also while a member is silent, so that they may be meant for that member. */
+  readonly silentEndpoints?: readonly string[];
   /**
    * The reason, in one sentence, why no configured endpoint responds although members respond at other URLs.
    */

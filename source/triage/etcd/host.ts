@@ -5,8 +5,9 @@
 
 import { safeText } from '../../base/text/safe-text.js';
 import type { Distribution } from '../../etcd/distributions/distribution.js';
-import type { HostEtcd } from '../../etcd/distributions/installation.js';
+import type { HostEtcd, StatefulSet } from '../../etcd/distributions/installation.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
+import { findCommonSet } from '../../etcd/distributions/pod-names.js';
 import { distributionOf, supervisorOf } from '../../etcd/distributions/registry.js';
 import type { Supervisor } from '../../etcd/distributions/supervisors/supervisor.js';
 import { findUrlHost, isLoopbackUrl, isWildcard } from '../../host/network/address-syntax.js';
@@ -71,6 +72,14 @@ export function findHostEtcd(evidence: ClusterEvidence): HostEtcd | undefined {
   return isOfCluster ? host?.etcd : undefined;
 }
 
+/** Returns the StatefulSet whose pods the members are, unless this host's files show that its member is run otherwise. */
+export function findStatefulSet(evidence: ClusterEvidence): StatefulSet | undefined {
+  const set = findCommonSet(evidence.members.map(({ peerUrls, clientUrls }) => [...peerUrls, ...clientUrls]));
+  return set && !isManagedCluster(evidence) && supervisorOf(findHostEtcd(evidence)).stop().length === 0
+    ? set
+    : undefined;
+}
+
 /** The URLs at which other hosts reach this member. Once it has joined, its files may name only its listeners. */
 export const listOwnPeerUrls = ({ peerUrls, settings }: HostEtcd): readonly string[] =>
   [...new Set([...peerUrls, ...(settings?.get('listen-peer-urls')?.split(',') ?? [])])].filter(
@@ -101,6 +110,11 @@ export const findPeerPaths = ({ start, hostChecks }: ClusterEvidence): PeerPaths
 export function commandsOf(
   evidence: ClusterEvidence,
 ): Supervisor['commands'] & Pick<Distribution, 'renewal' | 'quota'> {
+  const set = findStatefulSet(evidence);
+  if (set !== undefined) {
+    const { renewal, quota } = distributionOf(set);
+    return { ...supervisorOf({ installation: set }).commands, renewal, quota };
+  }
   const etcd = findHostEtcd(evidence);
   const { commands, log: source } = supervisorOf(etcd);
   const { renewal, quota } = distributionOf(etcd?.installation);

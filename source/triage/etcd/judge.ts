@@ -13,6 +13,7 @@ import { memberLink } from './links/member.js';
 import { membershipLink } from './links/membership.js';
 import { peersLink } from './links/peers.js';
 import { putMountFirst } from './mount-fault.js';
+import { adviseForPods } from './pods/advice.js';
 import { findValue } from './probe-result.js';
 import { findRespondingMembers, memberLabel } from './responding-members.js';
 import { backupsRule } from './rules/backups.js';
@@ -108,7 +109,9 @@ export function judgeCluster(evidence: ClusterEvidence): readonly Finding<EtcdRu
   const findings = found.toSorted((a, b) => rankFinding(a, found) - rankFinding(b, found));
   return putMountFirst(
     sortWorstFirst(explainSymptoms(ofRaft, hasResponse ? findings : findings.map(shortenUnknown))),
-  ).map((finding) => placeAdvice(addSuspects(finding, evidence), findHostEtcd(evidence)?.settingPlace));
+  ).map((finding) =>
+    placeAdvice(adviseForPods(addSuspects(finding, evidence), ofRaft), findHostEtcd(evidence)?.settingPlace),
+  );
 }
 
 /** While this host's member serves and has a leader, no fault of this host explains a problem of other members. */

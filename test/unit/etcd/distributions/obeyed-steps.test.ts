@@ -47,7 +47,7 @@ client-transport-security: {trusted-ca-file: ${server}/tls/etcd/server-ca.crt}`,
   };
 }
 
-const files: Record<Exclude<Installation['kind'], 'container'>, Record<string, string>> = {
+const files: Record<Exclude<Installation['kind'], 'container' | 'stateful-set'>, Record<string, string>> = {
   k3s: listRancherFiles('k3s'),
   rke2: listRancherFiles('rke2'),
   k0s: {
