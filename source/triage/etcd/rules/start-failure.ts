@@ -341,7 +341,8 @@ function suggestRemedy(
   if (down.isRunning && down.causes.every(needsNoRestart)) {
     return { note: `do not restart ${nameOf(down)}, because its start would begin again` };
   }
-  if (down.isRunning && down.causes.every(({ concerns }) => concerns === 'unknown')) {
+  const mayRestart = down.isRunning && listSafeStartCommands({ ...down, causes: [] }).length > 0;
+  if (mayRestart && down.causes.every(({ concerns }) => concerns === 'unknown')) {
     return { note: message`unless it is making progress, restart it: ${commandsOf(evidence).restart}` };
   }
   if (down.causes.some(needsReplacementData) || (down.data === 'ahead' && !down.causes.some(isMisdirected))) {

@@ -13,6 +13,7 @@ import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/et
 import { judgeCluster, triageExitCode } from '../../../../source/triage/etcd/judge.js';
 import { findReplacement } from '../../../../source/triage/etcd/rules/same-cluster.js';
 import type { CauseId, StartCause } from '../../../../source/triage/etcd/start/cause.js';
+import { nextText } from '../../../../source/triage/finding.js';
 import type { KubernetesEvidence } from '../../../../source/triage/kubernetes/evidence.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { printGuide } from '../../../support/printed-plans.js';
@@ -215,6 +216,17 @@ test('triage and recover print the commands with which repair starts the member'
       assert.ok(printed.includes(run), `${name}: ${run} is not in ${printed}`);
     }
   }
+});
+
+test('an unknown cause suggests no restart that would force a new cluster', () => {
+  const unknown = { id: 'unknown-failure', concerns: 'unknown', title: '', evidence: '', next: '' } as const;
+  const adviseOn = (name: string): string => {
+    const host = { ...hostOf(hosts[name]), stored: directories['intact'], isListening: true };
+    const findings = judgeCluster(withStartCause({ ...downWithQuorum, host }, unknown));
+    return nextText(findings.find(({ code }) => code === unknown.id) ?? assert.fail(), noCommandFlags);
+  };
+  assert.match(adviseOn('service'), /systemctl restart/u);
+  assert.doesNotMatch(adviseOn('forced'), /systemctl restart/u);
 });
 
 test('a start limit is reset once, and no start follows a repair', () => {
