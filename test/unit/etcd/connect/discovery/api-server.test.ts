@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findRegistryPlaces } from '../../../../../source/etcd/connect/discovery/api-server.js';
+import { discover } from '../../../../../source/etcd/connect/discovery/discover.js';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { tree } from '../../../../support/hosts/searching.js';
 import { hostWith } from '../../../../support/kubernetes/fake-kubernetes.js';
@@ -71,5 +72,33 @@ test('of several manifests of the pod, the last one counts that the kubelet acce
     { [`${manifest}.bak`]: 'spec: [' },
   ]) {
     assert.equal(await rootWith(ignored), '/own/');
+  }
+});
+
+test('a master with an external etcd still finds it while its API server is stopped', async (t) => {
+  const pod = (url: string) => `${podOf(`--etcd-servers=${url}`)}metadata: {name: kube-apiserver}\n`;
+  const findEndpoints = async (files: Readonly<Record<string, string>>) => {
+    const host = machineHostFiles((await tree(t, files)).root);
+    return (await discover({ host, nowMs: 0, clientIsGiven: false, authorityIsGiven: false })).found
+      ?.endpoints;
+  };
+  const url = 'http://10.0.0.7:2379';
+  const master = { '/etc/kubernetes/controller-manager.conf': '' };
+  const outdated = {
+    '/etc/kubernetes/tmp/kubeadm-backup-manifests-1/kube-apiserver.yaml': pod('http://old:2379'),
+  };
+  for (const path of ['/etc/kubernetes/kube-apiserver.yaml.stopped', '/root/kube-apiserver.yaml']) {
+    assert.deepEqual(await findEndpoints({ ...master, [path]: pod(url), ...outdated }), [url]);
+  }
+  assert.deepEqual(
+    await findEndpoints({ [unit]: `[Service]\nExecStart=/bin/kube-apiserver --etcd-servers=${url}\n` }),
+    [url],
+  );
+  for (const files of [
+    { ...master, ...outdated },
+    { '/root/kube-apiserver.yaml': pod(url) },
+    { ...master, [manifest]: podOf(), '/root/kube-apiserver.yaml': pod(url) },
+  ]) {
+    assert.equal(await findEndpoints(files), undefined);
   }
 });
