@@ -94,13 +94,21 @@ export function findHostLog(
   }
   const name = program ?? (link === 'api-server' && subject === thisHost ? 'kube-apiserver' : 'etcd');
   if (name !== 'etcd') {
-    const pods = check.kind === 'judged' ? check.evidence.host?.staticPods : undefined;
-    return pods?.some((pod) => pod.program === name)
-      ? { name, source: { kind: 'component', program: name } }
-      : undefined;
+    return findComponentLog(name, check);
   }
   const isOwn = program === name || isOfOwnMember(finding, evidence);
   return isOwn && etcd !== undefined && log.kind !== 'unknown' ? { name, source: log } : undefined;
+}
+
+function findComponentLog(program: string, check: KubernetesCheck): HostLog | undefined {
+  const host = check.kind === 'judged' ? check.evidence.host : undefined;
+  const unit = host?.units?.find((each) => each.program === program)?.unit;
+  if (unit !== undefined) {
+    return { name: unit, source: { kind: 'journal', unit } };
+  }
+  return host?.staticPods.some((pod) => pod.program === program)
+    ? { name: program, source: { kind: 'component', program } }
+    : undefined;
 }
 
 function isOfOwnMember(finding: Finding, evidence: ClusterEvidence): boolean {

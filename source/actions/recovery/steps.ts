@@ -4,6 +4,8 @@ import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import { listStartCommands, listStopCommands } from '../../etcd/distributions/printed-steps.js';
 import { chain, type ProcedureStep } from '../../etcd/distributions/procedures/script.js';
 import { supervisorOf } from '../../etcd/distributions/registry.js';
+import { toCommand } from '../../etcd/distributions/steps/remedy-step.js';
+import { startUnits, stopUnits } from '../../etcd/distributions/steps/units.js';
 import { message } from '../../messages/message.js';
 import { comment, type Script, type ShellCode } from '../../messages/script.js';
 import { onExamined, onOtherHost, type TypedCommand } from '../../messages/typed-command.js';
@@ -39,7 +41,7 @@ export interface StoppedRun {
   readonly afterStart?: TypedCommand;
 }
 
-/** Returns the lines that stop this host's member, run a command, and start the member again. */
+/** Returns the lines that stop this host's member and the units of its control plane, run a command, and start them again. */
 export function runWhileStopped(
   etcd: HostEtcd | undefined,
   { command, isGuarded, afterStart }: StoppedRun,
@@ -50,14 +52,21 @@ export function runWhileStopped(
   }
   const stop = listStopCommands(etcd);
   const guard = isGuarded && stop.length > 0 ? message`${command} --dry-run` : undefined;
-  return chainCommands([guard, ...stop.map(groupCommand), command, ...start.map(groupCommand), afterStart]);
+  const before = [...stopUnits(etcd.controlPlaneUnits).map(toCommand), ...stop];
+  const after = [...start, ...startUnits(etcd.controlPlaneUnits).map(toCommand)];
+  return chainCommands([guard, ...before.map(groupCommand), command, ...after.map(groupCommand), afterStart]);
 }
 
-/** Returns the lines that start this host's member, which does not run. */
+/** Returns the lines that start this host's member on new data. The units of its control plane restart with it. */
 export function startLines(etcd: HostEtcd | undefined, afterStart?: TypedCommand): Script {
   const start = etcd === undefined ? [] : listStartCommands(etcd, 'down');
   const hint = start.length === 0 ? [comment('Start etcd with the flags that it had.')] : [];
-  return [...hint, ...chainCommands([...start.map(groupCommand), afterStart])];
+  const units = etcd?.controlPlaneUnits;
+  const all = [...stopUnits(units).map(toCommand), ...start, ...startUnits(units).map(toCommand)];
+  const reason = units
+    ? [comment('The control plane restarts too, because it may have cached other data.')]
+    : [];
+  return [...hint, ...reason, ...chainCommands([...all.map(groupCommand), afterStart])];
 }
 
 /** True for a static pod whose manifest is in its place. */

@@ -9,6 +9,7 @@ import { findMemberRemedy } from './remedies/member.js';
 import { findNewClusterRemedy } from './remedies/new-cluster.js';
 import { findServiceRemedy } from './remedies/services.js';
 import { findSpaceRemedy } from './remedies/space.js';
+import { findUnitRemedy } from './remedies/units.js';
 import type { FindRemedy } from './remedy.js';
 
 /** The restarts during an upgrade need no remedy. An explicit flag, such as `--from` or `--revert`, still gets its plan. */
@@ -29,6 +30,7 @@ export const remedyFinders: readonly FindRemedy[] = [
   findCertificateRemedy,
   findServiceRemedy,
   findManifestRemedy,
+  findUnitRemedy,
   findMemberRemedy,
   findNewClusterRemedy,
   findSpaceRemedy,

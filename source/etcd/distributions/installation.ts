@@ -72,6 +72,8 @@ export interface HostEtcd {
   readonly parkedManifest?: string | undefined;
   /** Set if systemd has not read the last edit of its unit. Only triage's examination of the host asks systemd. */
   readonly needsReload?: boolean | undefined;
+  /** The systemd units of this host's control plane, if that uses the member. The names have no `.service`. */
+  readonly controlPlaneUnits?: readonly string[];
   /** The file that its running process has as stderr. */
   readonly outputFile?: string | undefined;
   /** The files that set `force-new-cluster`; undefined when it is not set. */

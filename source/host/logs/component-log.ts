@@ -1,4 +1,5 @@
 import { type HostFiles, oncePerHost } from '../host-files.js';
+import { readUnitJournal } from './journal.js';
 import type { Log } from './log.js';
 import { readPodLog } from './pod-log.js';
 import { quoteLine } from './quote.js';
@@ -21,10 +22,24 @@ export async function readComponentRuns(
   return { runs: findRuns({ parts }), ...rest };
 }
 
-export const readComponentLog = oncePerHost((host, program: string) => readComponentRuns(host, program, 2));
+/** @param unit the unit that runs the program, if it is no static pod */
+export const readComponentLog = oncePerHost<[program: string, unit?: string | undefined], ComponentLog>(
+  async (host, program, unit) => {
+    if (unit === undefined) {
+      return readComponentRuns(host, program, 2);
+    }
+    const { parts, ...rest } = await readUnitJournal(host, unit);
+    return { runs: findRuns({ parts }), ...rest };
+  },
+  (program, unit) => `${program} ${unit}`,
+);
 
-/** The line with which the last run of a static pod's program failed, as safe text. Undefined when it has none. */
-export async function findLastFatalLine(host: HostFiles, program: string): Promise<string | undefined> {
-  const fatal = (await readComponentLog(host, program)).runs.at(-1)?.fatal;
+/** The line with which the last run of a program failed, as safe text. Undefined when it has none. */
+export async function findLastFatalLine(
+  host: HostFiles,
+  program: string,
+  unit?: string,
+): Promise<string | undefined> {
+  const fatal = (await readComponentLog(host, program, unit)).runs.at(-1)?.fatal;
   return fatal && quoteLine(fatal).replace(/^command failed: /u, '');
 }

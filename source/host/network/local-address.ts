@@ -15,10 +15,11 @@ import { canonicalHost, isLoopback } from './address-syntax.js';
 /** True if a connection to the host stays on this machine: it is loopback, or the address of a link that is up. */
 export const isLocal = (host: string): boolean => isLoopback(host) || isOnInterface(host);
 
-function isOnInterface(host: string): boolean {
-  const wanted = canonicalHost(host);
-  return Object.values(networkInterfaces()).some((list) => list?.some(({ address }) => address === wanted));
-}
+/** The addresses of the links that are up. */
+export const listOwnAddresses = (): readonly string[] =>
+  Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address));
+
+const isOnInterface = (host: string): boolean => listOwnAddresses().includes(canonicalHost(host));
 
 /** True if the IP address is assigned to this machine, even on a link that is down. Use it to find a lost address. */
 export async function hasAddress(address: string): Promise<boolean> {

@@ -6,6 +6,8 @@ import { isThisMachine, readOutput } from '../programs.js';
 export interface LoadedState {
   /** True if the unit's file or a drop-in has changed since systemd read it. A start would use the old settings. */
   readonly needsReload: boolean;
+  /** `restarting`: the program does not run, and systemd starts it after `RestartSec`, or after another unit. */
+  readonly activity: 'active' | 'restarting' | 'stopped';
   /** The time that a start may take, such as `1min 30s`. Undefined if it has no limit. Safe text. */
   readonly startTimeout: string | undefined;
 }
@@ -20,7 +22,7 @@ export const readLoadedState = oncePerHost(async (host, unit: string): Promise<L
   if (!(await isThisMachine(host)) || !(await host.exists('/run/systemd/system'))) {
     return undefined;
   }
-  const properties = '--property=LoadState,NeedDaemonReload,TimeoutStartUSec';
+  const properties = '--property=LoadState,SubState,Job,NeedDaemonReload,TimeoutStartUSec';
   const command = ['systemctl', 'show', properties, '--', `${unit}.service`];
   return parseLoadedState((await readOutput(command, readEnvironment(), timeoutMs)) ?? '');
 });
@@ -31,7 +33,18 @@ export function parseLoadedState(output: string): LoadedState | undefined {
   }
   return {
     needsReload: /^NeedDaemonReload=yes$/mu.test(output),
+    activity: parseActivity(output),
     // No limit is `infinity`, or `0` before systemd 229.
     startTimeout: /^TimeoutStartUSec=([1-9][\w. ]{1,40})$/mu.exec(output)?.[1],
   };
+}
+
+function parseActivity(output: string): LoadedState['activity'] {
+  if (/^SubState=(?:auto-restart|\w+-before-auto-restart)/mu.test(output)) {
+    return 'restarting';
+  }
+  if (!/^SubState=(?:dead|failed)/mu.test(output)) {
+    return 'active';
+  }
+  return /^Job=[1-9]/mu.test(output) ? 'restarting' : 'stopped';
 }

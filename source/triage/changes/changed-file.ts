@@ -13,6 +13,7 @@ import { readUnitSources } from '../../host/systemd/read-unit.js';
 import { findYamlValue } from '../../host/yaml/yaml-value.js';
 import { findRuntimeUnit } from '../host-probes/services/kubelet-files.js';
 import { cniDirectory } from '../kubernetes/host/pod-network.js';
+import { findUnit } from '../kubernetes/host-state.js';
 import { type Comparison, isShortlyBefore, nodeKey } from './context.js';
 import { quoteFileLine } from './diff-lines.js';
 import type { FileChange, Part } from './evidence.js';
@@ -45,9 +46,13 @@ export async function findChangedFile(
   comparison: Comparison,
   parts: readonly Part[],
 ): Promise<FileChange | undefined> {
-  const { host, history, node } = comparison;
+  const { host, own, history, node } = comparison;
   const errors = new Map(
-    await Promise.all(parts.map(async (part) => [part, await readErrors(host, part)] as const)),
+    await Promise.all(
+      parts.map(
+        async (part) => [part, await readErrors(host, part, findUnit(own.evidence, part)?.unit)] as const,
+      ),
+    ),
   );
   // The errors of all parts are searched. Without an API server, other errors soon displace the kubelet's error about
   // the sandbox image, but containerd logs it too.
@@ -56,7 +61,7 @@ export async function findChangedFile(
     return sandbox;
   }
   const found = (
-    await Promise.all([...errors].map(([part, own]) => listChanged(comparison, part, own, errors)))
+    await Promise.all([...errors].map(([part, ofPart]) => listChanged(comparison, part, ofPart, errors)))
   ).flat();
   if (found.length === 0) {
     return undefined;
@@ -158,7 +163,10 @@ async function listFiles({ host, own }: Comparison, part: Part): Promise<readonl
       return [...(await listOfUnit(host, unit)), ...(await listRuntimeFiles(host, unit))];
     }
     default:
-      return own.programs.get(part)?.neededFiles.map(({ path }) => path) ?? [];
+      return [
+        ...(findUnit(own.evidence, part)?.files ?? []),
+        ...(own.programs.get(part)?.neededFiles.map(({ path }) => path) ?? []),
+      ];
   }
 }
 

@@ -33,10 +33,11 @@ export const isOfCriPlugin = (message: string): boolean => /^failed to load plug
 
 const entriesMax = 50;
 
-export async function readErrors(host: HostFiles, part: Part): Promise<Errors> {
+/** @param componentUnit the unit that runs a program of the control plane, if it is no static pod */
+export async function readErrors(host: HostFiles, part: Part, componentUnit?: string): Promise<Errors> {
   const unit = part === 'runtime' ? ((await findRuntimeUnit(host)) ?? 'containerd') : part;
   const runs = isStaticPod(part)
-    ? (await readComponentLog(host, part)).runs
+    ? (await readComponentLog(host, part, componentUnit)).runs
     : findRuns(await readUnitJournal(host, unit));
   const failed = findFailedRun(runs);
   // The errors of a program that has recovered since say nothing about the present failure.

@@ -9,7 +9,7 @@ import { hasCauseTrait } from '../etcd/start/cause.js';
 import { type Finding, isAbout } from '../finding.js';
 import type { KubernetesEvidence, LeaseEvidence } from '../kubernetes/evidence.js';
 import { thisHost } from '../kubernetes/finding.js';
-import { findComponent, findOwnNodeName } from '../kubernetes/host-state.js';
+import { findComponent, findHostname, findOwnNodeName, findUnit } from '../kubernetes/host-state.js';
 import { isControllerSilent } from '../kubernetes/rules/controllers.js';
 import { isHostApiServerDown } from '../kubernetes/rules/host-api-server.js';
 import { isProblem } from '../severity.js';
@@ -25,6 +25,12 @@ const nodeServices = ['kubelet', 'runtime'] as const;
 
 /** Lists the part that fails, and then the parts that it depends on. Empty if the fault is not on this host. */
 export function listPartsToCompare(finding: Finding, observed: Observed): readonly Part[] {
+  const parts = listFailingParts(finding, observed);
+  // No file explains a unit that somebody has stopped.
+  return findUnit(observed.kubernetes?.host, parts[0] ?? '')?.end?.reason === 'planned' ? [] : parts;
+}
+
+function listFailingParts(finding: Finding, observed: Observed): readonly Part[] {
   const { severity, rule, code, cause, program } = finding;
   const { etcd, kubernetes } = observed;
   if (
@@ -108,7 +114,7 @@ export function findLastRenewal(part: Part, kubernetes: KubernetesEvidence | und
   const ofNode = nodeLeases.items.filter(({ name }) => name === findOwnNodeName(kubernetes));
   const named = (name: string) => systemLeases.items.filter((lease) => lease.name === name);
   const ofApiServer = systemLeases.items.filter(
-    ({ hostname }) => hostname.toLowerCase() === host?.node?.hostname,
+    ({ hostname }) => hostname.toLowerCase() === findHostname(host),
   );
   const lists: readonly (readonly LeaseEvidence[])[] =
     part === 'etcd' || part === 'kube-apiserver'

@@ -312,7 +312,9 @@ export async function probeKubernetesHost(
   const [hostApiServer, services, observed] = await Promise.all([
     host && live && examineApiServer(host, { ...live, nowMs, signal }),
     live && isKubeadm ? examineServices({ host: host.files, nowMs }) : undefined,
-    live && isKubeadm ? live.observeHost(host, { ...live, nowMs, signal }) : undefined,
+    live && (isKubeadm || host?.evidence.units)
+      ? live.observeHost(host, { ...live, nowMs, signal })
+      : undefined,
   ]);
   signal.throwIfAborted();
   const readiness = hostApiServer?.readiness;

@@ -1,6 +1,7 @@
 import type { Installation } from '../../etcd/distributions/installation.js';
 import type { Validity } from '../../host/credentials/validity.js';
 import type { ManifestProof } from '../../host/last-run/last-run.js';
+import type { RunEnd } from '../../host/logs/run-end.js';
 import type { WritersCheck } from '../../keyspace/history/timeline/timeline.js';
 import type { StorageSurvey } from '../../keyspace/storage/kind-storage.js';
 import type { StoredObject } from '../../kubernetes/objects/object-source.js';
@@ -68,7 +69,10 @@ export interface KubernetesEvidence {
   readonly hostApiServer?: HostApiServer | undefined;
   /** Why the kubelet or the container runtime of this host is down. Missing for a file, for the past, and without kubeadm. */
   readonly downServices?: readonly StartCause[] | undefined;
-  /** This field and the next four are missing unless etcdscope runs on a live kubeadm host. */
+  /**
+   * This field and the next four are missing unless etcdscope runs on a live kubeadm host. A master with units has the
+   * components and the firewalls.
+   */
   readonly components?: readonly HostComponent[] | undefined;
   readonly kubeconfigs?: readonly KubeconfigEvidence[] | undefined;
   readonly podNetworkFault?: PodNetworkFault | undefined;
@@ -312,6 +316,8 @@ export interface HostApiServer {
   readonly moveObstacle?: MoveObstacle | undefined;
   /** Its `--advertise-address`, which names its key in etcd. */
   readonly address: string | undefined;
+  /** Without that flag: the addresses of this host, one of which names the key. */
+  readonly hostAddresses?: readonly string[];
   readonly readiness: Readiness;
   readonly memoryKill?: MemoryKill | undefined;
   /** Its `--etcd-servers`, and the line of that flag. */
@@ -324,7 +330,7 @@ export interface HostApiServer {
     readonly endpoints: readonly string[];
     readonly failure: string | undefined;
   }[];
-  /** Undefined when it is no static pod. */
+  /** Undefined when it is neither a static pod nor a unit of its own. */
   readonly log: ApiServerLog | undefined;
   /** A socket that it does not find, and that no mount of its manifest covers. Safe text. */
   readonly unmountedSocket?: string | undefined;
@@ -592,6 +598,10 @@ export type HostEvidence = Installation & {
   /** False for a node that only runs pods. */
   readonly isMaster: boolean;
   readonly staticPods: readonly StaticPodEvidence[];
+  /** The programs of the control plane that systemd runs. Missing if there are none. */
+  readonly units?: readonly ComponentUnit[];
+  /** Set together with `units`. A kubeadm host has it in `node`. */
+  readonly hostname?: string | undefined;
   /** True if a failed read may hide a static pod. */
   readonly hasUnreadManifests?: boolean;
   readonly certificates: readonly HostCertificate[];
@@ -653,6 +663,26 @@ export interface StaticPodEvidence {
   /** Other manifests of the same pod in the kubelet's directory. The kubelet does not run them. */
   readonly ignored?: readonly IgnoredManifest[];
   /** The fatal log line of the program's last run. Undefined if the program runs, or no such line was found. */
+  readonly lastLogLine?: string | undefined;
+}
+
+/** A part of the control plane that runs as a systemd unit. */
+export interface ComponentUnit {
+  /** `kube-apiserver` */
+  readonly program: string;
+  /** Its name, without `.service`. */
+  readonly unit: string;
+  /** The unit's file, its drop-ins and its environment files. Later files override earlier files. */
+  readonly files: readonly string[];
+  /** The path of its `--kubeconfig`. */
+  readonly kubeconfig?: string | undefined;
+  /** systemd does not start a `stopped` unit by itself. The state is `unknown` for the files of a host that does not run. */
+  readonly state: 'active' | 'restarting' | 'stopped' | 'unknown';
+  readonly isDisabled: boolean;
+  readonly needsReload: boolean;
+  /** The end of its last run, while the unit is down. `text` is a clause, as safe text. */
+  readonly end?: { readonly reason: RunEnd['reason']; readonly text: string } | undefined;
+  /** The fatal log line of that run. */
   readonly lastLogLine?: string | undefined;
 }
 

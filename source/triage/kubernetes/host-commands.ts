@@ -4,11 +4,12 @@ import { matchProgram } from '../../etcd/distributions/steps/pods.js';
 import { showService } from '../../etcd/distributions/supervisors/unit.js';
 import { hostCommand, shellCommand, type TypedCommand } from '../../messages/typed-command.js';
 import type { HostEvidence } from './evidence.js';
+import { findHostname, findUnit } from './host-state.js';
 
 /** @param node undefined if any node of the cluster will do */
 export const isThisNode = (host: HostEvidence | undefined, node: string | undefined): boolean =>
   host !== undefined &&
-  (node === undefined || [host.node?.name, host.node?.hostname].includes(node.toLowerCase()));
+  (node === undefined || [host.node?.name, findHostname(host)].includes(node.toLowerCase()));
 
 /**
  * Commands that show why a control plane component does not run. They need no API server. Without a known
@@ -20,7 +21,7 @@ export function showProgram(
   node?: string,
 ): readonly TypedCommand[] {
   const isHere = isThisNode(host, node);
-  const { unit, crictl } = controlPlaneOf(host);
+  const { unit = findUnit(host, program)?.unit, crictl } = controlPlaneOf(host);
   if (unit !== undefined) {
     return showService(unit, isHere);
   }
@@ -38,7 +39,8 @@ export function showProgram(
 
 /** The program’s last log line on this host, as a part of the evidence. Empty if it did not end by itself. */
 export function describeLastLogLine(host: HostEvidence | undefined, program: string): readonly string[] {
-  const lastLogLine = host?.staticPods.find((pod) => pod.program === program)?.lastLogLine;
+  const lastLogLine = (findUnit(host, program) ?? host?.staticPods.find((pod) => pod.program === program))
+    ?.lastLogLine;
   return lastLogLine === undefined ? [] : [`its log on this host ends with: ${safeText(lastLogLine)}`];
 }
 

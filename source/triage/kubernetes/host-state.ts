@@ -4,12 +4,25 @@ import { formatCount } from '../../base/text/quantities.js';
 import { findMemberOnHost } from '../etcd/host.js';
 import type { RepeatedError } from '../etcd/log-evidence.js';
 import { findValue } from '../etcd/probe-result.js';
-import { type ApiServerLog, type HostComponent, type KubernetesEvidence, stepMaxMs } from './evidence.js';
+import {
+  type ApiServerLog,
+  type ComponentUnit,
+  type HostComponent,
+  type HostEvidence,
+  type KubernetesEvidence,
+  stepMaxMs,
+} from './evidence.js';
 
 export const findComponent = (
   { components }: KubernetesEvidence,
   program: string,
 ): HostComponent | undefined => components?.find((each) => each.program === program);
+
+export const findUnit = (host: HostEvidence | undefined, program: string): ComponentUnit | undefined =>
+  host?.units?.find((each) => each.program === program);
+
+export const findHostname = (host: HostEvidence | undefined): string | undefined =>
+  host?.node?.hostname ?? host?.hostname;
 
 /** The kubelet's certificate has the name. Without a certificate, the kubelet would use the host name. */
 export const findOwnNodeName = ({ host }: KubernetesEvidence): string | undefined =>

@@ -26,7 +26,7 @@ import { needsReplacementData } from '../../../triage/etcd/start/cause.js';
 import { readMember } from '../../../triage/host-probes/configuration/member.js';
 import { hasChoice } from '../choices.js';
 import type { FindRemedy, Refusal, Remedy, RemedyContext, RemedyStep } from '../remedy.js';
-import { startWithControlPlane } from './data-steps.js';
+import { restartWithControlPlane } from './data-steps.js';
 import type { Replacement } from './kubeadm/replace-credentials.js';
 import { planFileUpdates, planKubeconfigUpdates } from './moves/file-updates.js';
 import { findOwnMoves, findPeerMoves, type Moves, moveUrls, refuseMove } from './moves/find-moves.js';
@@ -157,11 +157,8 @@ async function keepData(
     command: onExamined('member', 'update', hexId(listed.id), peerUrls.join()),
   };
   const updates = peerUrls.join() === listed.peerUrls.join() ? [] : [update];
-  const move = [
-    ...supervisorOf(etcd).stop(),
-    ...edits,
-    ...(await startWithControlPlane(context, etcd, { kind: 'member-serves' })),
-  ];
+  const { before, after } = await restartWithControlPlane(context, etcd, { kind: 'member-serves' });
+  const move = [...before, ...supervisorOf(etcd).stop(), ...edits, ...after];
   return { title, steps: isAlone ? [...move, ...updates] : [...updates, ...move] };
 }
 

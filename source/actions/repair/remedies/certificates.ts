@@ -6,6 +6,7 @@ import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import { listStopCommands } from '../../../etcd/distributions/printed-steps.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { restartPods, waitWithKubelet } from '../../../etcd/distributions/steps/pods.js';
+import { startUnits, stopUnits } from '../../../etcd/distributions/steps/units.js';
 import { onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import { findDownMember, isListComplete } from '../../../triage/etcd/down-member.js';
 import { findHostEtcd } from '../../../triage/etcd/host.js';
@@ -97,9 +98,13 @@ function listRestartSteps(
   const down = findDownMember(etcd);
   // The kubelet starts no pod while the API server hangs without etcd.
   const isApiStuck = isMaster && down !== undefined;
-  const pods = [...new Set([...(isApiStuck ? ['kube-apiserver'] : []), ...programs])].filter((each) =>
-    each.startsWith('kube-'),
+  const all = kubernetes?.host?.units ?? [];
+  const pods = [...new Set([...(isApiStuck ? ['kube-apiserver'] : []), ...programs])].filter(
+    (each) => each.startsWith('kube-') && !all.some(({ program }) => program === each),
   );
+  const units = all
+    .filter(({ program, state, isDisabled }) => programs.has(program) && (state === 'active' || !isDisabled))
+    .map(({ unit }) => unit);
   const { etcdUnit, kubelet, wake } = supervisorOf(down?.etcd);
   const isUnit = etcdUnit !== undefined;
   const needsKubelet =
@@ -107,6 +112,8 @@ function listRestartSteps(
   const startsEtcd = down?.isRunning === false && down.etcd.parkedManifest === undefined;
   const steps = [
     ...(isUnit && startsEtcd && programs.size > 0 ? wake() : []),
+    ...stopUnits(units),
+    ...startUnits(units),
     ...(pods.length > 0 || needsKubelet ? restartPods(pods) : []).map(
       (step): RemedyStep =>
         startsEtcd ? { ...step, effects: [...(step.effects ?? []), { kind: 'starts-member' }] } : step,

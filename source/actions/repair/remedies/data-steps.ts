@@ -5,8 +5,10 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { controlPlane } from '../../../etcd/distributions/steps/pods.js';
+import { formatUnits, startUnits, stopUnits } from '../../../etcd/distributions/steps/units.js';
 import { findManifestDirectory } from '../../../host/manifests/directory.js';
-import { onExamined, onOtherHost, type TypedCommand } from '../../../messages/typed-command.js';
+import { readUnitActivity } from '../../../host/units.js';
+import { hostCommand, onExamined, onOtherHost, type TypedCommand } from '../../../messages/typed-command.js';
 import { findDownMember } from '../../../triage/etcd/down-member.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import { findHostEtcd, findMemberOnHost } from '../../../triage/etcd/host.js';
@@ -79,14 +81,38 @@ export async function swapData(
   return [...supervisorOf(etcd).stop(), { text, command, doneIf }];
 }
 
-/** Starts etcd. The control plane and the kubelet restart too, because their caches may have writes that are gone. */
-export async function startWithControlPlane(
+/** The steps around a stop of etcd, and the change of its files. */
+export interface Restart {
+  readonly before: readonly RemedyStep[];
+  /** Starts etcd. */
+  readonly after: readonly RemedyStep[];
+  /** The clients that are restarted, as safe text. Undefined if there are none. */
+  readonly clients?: string;
+}
+
+/** The control plane and the kubelet restart with etcd, because their caches may have writes that are gone. */
+export async function restartWithControlPlane(
   { host }: RemedyContext,
   etcd: HostEtcd,
   until: Condition,
-): Promise<readonly RemedyStep[]> {
-  const isMaster = await host.exists(`${await findManifestDirectory(host)}/kube-apiserver.yaml`);
-  return isMaster ? supervisorOf(etcd).startWithPods(controlPlane, until) : supervisorOf(etcd).start(until);
+): Promise<Restart> {
+  const { start, startWithPods } = supervisorOf(etcd);
+  const units = etcd.controlPlaneUnits;
+  if (units !== undefined) {
+    const hasKubelet = (await readUnitActivity(host, 'kubelet'))?.isActive === true;
+    const kubelet = {
+      text: 'Restart the kubelet',
+      command: hostCommand('systemctl', 'try-restart', 'kubelet'),
+    };
+    return {
+      before: stopUnits(units),
+      after: [...start(until), ...startUnits(units), ...(hasKubelet ? [kubelet] : [])],
+      clients: formatUnits([...units, ...(hasKubelet ? ['kubelet'] : [])]),
+    };
+  }
+  return (await host.exists(`${await findManifestDirectory(host)}/kube-apiserver.yaml`))
+    ? { before: [], after: startWithPods(controlPlane, until), clients: 'the control plane and the kubelet' }
+    : { before: [], after: start(until) };
 }
 
 /** The command for another host finds its cluster there, so it gets only the session's login. */

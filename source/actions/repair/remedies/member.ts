@@ -31,7 +31,7 @@ import {
   findReplaceableEtcd,
   mayConcernData,
   refuseOtherFault,
-  startWithControlPlane,
+  restartWithControlPlane,
   swapData,
 } from './data-steps.js';
 
@@ -174,13 +174,16 @@ async function planJoin(context: RemedyContext, etcd: HostEtcd): Promise<Remedy 
   const left = listNames({
     running: ownSide?.running.filter((each) => !sharesUrl([each.peerUrl], etcd.peerUrls)) ?? [],
   });
+  const { before, after } =
+    joinUrl === undefined
+      ? { before: [], after: supervisorOf(etcd).start(until) }
+      : await restartWithControlPlane(context, etcd, until);
   return {
     title: `Join ${name} to the cluster${joinUrl === undefined ? ' again' : ` at ${safeText(joinUrl)}`}`,
     steps: [
+      ...before,
       ...(await swapData(context, etcd, `Add ${name} as a learner, and move its old data aside`, rejoin)),
-      ...(joinUrl === undefined
-        ? supervisorOf(etcd).start(until)
-        : await startWithControlPlane(context, etcd, until)),
+      ...after,
       {
         text: `Promote ${name} once it has caught up`,
         command: onExamined('member', 'promote', peerUrl, '--wait'),

@@ -39,7 +39,7 @@ import {
   findReplaceableEtcd,
   mayConcernData,
   refuseOtherFault,
-  startWithControlPlane,
+  restartWithControlPlane,
   swapData,
 } from './data-steps.js';
 
@@ -183,16 +183,13 @@ async function planNewCluster(context: RemedyContext, etcd: HostEtcd): Promise<R
         : `On ${nameHosts(others)}, one host at a time: join the new cluster. Do not start etcd there on the old data`,
     commands: [buildJoinCommand(peerUrl)],
   };
+  const { before, after, clients } = await restartWithControlPlane(context, etcd, { kind: 'member-serves' });
   return {
     title:
       backup === undefined
         ? `Continue with ${name} as a new cluster`
         : `Restore ${safeText(backup)} on ${name}`,
-    steps: [
-      ...removeMembers(leaving),
-      ...(await swapData(context, etcd, text, rescue)),
-      ...(await startWithControlPlane(context, etcd, { kind: 'member-serves' })),
-    ],
+    steps: [...removeMembers(leaving), ...before, ...(await swapData(context, etcd, text, rescue)), ...after],
     cautions: [
       ...(backup === undefined ? [] : ['All writes after the backup are lost.']),
       ...(leaving.length === 0
@@ -201,7 +198,7 @@ async function planNewCluster(context: RemedyContext, etcd: HostEtcd): Promise<R
             `etcd stops on ${nameHosts(leaving)} until you have run one command there, so that two clusters never take writes.`,
             'The old data of this host keeps every write. After an undo, the other members need --join, too.',
           ]),
-      'Restart each client that caches data and does not reload it when its watch fails. Of the clients, repair restarts only the Kubernetes components of this host.',
+      `Restart each client that caches data and does not reload it when its watch fails. Of the clients, repair restarts ${clients === undefined ? 'none' : `only ${clients} of this host`}.`,
     ],
     removedMembers:
       (isRepeated ? earlier.remedy.removedMembers : undefined) ??

@@ -18,6 +18,7 @@ import { hasChoice } from '../choices.js';
 import type { Condition, FindRemedy, Remedy, RemedyContext, RemedyStep } from '../remedy.js';
 import { listServiceCauses } from '../wait-obstacle.js';
 import { createDirectoryOf, restoreManifests } from './manifests.js';
+import { startStoppedUnits } from './units.js';
 
 /** `repair` runs the steps of these causes, in this order. */
 const correctableCauses: readonly CauseId[] = [
@@ -146,7 +147,10 @@ async function planStart(
   ];
   return {
     title: `${isRunning ? 'Resume' : 'Start'} ${nameOf(down)} with its data`,
-    steps: steps.map((step, index) => (index === steps.length - 1 ? { ...step, until } : step)),
+    steps: [
+      ...steps.map((step, index) => (index === steps.length - 1 ? { ...step, until } : step)),
+      ...(isEnough ? startStoppedUnits(context) : []),
+    ],
     afterwards:
       silent.length === 0
         ? []

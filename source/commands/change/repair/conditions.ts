@@ -18,6 +18,7 @@ import { readApiAccess } from '../../../triage/kubernetes/host/api-server/access
 import { probeReadiness } from '../../../triage/kubernetes/host/api-server/readiness.js';
 import { readKubernetesHost } from '../../../triage/kubernetes/host/read-host.js';
 import { tryKubeconfigs } from '../../../triage/kubernetes/host/try-kubeconfigs.js';
+import { findUnit } from '../../../triage/kubernetes/host-state.js';
 import { type ConnectionRequest, findCluster, openClient } from '../../shared/connection.js';
 import { acceptsConnections } from '../../shared/reachability.js';
 
@@ -112,11 +113,15 @@ async function askMember(
   }
 }
 
-/** Also true if there is nothing to wait for: the kubelet has no usable manifest, or readiness cannot be checked. */
+/**
+ * Also true if there is nothing to wait for: the kubelet has no usable manifest, systemd does not start the unit, or
+ * readiness cannot be checked.
+ */
 async function isApiServerReady(host: HostFiles, signal: AbortSignal): Promise<boolean> {
   const own = await readKubernetesHost(host);
   const pod = own?.evidence.staticPods.find(({ program }) => program === 'kube-apiserver');
-  if (own === undefined || pod?.state.kind !== 'there') {
+  const { state = 'stopped' } = findUnit(own?.evidence, 'kube-apiserver') ?? {};
+  if (own === undefined || (pod?.state.kind !== 'there' && state === 'stopped')) {
     return true;
   }
   const access = await readApiAccess(new HostReader(host), own.evidence, own.apiServer);

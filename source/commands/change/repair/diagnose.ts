@@ -10,6 +10,8 @@ import { openHost } from '../../../host/host-files.js';
 import { examineStart } from '../../../triage/host-probes/start/examine-start.js';
 import { examineServices } from '../../../triage/host-probes/start/supervisor/kubelet.js';
 import { readApiServerLog } from '../../../triage/kubernetes/host/api-server/log.js';
+import { readKubernetesHost } from '../../../triage/kubernetes/host/read-host.js';
+import { findUnit } from '../../../triage/kubernetes/host-state.js';
 import { examineCluster } from '../../diagnose/examine.js';
 import { type ConnectionRequest, withClient } from '../../shared/connection.js';
 import { checkCondition } from './conditions.js';
@@ -45,11 +47,13 @@ export async function examineWait(
   const isDown =
     etcd !== undefined && !(await checkCondition({ kind: 'member-responds' }, request).catch(() => false));
   const isOfApiServer = condition.kind === 'api-server-ready';
+  const own = isOfApiServer ? await readKubernetesHost(host) : undefined;
+  const unit = findUnit(own?.evidence, 'kube-apiserver')?.unit;
   return {
     start: isDown ? await examineStart(host, etcd, nowMs, { isThorough: false, signal }) : undefined,
     isUnit: supervisorOf(etcd).etcdUnit !== undefined,
     nowMs,
-    services: isOfApiServer ? (await examineServices({ host, nowMs })).causes : [],
-    apiServer: isOfApiServer ? await readApiServerLog(host, undefined, nowMs) : undefined,
+    services: isOfApiServer && unit === undefined ? (await examineServices({ host, nowMs })).causes : [],
+    apiServer: isOfApiServer ? await readApiServerLog(host, { unit }, nowMs) : undefined,
   };
 }

@@ -4,6 +4,8 @@ import { clockTime, formatAge, formatNumber, hexId } from '../../../base/text/qu
 import { safeText } from '../../../base/text/safe-text.js';
 import { locateInStore, noMarkerMessage } from '../../../etcd/distributions/manager-store.js';
 import { controlPlaneOf, distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
+import { toCommand } from '../../../etcd/distributions/steps/remedy-step.js';
+import { stopUnits } from '../../../etcd/distributions/steps/units.js';
 import { isFarBelow } from '../../../etcd/identity/choose-side.js';
 import { compareClusters, type Rescue } from '../../../etcd/identity/compare-clusters.js';
 import type { Text } from '../../../messages/message.js';
@@ -190,6 +192,10 @@ function adviseApiStop(evidence: ClusterEvidence, place: Text): Advice {
       ),
       place,
     );
+  }
+  const units = etcd?.controlPlaneUnits;
+  if (units !== undefined) {
+    return joinAdvice(buildStep(`on every master, ${stop}`, ...stopUnits(units).map(toCommand)), place);
   }
   return buildStep(
     joinSteps(

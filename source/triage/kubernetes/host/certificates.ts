@@ -15,7 +15,7 @@ import type { HostReader } from '../../../host/host-reader.js';
 import { findKubeletPair } from '../../../host/kubelet/settings.js';
 import { baseName } from '../../../host/shell-words.js';
 import type { HostCertificate } from '../evidence.js';
-import type { ManifestProgram } from './manifest-program.js';
+import type { HostProgram } from './manifest-program.js';
 import type { StaticPods } from './static-pods.js';
 import { findUnusedFiles } from './unused-files.js';
 
@@ -100,7 +100,7 @@ export async function readHostCertificates(
 async function listCertificatePaths(
   host: HostReader,
   installation: Installation,
-  apiServer: ManifestProgram | undefined,
+  apiServer: HostProgram | undefined,
 ): Promise<readonly string[]> {
   const named = findFlagPath(apiServer, 'client-ca-file');
   const directories = await controlPlaneOf(installation).listCertificateDirectories(host, named);

@@ -1,4 +1,4 @@
-/** Asks the kubelet, the scheduler and the controller manager of a kubeadm host whether they are healthy. */
+/** Asks the kubelet, the scheduler and the controller manager of this host whether they are healthy. */
 
 import { isIP } from 'node:net';
 import { dropIfUnread } from '../../../host/failed-reads.js';
@@ -17,7 +17,7 @@ import { readUnitActivity } from '../../../host/units.js';
 import { findYamlValue, textOf } from '../../../host/yaml/yaml-value.js';
 import { findRelevantError, findRepeatedError } from '../../host-probes/logs/repeated-error.js';
 import type { HostComponent } from '../evidence.js';
-import { leaseTakeoverMs } from '../host-state.js';
+import { findUnit, leaseTakeoverMs } from '../host-state.js';
 import { findMemoryKill } from './memory-kill.js';
 import type { HostProbeOptions } from './probe-options.js';
 import type { KubernetesHost } from './read-host.js';
@@ -31,7 +31,8 @@ export async function examineComponents(
   ports: HostProbeOptions,
 ): Promise<readonly HostComponent[]> {
   const found = await Promise.all([
-    dropIfUnread(() => examineKubelet(own.files, ports)),
+    // The rules about the kubelet need the files of kubeadm.
+    own.evidence.node && dropIfUnread(() => examineKubelet(own.files, ports)),
     examineController(own, 'kube-controller-manager', ports),
     examineController(own, 'kube-scheduler', ports),
   ]);
@@ -110,7 +111,7 @@ async function examineController(
   const port = Number(settings?.get('secure-port') ?? defaultPorts[program]);
   const [health, { runs }] = await Promise.all([
     probeHealth(program, settings?.get('bind-address'), port, ports),
-    readComponentLog(files, program),
+    readComponentLog(files, program, findUnit(evidence, program)?.unit),
   ]);
   const run = runs.at(-1);
   const startedAtMs = run?.isCut === false ? run.startMs : undefined;

@@ -5,7 +5,7 @@ import { listCertificates } from '../../../../node-core/shared/trust/parse-certi
 import { isSameKey, listPublicKeys } from '../../../host/credentials/keys.js';
 import type { HostReader } from '../../../host/host-reader.js';
 import type { KeyFault } from '../evidence.js';
-import type { ManifestProgram } from './manifest-program.js';
+import type { HostProgram } from './manifest-program.js';
 
 type Content = 'certificate' | 'private key' | 'public key';
 type Flag = readonly [program: string, name: string, content: Content];
@@ -48,7 +48,7 @@ interface KeyFile {
 
 export async function findKeyFaults(
   host: HostReader,
-  programs: ReadonlyMap<string, ManifestProgram | undefined>,
+  programs: ReadonlyMap<string, HostProgram | undefined>,
 ): Promise<readonly KeyFault[]> {
   const checked = programs.get('etcd') === undefined ? pairs : [...pairs, stackedPair];
   const faults = await Promise.all(
@@ -66,7 +66,7 @@ export async function findKeyFaults(
 /** Undefined unless all files of the flag were read. Another rule reports a missing file. */
 async function readFlag(
   host: HostReader,
-  program: ManifestProgram | undefined,
+  program: HostProgram | undefined,
   flag: Flag,
 ): Promise<KeyFile | undefined> {
   const last = program?.settings.get(flag[1]);

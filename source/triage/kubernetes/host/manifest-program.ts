@@ -1,6 +1,7 @@
 /** Works out which files a program of the control plane needs. */
 
 import { posix } from 'node:path';
+import type { LaunchedProgram } from '../../../host/launch.js';
 import type { Manifest } from '../../../host/manifests/manifest.js';
 import { findProgram, listVolumes, type PodProgram } from '../../../host/manifests/pod.js';
 import { isLiteralCommand } from '../../../host/program-call.js';
@@ -9,7 +10,8 @@ import type { Settings } from '../../../host/settings.js';
 import { findYamlValue, itemsOf, textOf, type YamlValue } from '../../../host/yaml/yaml-value.js';
 import type { MissingFile } from '../evidence.js';
 
-export interface ManifestProgram extends PodProgram {
+/** A program as its manifest or its unit starts it. */
+export interface HostProgram extends LaunchedProgram {
   /** True if the kubelet asks `/readyz` without credentials. */
   readonly hasAnonymousProbe: boolean;
   /** The addresses of the probes whose failure makes the kubelet restart the container. */
@@ -25,6 +27,8 @@ export interface ManifestProgram extends PodProgram {
   /** True when a volume covers this path of the container. */
   readonly isMounted: (path: string) => boolean;
 }
+
+export type ManifestProgram = HostProgram & PodProgram;
 
 /** Flags whose value is a file that the program reads when it starts. */
 const fileFlag = /^(?!log-file$).*(?:file|cert|key|config|certificate|kubeconfig)$/u;
@@ -65,7 +69,20 @@ export function describeProgram(manifest: Manifest, name: string): ManifestProgr
   };
 }
 
-function listRestartProbes(container: YamlValue | undefined): ManifestProgram['restartProbes'] {
+/** A unit has no probes, and no mounts that hide the host's files. */
+export const describeService = (service: LaunchedProgram): HostProgram => ({
+  ...service,
+  hasAnonymousProbe: false,
+  restartProbes: [],
+  isMounted: () => true,
+  neededFiles: listNamedFiles(service.settings).map((file) => ({
+    ...file,
+    path: service.hostPath(file.path),
+  })),
+  unmountedFiles: [],
+});
+
+function listRestartProbes(container: YamlValue | undefined): HostProgram['restartProbes'] {
   return ['startupProbe', 'livenessProbe'].flatMap((name) => {
     const target = findYamlValue(container, name, 'httpGet') ?? findYamlValue(container, name, 'tcpSocket');
     const given = findYamlValue(target, 'port') ?? '';

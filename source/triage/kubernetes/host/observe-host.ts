@@ -12,7 +12,7 @@ import type { HostProbeOptions } from './probe-options.js';
 import type { KubernetesHost } from './read-host.js';
 import { tryKubeconfigs } from './try-kubeconfigs.js';
 
-/** Checks the components, kubeconfigs, keys, kernel settings and upgrade of a kubeadm host. */
+/** Checks the components, kubeconfigs, keys, kernel settings and upgrade of a kubeadm host, or the units of a master. */
 export async function observeHost(
   own: KubernetesHost,
   ports: HostProbeOptions,
@@ -24,13 +24,17 @@ export async function observeHost(
 > {
   // Files on a mounted disk may belong to another machine.
   const isOwnRoot = await isThisMachine(own.files);
+  if (own.evidence.node === undefined) {
+    const components = isOwnRoot ? await examineComponents(own, ports) : undefined;
+    return { components, firewalls: await listFirewalls(own.files) };
+  }
   const [components, kubeconfigs, keyFaults, firewalls, podNetworkFault, hostUpgrade] = await Promise.all([
     isOwnRoot ? examineComponents(own, ports) : undefined,
     isOwnRoot ? tryKubeconfigs(own, ports) : undefined,
     findKeyFaults(new HostReader(own.files), own.programs),
     listFirewalls(own.files),
     isOwnRoot
-      ? findPodNetworkFault(own.files, isIPv6(own.evidence.node?.apiEndpoint?.address ?? ''))
+      ? findPodNetworkFault(own.files, isIPv6(own.evidence.node.apiEndpoint?.address ?? ''))
       : undefined,
     isOwnRoot && own.evidence.isMaster ? dropIfUnread(() => readHostUpgrade(own, ports)) : undefined,
   ]);

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { findNodeInstallation } from '../../../etcd/connect/discovery/discover.js';
-import { controlPlaneOf } from '../../../etcd/distributions/registry.js';
+import { controlPlaneOf, distributionOf } from '../../../etcd/distributions/registry.js';
 import { findCertificateDirectory } from '../../../host/credentials/directory.js';
 import { findKeyPath, kubeconfigPath, pairPath } from '../../../host/credentials/kubeadm.js';
 import { readKubeconfig } from '../../../host/credentials/kubeconfig.js';
@@ -10,28 +10,33 @@ import { readKubeletSettings } from '../../../host/kubelet/settings.js';
 import { isLoopback } from '../../../host/network/address-syntax.js';
 import type { ApiEndpoint, HostEvidence, KubeadmNode } from '../evidence.js';
 import { readHostCertificates } from './certificates.js';
-import type { ManifestProgram } from './manifest-program.js';
+import { describeService, type HostProgram } from './manifest-program.js';
 import { readStaticPods } from './static-pods.js';
+import { examineUnit, listUsedUnits } from './units.js';
 
 export interface KubernetesHost {
   readonly files: HostFiles;
   readonly evidence: HostEvidence;
-  readonly apiServer: ManifestProgram | undefined;
-  readonly programs: ReadonlyMap<string, ManifestProgram | undefined>;
+  readonly apiServer: HostProgram | undefined;
+  readonly programs: ReadonlyMap<string, HostProgram | undefined>;
   /** Fingerprints of the cluster's CAs, as this host has them. */
   readonly authorities: readonly string[];
 }
 
 /** Reads what this host's files say about Kubernetes. Undefined when they say nothing. */
 export async function readKubernetesHost(files: HostFiles): Promise<KubernetesHost | undefined> {
-  const installation = await findNodeInstallation(files);
+  const { installation, units } = await findInstallation(files);
   if (installation === undefined) {
     return undefined;
   }
   const host = new HostReader(files);
   const layout = controlPlaneOf(installation);
-  const isMaster = await hasAny(files, layout.masterMarkers);
-  const { pods, programs, isPartial } = await readStaticPods(host, layout);
+  const isMaster = units.length > 0 || (await hasAny(files, layout.masterMarkers));
+  const { pods, programs: ofPods, isPartial } = await readStaticPods(host, layout);
+  const programs = new Map([
+    ...ofPods,
+    ...units.map(({ program, service }) => [program, service && describeService(service)] as const),
+  ]);
   const apiServer = programs.get('kube-apiserver');
   const { certificates, authorities, nodeName } = await readHostCertificates(host, installation, programs);
   const node = layout.hasKubeletFiles ? await readKubeadmNode(host, programs, nodeName) : undefined;
@@ -40,6 +45,10 @@ export async function readKubernetesHost(files: HostFiles): Promise<KubernetesHo
       ...installation,
       isMaster,
       staticPods: pods,
+      ...(units.length > 0 && {
+        units: await Promise.all(units.map((each) => examineUnit(files, each))),
+        hostname: await readHostname(host),
+      }),
       ...(isPartial && { hasUnreadManifests: true }),
       certificates,
       forbidden: [...host.forbidden].toSorted(),
@@ -53,6 +62,19 @@ export async function readKubernetesHost(files: HostFiles): Promise<KubernetesHo
   };
 }
 
+/** A control plane of units may have files at kubeadm's paths, but it follows none of kubeadm's rules. */
+async function findInstallation(files: HostFiles) {
+  const installation = await findNodeInstallation(files);
+  const { isManaged, controlPlane } = distributionOf(installation);
+  const units = isManaged ? [] : await listUsedUnits(files, controlPlane !== undefined);
+  return units.some(({ program }) => program === 'kube-apiserver')
+    ? { installation: { kind: 'service' } as const, units }
+    : { installation, units: [] };
+}
+
+const readHostname = async (host: HostReader): Promise<string | undefined> =>
+  (await host.readOrEmpty('/proc/sys/kernel/hostname')).trim().toLowerCase() || undefined;
+
 /** Reads the names and addresses that kubeadm needs to write a file of this node again. */
 async function readKubeadmNode(
   host: HostReader,
@@ -65,7 +87,7 @@ async function readKubeadmNode(
     name,
     usesHostname:
       get('hostnameOverride').kind === 'absent' && (get('cloudProvider').value ?? 'external') === 'external',
-    hostname: (await host.readOrEmpty('/proc/sys/kernel/hostname')).trim().toLowerCase() || undefined,
+    hostname: await readHostname(host),
     apiEndpoint: await findApiEndpoint(host, programs),
     kubeletServer: await readServer(host, 'kubelet'),
     hasAuthorityKey: await host.files.exists(findKeyPath(pairPath(certificates, 'ca'))),

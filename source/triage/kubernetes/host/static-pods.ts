@@ -7,14 +7,14 @@ import { findManifestDirectory, readManifests } from '../../../host/manifests/di
 import { listMovedManifests } from '../../../host/manifests/moved-copies.js';
 import type { StaticPodEvidence } from '../evidence.js';
 import { findFault, findLine, selectManifest } from './manifest-files.js';
-import { describeProgram, type ManifestProgram } from './manifest-program.js';
+import { describeProgram, type HostProgram } from './manifest-program.js';
 
 const apiServer = 'kube-apiserver';
 const programs = ['etcd', apiServer, 'kube-controller-manager', 'kube-scheduler'];
 
 export interface StaticPods {
   readonly pods: readonly StaticPodEvidence[];
-  readonly programs: ReadonlyMap<string, ManifestProgram | undefined>;
+  readonly programs: ReadonlyMap<string, HostProgram | undefined>;
   /** True if a failed read may hide a manifest. */
   readonly isPartial?: boolean;
 }
@@ -36,7 +36,7 @@ export async function readStaticPods(host: HostReader, layout: ControlPlane): Pr
   if (host.forbidden.has(directory)) {
     return { pods: [], programs: new Map() };
   }
-  const described = new Map<string, ManifestProgram | undefined>();
+  const described = new Map<string, HostProgram | undefined>();
   const pods = await Promise.all(
     programs.map(async (program): Promise<readonly StaticPodEvidence[]> => {
       const selected = selectManifest(files, program);
@@ -63,7 +63,7 @@ export async function readStaticPods(host: HostReader, layout: ControlPlane): Pr
 
 async function checkFiles(
   host: HostReader,
-  program: ManifestProgram | undefined,
+  program: HostProgram | undefined,
   text: string,
 ): Promise<StaticPodEvidence['state']> {
   const { neededFiles = [], unmountedFiles = [] } = program ?? {};

@@ -7,7 +7,7 @@ import { findClusterTime, findOldLeases } from '../cluster-time.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';
 import { describeLastLogLine, showProgram } from '../host-commands.js';
-import { hasJustStarted, leaseTakeoverMs } from '../host-state.js';
+import { findHostname, hasJustStarted, leaseTakeoverMs } from '../host-state.js';
 import { findRemovedNodes } from '../node-lifecycle.js';
 import { judgeRestarts } from './api-server-restarts.js';
 import { findOutage, judgeEndpoint } from './endpoint.js';
@@ -78,6 +78,7 @@ function judgeApiServer(evidence: KubernetesEvidence): readonly KubernetesVerdic
 /** Reports that `/readyz` was not checked. Leases show only that an API server writes, not that it serves requests. */
 function reportReadyzUnchecked({
   etcd,
+  host,
   hostApiServer,
 }: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {
   const readiness = hostApiServer?.readiness;
@@ -87,7 +88,8 @@ function reportReadyzUnchecked({
       'an API server can renew its lease and still fail requests; run kube triage on a master to check /readyz';
     return etcd === undefined ? [] : [{ ...reportOk(title), code: 'readyz-not-checked', why }];
   }
-  const next = 'run with sudo, or check whether the kubeconfigs of this host have expired';
+  const sudo = host?.forbidden.length === 0 ? '' : 'run with sudo, or ';
+  const next = `${sudo}check whether the kubeconfigs of this host have expired`;
   // A server that denies every client may be broken, so the cluster is not called healthy.
   return readiness.kind === 'unchecked' && readiness.isDenied
     ? [reportUnknown(readinessTopic, safeText(readiness.reason), next, thisHost)]
@@ -220,8 +222,7 @@ function isRemovedMaster(hostname: string, evidence: KubernetesEvidence): boolea
 function judgeSilentServers(evidence: KubernetesEvidence): Verdict<Code> | undefined {
   const leases = evidence.systemLeases.items.filter(({ isApiServer }) => isApiServer);
   // A server cannot renew its lease while etcd refuses writes, and needs a moment afterwards.
-  const ready =
-    evidence.hostApiServer?.readiness.kind === 'ready' ? evidence.host?.node?.hostname : undefined;
+  const ready = evidence.hostApiServer?.readiness.kind === 'ready' ? findHostname(evidence.host) : undefined;
   const hosts = findOldLeases(leases, evidence)
     .filter(({ hostname }) => hostname !== ready && !isRemovedMaster(hostname, evidence))
     .map(({ hostname, name }) => safeText(hostname || name));

@@ -11,11 +11,14 @@ import {
   describeRepeatedError,
   describeRestarts,
   findComponent,
+  findHostname,
   findRecentStart,
+  findUnit,
 } from '../host-state.js';
 import { isEtcdOut } from './etcd.js';
 import { isHostApiServerDown } from './host-api-server.js';
 import { explainMemoryKill, killedForMemory } from './memory-kill.js';
+import { addRestart, adviseOnEnd, describeUnit, isUnitDown, needsOnlyStart } from './units.js';
 
 const codes = ['controller-manager-down', 'scheduler-down', 'cloud-controller-manager-down'] as const;
 type Code = (typeof codes)[number];
@@ -173,7 +176,7 @@ export function isAwaitingLease(program: string, evidence: KubernetesEvidence): 
 const hasOtherLeader = (program: string, { systemLeases, host }: KubernetesEvidence): boolean =>
   systemLeases.items.some(
     ({ name, holder }) =>
-      name === program && holder !== '' && !holder.toLowerCase().startsWith(`${host?.node?.hostname}_`),
+      name === program && holder !== '' && !holder.toLowerCase().startsWith(`${findHostname(host)}_`),
   );
 
 function judgeLocal(
@@ -182,7 +185,7 @@ function judgeLocal(
   evidence: KubernetesEvidence,
 ): Verdict<Code> | undefined {
   const component = findComponent(evidence, program);
-  // Both programs exit when they lose the API server, and the kubelet starts them again.
+  // Both programs exit when they lose the API server, and their supervisor starts them again.
   const isApiDown = isHostApiServerDown(evidence) || isEtcdOut(evidence);
   if (component === undefined || component.state === 'healthy' || isApiDown) {
     return undefined;
@@ -191,6 +194,18 @@ function judgeLocal(
   const fatal = state === 'down' ? describeLastLogLine(evidence.host, program) : [];
   const flag = /(?<![\w-])--[a-z][a-z\d-]{0,80}/u.exec(fatal.join())?.[0];
   const isUnavailable = isControllerDown(program, evidence);
+  const unit = findUnit(evidence.host, program);
+  const history = [
+    ...describeRestarts(component),
+    ...(fatal.length > 0 ? [] : describeRepeatedError(repeatedError)),
+  ];
+  const advice = {
+    next:
+      component.keepsRestarting === true || fatal.length > 0
+        ? `fix the error in the log of the ${what}`
+        : `if the ${what} was just started, check again in a minute; otherwise fix the error in its log`,
+    commands: showProgram(evidence.host, program),
+  };
   return {
     code,
     severity: isUnavailable ? 'critical' : 'warning',
@@ -199,15 +214,13 @@ function judgeLocal(
     why: isUnavailable ? why : `a ${what} still holds the lease, but one more failure may stop its work`,
     evidence: [
       ...fatal,
+      ...describeUnit(unit),
       observation,
-      ...describeRestarts(component),
-      ...(fatal.length > 0 ? [] : describeRepeatedError(repeatedError)),
+      ...(unit?.end?.reason === 'planned' ? [] : history),
     ].join('; '),
-    next:
-      component.keepsRestarting === true || fatal.length > 0
-        ? `fix the error in the log of the ${what}`
-        : `if the ${what} was just started, check again in a minute; otherwise fix the error in its log`,
-    commands: showProgram(evidence.host, program),
+    ...advice,
+    ...(isUnitDown(unit) &&
+      (fatal.length === 0 || needsOnlyStart(unit) ? adviseOnEnd(unit) : addRestart(advice, unit))),
     ...(state === 'blocked' && adviseFirewall(evidence.firewalls, 'the kubelet’s probes of this port')),
     ...(memoryKill && {
       title: `the ${what} of this host ${killedForMemory}`,
@@ -253,6 +266,7 @@ function reportSilent(lease: LeaseEvidence, evidence: KubernetesEvidence): Verdi
     evidence: [
       holder === '' ? 'its lease has no holder' : `the last active instance ran on ${holder}`,
       ...describeLastLogLine(evidence.host, lease.name),
+      ...describeUnit(findUnit(evidence.host, lease.name)),
       ...describeRestarts(own),
       ...describeRepeatedError(own?.repeatedError),
     ].join('; '),

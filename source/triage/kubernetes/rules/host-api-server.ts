@@ -9,10 +9,17 @@ import { adviseFirewall } from '../../host-probes/network/firewall.js';
 import type { Trait } from '../../traits.js';
 import { showDamaged, showMembers } from '../../view-commands.js';
 import { findClusterTime } from '../cluster-time.js';
-import type { HostApiServer, KubernetesEvidence, LogCause, LoggedFault, Readiness } from '../evidence.js';
+import type {
+  ComponentUnit,
+  HostApiServer,
+  KubernetesEvidence,
+  LogCause,
+  LoggedFault,
+  Readiness,
+} from '../evidence.js';
 import { formatNames, type KubernetesVerdict, thisHost } from '../finding.js';
 import { showKubelet, showProgram } from '../host-commands.js';
-import { describeRepeatedError, describeRestarts } from '../host-state.js';
+import { describeRepeatedError, describeRestarts, findUnit } from '../host-state.js';
 import { findOutage } from './endpoint.js';
 import { isEtcdOut } from './etcd.js';
 import { findOtherEtcd, findWrongEtcdServers } from './etcd-servers.js';
@@ -21,6 +28,7 @@ import { judgeValues } from './storage/damage.js';
 import { judgeEncryption } from './storage/encryption.js';
 import { listLiveKinds } from './storage/kinds.js';
 import { judgeStoredVersions } from './storage/versions.js';
+import { addRestart, adviseOnEnd, describeUnit, isUnitDown, needsOnlyStart } from './units.js';
 import { isConversionReported } from './webhooks.js';
 
 export const hostApiServerCodes = [
@@ -46,7 +54,9 @@ interface FaultAdvice {
   /** The end of the title, after its subject. */
   readonly cause: string;
   readonly next: string;
-  /** The words to look for in the manifest. */
+  /** Replaces `next` for an API server that runs as a unit. */
+  readonly nextForUnit?: string;
+  /** The words to look for in the manifest, or in the files of the unit. */
   readonly pattern?: string;
   readonly commands?: readonly TypedCommand[];
   /** True if neither stored values nor expired certificates can cause this fault. */
@@ -58,6 +68,8 @@ const adviceByCause: Readonly<Record<LogCause, FaultAdvice>> = {
     code: 'api-server-bad-flag',
     cause: 'rejects a flag',
     next: 'correct or remove the flag in the API server’s manifest. After an upgrade, the flag may no longer exist',
+    nextForUnit:
+      'correct or remove the flag in the API server’s unit. After an upgrade, the flag may no longer exist',
     isRoot: true,
   },
   port: {
@@ -78,6 +90,7 @@ const adviceByCause: Readonly<Record<LogCause, FaultAdvice>> = {
     code: 'api-server-cannot-read-file',
     cause: 'cannot read a file',
     next: 'put the file back, and make sure that the API server’s manifest mounts it',
+    nextForUnit: 'put the file back, and make sure that the user of the API server’s unit may read it',
     isRoot: true,
   },
   decryption: {
@@ -90,6 +103,7 @@ const adviceByCause: Readonly<Record<LogCause, FaultAdvice>> = {
     code: 'api-server-kms-failing',
     cause: 'has a failing KMS plugin',
     next: 'check that the KMS plugin runs, that it reaches its key service, and that its socket is mounted into the API server’s pod',
+    nextForUnit: 'check that the KMS plugin runs, and that it reaches its key service',
   },
   'etcd-tls': {
     code: 'api-server-etcd-tls',
@@ -112,17 +126,20 @@ const adviceByCause: Readonly<Record<LogCause, FaultAdvice>> = {
   },
 };
 
-/** True when `/readyz` fails, or could not be asked and the log ends with a failure. */
-export function isHostApiServerDown({ hostApiServer }: KubernetesEvidence): boolean {
+/** True when `/readyz` fails, or could not be asked and the log ends with a failure or the unit is down. */
+export function isHostApiServerDown({ host, hostApiServer }: KubernetesEvidence): boolean {
   const kind = hostApiServer?.readiness.kind ?? 'ready';
-  return kind === 'unchecked' ? hostApiServer?.log?.fatal !== undefined : kind !== 'ready';
+  return kind === 'unchecked'
+    ? hostApiServer?.log?.fatal !== undefined || isUnitDown(findUnit(host, program))
+    : kind !== 'ready';
 }
 
 /** The key of this host's API server stays in etcd for 15 s after the server stops, so that key does not count. */
 export function hasOtherApiServer(evidence: KubernetesEvidence): boolean {
   const { items } = evidence.aliveApiServers;
-  const own = evidence.hostApiServer?.address;
-  const hasOther = own === undefined ? items.length > 1 : items.some((address) => address !== own);
+  const { address, hostAddresses } = evidence.hostApiServer ?? {};
+  const own = address === undefined ? hostAddresses : [address];
+  const hasOther = own === undefined ? items.length > 1 : items.some((each) => !own.includes(each));
   // Without a load balancer, the other API servers do not help the clients of this host. A broken load balancer has a
   // finding of its own.
   const isCutOff =
@@ -180,6 +197,7 @@ export function judgeHostApiServer(evidence: KubernetesEvidence): readonly Kuber
   const isAlone = !hasOtherApiServer(evidence);
   const problem = describeCause(advice, hasEnded ? fault.flag : undefined);
   const isDown = isKubectlDown(evidence);
+  const unit = findUnit(evidence.host, program);
   return [
     {
       code: advice?.code ?? 'api-server-unhealthy',
@@ -190,8 +208,8 @@ export function judgeHostApiServer(evidence: KubernetesEvidence): readonly Kuber
       why: isAlone
         ? `kubectl ${isDown ? 'fails' : 'may fail'}, and pods may not be scheduled, replaced or updated; running containers continue`
         : 'requests that are routed to this API server fail, and one more failure may stop the control plane',
-      evidence: wrong?.evidence ?? describeServer(server, fault),
-      ...(wrong === undefined ? suggest(evidence, advice, fault) : { next: wrong.next }),
+      evidence: wrong?.evidence ?? describeServer(server, fault, unit),
+      ...(wrong === undefined ? suggest(evidence, advice, fault) : addRestart({ next: wrong.next }, unit)),
       traits: listTraits(evidence),
       ...(kill && explainMemoryKill(kill, program, evidence)),
       ...(hasEnded && advice?.isRoot && { placeOf: 'static-pods' }),
@@ -269,6 +287,8 @@ function selectAdvice(
         code: advice.code,
         cause: advice.cause,
         next: 'the encryption configuration on disk can decrypt these objects, so the API server probably still uses an older configuration. Restart the API server: stop its container, and the kubelet starts it again',
+        nextForUnit:
+          'the encryption configuration on disk can decrypt these objects, so the API server probably still uses an older configuration',
       }
     : advice;
 }
@@ -406,8 +426,16 @@ function describeReadiness(readiness: Readiness): readonly string[] {
 }
 
 /** A log line that explains the failure comes first, because it is the decisive fact. */
-function describeServer(server: HostApiServer, fault: LoggedFault | undefined): string {
-  const state = [...describeReadiness(server.readiness), ...describeRestarts(server.log)];
+function describeServer(
+  server: HostApiServer,
+  fault: LoggedFault | undefined,
+  unit: ComponentUnit | undefined,
+): string {
+  const present = [...describeUnit(unit), ...describeReadiness(server.readiness)];
+  if (fault === undefined && unit?.end?.reason === 'planned') {
+    return present.join('; ');
+  }
+  const state = [...present, ...describeRestarts(server.log)];
   const log = describeLog(server, fault);
   return (fault === undefined ? [...state, ...log] : [...log, ...state]).join('; ');
 }
@@ -450,11 +478,12 @@ function suggest(
   if (isEtcdOut(evidence) && advice?.isRoot === undefined) {
     return { next: ['repair etcd', 'check whether the API server recovers'], commands: show };
   }
+  const unit = findUnit(host, program);
+  if (unit !== undefined) {
+    return suggestForUnit(unit, advice, fault, show);
+  }
   if (advice === undefined && fault !== undefined) {
-    return {
-      next: 'fix the error in the quoted log line. Earlier lines of the log may have more details',
-      commands: show,
-    };
+    return { next: fixQuotedError, commands: show };
   }
   if (advice === undefined && hostApiServer?.log?.keepsRestarting === true) {
     return {
@@ -468,13 +497,36 @@ function suggest(
           next: 'check whether the API server is being restarted, and whether the kubelet runs',
           commands: [...show, ...showKubelet(host)],
         }
-      : {
-          next: 'if the API server was just started, check again in a minute; otherwise read its log',
-          commands: show,
-        };
+      : { next: waitOrReadLog, commands: show };
   }
+  return { next: advice.next, commands: listCommands(advice, fault, pod ? [pod.path] : []) ?? show };
+}
+
+const fixQuotedError = 'fix the error in the quoted log line. Earlier lines of the log may have more details';
+const waitOrReadLog = 'if the API server was just started, check again in a minute; otherwise read its log';
+
+/** @param files the manifest, or the files of the unit */
+function listCommands(advice: FaultAdvice, fault: LoggedFault | undefined, files: readonly string[]) {
   const pattern = advice.pattern ?? (fault?.flag && `--${fault.flag}`);
-  const find = pattern && pod ? [hostCommand('grep', '-n', '-e', pattern, pod.path)] : [];
+  const find = pattern && files.length > 0 ? [hostCommand('grep', '-n', '-e', pattern, ...files)] : [];
   const commands = [...find, ...(advice.commands ?? [])];
-  return { next: advice.next, commands: commands.length > 0 ? commands : show };
+  return commands.length > 0 ? commands : undefined;
+}
+
+function suggestForUnit(
+  unit: ComponentUnit,
+  advice: FaultAdvice | undefined,
+  fault: LoggedFault | undefined,
+  show: readonly TypedCommand[],
+): Advice {
+  if (advice !== undefined) {
+    const commands = listCommands(advice, fault, unit.files) ?? show;
+    // A server that runs recovers by itself from a fault of etcd or of a stored value.
+    const needsRestart = isUnitDown(unit) || advice.isRoot || advice.code === 'api-server-cannot-decrypt';
+    return addRestart({ next: advice.nextForUnit ?? advice.next, commands }, needsRestart ? unit : undefined);
+  }
+  if (fault !== undefined && !needsOnlyStart(unit)) {
+    return addRestart({ next: fixQuotedError, commands: show }, unit);
+  }
+  return isUnitDown(unit) ? adviseOnEnd(unit) : { next: waitOrReadLog, commands: show };
 }

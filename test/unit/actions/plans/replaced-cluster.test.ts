@@ -195,6 +195,12 @@ test('before the join, the earlier cluster gets its quorum back and drops the ol
   assert.match(stepsText(judgeSameCluster({ ...emptied, ...more })[0]?.next), /^restore nothing/u);
 });
 
+test('after a wipe, the first commands stop a control plane of units', () => {
+  const host = hostOf({ controlPlaneUnits: ['kube-apiserver'] });
+  const [first] = judgeSameCluster({ ...emptied, host, seenBefore: seen })[0]?.commands ?? [];
+  assert.deepEqual(first?.words, ['systemctl', 'stop', '--no-block', 'kube-apiserver']);
+});
+
 test('after the restore of a snapshot, as on k0s, a second restore is no step', () => {
   const more = { seenBefore: seen, members: [withStatus(1, { revision: 2_500, raftIndex: 40 })] };
   const guide = recoveryLines(guideOn({ kind: 'k0s' }, more)).join('\n');

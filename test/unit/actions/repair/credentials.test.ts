@@ -218,6 +218,15 @@ test('a stopped unit is started after openssl has signed its certificate', async
     outline(await ask(unit, { etcd: withHost(allDown, { isListening: true }), kubernetes: undefined })),
     ['sh'],
   );
+  const api = { program: 'kube-apiserver', unit: 'kube-apiserver', files: [], state: 'active' } as const;
+  const units = [{ ...api, isDisabled: false, needsReload: false }];
+  assert.deepEqual(
+    outline(await ask(unit, { etcd: allDown, kubernetes: masterOf({}, { kind: 'service', units }) })).slice(
+      1,
+    ),
+    ['systemctl reset-failed etcd', 'systemctl restart --no-block etcd'],
+    'a master with units has no kubelet to restart',
+  );
 });
 
 test('the repair waits for admin.conf only if this host provides its endpoint', async () => {

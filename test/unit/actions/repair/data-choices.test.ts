@@ -324,3 +324,20 @@ test('a host with data does not join the side that has started empty, whichever 
   assert.equal(await join(second), undefined);
   assert.equal(classify(await join(second, { joinUrl: peerUrlOf(4) })), 'remedy');
 });
+
+test('a restore stops the units of the control plane before etcd, and starts them once it serves', async () => {
+  const etcd = withEtcd(healthyAlone, { controlPlaneUnits: ['kube-apiserver', 'kube-scheduler'] });
+  const remedy = toRemedy(await rescue(etcd, fromBackup));
+  assert.deepEqual(outline(remedy), [
+    'systemctl stop --no-block kube-apiserver kube-scheduler',
+    'systemctl kill --kill-who=main --signal=KILL kube-apiserver kube-scheduler',
+    'systemctl stop etcd, until etcd-stopped',
+    'rescue b.db',
+    'systemctl reset-failed etcd',
+    'systemctl restart --no-block etcd, until member-serves',
+    'systemctl reset-failed kube-apiserver kube-scheduler',
+    'systemctl restart --no-block kube-apiserver kube-scheduler',
+  ]);
+  assert.match(remedy.cautions?.join() ?? '', /restarts only kube-apiserver and kube-scheduler/u);
+  assert.match(toRemedy(await rescue(healthyAlone, fromBackup)).cautions?.join() ?? '', /restarts none/u);
+});

@@ -5,12 +5,26 @@ import { parseLoadedState } from '../../../../source/host/systemd/loaded-state.j
 test('systemctl show says whether a unit needs a reload, and how long its start may take', () => {
   assert.deepEqual(parseLoadedState('TimeoutStartUSec=1min 30s\nLoadState=loaded\nNeedDaemonReload=yes\n'), {
     needsReload: true,
+    activity: 'active',
     startTimeout: '1min 30s',
   });
   assert.deepEqual(parseLoadedState('TimeoutStartUSec=infinity\nLoadState=loaded\nNeedDaemonReload=no\n'), {
     needsReload: false,
+    activity: 'active',
     startTimeout: undefined,
   });
+});
+
+test('a unit that systemd is about to start differs from one that stays down', () => {
+  for (const [lines, activity] of [
+    ['SubState=start\nJob=71', 'active'],
+    ['SubState=auto-restart\nJob=', 'restarting'],
+    ['SubState=dead\nJob=71', 'restarting'],
+    ['SubState=dead\nJob=', 'stopped'],
+    ['SubState=failed\nJob=', 'stopped'],
+  ]) {
+    assert.equal(parseLoadedState(`LoadState=loaded\n${lines}\n`)?.activity, activity, lines);
+  }
 });
 
 test('the defaults that systemctl prints for an unknown unit are no state', () => {

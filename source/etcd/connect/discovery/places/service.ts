@@ -11,6 +11,7 @@ import { listUnitFiles } from '../../../../host/systemd/read-unit.js';
 import { ConnectionError } from '../../connection-error.js';
 import { readNamedText } from '../../pem-files.js';
 import type { Candidate, DiscoveryPlace } from '../candidate.js';
+import { listUnitsOfEtcd } from '../component-units.js';
 import { createCandidate, type ServerContext } from '../etcd-server.js';
 import { findFirst, ignoreMissing, ignoreUnreadable } from '../optional-files.js';
 import { readYamlFile, withConfigurationFile } from '../settings-file.js';
@@ -69,7 +70,11 @@ async function createServiceCandidate(
   { unit, settings, variables, ...context }: Configured,
 ): Promise<Candidate> {
   const clients = await findUsualClients(host, variables, settings.get('cert-file'), context.hostPath);
-  return createCandidate(settings, { ...context, installation: { kind: 'service', unit }, clients });
+  const found = createCandidate(settings, { ...context, installation: { kind: 'service', unit }, clients });
+  const controlPlaneUnits = await listUnitsOfEtcd(host, found.endpoints);
+  return controlPlaneUnits.length === 0
+    ? found
+    : { ...found, etcd: found.etcd && { ...found.etcd, controlPlaneUnits } };
 }
 
 /**

@@ -8,8 +8,8 @@ import { findFlagPath } from '../../../../host/host-path.js';
 import type { HostReader } from '../../../../host/host-reader.js';
 import { isWildcard } from '../../../../host/network/address-syntax.js';
 import { hostOf } from '../../../../host/network/http-get.js';
-import type { ApiEndpoint } from '../../evidence.js';
-import type { ManifestProgram } from '../manifest-program.js';
+import type { ApiEndpoint, HostEvidence } from '../../evidence.js';
+import type { HostProgram } from '../manifest-program.js';
 
 /** Holds private keys, so it is never a part of the evidence. */
 export interface ApiAccess extends ApiEndpoint {
@@ -24,10 +24,12 @@ export interface ApiAccess extends ApiEndpoint {
 /** Returns the reason if the files do not say enough. */
 export async function readApiAccess(
   host: HostReader,
-  installation: Installation,
-  program: ManifestProgram | undefined,
+  installation: Installation & Pick<HostEvidence, 'units'>,
+  program: HostProgram | undefined,
 ): Promise<ApiAccess | string> {
-  const { kubeconfigs } = controlPlaneOf(installation);
+  // Units have no usual paths, and their API server often denies anonymous requests.
+  const ofUnits = installation.units?.flatMap(({ kubeconfig }) => kubeconfig ?? []) ?? [];
+  const kubeconfigs = [...ofUnits, ...controlPlaneOf(installation).kubeconfigs];
   const found = await Promise.all(kubeconfigs.map((path) => readKubeconfig(host, path)));
   const endpoint = findEndpoint(program) ?? found.flatMap(({ server }) => parseServer(server))[0];
   const readNamed = async (flag: string) => {
@@ -51,7 +53,7 @@ export async function readApiAccess(
 }
 
 /** OpenShift's API server has its settings in a file, and the flags say nothing. */
-function findEndpoint(program: ManifestProgram | undefined): ApiEndpoint | undefined {
+function findEndpoint(program: HostProgram | undefined): ApiEndpoint | undefined {
   if (program === undefined || program.settings.has('openshift-config')) {
     return undefined;
   }

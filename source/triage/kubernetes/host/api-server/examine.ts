@@ -4,12 +4,13 @@ import { parseEndpointUrl } from '../../../../etcd/connect/endpoint.js';
 import { controlPlaneOf } from '../../../../etcd/distributions/registry.js';
 import { HostReader } from '../../../../host/host-reader.js';
 import { formatEndpoint } from '../../../../host/network/address-syntax.js';
-import { hasAddress, isLocal } from '../../../../host/network/local-address.js';
+import { hasAddress, isLocal, listOwnAddresses } from '../../../../host/network/local-address.js';
 import { isThisMachine } from '../../../../host/programs.js';
 import type { HostApiServer } from '../../evidence.js';
+import { findUnit } from '../../host-state.js';
 import type { LivePorts } from '../../live-ports.js';
 import { findLine } from '../manifest-files.js';
-import type { ManifestProgram } from '../manifest-program.js';
+import type { HostProgram } from '../manifest-program.js';
 import { findMemoryKill } from '../memory-kill.js';
 import type { HostProbeOptions } from '../probe-options.js';
 import type { KubernetesHost } from '../read-host.js';
@@ -23,8 +24,9 @@ export async function examineApiServer(
 ): Promise<HostApiServer | undefined> {
   const { isMaster, staticPods } = evidence;
   const pod = staticPods.find(({ program }) => program === 'kube-apiserver');
-  // Only k3s and k0s run it without a manifest. A server of RKE2 may run etcd alone.
-  if (pod === undefined && !(isMaster && controlPlaneOf(evidence).unit !== undefined)) {
+  const unit = findUnit(evidence, 'kube-apiserver');
+  // k3s and k0s run it inside their own service. A server of RKE2 may run etcd alone.
+  if ((pod ?? unit) === undefined && !(isMaster && controlPlaneOf(evidence).unit !== undefined)) {
     return undefined;
   }
   const reader = new HostReader(files);
@@ -35,7 +37,7 @@ export async function examineApiServer(
     typeof access === 'string'
       ? ({ kind: 'unchecked', reason: access } as const)
       : ports.probeReadiness(access, isLive, ports.signal, ports.timeoutMs),
-    pod && readApiServerLog(files, pod.path, ports.nowMs),
+    (pod ?? unit) && readApiServerLog(files, { manifest: pod?.path, unit: unit?.unit }, ports.nowMs),
     Promise.all(
       overrides.map(async (each) => ({
         ...each,
@@ -47,9 +49,7 @@ export async function examineApiServer(
     (log?.fatal ?? log?.complaint)?.socket,
     readiness.kind === 'not-ready' ? findMissingSocket(readiness.reason) : undefined,
   ].find((path) => path !== undefined && apiServer?.isMounted(path) === false);
-  const urls = apiServer?.settings.get('etcd-servers')?.split(',');
-  const etcdServers = urls &&
-    pod && { urls, path: pod.path, line: findLine(await reader.readOrEmpty(pod.path), '--etcd-servers') };
+  const etcdServers = await locateEtcdServers(reader, apiServer, pod ? [pod.path] : unit?.files);
   const address = apiServer?.settings.get('advertise-address');
   const lostAddress = address && isIP(address) !== 0 && !(await hasAddress(address)) ? address : undefined;
   const move =
@@ -68,6 +68,7 @@ export async function examineApiServer(
     otherEtcds,
     unmountedSocket,
     address,
+    ...(unit && isLive && address === undefined && { hostAddresses: listOwnAddresses() }),
     lostAddress,
     ...(move && 'reason' in move && { moveObstacle: move }),
     hasAnonymousProbe: apiServer?.hasAnonymousProbe,
@@ -75,9 +76,29 @@ export async function examineApiServer(
   };
 }
 
+/** @param paths later files override earlier files */
+async function locateEtcdServers(
+  reader: HostReader,
+  program: HostProgram | undefined,
+  paths: readonly string[] = [],
+): Promise<HostApiServer['etcdServers']> {
+  const urls = program?.settings.get('etcd-servers')?.split(',');
+  if (urls === undefined) {
+    return undefined;
+  }
+  const places = await Promise.all(
+    paths.map(async (path) => ({
+      urls,
+      path,
+      line: findLine(await reader.readOrEmpty(path), '--etcd-servers'),
+    })),
+  );
+  return places.findLast(({ line }) => line !== undefined) ?? places[0];
+}
+
 /** Another port than the API server's is no fault by itself, because a sidecar may serve it, as with kops. */
 async function findDeadProbe(
-  program: ManifestProgram | undefined,
+  program: HostProgram | undefined,
   ports: Pick<LivePorts, 'connectPort' | 'timeoutMs'>,
 ): Promise<HostApiServer['deadProbe']> {
   const { restartProbes = [], settings } = program ?? {};

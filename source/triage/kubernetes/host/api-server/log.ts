@@ -48,10 +48,10 @@ const givingUp = /PostStartHook|storage factory|storage backend|context deadline
 
 export async function readApiServerLog(
   host: HostFiles,
-  manifest: string | undefined,
+  { manifest, unit }: { readonly manifest?: string | undefined; readonly unit?: string | undefined },
   nowMs: number,
 ): Promise<ApiServerLog> {
-  const { runs, problem } = await readComponentLog(host, 'kube-apiserver');
+  const { runs, problem } = await readComponentLog(host, 'kube-apiserver', unit);
   const { fatal, entries = [] } = findFailedRun(runs) ?? {};
   // A failure from before the last edit of the manifest belongs to another pod.
   const editedMs = manifest === undefined ? 0 : await readWriteTime(host, manifest);

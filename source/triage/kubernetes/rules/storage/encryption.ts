@@ -85,23 +85,28 @@ export function judgeEncryption({ storage, host }: KubernetesEvidence): readonly
     return count === 0 ? [] : [reportOk(title, subject)];
   }
   if (!isOfCluster) {
-    return [reportUnchecked(blocked)];
+    return [reportUnchecked(blocked, origin)];
   }
   // A plugin that is on another host, or that this user may not call, may still work.
   const isOutOfReach = ({ obstacle, isForbidden }: Group): boolean =>
     obstacle === 'plugin-failed' && (host === undefined || isForbidden === true);
   return [...Map.groupBy(blocked, (each) => (isOutOfReach(each) ? undefined : each.obstacle))].map(
     ([obstacle, alike]) =>
-      obstacle === undefined ? reportUnchecked(alike) : reportObstacle(obstacle, alike, origin, subject),
+      obstacle === undefined
+        ? reportUnchecked(alike, origin)
+        : reportObstacle(obstacle, alike, origin, subject),
   );
 }
 
-function reportUnchecked(groups: readonly Group[]): Verdict<Code> {
+function reportUnchecked(groups: readonly Group[], origin: KeyringOrigin): Verdict<Code> {
   const resources = formatDistinct(groups.map(({ kind }) => formatResource(kind)));
+  const isBroken = origin.kind === 'unreadable' && origin.fault !== 'forbidden';
   return reportUnknown(
     `whether the API server can decrypt ${resources}`,
     `${formatCount(sumCounts(groups), 'object')} with ${formatDistinct(groups.map(formatKey))}: ${safeText(groups[0]?.explanation ?? '')}. The other checks could not read these objects either`,
-    'run etcdscope as root on a master, or pass the API server’s encryption configuration with --encryption-provider-config',
+    isBroken
+      ? 'correct the encryption configuration, or pass a working copy with --encryption-provider-config'
+      : 'run etcdscope as root on a master, or pass the API server’s encryption configuration with --encryption-provider-config',
   );
 }
 
