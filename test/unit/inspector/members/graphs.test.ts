@@ -34,7 +34,7 @@ class LoadedCluster extends FakeClient {
       values: {
         'grpc_server_msg_received_total{grpc_method="Range"}': 100 * seconds,
         'grpc_server_msg_received_total{grpc_method="Put"}': 20 * seconds,
-        'grpc_server_handled_total{grpc_code="NotFound",grpc_method="Put",grpc_type="unary"}': 2 * seconds,
+        'grpc_server_handled_total{grpc_code="Internal",grpc_method="Put",grpc_type="unary"}': 2 * seconds,
         etcd_network_client_grpc_sent_bytes_total: 5e6 * seconds,
         etcd_network_client_grpc_received_bytes_total: 1e6 * seconds,
         etcd_debugging_mvcc_compact_revision: -1,
@@ -95,7 +95,7 @@ test('a member that does not respond keeps its history, and the overview counts 
   withLoad({}, async (screen, client) => {
     await screen.resize(120, 40);
     await screen.press('0');
-    assert.match(screen.frame, /requests \S+ +360\/s.*sent +\S+ +15\.0 MB\/s.*failures 6\/s NotFound/su);
+    assert.match(screen.frame, /requests \S+ +360\/s.*sent +\S+ +15\.0 MB\/s.*failures 6\/s Internal/su);
     await screen.press('4', 'G');
     silence(client, 'm3');
     await screen.advance(6_000);
@@ -178,7 +178,7 @@ test('metrics are read often only while the pane has the focus', () =>
 test('a screen reader gets the figures without the bars', () =>
   withLoad({ environment: { INK_SCREEN_READER: 'true' }, rows: 60 }, async ({ frame }) => {
     assert.match(frame, /^requests, 120\/s, 120\/s/mu);
-    assert.match(frame, /^failures 2\/s NotFound, commit p99 idle, memory 621 MB/mu);
+    assert.match(frame, /^failures 2\/s Internal, commit p99 idle, memory 621 MB/mu);
     assert.doesNotMatch(frame, /[▁-█─○]/u);
   }));
 
