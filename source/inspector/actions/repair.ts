@@ -1,6 +1,6 @@
 /** The dialogs of a repair. The command `repair` plans, checks and runs it. */
 
-import { canRepairHost, listRepairChoices } from '../../triage/etcd/rules/repair.js';
+import { canRepairHost, listRepairChoices } from '../../triage/etcd/repairable-host.js';
 import { step } from '../state/step.js';
 import { type ActionsDialog, createConfirmation } from './dialog.js';
 import type { ActionsState, ActionsStep, RepairEvent } from './state.js';

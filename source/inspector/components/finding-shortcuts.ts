@@ -6,7 +6,7 @@ import type { Part, Text } from '../../messages/message.js';
 import { isCommand, joinTexts, listParts, message } from '../../messages/message.js';
 import { isRepairCommand, nameExaminedCommand, type TypedCommand } from '../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { canRepairHost } from '../../triage/etcd/rules/repair.js';
+import { canRepairHost } from '../../triage/etcd/repairable-host.js';
 import type { Finding } from '../../triage/finding.js';
 import {
   findFindingKey,

@@ -4,7 +4,7 @@ import type { Gap } from '../../../host/probe-budget.js';
 import { Budget, type BudgetRates } from '../../../keyspace/tree/budget.js';
 import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
-import { isHostOfCluster } from '../../../triage/etcd/rules/repair.js';
+import { isHostOfCluster } from '../../../triage/etcd/repairable-host.js';
 import { ignoreWarnings } from '../../../triage/finding.js';
 import { countNodes, countPods, countWorkloads } from '../../../triage/kubernetes/census.js';
 import type { JudgedKubernetes } from '../../../triage/kubernetes/check.js';

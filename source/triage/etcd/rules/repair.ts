@@ -3,25 +3,11 @@ import { onExamined } from '../../../messages/typed-command.js';
 import { defineRule, reportUnknown, type Verdict } from '../../finding.js';
 import { findDownMember } from '../down-member.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { findHostEtcd } from '../host.js';
-import { findValue } from '../probe-result.js';
+import { isHostOfCluster } from '../repairable-host.js';
 
 export const repairRule = defineRule('repair', 'processes', ['repair-unfinished'], judgeRepair, {
   all: ['blames-no-file'],
 });
-
-export const isHostOfCluster = (evidence: ClusterEvidence): boolean =>
-  evidence.host?.isSource === true || findHostEtcd(evidence) !== undefined;
-
-/** `repair` works only on the etcd that it finds on this host without endpoints. */
-export const canRepairHost = (evidence: ClusterEvidence): boolean =>
-  isHostOfCluster(evidence) && !evidence.host?.etcd?.isChosenByEndpoint;
-
-/** Returns the flags that continue this host's unfinished repair. */
-export function listRepairChoices({ host }: ClusterEvidence): readonly string[] {
-  const earlier = findValue(host?.repair);
-  return earlier !== undefined && 'flags' in earlier ? earlier.flags : [];
-}
 
 function judgeRepair(evidence: ClusterEvidence): readonly Verdict<'repair-unfinished'>[] {
   const journal = evidence.host?.repair;

@@ -1,4 +1,4 @@
-import { canRepairHost } from '../../../../triage/etcd/rules/repair.js';
+import { canRepairHost } from '../../../../triage/etcd/repairable-host.js';
 import { findHostLog, findObjectsView, findTableCommand } from '../../../../triage/finding-targets.js';
 import { chooseRepair } from '../../../components/finding-shortcuts.js';
 import { domainEvent } from '../../../state/app.js';
