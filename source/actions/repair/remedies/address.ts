@@ -43,7 +43,7 @@ export const findAddressRemedy: FindRemedy = async (finding, context) => {
   const isOfMaster =
     !hasChosen && finding?.code === 'api-server-address-unreachable' && kubernetes?.host?.node !== undefined;
   const isSupported = etcd === undefined || distributionOf(etcd.installation).canMove;
-  if (!(isOfEtcd || isOfMaster) || !isSupported || !(await isThisMachine(host))) {
+  if (!(isOfEtcd || isOfMaster) || !isSupported || mayBeFirstStart(context) || !(await isThisMachine(host))) {
     return undefined;
   }
   const member = etcd && {
@@ -87,6 +87,13 @@ export const findAddressRemedy: FindRemedy = async (finding, context) => {
         : await keepData(title, etcd, own, edits, context);
   return moved === undefined || 'reason' in moved ? moved : finishMaster(moved, files, own, context);
 };
+
+/** A unit without data or cluster has nothing to move. Its finding says how to correct the settings. */
+function mayBeFirstStart({ etcd: evidence, choices }: RemedyContext): boolean {
+  const down = findDownMember(evidence);
+  const isEmptyUnit = down?.data === 'empty' && supervisorOf(down.etcd).etcdUnit !== undefined;
+  return isEmptyUnit && !hasChoice(choices) && !hasQuorum(evidence);
+}
 
 /** Every edit declares the address change, so that a resumed repair is checked again, whichever edits are left. */
 function addAddressEffects(

@@ -9,7 +9,7 @@ import { readNetwork } from '../../../../host/network/addresses.js';
 import { type FlagUrl, formatUrl, parseUrls } from '../../../../host/network/flag-urls.js';
 import { canBind, hasAddress } from '../../../../host/network/local-address.js';
 import type { Text } from '../../../../messages/message.js';
-import { message } from '../../../../messages/message.js';
+import { message, setting } from '../../../../messages/message.js';
 import { hostCommand, onExamined, onOtherHost, onThisHost } from '../../../../messages/typed-command.js';
 import { findMove } from '../../network/judge-move.js';
 import { hasPeers, listListeners, type Member, readOwnEntry } from '../member.js';
@@ -49,6 +49,13 @@ async function reportMissing(member: Member, address: string): Promise<Result> {
     ...places.map(({ path, lines }) => `${path}:${lines.slice(0, 20).join()}`),
     ...certificates.map((path) => `${path} (SAN)`),
   ];
+  const evidence = `it has ${present.length === 0 ? 'only loopback addresses' : formatList(present.slice(0, 8))}; ${address} is in ${formatList(named) || "the member's data"}`;
+  const { etcdUnit } = supervisorOf(member.etcd);
+  if (member.hasWal === false && etcdUnit !== undefined) {
+    const title = `this host does not have the address ${address}`;
+    const next = adviseWithoutData(address, etcdUnit);
+    return hostCause('address-missing', { title, evidence, next, isLastStep: true });
+  }
   const move = await findMove(member.host, member.etcd, address);
   const change = await describeChange(
     member,
@@ -58,13 +65,19 @@ async function reportMissing(member: Member, address: string): Promise<Result> {
   );
   return hostCause('address-missing', {
     title: `this host no longer has the address ${address}`,
-    evidence: `it has ${present.length === 0 ? 'only loopback addresses' : formatList(present.slice(0, 8))}; ${address} is in ${formatList(named) || "the member's data"}`,
+    evidence,
     next:
       'reason' in move
         ? message`${move.next}. No move is possible yet, because ${move.reason}. Once the host has moved, ${change}`
         : message`give the host ${address} again, if no other host has it${move.doubt === undefined ? '' : `: ${move.doubt}`}. Or ${change}`,
   });
 }
+
+/** Without data, nothing shows that the host ever had the address. Cloud hosts often get their public address by NAT. */
+const adviseWithoutData = (address: string, unit: string): readonly Text[] => [
+  message`put an address of this host in place of ${address} in ${setting('listen-client-urls')} and ${setting('listen-peer-urls')}. Keep ${address} in the other settings only if it leads to this host, as through NAT`,
+  message`if the member has never run, start it with "${hostCommand('systemctl', 'daemon-reload')}" and "${hostCommand('systemctl', 'restart', unit)}". If it has run, its data is missing, so do not start it: ${onThisHost('repair', '--from', 'BACKUP')} restores it, and also moves it`,
+];
 
 async function describeChange(
   member: Member,

@@ -70,6 +70,17 @@ test('a stopped master has no cause, and nothing is unchecked', async (t) => {
   assert.deepEqual(await examine(await createMaster(t)), { causes: [], unchecked: [] });
 });
 
+test('a unit that has never run is told to change its listeners, and is not said to have moved', async (t) => {
+  const url = 'http://203.0.113.54:2380';
+  const host = await tree(t, {
+    '/var/lib/etcd/.keep': '',
+    [unit]: `[Service]\nExecStart=/usr/bin/etcd --name m1 --data-dir /var/lib/etcd --listen-client-urls http://127.0.0.1:${client} --advertise-client-urls http://127.0.0.1:${client} --listen-peer-urls ${url} --initial-advertise-peer-urls ${url} --initial-cluster m1=${url}\n`,
+  });
+  const text = await findCause(host, 'address-missing');
+  assert.match(text, /in place of 203\.0\.113\.54 in .*listen-peer-urls.*never run.*restart etcd/su);
+  assert.doesNotMatch(text, /no longer|new address/u);
+});
+
 test('a lost address is named in every file that has it, and not in comments or longer addresses', async (t) => {
   const host = await createMaster(t, {
     [manifest]: formatManifest('--listen-metrics-urls=http://192.0.2.1:2381'),
