@@ -162,11 +162,13 @@ async function listFiles({ host, own }: Comparison, part: Part): Promise<readonl
       const unit = (await findRuntimeUnit(host)) ?? 'containerd';
       return [...(await listOfUnit(host, unit)), ...(await listRuntimeFiles(host, unit))];
     }
-    default:
+    default: {
+      const unit = findUnit(own.evidence, part)?.unit;
       return [
-        ...(findUnit(own.evidence, part)?.files ?? []),
+        ...(unit === undefined ? [] : await listOfUnit(host, unit)),
         ...(own.programs.get(part)?.neededFiles.map(({ path }) => path) ?? []),
       ];
+    }
   }
 }
 

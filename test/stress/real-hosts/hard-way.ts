@@ -96,6 +96,18 @@ test('a control plane of systemd units', async (t) => {
     await waitUntilWorking(host);
   });
 
+  await t.test('a program for another CPU is blamed, and not the unit that names it', async () => {
+    const program = '/usr/local/bin/kube-apiserver';
+    // Byte 18 of an ELF header is the machine, and 0xb7 is AArch64.
+    await host.runAsRoot(`mv ${program} /srv/good && cp /srv/good ${program}
+      printf '\\267' | dd of=${program} bs=1 seek=18 conv=notrunc status=none
+      systemctl kill --signal=KILL kube-apiserver; systemctl restart kube-apiserver || true`);
+    assert.match(await awaitHeadline(host, /since \S*kube-apiserver was changed/u), /Exec format error/u);
+    await host.runAsRoot(`mv /srv/good ${program}
+      systemctl reset-failed kube-apiserver; systemctl restart kube-apiserver`);
+    await waitUntilWorking(host);
+  });
+
   await t.test('a restore restarts all three programs', async () => {
     await host.run('sudo etcdscope snapshot save /root/backup.db && kubectl create configmap later');
     const before = await readPids(host);
