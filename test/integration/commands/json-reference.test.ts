@@ -29,6 +29,8 @@ const rareFields: ReadonlySet<string> = new Set([
   'Member status: metrics.peers[].roundTripP99Ms',
   'Report file: host.etcd.member',
   'Check: doubt',
+  // Only systemd's journal has it.
+  'Report file: start.ending',
   // Only the files of the machine's own member have a remedy. The recorded outages check these fields.
   ...[
     '',
