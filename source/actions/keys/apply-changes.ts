@@ -123,6 +123,7 @@ class ChangeRun {
     this.#ports = {
       ...ports,
       signal: stop,
+      retry: (read) => retrier.call(read),
       reads: { ...reads, range: (request, options) => retrier.call(() => range(request, options)) },
     };
   }
@@ -245,7 +246,7 @@ class ChangeRun {
   }
 
   async #describeLeft(): Promise<string> {
-    const left = (await this.#work.countLeft?.(this.#ports)) ?? 0;
+    const left = (await this.#retrier.call(async () => this.#work.countLeft?.(this.#ports))) ?? 0;
     return left === 0
       ? ''
       : `; ${formatCount(left, 'newer key is', 'newer keys are')} there: stop the writer, then run this again`;

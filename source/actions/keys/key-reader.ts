@@ -23,16 +23,17 @@ export class KeyReader {
     items: readonly Item[],
     locate: (item: Item) => KeyAt,
   ): AsyncGenerator<readonly (readonly [Item, KeyValue | undefined])[]> {
-    const { reads, signal } = this.#ports;
+    const { reads, signal, retry = (read) => read() } = this.#ports;
     for (let at = 0; at < items.length; ) {
       await reads.budget.waitForRequest(signal);
       const start = at;
-      const part = await this.#size.request(items.length - start, async (count) => {
+      const readPart = async (count: number) => {
         const some = items.slice(start, start + count);
         const requests = some.map(locate).map(([key, revision]) => ({ key: toBytes(key), revision }));
         const responses = await this.#batch.readRanges(requests, { signal });
         return some.map((item, index) => [item, responses[index]?.kvs[0]] as const);
-      });
+      };
+      const part = await retry(() => this.#size.request(items.length - start, readPart));
       this.#size.recordResponse(
         part.length,
         part.reduce((sum, [, found]) => sum + (found?.value.length ?? 0), 0),

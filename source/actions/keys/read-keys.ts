@@ -11,6 +11,8 @@ export interface KeysPorts extends ObservePorts {
   /** The likely roots of a Kubernetes registry. */
   readonly registryRoots: readonly ByteString[];
   pause(ms: number): Promise<void>;
+  /** Repeats a read through an outage. Missing before the confirmation, when a failure costs nothing. */
+  readonly retry?: <T>(read: () => Promise<T>) => Promise<T>;
   /** Returns the end of this host's audit log. */
   readAuditLog(): Promise<string>;
   /** Reports the reading before a plan. Safe text. */
