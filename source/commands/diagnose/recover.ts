@@ -22,6 +22,7 @@ import { probePort } from '../../triage/host-probes/peers/peer-port.js';
 import { readKubernetesHost } from '../../triage/kubernetes/host/read-host.js';
 import type { RepairAdvice } from '../../triage/repair-advice.js';
 import type { Command, Invocation } from '../shared/command.js';
+import { adoptUser } from '../shared/command-flags.js';
 import { type ConnectionRequest, withClient } from '../shared/connection.js';
 import { formatFlag } from '../shared/output/format.js';
 import { createPrinter } from '../shared/output/printer.js';
@@ -60,7 +61,7 @@ export const recoverCommand: Command = {
 
 /** Endpoints or a context may name only dead members, or another cluster. This host's files are then asked, too. */
 async function chooseGuide(invocation: Invocation): Promise<RenderedGuide> {
-  const { guide, evidence } = await buildGuide(invocation);
+  const { guide, evidence, commandFlags } = await buildGuide(invocation);
   const { host, members } = evidence;
   const isListed = findHostEtcd(evidence) !== undefined;
   if (
@@ -89,7 +90,7 @@ async function chooseGuide(invocation: Invocation): Promise<RenderedGuide> {
   if (isOwn) {
     return findRespondingMembers(evidence).length > findRespondingMembers(own.evidence).length
       ? guide
-      : own.guide;
+      : renderGuide(own.outline, adoptUser(own.commandFlags, commandFlags));
   }
   const isTyped = invocation.flags.has('endpoints') || invocation.flags.has('context');
   return isTyped
@@ -155,10 +156,8 @@ function buildGuide(invocation: ConnectionRequest) {
         (data) =>
           `Data from before a cluster was accepted here is in ${describeDirectory(data, evidence.probedAtMs)}.`,
       );
-    return {
-      evidence,
-      guide: renderGuide({ ...guide, first: [...guide.first, ...uploaded, ...earlier] }, commandFlags),
-    };
+    const outline = { ...guide, first: [...guide.first, ...uploaded, ...earlier] };
+    return { evidence, commandFlags, outline, guide: renderGuide(outline, commandFlags) };
   });
 }
 

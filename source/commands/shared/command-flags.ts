@@ -135,8 +135,14 @@ export function fullCommandFlags(origin: ConnectionOrigin): CommandFlags {
 }
 
 /** Returns the flags for the same cluster, after the operator has logged in as this user. */
-export function replaceUser(flags: CommandFlags, user: string): CommandFlags {
-  const login = formatFlag('user', user);
+export const replaceUser = (flags: CommandFlags, user: string): CommandFlags =>
+  replaceLogin(flags, user, formatFlag('user', user));
+
+/** Returns the flags with the user of another connection, which must lead to the same cluster. */
+export const adoptUser = (flags: CommandFlags, { etcdctl, login = [] }: CommandFlags): CommandFlags =>
+  etcdctl['user'] && login.length > 0 ? replaceLogin(flags, etcdctl['user'], login) : flags;
+
+function replaceLogin(flags: CommandFlags, user: string, login: readonly string[]): CommandFlags {
   const dropLogin = (words: readonly string[] = []) =>
     words.filter((word) => !/^--(user|password-file)=/u.test(word));
   return {

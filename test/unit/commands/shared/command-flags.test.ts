@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
+  adoptUser,
   type ConnectionOrigin,
   commandFlagsOf,
   fullCommandFlags,
@@ -176,4 +177,17 @@ test('in a sentence, only the commands that log in get the login', () => {
 test('a command does not get its password file twice', () => {
   const flags = flagsOf({ user: 'a', 'password-file': '/p' });
   assert.equal(renderText(onExamined('du'), flags), 'etcdscope du --user=a --password-file=/p');
+});
+
+test("the steps for this host's cluster adopt the user of the given endpoints, and nothing else", () => {
+  const flagsOf = (given: Record<string, string>) =>
+    commandFlagsOf({ flags: new Map(Object.entries(given)), shell: {}, env: {}, defaults: undefined });
+  const endpoints = 'https://b:2379';
+  const adopted = adoptUser(flagsOf({}), flagsOf({ endpoints, user: 'root:secret', 'password-file': '/p' }));
+  assert.equal(commandText(disarm, adopted), 'etcdscope disarm --user=root --password-file=/p');
+  assert.equal(
+    commandText(onOtherHost('triage'), adopted),
+    'etcdscope triage --user=root --password-file=/p',
+  );
+  assert.equal(commandText(disarm, adoptUser(flagsOf({}), flagsOf({ endpoints }))), 'etcdscope disarm');
 });
