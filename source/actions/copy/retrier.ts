@@ -1,7 +1,7 @@
 /** Lets a copy survive an outage of either cluster. */
 
 import { safeText } from '../../base/text/safe-text.js';
-import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
+import { EtcdError, isTransient } from '../../etcd/client/errors.js';
 import { findDropReason } from '../plans/same-cluster.js';
 
 export interface RetrierPorts {
@@ -11,9 +11,6 @@ export interface RetrierPorts {
   readonly onWait: (reason: string) => Promise<void>;
   readonly stop: AbortSignal;
 }
-
-/** Transient failures, such as an election or a member that restarts. */
-const transientErrors: ReadonlySet<EtcdErrorKind> = new Set(['unreachable', 'timeout', 'no-leader']);
 
 const retryDelayMs = 1_000;
 const giveUpMs = 10 * 60_000;
@@ -37,8 +34,8 @@ export class Retrier {
       try {
         return await call();
       } catch (error) {
-        const isTransient = error instanceof EtcdError && transientErrors.has(error.kind);
-        if (!isTransient || nowMs() - startMs > (stop.aborted ? giveUpStoppedMs : giveUpMs)) {
+        const canRetry = error instanceof EtcdError && isTransient(error);
+        if (!canRetry || nowMs() - startMs > (stop.aborted ? giveUpStoppedMs : giveUpMs)) {
           throw error;
         }
         if (!isRetry) {

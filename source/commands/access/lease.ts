@@ -7,7 +7,7 @@ import { bytesField } from '../../base/text/json-output.js';
 import { formatCount, formatNumber, hexLease, secondMs, unknownText } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
+import { EtcdError, isTransient } from '../../etcd/client/errors.js';
 import {
   formatSeconds,
   type Lease,
@@ -215,9 +215,6 @@ function keepAlive(invocation: Invocation): Promise<number> {
   );
 }
 
-/** A lease outlives these failures: a new leader gives it its whole TTL again. */
-const transientErrors: ReadonlySet<EtcdErrorKind> = new Set(['unreachable', 'timeout', 'no-leader']);
-
 /** Timers overflow after 24 days. */
 const pauseSecondsMax = 3_600;
 
@@ -233,7 +230,8 @@ async function renewUntilStopped(
   const etcdctlPrinter = await loadEtcdctlPrinter(invocation);
   const printer = createPrinter(invocation);
   const reportFailure = async (error: unknown): Promise<undefined> => {
-    if (signal.aborted || !(error instanceof EtcdError && transientErrors.has(error.kind))) {
+    // A lease outlives a transient failure, because a new leader gives it its whole TTL again.
+    if (signal.aborted || !(error instanceof EtcdError && isTransient(error))) {
       throw error;
     }
     await writeHint(io, `not renewed, retrying: ${safeText(error.message)}\n`);
