@@ -14,6 +14,7 @@ import { givenCommandFlags } from '../commands/shared/command-flags.js';
 import { writeHint } from '../commands/shared/output/hint.js';
 import { write } from '../commands/shared/output/write.js';
 import { exitOnUnhandledErrors, findLostOutput, processIo, Stopped } from '../commands/shared/process-io.js';
+import { runWithReplanning } from '../commands/shared/replan.js';
 import { renderForCaller, setGivenFlags } from '../messages/caller.js';
 
 /** Exit code for a wrong command line: EX_USAGE of sysexits. It differs from triage's 1, 2 and 3. */
@@ -67,7 +68,7 @@ export async function runCommandLine(argv: readonly string[], io: CommandIo): Pr
   if ('isTTY' in io.stderr && io.stderr.isTTY === true && etcdctlNames.has(command.name)) {
     await (await import('../commands/aliases/difference-note.js')).noteDifferences(command.name, invocation);
   }
-  const running = command.run(invocation);
+  const running = runWithReplanning(command, invocation);
   return awaitExitCode(running, io, command.isListing?.(operands) === true);
 }
 

@@ -51,6 +51,8 @@ export interface RunResult {
   readonly message: string;
   readonly steps: readonly StepResult[];
   readonly auditPath: string;
+  /** True if nothing was done, because the cluster is not proven to be the planned cluster. A new plan may run. */
+  readonly isUnproven?: boolean;
 }
 
 /**
@@ -73,11 +75,13 @@ export async function runPlan(
       outcome === 'done' ||
       isDropped() ||
       obstacle?.kind === 'obsolete' ||
+      obstacle?.kind === 'unproven' ||
       steps.at(-1)?.keys?.isComplete === true
         ? message
         : addRestartAdvice(message, plan),
     steps,
     auditPath: ports.audit.path,
+    ...(obstacle?.kind === 'unproven' && steps.length === 0 && { isUnproven: true }),
   });
   const endBefore = async (
     step: PlanStep,

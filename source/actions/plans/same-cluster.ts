@@ -20,20 +20,28 @@ const describeReplacement = (reason: string): string =>
   `the cluster that responds now is not the cluster of the plan (${reason}): check the connection, and plan again`;
 
 const describeDoubt = (reason: string): string =>
-  `the plan was made before a reconnection, and ${reason}. Check the connection, and plan again`;
+  `the plan was made before a reconnection, and ${reason}. Check that this is the right cluster`;
+
+/** The reason why a plan must not run. With `unproven`, the cluster may be the planned cluster after all. */
+export interface ClusterChange {
+  readonly kind: 'obsolete' | 'unproven';
+  readonly text: string;
+}
 
 /** As the reason of a run's `stop` signal, it makes the run fail with this message. */
 export class PlanDroppedError extends ExpectedError {
   override readonly name = 'PlanDroppedError';
+  readonly kind: ClusterChange['kind'];
 
   constructor(found: Discontinuity) {
     const reason = describeDiscontinuity(found);
     super(found.kind === 'broken' ? describeReplacement(reason) : describeDoubt(reason));
+    this.kind = found.kind === 'broken' ? 'obsolete' : 'unproven';
   }
 }
 
-export const findDropReason = ({ reason }: AbortSignal): string | undefined =>
-  reason instanceof PlanDroppedError ? reason.message : undefined;
+export const findDropReason = ({ reason }: AbortSignal): ClusterChange | undefined =>
+  reason instanceof PlanDroppedError ? { kind: reason.kind, text: reason.message } : undefined;
 
 /** Adds a sample of the cluster's history to a plan that is about to wait for its confirmation. */
 export async function addIdentity(plan: MaintenancePlan, ports: Ports): Promise<MaintenancePlan> {
@@ -56,7 +64,7 @@ export async function findReplacedCluster(
   step: PlanStep,
   evidence: ClusterEvidence,
   ports: Ports,
-): Promise<string | undefined> {
+): Promise<ClusterChange | undefined> {
   const connections = planned === undefined ? [] : listNewConnections(planned, evidence);
   if (identity === undefined || connections.length === 0) {
     return undefined;
@@ -65,12 +73,12 @@ export async function findReplacedCluster(
   const { relation, reason, mayBeTwin } = compareClusters(identity, now ?? {}, []);
   const wentBack = (now?.revision ?? Infinity) < (identity.revision ?? 0);
   if (relation === 'diverged' || relation === 'unrelated' || wentBack) {
-    return describeReplacement(reason);
+    return { kind: 'obsolete', text: describeReplacement(reason) };
   }
   const hasSample = (identity.history?.puts.length ?? 0) > 0;
   const hasReconnected = connections.some((sinceMs) => sinceMs !== undefined);
   return step === steps[0] && hasReconnected && hasSample && (relation === 'unknown' || mayBeTwin === true)
-    ? describeDoubt('none of the writes that it has read was found again')
+    ? { kind: 'unproven', text: describeDoubt('none of the writes that it has read was found again') }
     : undefined;
 }
 

@@ -9,7 +9,7 @@ import { addQuotas, type CheckPorts, deriveChecks, needsCluster } from './effect
 import type { CheckBatch } from './effects/effect.js';
 import { isBack } from './membership-checks.js';
 import { failedChecks, type MaintenancePlan, type PlanStep } from './plan.js';
-import { findDropReason, findReplacedCluster } from './same-cluster.js';
+import { type ClusterChange, findDropReason, findReplacedCluster } from './same-cluster.js';
 import { listEffects, type StepEffect } from './step-kinds.js';
 
 export interface GatePorts extends CheckPorts {
@@ -22,7 +22,7 @@ export interface GatePorts extends CheckPorts {
 
 export interface StepObstacle {
   /** The run waits only for a `transient` obstacle. After `obsolete`, the plan has no purpose any more. */
-  readonly kind: 'transient' | 'final' | 'obsolete';
+  readonly kind: 'transient' | 'final' | ClusterChange['kind'];
   readonly text: Text;
 }
 
@@ -63,8 +63,7 @@ export class StepGate {
       : await this.#wait(step, reportObstacle).catch((error: unknown) =>
           findDropReason(stop) === undefined ? Promise.reject(error) : undefined,
         );
-    const text = findDropReason(stop);
-    return text === undefined ? obstacle : { kind: 'obsolete', text };
+    return findDropReason(stop) ?? obstacle;
   }
 
   async #wait(step: PlanStep, reportObstacle: (obstacle?: Text) => void): Promise<StepObstacle | undefined> {
@@ -121,7 +120,6 @@ export class StepGate {
     if (failed !== undefined) {
       return { kind: failed.isFinal === true ? 'final' : 'transient', text: failed.text };
     }
-    const replaced = await findReplacedCluster(this.#plan, step, evidence, context);
-    return replaced === undefined ? undefined : { kind: 'obsolete', text: replaced };
+    return findReplacedCluster(this.#plan, step, evidence, context);
   }
 }

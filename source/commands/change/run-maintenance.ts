@@ -29,6 +29,7 @@ import { writeHint } from '../shared/output/hint.js';
 import { createPrinter, type Printer } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
+import { UnprovenPlanError } from '../shared/replan.js';
 import { confirmPlan, isConfirmedByFlags } from './confirmation.js';
 import { planText } from './plan-text.js';
 
@@ -168,6 +169,7 @@ export async function confirmAndRunPlan(
   if (frame?.fail !== undefined) {
     return frame.fail(result);
   }
+  refuseIfUnproven(result);
   const isOpen = result.outcome === 'done' && !isAwaited(plan);
   const previous = flags.has('prev-kv')
     ? (await import('./previous-keys.js')).viewPreviousKeys(plan, result, invocation)
@@ -212,8 +214,16 @@ function dropAtBreak(client: EtcdClient, { action }: MaintenancePlan, isWaiting:
 }
 
 function refuseIfDropped(dropped: AbortSignal): void {
-  if (dropped.aborted) {
-    throw new ExpectedError(`nothing was done: ${findDropReason(dropped)}`);
+  const reason = findDropReason(dropped);
+  if (reason !== undefined) {
+    const message = `nothing was done: ${reason.text}`;
+    throw reason.kind === 'unproven' ? new UnprovenPlanError(message) : new ExpectedError(message);
+  }
+}
+
+function refuseIfUnproven({ isUnproven, message }: RunResult): void {
+  if (isUnproven === true) {
+    throw new UnprovenPlanError(message);
   }
 }
 

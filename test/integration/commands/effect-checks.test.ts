@@ -9,6 +9,7 @@ import { parseArguments } from '../../../source/commands/parse.js';
 import { findCommand } from '../../../source/commands/registry.js';
 import { connectionFlags } from '../../../source/commands/shared/connection-flags.js';
 import { prefixRange } from '../../../source/commands/shared/key-range.js';
+import { runWithReplanning } from '../../../source/commands/shared/replan.js';
 import { bytes, connect } from '../../support/etcd/connect.js';
 import { chooseVersions, etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type EtcdOptions, startEtcd } from '../../support/etcd/start-etcd.js';
@@ -19,7 +20,7 @@ import { longTimeoutVariablesFor } from '../../support/timeouts.js';
 
 interface Script {
   readonly input?: string;
-  /** Runs while the command waits for its confirmation. */
+  /** Runs whenever the command waits for its confirmation. If it resolves to false, the operator declines. */
   readonly atPrompt?: () => Promise<unknown>;
 }
 
@@ -42,15 +43,14 @@ async function openStage(t: TestContext, options: EtcdOptions) {
       said += text;
       const [, answer] = /Type (\S+) to confirm/u.exec(text) ?? [];
       if (answer !== undefined) {
-        await atPrompt?.();
-        stdin.write(`${answer}\n`);
+        stdin.write((await atPrompt?.()) === false ? 'no\n' : `${answer}\n`);
       }
     });
     const endpoints = line.includes('--endpoints') ? [] : [`--endpoints=${etcd.endpoints.join()}`];
     const parsed = parseArguments([...rest, ...endpoints], [...command.flags, ...connectionFlags], command);
     const env = { ...longTimeoutVariablesFor(name), XDG_STATE_HOME: etcd.directory };
     const io = { stdin, stdout, stderr: stdout, env, signal: t.signal, now: Date.now };
-    return command.run({ ...parsed, rest, io }).then(
+    return runWithReplanning(command, { ...parsed, rest, io }).then(
       (code) => `exit ${code}: ${said}`,
       (error: unknown) =>
         error instanceof ExpectedError ? `refused: ${error.message}\n${said}` : Promise.reject(error),
@@ -373,18 +373,39 @@ for (const version of chooseVersions(etcdVersions)) {
 
   testOn(
     { version },
-    'a compacted twin is not changed after the prompt, although no key proves it',
+    'after a compacted outage during the prompt, the operator gets a new plan for what responds now',
     async (stage, t) => {
       const tunnel = await openTunnel(t, stage);
       await stage.put('/a/1', 'staging');
-      const atPrompt = () => tunnel.compactWhileCut(() => becomeTwin(stage));
+      const inTurn = (...prompts: (() => Promise<unknown>)[]) => ({
+        atPrompt: async () => prompts.shift()?.(),
+      });
+      const swap = () =>
+        tunnel.compactWhileCut(async () => {
+          await becomeTwin(stage);
+          await stage.put('/a/1', 'production');
+        });
       assert.match(
-        await stage.run(`put /b 1 ${tunnel.flag}`, { atPrompt }),
-        /^refused: (nothing was done|stopped before step 1): the plan was made before a reconnection/u,
+        await stage.run(
+          `put /a/1 new ${tunnel.flag}`,
+          inTurn(swap, async () => false),
+        ),
+        /^refused: not confirmed.*-staging.*warning: .*made before a reconnection.*-production/su,
       );
-      assert.deepEqual(await stage.read(), []);
-      await stage.put('/a/1', 'production');
-      await stage.succeed(`put /b 1 ${tunnel.flag}`, { atPrompt: () => tunnel.compactWhileCut() });
+      assert.deepEqual(await stage.read(), ['/a/1=production 0']);
+      const overwrite = () => tunnel.compactWhileCut(async () => void (await stage.put('/a/1', 'later')));
+      assert.match(
+        await stage.succeed(`put /b 1 ${tunnel.flag}`, inTurn(overwrite)),
+        /warning: .*made before a reconnection/u,
+      );
+      assert.deepEqual(await stage.read(), ['/a/1=later 0', '/b=1 0']);
+      assert.doesNotMatch(
+        await stage.succeed(
+          `put /c 1 ${tunnel.flag}`,
+          inTurn(() => tunnel.compactWhileCut()),
+        ),
+        /reconnection/u,
+      );
     },
   );
 
