@@ -4,10 +4,11 @@ import { formatList } from '../../base/text/format-list.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import { distributionOf, supervisorOf } from '../../etcd/distributions/registry.js';
+import { reloadUnits } from '../../etcd/distributions/supervisors/unit.js';
 import { isLoopback, isLoopbackUrl } from '../../host/network/address-syntax.js';
 import { formatAddress } from '../../host/network/flag-urls.js';
 import { joinTexts, message, setting } from '../../messages/message.js';
-import { hostCommand, onExamined } from '../../messages/typed-command.js';
+import { onExamined } from '../../messages/typed-command.js';
 import { type Advice, buildStep, joinAdvice, placeAdvice, type Verdict } from '../finding.js';
 import type { ClusterEvidence } from './evidence.js';
 import type { MissedListener } from './host-check-evidence.js';
@@ -86,7 +87,7 @@ function advise(missed: MissedListener, etcd: HostEtcd | undefined): Advice {
 /** The kubelet restarts a pod by itself when its manifest changes. */
 function adviseRestart(etcd: HostEtcd | undefined): Advice | undefined {
   const { etcdUnit, manifest, restart } = supervisorOf(etcd);
-  const reload = etcdUnit === undefined ? [] : [hostCommand('systemctl', 'daemon-reload')];
+  const reload = etcdUnit === undefined ? [] : [reloadUnits.command];
   return manifest === undefined
     ? buildStep(
         'restart etcd while no other member is down',

@@ -46,8 +46,8 @@ async function findUnit(host: HostFiles, program: string): Promise<readonly Foun
 export const isInUse = ({ isActive, isDisabled }: FoundUnit): boolean => isActive === true || !isDisabled;
 
 /**
- * Lists the units of the control plane that are in use, unless the API server names only other ports than those of
- * these client URLs. A host may have a second etcd, such as one for events.
+ * Lists the units of the control plane that are in use, if the API server names a port of these client URLs.
+ * A host may have a second etcd, such as one for events.
  */
 export async function listUnitsOfEtcd(host: HostFiles, urls: readonly string[]): Promise<readonly string[]> {
   const units = (await listComponentUnits(host)).filter(isInUse);

@@ -1,7 +1,7 @@
 /** The evidence and the advice for a program of the control plane that runs as a systemd unit. */
 
 import { safeText } from '../../../base/text/safe-text.js';
-import { showService } from '../../../etcd/distributions/supervisors/unit.js';
+import { reloadUnits, showService } from '../../../etcd/distributions/supervisors/unit.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import { type Advice, buildStep, joinAdvice } from '../../finding.js';
 import type { ComponentUnit } from '../evidence.js';
@@ -39,7 +39,7 @@ export function describeUnit(found: ComponentUnit | undefined): readonly string[
 function adviseStart({ unit, isDisabled }: ComponentUnit, next: string, needsReload: boolean): Advice {
   return buildStep(
     next,
-    ...(needsReload ? [hostCommand('systemctl', 'daemon-reload')] : []),
+    ...(needsReload ? [reloadUnits.command] : []),
     ...(isDisabled ? [hostCommand('systemctl', 'enable', unit)] : []),
     hostCommand('systemctl', 'restart', unit),
   );

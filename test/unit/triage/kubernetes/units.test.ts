@@ -148,7 +148,7 @@ test('a unit that never ran, is masked, or was replaced by kubeadm is no control
   }
 });
 
-test('the member knows the stopped units that use it, and not those of another etcd', async (t) => {
+test('the member knows the stopped units that use it, and not the units of another etcd', async (t) => {
   const listUnits = async (files: Record<string, string>) =>
     (await findMember((await readHost(t, files)).host))?.controlPlaneUnits;
   assert.deepEqual(await listUnits(inUse), [api, scheduler]);

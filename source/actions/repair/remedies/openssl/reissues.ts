@@ -150,7 +150,7 @@ async function examineCertificate(
   return { path, key, programs, addedHosts, extensions, profile, ...issuer };
 }
 
-/** The certificates of this host that triage has found to lack an address. A log may also blame those of peers. */
+/** The certificates of this host that triage has found to lack an address. A log may also blame a peer's certificate. */
 export const listMisnamed = ({ etcd: { start, hostChecks } }: RemedyContext): readonly string[] =>
   [...(start?.causes ?? []), ...(hostChecks?.setup?.causes ?? [])].flatMap(({ id, path }) =>
     id === 'certificate-names' ? (path ?? []) : [],

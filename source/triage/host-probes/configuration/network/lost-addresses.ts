@@ -4,6 +4,7 @@ import { isIP } from 'node:net';
 import { filterAsync } from '../../../../base/collections.js';
 import { formatList } from '../../../../base/text/format-list.js';
 import { distributionOf, supervisorOf } from '../../../../etcd/distributions/registry.js';
+import { reloadUnits } from '../../../../etcd/distributions/supervisors/unit.js';
 import { isWildcard } from '../../../../host/network/address-syntax.js';
 import { readNetwork } from '../../../../host/network/addresses.js';
 import { type FlagUrl, formatUrl, parseUrls } from '../../../../host/network/flag-urls.js';
@@ -76,7 +77,7 @@ async function reportMissing(member: Member, address: string): Promise<Result> {
 /** Without data, nothing shows that the host ever had the address. Cloud hosts often get their public address by NAT. */
 const adviseWithoutData = (address: string, unit: string): readonly Text[] => [
   message`put an address of this host in place of ${address} in ${setting('listen-client-urls')} and ${setting('listen-peer-urls')}. Keep ${address} in the other settings only if it leads to this host, as through NAT`,
-  message`if the member has never run, start it with "${hostCommand('systemctl', 'daemon-reload')}" and "${hostCommand('systemctl', 'restart', unit)}". If it has run, its data is missing, so do not start it: ${onThisHost('repair', '--from', 'BACKUP')} restores it, and also moves it`,
+  message`if the member has never run, start it with "${reloadUnits.command}" and "${hostCommand('systemctl', 'restart', unit)}". If it has run, its data is missing, so do not start it: ${onThisHost('repair', '--from', 'BACKUP')} restores it, and also moves it`,
 ];
 
 async function describeChange(
