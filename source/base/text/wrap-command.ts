@@ -56,7 +56,10 @@ function breakWord(
     const piece = takeCells(word, cells);
     const [openEnd, rest] = [findOpenEnd(piece), word.slice(piece.length)];
     if (openEnd === '') {
-      return { line: `${piece}\\`, rest };
+      // A list is easier to read if it breaks between its items.
+      const items = piece.slice(0, piece.lastIndexOf(',') + 1);
+      const taken = items !== '' && findOpenEnd(items) === '' ? items : piece;
+      return { line: `${taken}\\`, rest: word.slice(taken.length) };
     }
     if (openEnd.startsWith("'") && rest.includes("'") && cells < width - 1) {
       return { line: `${piece}'\\`, rest: `'${rest}` };

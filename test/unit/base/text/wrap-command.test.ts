@@ -45,3 +45,10 @@ test('each line of a comment stays a comment, and lines fit', () => {
   assert.ok(wrapCommand(command, 40).every((line) => line.length <= 40));
   assert.ok(wrapCommand(quoted, 40).every((line) => line.length <= 40));
 });
+
+test('a list that is too long for a line breaks between its items', () => {
+  assert.deepEqual(wrapCommand('--endpoints=http://127.0.0.1:12379,http://127.0.0.1:23792', 45), [
+    '--endpoints=http://127.0.0.1:12379,\\',
+    'http://127.0.0.1:23792',
+  ]);
+});
