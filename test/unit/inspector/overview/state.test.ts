@@ -117,6 +117,22 @@ describe('the state of the overview', () => {
     }
   });
 
+  test('says what fails below a title that only names a changed file', () => {
+    const path = '/etc/systemd/system/kube-apiserver.service';
+    const lines = [{ number: 15, sign: '+', text: '--insecure-port=0' }] as const;
+    const findings = kubernetes.findings.slice(0, 1).map((finding) => ({
+      ...finding,
+      title: 'kubectl is down, and kube-apiserver.service was changed 15s ago',
+      evidence: `${path}, line 15; local API server fails: it rejects --insecure-port; nothing listens on 127.0.0.1:6443`,
+      change: { path, program: 'kube-apiserver', basis: 'cause', changedAtMs: 0, lines } as const,
+    }));
+    const state = reduceAll(initialOverview, {
+      type: 'kubernetes-judged',
+      check: { ...kubernetes, findings },
+    });
+    assert.match(draw(resize(state, 80, 24)), /fails: it rejects --insecure-port/u);
+  });
+
   test('lets the arrow keys reach every item, and shows the selected item', () => {
     for (const [columns, rows] of [
       [40, 10],

@@ -4,6 +4,7 @@ import type { Row } from '../../../../base/text/row.js';
 import { span } from '../../../../base/text/rows.js';
 import { severitySign } from '../../../../base/text/severity-sign.js';
 import { wrapCommand } from '../../../../base/text/wrap-command.js';
+import { listNewFacts } from '../../../../triage/facts.js';
 import type { Finding } from '../../../../triage/finding.js';
 import { listDetailLines } from '../../../../triage/finding-details.js';
 import { findFindingKey } from '../../../../triage/finding-targets.js';
@@ -117,7 +118,7 @@ function entryRows(entry: Entry, state: OverviewState, room: ScreenRoom, isWorst
   if (finding === undefined || isStale || title.length >= rows) {
     return title;
   }
-  const seen = ' '.repeat(labelWidth + 2) + cutWords(finding.evidence || finding.why, columns - 2);
+  const seen = ' '.repeat(labelWidth + 2) + cutWords(summarizeEvidence(finding), columns - 2);
   return [
     ...title,
     ...(isExplained
@@ -125,6 +126,10 @@ function entryRows(entry: Entry, state: OverviewState, room: ScreenRoom, isWorst
       : [[span(seen, 'dim')]]),
   ];
 }
+
+/** A title about a changed file does not say what fails, and the first fact after the changed lines does. */
+const summarizeEvidence = (finding: Finding): string =>
+  (finding.change?.lines.length ? listNewFacts(finding)[0] : undefined) ?? (finding.evidence || finding.why);
 
 /** Leaves out whole words in the middle, because the last facts are often the most specific. */
 const cutWords = (text: string, width: number): string =>
