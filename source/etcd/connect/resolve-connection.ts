@@ -2,6 +2,7 @@
 
 import { shellWord } from '../../../node-core/shared/shell-word.js';
 import type { Sudo } from '../../base/sudo/add-sudo.js';
+import { findValidityState } from '../../host/credentials/validity.js';
 import { collectFailedReads } from '../../host/failed-reads.js';
 import type { HostFiles } from '../../host/host-files.js';
 import { findWorker, locateControlPlane } from '../../host/kubelet/worker.js';
@@ -249,10 +250,14 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
     chosen?.found === undefined
       ? chosen && (await resolveUnusable(chosen, inputs))
       : await resolveEndpoints(chosen.found, { ...chosen, attempts: discovery.attempts }, registry, inputs);
-  if (resolved === undefined) {
-    throw await explainNoEtcd(host, discovery, search, { state, sudoCommand: inputs.sudoCommand });
+  if (resolved !== undefined) {
+    return { ...found, ...own, ...resolved, isOfInstance: true };
   }
-  return { ...found, ...own, ...resolved, isOfInstance: true };
+  // The settings behind a shell are not checked for faults, but the dates of their certificates are.
+  if (inputs.hasStartFault !== undefined && hasExpiredCertificate(discovery, inputs.nowMs)) {
+    return { ...found, ownMember: discovery.etcd, ...resolveWithoutCertificates(discovery) };
+  }
+  throw await explainNoEtcd(host, discovery, search, { state, sudoCommand: inputs.sudoCommand });
 }
 
 function resolveLoopback(discovery: Discovery, wantsTls: boolean) {
@@ -308,21 +313,37 @@ async function explainNoEtcd(
 /** True if the host has this installation, so that its problem is the likely cause. */
 const isObstacle = ({ isThere, isUnconfigured }: Attempt): boolean => isThere && !isUnconfigured;
 
+const hasExpiredCertificate = ({ etcd, files }: Discovery, nowMs: number): boolean =>
+  etcd !== undefined &&
+  files.certificates.some((each) => !each.isUnused && findValidityState(each, nowMs) === 'expired');
+
+type BareEndpoint = Pick<Resolved, 'defaults' | 'source' | 'notes'>;
+
+const findOwnEndpoint = ({ etcd }: Discovery): string => etcd?.clientUrls[0] ?? `https://${loopback}`;
+
 /** Returns the endpoint of a member that does not serve, and whose files give no connection, without certificates. */
 async function resolveUnusable(
   discovery: Discovery,
   { acceptsConnections, hasStartFault }: ResolveInputs,
-): Promise<Pick<Resolved, 'defaults' | 'source' | 'notes'> | undefined> {
+): Promise<BareEndpoint | undefined> {
+  const hasFault = await hasStartFault?.(
+    discovery.etcd,
+    await acceptsConnections(findOwnEndpoint(discovery)),
+  );
+  return hasFault ? resolveWithoutCertificates(discovery) : undefined;
+}
+
+function resolveWithoutCertificates(discovery: Discovery): BareEndpoint {
   // Without its manifests, a kubeadm host has no file that discovery recognizes.
   const source = discovery.attempts.find(({ isThere }) => isThere)?.source ?? 'kubeadm';
-  const endpoint = discovery.etcd?.clientUrls[0] ?? `https://${loopback}`;
-  if (!(await hasStartFault?.(discovery.etcd, await acceptsConnections(endpoint)))) {
-    return undefined;
-  }
   const notes = [
     `found ${source}, whose files give no connection; once they are corrected, run etcdscope again`,
   ];
-  return { defaults: { source, values: new Map([['endpoints', endpoint]]) }, source, notes };
+  return {
+    defaults: { source, values: new Map([['endpoints', findOwnEndpoint(discovery)]]) },
+    source,
+    notes,
+  };
 }
 
 function createHostReaders(

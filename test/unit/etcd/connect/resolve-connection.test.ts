@@ -258,3 +258,21 @@ test('when the member of this host is down, the others that it began with are as
     'https://10.0.0.2:2379',
   ]);
 });
+
+test('a diagnosis continues if the only certificate has expired, also when no check of the settings says so', async (t) => {
+  const host = await createHostTree();
+  t.after(host.remove);
+  const flags = [
+    '--advertise-client-urls=https://127.0.0.1:1 --listen-client-urls=https://127.0.0.1:1 --client-cert-auth',
+    '--cert-file=/etc/etcd/etcd.crt --key-file=/etc/etcd/etcd.key --trusted-ca-file=/etc/etcd/ca.crt',
+  ];
+  await host.write({
+    '/etc/systemd/system/etcd.service': `[Service]\nExecStart=/bin/bash -c "GOMAXPROCS=$(nproc) /usr/bin/etcd ${flags.join(' ')}"\n`,
+    '/etc/etcd/ca.crt': authority.certificate,
+  });
+  const validTo = new Date(Date.now() - 60_000);
+  await host.writePair('/etc/etcd/etcd', await authority.issue({ commonName: 'm1', validTo }));
+  const { defaults } = await resolveConnection({ ...inputs({ host }), hasStartFault: async () => false });
+  assert.equal(defaults?.values.get('endpoints'), 'https://127.0.0.1:1');
+  await assert.rejects(resolve({ host }), /no usable client certificate/u);
+});
