@@ -21,6 +21,7 @@ import {
   type Verdict,
   wholeCluster,
 } from '../../finding.js';
+import { isProblem } from '../../severity.js';
 import {
   type DownMember,
   findDownMember,
@@ -73,6 +74,7 @@ import {
   suggestRejoin,
   suggestWithoutQuorum,
 } from './down-member.js';
+import { judgePeerPaths } from './peer-paths.js';
 import { hasQuorum } from './quorum.js';
 import { hasBadDates, listRequiredUnstartedVoters } from './silent-members.js';
 
@@ -105,6 +107,10 @@ function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>
   const name = nameOf(down);
   const isWaiting = listBrokenVoterPaths(evidence).length + listRequiredUnstartedVoters(evidence).length > 0;
   const isMissed = findValue(evidence.host?.missedListener) !== undefined;
+  const cutOff = causes.length === 0 ? judgeCutOff(evidence, down) : undefined;
+  if (cutOff !== undefined) {
+    return [cutOff];
+  }
   if (causes.length === 0 && down.isRunning && (isWaiting || isMissed)) {
     return [];
   }
@@ -135,6 +141,29 @@ function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>
       commands,
     };
   });
+}
+
+/**
+ * Reports a member that has started, and cannot join the quorum of the others because of a broken path. The finding
+ * about that path is only a warning while the others have a quorum, but a member that never serves is critical.
+ */
+function judgeCutOff(evidence: ClusterEvidence, down: DownMember): Verdict<CauseId> | undefined {
+  const { dismissed } = checkAgainstCluster(evidence, down.data !== 'empty');
+  if (!down.isRunning || !evidence.quorumRead.known || dismissed.every(({ isOutdated }) => isOutdated)) {
+    return undefined;
+  }
+  const paths = judgePeerPaths(evidence).filter(({ severity }) => isProblem(severity));
+  const [first] = paths;
+  return (
+    first && {
+      ...describeCause('no-quorum', nameOf(down)),
+      link: 'member',
+      title: `${nameOf(down)} does not serve: ${first.title}`,
+      why: describeImpact(evidence, down, true),
+      evidence: paths.map((path) => path.evidence).join('; '),
+      ...joinAdvice(...paths),
+    }
+  );
 }
 
 /** Without a quorum, etcdctl cannot show the member list. */

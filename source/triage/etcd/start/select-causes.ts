@@ -115,8 +115,9 @@ function explainRunning(
   { start, quorumRead, host }: ClusterEvidence,
   dismissed: readonly Dismissal[],
 ): readonly StartCause[] {
-  // A broken path has its own finding.
-  if (!quorumRead.known || host?.isListening !== true || (start?.paths?.broken.length ?? 0) > 0) {
+  // A broken path to a voter is the better explanation.
+  const isCutOff = start?.paths?.broken.some(({ isLearner }) => !isLearner) === true;
+  if (!quorumRead.known || host?.isListening !== true || isCutOff) {
     return [];
   }
   const transfer = start?.lastRun?.snapshotTransfer;
