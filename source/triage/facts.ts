@@ -43,7 +43,7 @@ const logQuote =
 
 function abridgeQuote(fact: string, shownText: string): string {
   const [, intro, quote] = logQuote.exec(fact) ?? [];
-  return intro !== undefined && quote !== undefined
+  return intro !== undefined && quote !== undefined && !citation.test(fact)
     ? intro + cutError(quote, shownText)
     : fact.replace(citation, (_, message: string, source: string, time: string | undefined) => {
         const place = source.startsWith('/var/log/pods/') ? 'the log of its pod' : source;

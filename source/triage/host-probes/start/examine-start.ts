@@ -27,6 +27,7 @@ import { examineLogs } from './examine-logs.js';
 import { readFileFacts } from './file-facts.js';
 import { adviceMaxMs, proveParkedManifest } from './prove-manifest.js';
 import { explainWalCreation } from './wal-creation.js';
+import { explainWorkingDirectory } from './working-directory.js';
 
 /**
  * Never rejects, and changes nothing.
@@ -93,7 +94,7 @@ async function examineOnce(
   ]);
   const { checks, hasValidPeerCertificate } = await readFileFacts(host, etcd, logs.causes, nowMs);
   const { causes: standing, dismissed } = checkWitnesses(logs.causes, checks);
-  const logged = standing.map(explainWalCreation);
+  const logged = standing.map((cause) => explainWorkingDirectory(explainWalCreation(cause), etcd));
   // systemd skips a sandbox that it may not set up, as in some containers. So a run that has not failed refutes it.
   const hasRun = logs.lastRun !== undefined && logs.lastRun.fatal === undefined;
   const configured = configuration.causes.filter(

@@ -121,6 +121,9 @@ function checkNamedFlag({ launch }: Member, line: string): Objection | undefined
 
 /** The operating system has the same errors for every file, such as the file of `--log-outputs`. */
 function checkNamedPath({ settings, isLiteral }: Member, line: string): Objection | undefined {
+  if (line.includes('open sink "')) {
+    return { reason: 'that is a file of --log-outputs, and not its data directory' };
+  }
   const path = /\b(?:open|mkdir|write|stat) (\/[^\s:]*): /u.exec(line)?.[1];
   const directories = ['data-dir', 'wal-dir'].flatMap((flag) => settings.get(flag) || []);
   if (path === undefined || !isLiteral || !settings.get('data-dir')) {

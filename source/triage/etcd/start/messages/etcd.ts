@@ -105,8 +105,9 @@ const hostMessages = {
   },
   'config-file': {
     texts: [
-      'failed to verify flags: open ',
-      'error verifying flags, open ',
+      // `open sink` is about a file of --log-outputs.
+      'failed to verify flags: open /',
+      'error verifying flags, open /',
       'error converting YAML to JSON',
       'error unmarshaling JSON',
     ],

@@ -76,6 +76,7 @@ async function judge(t: TestContext, state: State) {
   const problems = findings.filter(({ severity }) => severity === 'critical' || severity === 'warning');
   return {
     codes: problems.map(({ code }) => code),
+    first: problems[0],
     evidence: findings.map(({ evidence }) => evidence).join('\n'),
     commands: problems.flatMap(({ commands = [] }) =>
       commands.map((each) => commandText(each, noCommandFlags)),
@@ -94,6 +95,32 @@ test('a member does not wait for a quorum that responds: the cause is unknown, a
   assert.match(evidence, /m2 and m3 have a quorum.*"the moon is full"; "dropped message 3"$/mu);
   const alone = await judge(t, { runs, isRunning: true, cluster: withoutQuorum });
   assert.deepEqual(alone.codes, ['no-member-responds']);
+});
+
+test('a member that waits behind a broken path is critical, and has the cause and the steps of that path', async (t) => {
+  const block = (name: string, isLearner = false) =>
+    ({
+      name,
+      url: `http://${name}:2380`,
+      isLearner,
+      fault: { step: 'tcp', otherPort: 2379 },
+      seenAtMs: 0,
+    }) as const;
+  const state = { runs: [[started, waiting]], isRunning: true };
+  const { first, codes, commands } = await judge(t, {
+    ...state,
+    paths: { broken: [block('m2'), block('m3')], proven: [] },
+  });
+  // Scripts know this code and severity from 0.3.0.
+  assert.deepEqual([first?.code, first?.severity, commands], ['no-quorum', 'critical', []]);
+  assert.match(first?.title ?? '', /^m1 does not serve: .*cannot reach m2 and m3 on port 2380/u);
+  assert.match(JSON.stringify(first?.next), /open TCP port 2380/iu);
+  assert.ok(codes.includes('peer-port-blocked'));
+  const toLearner = await judge(t, {
+    ...state,
+    paths: { broken: [block('m4', true)], proven: ['m2', 'm3'] },
+  });
+  assert.equal(toLearner.first?.code, 'unknown-failure');
 });
 
 test('a start timeout that cuts off a snapshot is lifted without a restart', async (t) => {
@@ -162,4 +189,30 @@ test('a denied file blames the data directory only if it is there', async (t) =>
     (await judge(t, { runs: [[started, zap('fatal', 'failed', `open ${path}: permission denied`)]] })).codes;
   assert.deepEqual(await deny('/var/lib/etcd/member/snap/db'), ['wrong-owner']);
   assert.deepEqual(await deny('/var/log/etcd.log'), ['unknown-failure']);
+});
+
+test('a log output that cannot be opened is neither the configuration file nor the data directory', async (t) => {
+  const error = 'open sink "/var/log/etcd.log": open /var/log/etcd.log: permission denied';
+  const runs = [[started, zap('warn', 'failed to verify flags', error)]];
+  for (const command of [plain, centos]) {
+    const { codes, evidence, first } = await judge(t, { runs, command });
+    assert.deepEqual(codes, ['unknown-failure']);
+    assert.match(evidence, /--log-outputs/u);
+    assert.match(listNewFacts(first ?? assert.fail())[0] ?? '', /^its log: "… open sink .* denied" \(/u);
+  }
+});
+
+test('a working directory that systemd cannot enter is named, and not the program', async (t) => {
+  const fail = async (step: string, error: string) => {
+    const lines = [
+      `etcd.service: Failed at step ${step} spawning /usr/bin/etcd: ${error}`,
+      `systemd: etcd.service: Main process exited, code=exited, status=${step === 'EXEC' ? 203 : 200}/${step}`,
+    ];
+    const { first } = await judge(t, { runs: [lines] });
+    assert.equal(first?.code, 'cannot-execute');
+    return first.title;
+  };
+  assert.match(await fail('CHDIR', 'No such file or directory'), /WorkingDirectory .* is missing/u);
+  assert.match(await fail('CHDIR', 'Permission denied'), /WorkingDirectory .* cannot be entered/u);
+  assert.match(await fail('EXEC', 'No such file or directory'), /program cannot be started/u);
 });
