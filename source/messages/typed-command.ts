@@ -100,6 +100,13 @@ export const repairCommand = onThisHost('repair');
 export const isRepairCommand = (command: TypedCommand): boolean =>
   command.program === 'etcdscope' && command.target === 'this-host' && command.words.join() === 'repair';
 
+/** True if the command works on the member of the host where it is typed. Some do so whatever their endpoints are. */
+export const worksOnHost = (command: TypedCommand): boolean =>
+  command.program === 'etcdscope' &&
+  (command.target === 'this-host' ||
+    command.target === 'other-host' ||
+    ['rescue', 'rejoin', 'repair'].includes(command.words[0] ?? ''));
+
 /** Returns the name of an etcdscope command for the examined cluster, such as `reclaim`. */
 export const nameExaminedCommand = (command: TypedCommand): string | undefined =>
   command.program === 'etcdscope' && command.target === 'examined' ? command.words[0] : undefined;

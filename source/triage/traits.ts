@@ -37,6 +37,10 @@ export type Trait =
   | 'about-authorization'
   /** Objects that should have been checked were not read. A brief check that skips them on purpose lacks this trait. */
   | 'about-unread-objects'
+  /** The members that the finding names do not run, or may never have started. The quorum is not known to be lost. */
+  | 'about-absent-member'
+  /** Too few members run for a quorum. */
+  | 'about-lost-quorum'
   /** A program of the control plane has stopped its work. */
   | 'about-program'
   /** The problem is expected while an upgrade restarts the affected component, or a component that it depends on. */

@@ -6,9 +6,9 @@ import { message } from '../../messages/message.js';
 import { comment, type Script, userShell } from '../../messages/script.js';
 import { onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
+import { replacePodCommand } from '../../triage/etcd/pods/advice.js';
 import { planPortForwards } from '../../triage/etcd/pods/port-forwards.js';
 import { isOutOfReach } from '../../triage/etcd/responding-members.js';
-import { replacementCommand } from '../../triage/etcd/rules/advised-commands.js';
 import type { NewMember } from './plan.js';
 
 /** A member that has started must keep its volume, because the leader remembers which entries it has. */
@@ -26,7 +26,7 @@ export function describeMissingForwards(evidence: ClusterEvidence, lost: MemberE
     : [
         comment('Forward a port to each other pod, and run the replacement again when they are open:'),
         ...forwards.toOthers,
-        { ...replacementCommand(lost), endpoints: forwards.endpoints },
+        { ...replacePodCommand(lost), endpoints: forwards.endpoints },
       ];
 }
 

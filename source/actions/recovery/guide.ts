@@ -15,7 +15,7 @@ import {
   isListComplete,
   listBrokenVoterPaths,
 } from '../../triage/etcd/down-member.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
 import {
   commandsOf,
   findHostEtcd,
@@ -23,17 +23,21 @@ import {
   findStatefulSet,
   isManagedCluster,
 } from '../../triage/etcd/host.js';
-import { measureMargin } from '../../triage/etcd/margin.js';
+import { mayRun, measureMargin } from '../../triage/etcd/margin.js';
 import { findMountFault } from '../../triage/etcd/mount-fault.js';
 import { describeWrongClusterRisk, hasNoWrites, keepOwnDataSteps } from '../../triage/etcd/own-data.js';
 import { findFailure, findValue } from '../../triage/etcd/probe-result.js';
 import {
+  findCutOffVoters,
   findRespondingMembers,
   findVoters,
   isOutOfReach,
+  isRunning,
+  isUnpublished,
   isUnstarted,
   mayBeHealthy,
   memberLabel,
+  namesOf,
   type RespondingMember,
 } from '../../triage/etcd/responding-members.js';
 import { judgePeerPaths } from '../../triage/etcd/rules/peer-paths.js';
@@ -187,12 +191,12 @@ function describeWorkingCluster(
   }
   const margin = measureMargin(evidence);
   const dataDoubt = describeDataDoubt(evidence);
-  const need = rejoin.length === 0 ? 'nothing has to be recovered:' : 'without this host’s member,';
+  const need = rejoin.length === 0 ? describeNeed(evidence) : 'without this host’s member,';
   const state = dataDoubt === undefined ? need : `${dataDoubt.title}, although`;
   const title = `${state} a quorum works together (${counts})`;
   const needsTriage =
     rejoin.length === 0 && (margin.responding < margin.voters || (evidence.split?.rivals ?? []).length > 0);
-  const triage = message`Not every member is part of it: ${onExamined('triage')}`;
+  const triage = message`Not every member is known to be part of it: ${onExamined('triage')}`;
   const first = [
     dataDoubt?.advice ?? [],
     describeWrongClusterRisk(evidence) ?? [],
@@ -204,6 +208,32 @@ function describeWorkingCluster(
   return replaced === undefined
     ? { title, first, ways, restore: describeDistributionRestore(evidence) }
     : { ...replaced, first: [...first, ...replaced.first] };
+}
+
+/** Returns the start of the title. A quorum alone does not show that nothing has to be recovered. */
+function describeNeed(evidence: ClusterEvidence): string {
+  const silent = evidence.members.filter(
+    (each) => !each.status.known && (!each.isLearner || isUnstarted(each)),
+  );
+  const unread = silent.filter(
+    (each) => (!each.status.known && mayBeHealthy(each.status.why)) || mayRun(evidence, each),
+  );
+  const absent = silent.filter((each) => !unread.includes(each));
+  const describe = (members: readonly MemberEvidence[], one: string, many: string) =>
+    members.length === 0 ? [] : `${namesOf(members)} ${members.length === 1 ? one : many}`;
+  const faults = [
+    describe(absent.filter(isUnpublished), 'has not started', 'have not started'),
+    describe(
+      absent.filter((each) => !isUnpublished(each)),
+      'is down',
+      'are down',
+    ),
+    describe(findCutOffVoters(evidence), 'is cut off', 'are cut off'),
+  ].flat();
+  // A member that is known to run would only distract from a fault.
+  const doubtful = unread.filter((each) => faults.length === 0 || !isRunning(each));
+  const all = doubtful.length === 0 ? faults : [...faults, `${namesOf(doubtful)} could not be probed`];
+  return all.length === 0 ? 'nothing has to be recovered:' : `${all.join(', ')}, but`;
 }
 
 /** Returns the members of a responding cluster to which this host's data does not belong. */

@@ -4,16 +4,15 @@ import type { StatefulSet } from '../../etcd/distributions/installation.js';
 import { listParts } from '../../messages/message.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import {
-  findReplaceable,
-  inspectPods,
   isForHost,
   keepVolumes,
-  listReplacementSteps,
+  listAbsentPodSteps,
+  listAbsentPods,
   listStepsWithoutQuorum,
   notCovered,
   type PodStep,
 } from '../../triage/etcd/pods/advice.js';
-import { memberLabel } from '../../triage/etcd/responding-members.js';
+import { namesOf } from '../../triage/etcd/responding-members.js';
 import { startSentence } from '../../triage/finding.js';
 import type { RecoveryGuide, RecoveryProcedure } from './outline.js';
 
@@ -39,15 +38,9 @@ export function adaptToPods(
   if (guide.ways.length > 0 || guide.hasLostData || guide.first.flatMap(listParts).some(isForHost)) {
     return { ...guide, first: [`Delete no volume or claim. ${notCovered}.`], ways: [] };
   }
-  const lost = findReplaceable(evidence);
-  if (lost === undefined) {
-    return guide;
-  }
-  const steps = [inspectPods(set, [lost]), ...listReplacementSteps(evidence, lost)];
-  const name = memberLabel(lost);
-  return {
-    ...guide,
-    title: `${name} is down, but the other pods have a quorum`,
-    ways: [toProcedure(`Bring back ${name}`, steps)],
-  };
+  const absent = listAbsentPods(evidence);
+  const title = `Bring back ${namesOf(absent)}`;
+  return absent.length === 0
+    ? guide
+    : { ...guide, ways: [toProcedure(title, listAbsentPodSteps(evidence, set, absent))] };
 }

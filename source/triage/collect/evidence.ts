@@ -276,7 +276,7 @@ function buildNotProbedResult(
   }
   return name === ''
     ? buildProbeFailure('not-started', 'it has no name and no client URL')
-    : skip('it advertises no client URL');
+    : skip('it has published no client URL, so it may never have started');
 }
 
 function statusOf(

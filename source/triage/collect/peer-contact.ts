@@ -1,14 +1,14 @@
 /**
  * Finds out whether a member runs although this host cannot reach it: it may be behind a tunnel or a load balancer, or
- * advertise only a loopback URL, as every controller of k0s does. A member that responds serves as the "witness": its
- * metrics show whether it has a peer connection to the unreachable member.
+ * advertise only a loopback URL, as every controller of k0s does, or none. A member that responds serves as the
+ * "witness": its metrics show whether it has a peer connection to the unreachable member.
  */
 
 import type { MetricsReading } from '../../etcd/metrics/reading.js';
 import type { ClusterEvidence, MemberEvidence, ProbeResult } from '../etcd/evidence.js';
 import { findMemberOnHost } from '../etcd/host.js';
 import { findValue } from '../etcd/probe-result.js';
-import { advertisesLoopback } from '../etcd/responding-members.js';
+import { advertisesLoopback, isUnpublished, isUnstarted } from '../etcd/responding-members.js';
 import type { EndpointResult, ProbeContext } from './probe-context.js';
 import { buildProbeFailure, requestMetrics } from './requests.js';
 import { findSilentPeers, type SilentPeers } from './silent-peers.js';
@@ -63,6 +63,9 @@ export async function addPeerContact(
       if (member.route === 'none' && advertisesLoopback(member, members)) {
         return applyContact(member, await findContact(member));
       }
+      if (isUnpublished(member) && !isUnstarted(member)) {
+        return applyContact(member, await findContact(member));
+      }
       if (!isIndirect || !isUnreached(member)) {
         return member;
       }
@@ -103,7 +106,10 @@ function applyContact(member: MemberEvidence, contact: ProbeResult<Contact>): Me
   if (!contact.known) {
     return member;
   }
-  const message = `${contact.value.witness} has no working peer connection to it, and it cannot be reached from this host`;
+  const state = isUnpublished(member)
+    ? 'has never finished a start: it has published no client URL'
+    : 'cannot be reached from this host';
+  const message = `${contact.value.witness} has no working peer connection to it, and it ${state}`;
   return {
     ...member,
     contact: contact.value,

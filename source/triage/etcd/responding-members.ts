@@ -151,6 +151,13 @@ export function isUnstarted({ status }: MemberEvidence): boolean {
   return !status.known && status.why.reason === 'not-started';
 }
 
+/**
+ * True for a silent member of the list without a client URL, which etcd publishes at the end of a member's first start.
+ * A member from `--initial-cluster` has its name before that, and an added member has none.
+ */
+export const isUnpublished = ({ id, clientUrls, status }: MemberEvidence): boolean =>
+  id !== undefined && clientUrls.length === 0 && !status.known;
+
 /** `m2 at https://10.0.0.2:2379 and m3 at https://10.0.0.3:2379`. Safe text. */
 export const formatAddresses = (members: readonly MemberEvidence[]): string =>
   formatList(

@@ -65,4 +65,25 @@ for (const version of etcdVersions) {
     );
     assert.match(stepsText(problems(misled)[0]?.next), /--advertise-client-urls/u);
   });
+
+  test(`etcd ${version}: a member of the initial cluster that has never started is down`, async (t) => {
+    if (!haveEtcd(t, version)) {
+      return;
+    }
+    const etcd = await startEtcd({ version, members: 3 });
+    t.after(etcd.stop);
+    await etcd.kill();
+    await Promise.all([0, 1, 2].map((member) => etcd.removeData(member)));
+    await Promise.all([0, 1].map((member) => etcd.restartMember(member)));
+    const client = connect(t, { endpoints: etcd.endpoints.slice(0, 1) });
+    const found = await eventually('the missing peer connection is known', async () => {
+      const evidence = await collectEvidence(client, undefined, Date.now);
+      const hasContact = evidence.members.some(({ name, contact }) => name === 'm3' && contact !== undefined);
+      return evidence.quorumRead.known && hasContact && problems(evidence);
+    });
+    assert.deepEqual(
+      found.map(({ code, subject }) => [code, subject]),
+      [['member-down', 'm3']],
+    );
+  });
 }

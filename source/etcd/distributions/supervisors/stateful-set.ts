@@ -11,8 +11,8 @@ export const kubectlFor = ({ namespace }: StatefulSet, ...words: readonly string
 export const nameSetCluster = ({ name, namespace }: StatefulSet): string =>
   nameKubectlCluster(`${namespace === undefined ? 'and the namespace ' : ''}of the StatefulSet ${name}`);
 
-export const showPodLog = (set: StatefulSet, pod: string): TypedCommand => ({
-  ...kubectlFor(set, 'logs', '--tail=50', pod),
+export const showPodLog = (set: StatefulSet, pod: string, ...flags: readonly string[]): TypedCommand => ({
+  ...kubectlFor(set, 'logs', '--tail=50', ...flags, pod),
   log: 'elsewhere',
 });
 

@@ -1,5 +1,6 @@
 /** The advice for members that are pods of a StatefulSet. They have no host on which to type a command. */
 
+import { hexId } from '../../../base/text/quantities.js';
 import type { StatefulSet } from '../../../etcd/distributions/installation.js';
 import { findPod } from '../../../etcd/distributions/pod-names.js';
 import {
@@ -8,12 +9,25 @@ import {
   showPodLog,
 } from '../../../etcd/distributions/supervisors/stateful-set.js';
 import { isCommand, listParts, type Part, type Text } from '../../../messages/message.js';
-import { onExamined, type TypedCommand } from '../../../messages/typed-command.js';
+import {
+  type EtcdscopeCommand,
+  onExamined,
+  type TypedCommand,
+  worksOnHost,
+} from '../../../messages/typed-command.js';
 import { type Finding, isAbout, joinAdvice, joinSteps, listSteps } from '../../finding.js';
+import { hasTrait } from '../../traits.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { findStatefulSet } from '../host.js';
 import { mayRun } from '../margin.js';
-import { findRespondingMembers, findVoters, memberLabel } from '../responding-members.js';
+import {
+  findRespondingMembers,
+  findVoters,
+  isRunning,
+  isUnpublished,
+  isUnstarted,
+  memberLabel,
+} from '../responding-members.js';
 import { nameSnapshot, removalCommand, replacementCommand } from '../rules/advised-commands.js';
 import { planPortForwards } from './port-forwards.js';
 
@@ -25,34 +39,76 @@ export interface PodStep {
 export const notCovered =
   'etcdscope has no steps for a new cluster or a restore in a StatefulSet: follow the manual of your chart or operator';
 
-const hostCommands = ['rescue', 'rejoin', 'repair'];
+/** On a node, the member of the host is another etcd. */
+export const isForHost = (part: Part): boolean => isCommand(part) && worksOnHost(part);
 
-/** True for a command that works on the member of the host where it is typed. On a node, that is another etcd. */
-export const isForHost = (part: Part): boolean =>
-  isCommand(part) &&
-  part.program === 'etcdscope' &&
-  (part.target === 'this-host' || part.target === 'other-host' || hostCommands.includes(part.words[0] ?? ''));
+const namePods = (members: readonly MemberEvidence[]): readonly string[] =>
+  members.flatMap(({ peerUrls, clientUrls }) => findPod([...peerUrls, ...clientUrls])?.name ?? []);
 
 export function inspectPods(set: StatefulSet, members: readonly MemberEvidence[]): PodStep {
-  const pods = members.flatMap(
-    ({ peerUrls, clientUrls }) => findPod([...peerUrls, ...clientUrls])?.name ?? [],
-  );
+  const pods = namePods(members);
+  // A start that hangs is killed and repeated, and only the previous log shows how far it came.
+  const starting = namePods(members.filter(isUnpublished));
+  const previous = starting.length === 0 ? '' : '. A previous log exists only after a restart';
   return {
-    next: `read the state and the log of ${pods.length === 1 ? 'the pod' : 'the pods'}. ${nameSetCluster(set)}`,
-    commands: [kubectlFor(set, 'get', 'pods', ...pods), ...pods.map((pod) => showPodLog(set, pod))],
+    next: `read the state and the log of ${pods.length === 1 ? 'the pod' : 'the pods'}${previous}. ${nameSetCluster(set)}`,
+    commands: [
+      kubectlFor(set, 'get', 'pods', ...pods),
+      ...pods.map((pod) => showPodLog(set, pod)),
+      ...starting.map((pod) => showPodLog(set, pod, '--previous')),
+    ],
   };
 }
 
-/** Lists the steps that replace a pod's member while the others have a quorum. */
-export function listReplacementSteps(evidence: ClusterEvidence, lost: MemberEvidence): readonly PodStep[] {
-  if (findVoters(evidence).length % 2 === 0) {
+/** Lists the steps that bring back the pods of absent members. Only one member can be replaced, and only with a quorum. */
+export function listAbsentPodSteps(
+  evidence: ClusterEvidence,
+  set: StatefulSet,
+  absent: readonly MemberEvidence[],
+): readonly PodStep[] {
+  const [only, ...others] = listAbsentPods(evidence);
+  const isReplaceable =
+    evidence.quorumRead.known &&
+    only !== undefined &&
+    others.length === 0 &&
+    absent.includes(only) &&
+    (isUnstarted(only) || isDown(only));
+  const unneeded = absent.filter(isUnstarted).map((member) => ({
+    next: `if ${namePods([member]).join()} is not needed, remove its member instead`,
+    commands: [removalCommand(member.id ?? 0n)],
+  }));
+  return [
+    inspectPods(set, absent),
+    ...(isReplaceable ? listReplacementSteps(evidence, only) : []),
+    ...(evidence.quorumRead.known ? unneeded : []),
+  ];
+}
+
+const isDown = ({ status }: MemberEvidence): boolean =>
+  !status.known && ['unreachable', 'timeout'].includes(status.why.reason);
+
+/** Lists the voters that are down or may never have started, and the learners that have never started. */
+export const listAbsentPods = (evidence: ClusterEvidence): readonly MemberEvidence[] =>
+  evidence.members.filter(
+    (member) =>
+      isUnstarted(member) ||
+      (!member.isLearner &&
+        (isDown(member) || isUnpublished(member)) &&
+        !isRunning(member) &&
+        !mayRun(evidence, member)),
+  );
+
+function listReplacementSteps(evidence: ClusterEvidence, lost: MemberEvidence): readonly PodStep[] {
+  if (findVoters(evidence).length % 2 === 0 && !isUnstarted(lost)) {
     const next = `if the StatefulSet was scaled down, or the data of ${memberLabel(lost)} is lost, remove the member: the others are enough`;
     return [{ next, commands: [removalCommand(lost.id ?? 0n)] }];
   }
   const forwards = planPortForwards(evidence, lost);
-  const condition = `only if the data of ${memberLabel(lost)} is lost or damaged, `;
+  const condition = isUnstarted(lost)
+    ? `only if ${namePods([lost]).join()} fails, for example on the data of a removed member, `
+    : `only if the data of ${memberLabel(lost)} is lost or damaged, `;
   const replace = 'replace the member. This prints the kubectl commands that give the pod a new volume';
-  const command = { ...replacementCommand(lost), ...(forwards && { endpoints: forwards.endpoints }) };
+  const command = { ...replacePodCommand(lost), ...(forwards && { endpoints: forwards.endpoints }) };
   return forwards === undefined || forwards.toOthers.length === 0
     ? [{ next: condition + replace, commands: [command] }]
     : [
@@ -60,6 +116,12 @@ export function listReplacementSteps(evidence: ClusterEvidence, lost: MemberEvid
         { next: `when the ports are forwarded, ${replace}`, commands: [command] },
       ];
 }
+
+/** A member that has never started has no name, and gets the name of its pod. */
+export const replacePodCommand = (lost: MemberEvidence): EtcdscopeCommand =>
+  lost.name === ''
+    ? onExamined('member', 'replace', hexId(lost.id ?? 0n), ...namePods([lost]), lost.peerUrls.join())
+    : replacementCommand(lost);
 
 /** Lists what can be done without a quorum. */
 export function listStepsWithoutQuorum(evidence: ClusterEvidence, set: StatefulSet): readonly PodStep[] {
@@ -76,17 +138,6 @@ export function listStepsWithoutQuorum(evidence: ClusterEvidence, set: StatefulS
 
 export const keepVolumes = `if most pods are ready, connect to one of them, because they may have a quorum. Otherwise bring the pods back on their volumes, and delete no volume or claim. ${notCovered}`;
 
-/** Returns the voter that is down, if it is the only one and the others work. etcd adds no member otherwise. */
-export function findReplaceable(evidence: ClusterEvidence): MemberEvidence | undefined {
-  const down = findVoters(evidence).filter(
-    (member) =>
-      !member.status.known &&
-      ['unreachable', 'timeout'].includes(member.status.why.reason) &&
-      !mayRun(evidence, member),
-  );
-  return evidence.quorumRead.known && down.length === 1 ? down[0] : undefined;
-}
-
 /** Replaces the advice that is meant for hosts, if the members are pods. */
 export function adviseForPods<T extends Finding>(finding: T, evidence: ClusterEvidence): T {
   const set = findStatefulSet(evidence);
@@ -94,14 +145,14 @@ export function adviseForPods<T extends Finding>(finding: T, evidence: ClusterEv
     return finding;
   }
   const named = evidence.members.filter((member) => isAbout(finding, memberLabel(member)));
-  const inspect = inspectPods(set, named.length === 0 ? evidence.members : named);
-  if (finding.code === 'member-down') {
-    const lost = findReplaceable(evidence);
-    return { ...finding, ...joinAdvice(inspect, ...(lost ? listReplacementSteps(evidence, lost) : [])) };
+  if (hasTrait(finding, 'about-absent-member')) {
+    const absent = named.length === 0 ? evidence.members.filter(({ status }) => !status.known) : named;
+    return { ...finding, ...joinAdvice(...listAbsentPodSteps(evidence, set, absent)) };
   }
-  if (finding.code === 'quorum-lost') {
+  if (hasTrait(finding, 'about-lost-quorum')) {
     return { ...finding, ...joinAdvice(...listStepsWithoutQuorum(evidence, set), keepVolumes) };
   }
+  const inspect = inspectPods(set, named.length === 0 ? evidence.members : named);
   const parts = [...listSteps(finding.next).flatMap(listParts), ...(finding.commands ?? [])];
   return parts.some(isForHost)
     ? { ...finding, ...joinAdvice({ ...inspect, next: joinSteps(inspect.next, noFurtherSteps) }) }

@@ -36,7 +36,9 @@ export function planPortForwards(evidence: ClusterEvidence, newPod: Addressed): 
   // An endpoint that does not respond was named for the new pod.
   const reserved = silentEndpoints.find(isLoopbackUrl);
   const taken = new Set([...working, reserved ?? ''].map((url) => parseEndpointUrl(url)?.port));
-  const forward = ({ peerUrls, clientUrls: [url = ''] }: Addressed, wanted?: string) => {
+  // A pod that has published no client URL has the scheme and the port of the others.
+  const [usual = ''] = reached.flatMap(({ clientUrls }) => clientUrls);
+  const forward = ({ peerUrls, clientUrls: [url = usual] }: Addressed, wanted?: string) => {
     const pod = findPod(peerUrls);
     let port = parseEndpointUrl(wanted ?? '')?.port ?? firstPort + (pod?.ordinal ?? 0);
     while (wanted === undefined && taken.has(port)) {

@@ -53,7 +53,7 @@ export const memberAnswersRule = defineRule(
   responseCodes,
   judgeMemberResponses,
   {
-    'member-down': ['follows-restart', 'follows-stall'],
+    'member-down': ['follows-restart', 'follows-stall', 'about-absent-member'],
     'member-unreachable': ['follows-restart', 'follows-stall'],
     'no-member-responds': ['follows-restart', 'follows-stall'],
     'members-unknown': ['follows-restart'],

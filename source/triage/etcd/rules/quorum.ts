@@ -30,6 +30,7 @@ const codes = ['quorum-lost', 'linearizable-reads-fail'] as const;
 type Code = (typeof codes)[number];
 export const quorumRule = defineRule('quorum', 'members', codes, judgeQuorum, {
   all: ['follows-restart', 'follows-stall'],
+  'quorum-lost': ['about-lost-quorum'],
 });
 
 /**

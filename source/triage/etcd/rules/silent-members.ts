@@ -28,6 +28,7 @@ import {
   isInconclusive,
   isOutOfReach,
   isRunning,
+  isUnpublished,
   isUnstarted,
   memberLabel,
   namesOf,
@@ -227,6 +228,13 @@ const adviceByReason: Readonly<Partial<Record<ProbeFailureReason, string>>> = {
 
 function judgeUnprobed(evidence: ClusterEvidence, members: Group<MemberEvidence>): Verdict<Code> {
   const names = namesOf(members);
+  if (members.every((member) => isUnpublished(member) && !isRunning(member))) {
+    const next = message`on ${members.length === 1 ? 'its host' : 'their hosts'}, ${describeFirstChecks(evidence)}`;
+    return {
+      ...reportUnknown(`${names}: status`, describeFailures(members), next, names),
+      traits: ['about-absent-member'],
+    };
+  }
   // No flag helps before the quorum is back.
   const reason = isLoginImpossible(evidence) ? undefined : reasonOf(members[0]);
   return reportUnknown(
@@ -246,6 +254,7 @@ function judgeUnstarted(member: MemberEvidence, isLast: boolean): Verdict<Code> 
     subject: memberLabel(member),
     code: 'member-never-started',
     link: 'membership',
+    traits: ['about-absent-member'],
     title: `never started: the member added for ${safeText(member.peerUrls[0] ?? 'an unknown peer URL')}`,
     why: member.isLearner
       ? 'etcd accepts no other learner while this learner is a member'

@@ -3,7 +3,11 @@ import { test } from 'node:test';
 import { recoveryLines } from '../../../../source/actions/recovery/render-guide.js';
 import type { HostEtcd, Installation } from '../../../../source/etcd/distributions/installation.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
-import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/etcd/evidence.js';
+import type {
+  ClusterEvidence,
+  HostEvidence,
+  MemberEvidence,
+} from '../../../../source/triage/etcd/evidence.js';
 import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
 import { printGuide } from '../../../support/printed-plans.js';
 import { seededRandom, testSeed } from '../../../support/seeded-random.js';
@@ -13,6 +17,7 @@ import {
   memberId,
   membersOf,
   silentMember,
+  unstartedMember,
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
 import { staleDatabase, withStartCause } from '../../../support/triage/start-causes.js';
@@ -101,6 +106,17 @@ test('nothing is recovered while a quorum works, or while enough members respond
   );
   assert.deepEqual([disagree.quorum, disagree.ways], ['unknown', []]);
   assert.match(disagree.first.join(' '), /Do not recover anything yet/u);
+});
+
+test('a quorum is no all-clear while a voter is down, unstarted, unread or cut off', () => {
+  const titleWith = (third: MemberEvidence) => guideFor(clusterOf([...membersOf(2), third])).title;
+  assert.match(titleWith(withStatus(3, {})), /^nothing has to be recovered/u);
+  assert.match(titleWith(silentMember(3)), /^m3 is down, but a quorum works/u);
+  assert.match(titleWith(unstartedMember(3)), /^\S+243:2380 has not started, but/u);
+  assert.match(titleWith(withStatus(3, leaderless)), /^m3 is cut off, but/u);
+  for (const reason of ['not-asked', 'not-permitted', 'out-of-reach', 'tls'] as const) {
+    assert.match(titleWith(silentMember(3, reason)), /^m3 could not be probed, but/u, reason);
+  }
 });
 
 test('members that this host cannot know are the finding', () => {

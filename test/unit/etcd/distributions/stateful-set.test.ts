@@ -11,6 +11,7 @@ import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { findStatefulSet } from '../../../../source/triage/etcd/host.js';
 import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
+import { planPortForwards } from '../../../../source/triage/etcd/pods/port-forwards.js';
 import { nextText } from '../../../../source/triage/finding.js';
 import { printGuide, printScript } from '../../../support/printed-plans.js';
 import {
@@ -19,6 +20,7 @@ import {
   memberOf,
   notRead,
   silentMember,
+  unstartedMember,
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
 import { exampleClusters } from '../../../support/triage/example-clusters.js';
@@ -120,6 +122,58 @@ test('behind one forward, triage and a refused replacement name a free port for 
     undefined,
   );
   assert.deepEqual(planned.kind === 'plan' && printScript(planned.plan.next).slice(1), expected);
+});
+
+const inspection = [
+  'kubectl -n shop get pods db-2',
+  'kubectl -n shop logs --tail=50 db-2',
+  'kubectl -n shop logs --tail=50 --previous db-2',
+];
+
+/** Returns the commands of the findings about a member, and checks that `recover` has the same. */
+function listAdvice(members: readonly MemberEvidence[], title: RegExp): readonly string[] {
+  const evidence = podsOf(members);
+  const found = judgeCluster(evidence).filter(({ rule }) => rule === 'member-answers');
+  const commands = found.flatMap((finding) => printScript(finding.commands));
+  const guide = printGuide(evidence, noCommandFlags);
+  assert.match(guide.title, title);
+  assert.deepEqual(
+    guide.ways.flatMap(({ steps }) => steps.flatMap(({ lines }) => lines)),
+    commands,
+  );
+  return commands;
+}
+
+test('a pod without a client URL is inspected, and replaced only if it is known to be down', () => {
+  const withThird = (reason: 'not-asked' | 'unreachable') => [
+    memberOf(1),
+    memberOf(2),
+    { ...silentMember(3, reason), clientUrls: [] },
+  ];
+  assert.deepEqual(listAdvice(withThird('not-asked'), /^db-2 could not be probed/u), inspection);
+  assert.deepEqual(listAdvice(withThird('unreachable'), /^db-2 has not started/u), [
+    ...inspection,
+    'etcdscope member replace 8e9e05c521646950',
+  ]);
+});
+
+test('an added pod that has never started is replaced under the name of the pod', () => {
+  for (const isLearner of [false, true]) {
+    const members = [memberOf(1), memberOf(2), { ...unstartedMember(3), isLearner }];
+    assert.deepEqual(listAdvice(members, /db-2.* has not started/u), [
+      ...inspection,
+      'etcdscope member replace 8e9e05c521646950 db-2 http://db-2.db-headless.shop.svc.cluster.local:2380',
+      'etcdscope member remove 8e9e05c521646950',
+    ]);
+  }
+});
+
+test('the forward to a pod without a client URL has the scheme and the port of the others', () => {
+  const first = { ...toPod(forwarded(1, 12_379), 0), clientUrls: ['https://db-0.db-headless.shop.svc:4001'] };
+  const unpublished = { ...lost, clientUrls: [] };
+  const forwards = planPortForwards(clusterOf([first, unpublished]), unpublished);
+  assert.equal(forwards?.toNewPod, 'kubectl -n shop port-forward pod/db-2 23792:4001');
+  assert.equal(forwards.endpoints.at(-1), 'https://127.0.0.1:23792');
 });
 
 test('the new pod is forwarded to the endpoint that waits for it', () => {
