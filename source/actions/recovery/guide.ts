@@ -42,6 +42,7 @@ import {
 } from '../../triage/etcd/responding-members.js';
 import { judgePeerPaths } from '../../triage/etcd/rules/peer-paths.js';
 import { describeTunnelView, isLoginImpossible, isQuorumLost } from '../../triage/etcd/rules/quorum.js';
+import { findSilentEndpoints } from '../../triage/etcd/silent-endpoints.js';
 import {
   describeRunning,
   describeSide,
@@ -66,6 +67,7 @@ import {
 } from './procedures.js';
 import { describeReplacedCluster } from './replaced-cluster.js';
 import { describeKnownData } from './restore-source.js';
+import { describeForeignSilence, describeTunnelDoubt } from './silent-endpoints.js';
 import { describeSplitBrain } from './split-brain.js';
 
 /** @param advice what `repair` would do. Without it, the guide has the steps to type by hand */
@@ -83,6 +85,10 @@ export function describeRecovery(
   if (set !== undefined) {
     return adaptToPods(guide, evidence, set);
   }
+  const silent = findSilentEndpoints(evidence);
+  if (silent?.isForeign) {
+    return describeForeignSilence(guide, silent);
+  }
   if (hasForeignMember(evidence)) {
     return protectForeignMember(guide);
   }
@@ -92,7 +98,11 @@ export function describeRecovery(
   };
   const restore = whole.ways.length === 0 ? whole.restore : undefined;
   const known = whole.quorum === 'held' && restore === undefined ? [] : describeKnownData(evidence);
-  return preferRepair({ ...whole, first: [...whole.first, ...known], restore }, advice, evidence);
+  return preferRepair(
+    { ...whole, first: [...describeTunnelDoubt(silent), ...whole.first, ...known], restore },
+    advice,
+    evidence,
+  );
 }
 
 /** A command for another member has no connection flags, and alone would find another etcd or none. */

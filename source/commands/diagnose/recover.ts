@@ -16,6 +16,7 @@ import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findHostEtcd, sharesUrl } from '../../triage/etcd/host.js';
 import { findRespondingMembers } from '../../triage/etcd/responding-members.js';
 import { findDataGroups } from '../../triage/etcd/rules/data.js';
+import { findSilentEndpoints } from '../../triage/etcd/silent-endpoints.js';
 import { describeDirectory } from '../../triage/etcd/start-doubt.js';
 import { LocalEvidence } from '../../triage/host-probes/backups/local-evidence.js';
 import { probePort } from '../../triage/host-probes/peers/peer-port.js';
@@ -93,8 +94,12 @@ async function chooseGuide(invocation: Invocation): Promise<RenderedGuide> {
       : renderGuide(own.outline, adoptUser(own.commandFlags, commandFlags));
   }
   const isTyped = invocation.flags.has('endpoints') || invocation.flags.has('context');
+  const relation =
+    findSilentEndpoints(evidence) === undefined
+      ? 'is not in that cluster'
+      : 'is configured with other endpoints';
   return isTyped
-    ? addNote(guide, `This host's own member is not in that cluster. In its cluster, ${own.guide.title}.`)
+    ? addNote(guide, `This host's own member ${relation}. In its cluster, ${own.guide.title}.`)
     : addNote(
         own.guide,
         `This is the cluster of this host's member. ETCDCTL_ENDPOINTS or the current context names other endpoints, where ${guide.title}. Unset that before you continue.`,

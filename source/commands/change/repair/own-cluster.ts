@@ -9,6 +9,7 @@ import { contextsPath, readContexts } from '../../../etcd/connect/contexts/conte
 import { hasGivenEndpoints } from '../../../etcd/connect/parse-connection.js';
 import { probeCluster } from '../../../triage/collect/probe-cluster.js';
 import { findHostEtcd } from '../../../triage/etcd/host.js';
+import { findSilentEndpoints, reopenTunnel } from '../../../triage/etcd/silent-endpoints.js';
 import { createPasswordPrompt } from '../../shared/ask-password.js';
 import type { CommandIo, Invocation } from '../../shared/command.js';
 import { type ConnectionRequest, withClient } from '../../shared/connection.js';
@@ -35,6 +36,12 @@ export async function requireOwnCluster(invocation: ConnectionRequest): Promise<
     if (findHostEtcd(probe)?.isChosenByEndpoint) {
       throw new ExpectedError(
         `repair works only on the etcd that it finds without endpoints, which may not be ${contextName}, so nothing was done: triage and recover print the steps for these endpoints`,
+      );
+    }
+    const silent = findSilentEndpoints(probe);
+    if (silent?.isLocal) {
+      throw new ExpectedError(
+        `${silent.title}, so nothing was done: ${reopenTunnel}. repair works only on this host’s own member, and never through a tunnel`,
       );
     }
     if (findHostEtcd(probe) === undefined) {

@@ -5,7 +5,7 @@ import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { message, setting, type Text } from '../../../messages/message.js';
 import { onOtherHost } from '../../../messages/typed-command.js';
-import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { buildSubject, defineRule, joinSteps, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import { findDownMember } from '../down-member.js';
 import type {
   ClusterEvidence,
@@ -24,6 +24,7 @@ import {
   memberLabel,
   namesOf,
 } from '../responding-members.js';
+import { findSilentEndpoints, reopenTunnel } from '../silent-endpoints.js';
 import { describeEnding } from '../start/last-lines.js';
 import { judgeDownMember, judgeUnknownMembers, suggestWithoutQuorum } from './down-member.js';
 import { clusterCodes, judgeClusters } from './other-clusters.js';
@@ -128,7 +129,7 @@ function reportNoResponses(evidence: ClusterEvidence): readonly ResponseVerdict[
       ...describeEnding(down && evidence.start?.lastRun),
     ].join('; '),
     ...(findHostEtcd(evidence) === undefined
-      ? { next: message`${check}${describeListenerCheck(members)}` }
+      ? adviseFromOutside(evidence, check)
       : suggestWithoutQuorum(evidence, members.every((member) => member === own) ? '' : check)),
     ...explainMissedListener(
       evidence,
@@ -136,6 +137,17 @@ function reportNoResponses(evidence: ClusterEvidence): readonly ResponseVerdict[
     ),
   };
   return [...judgeUnknownMembers(evidence), ...judgeRequiredUnstartedVoters(evidence), verdict];
+}
+
+function adviseFromOutside(evidence: ClusterEvidence, check: Text): Pick<Verdict, 'next'> {
+  const silent = findSilentEndpoints(evidence);
+  if (silent?.isLocal !== true) {
+    return { next: message`${check}${describeListenerCheck(evidence.members)}` };
+  }
+  const otherwise = silent.isForeign
+    ? 'This host’s own member has another port, so do not change that member for this fault'
+    : message`Otherwise, ${check}`;
+  return { next: joinSteps(silent.title, reopenTunnel, otherwise) };
 }
 
 /** Only the host of a refused address can compare that address with the sockets of its etcd. */
