@@ -75,11 +75,23 @@ const editsForUnicode = [
   deferTables('@alcalzone/ansi-tokenize/build/tokenize.js', lazySegmenter),
 ];
 
-/** meow sorts the SPDX licences when it is imported. Only its `pkg` needs them, and the program does not read that. */
-const editOfMeow = deferTables('meow/build/dependencies.js', [
-  /^var normalizeExports = requireNormalize\(\);$/mu,
-  'var normalizeExports = (...args) => requireNormalize()(...args);',
-]);
+/**
+ * Most of meow's code finds and normalizes a package.json, for example with the list of SPDX licences. The program
+ * passes its own `pkg`, and never reads it back.
+ * @type {PackageEdit}
+ */
+const editOfMeow = {
+  file: 'meow/build/dependencies.js',
+  change: 'has no code to find and normalize a package.json',
+  apply: replacing(
+    [/^const toPath\$1 = [\s\S]*?(?=^function getDefaultExportFromCjs )/mu, ''],
+    [
+      /^var lib\$2 = [\s\S]*?(?=^const handlePreserveConsecutiveUppercase )/mu,
+      'function readPackageUpSync() {}\nfunction normalizePackageData() {}\n',
+    ],
+    [/^import \{ execFile \} from 'node:child_process';$/mu, ''],
+  ),
+};
 
 /**
  * The patches for speed that `bundlePatches` in package.json names. Each file says why it exists.
