@@ -2,7 +2,8 @@
 
 import type { ExaminedStart } from '../../triage/collect/host-report.js';
 import { findValue } from '../../triage/etcd/probe-result.js';
-import type { CauseId, StartCause } from '../../triage/etcd/start/cause.js';
+import type { StartCause } from '../../triage/etcd/start/cause.js';
+import type { CauseId } from '../../triage/etcd/start/cause-ids.js';
 import { kubeletMessages } from '../../triage/etcd/start/messages/host.js';
 import type { ApiServerLog } from '../../triage/kubernetes/evidence.js';
 import type { RemedyContext } from './remedy.js';

@@ -6,7 +6,8 @@ import type { Choices, RemedyContext, RemedyStep } from '../../../source/actions
 import type { HostEtcd } from '../../../source/etcd/distributions/installation.js';
 import type { HostFiles } from '../../../source/host/host-files.js';
 import type { ClusterEvidence, HostEvidence } from '../../../source/triage/etcd/evidence.js';
-import type { CauseId, StartCause } from '../../../source/triage/etcd/start/cause.js';
+import type { StartCause } from '../../../source/triage/etcd/start/cause.js';
+import type { CauseId } from '../../../source/triage/etcd/start/cause-ids.js';
 import type { Finding, FindingCode } from '../../../source/triage/finding.js';
 import type {
   KubernetesEvidence,

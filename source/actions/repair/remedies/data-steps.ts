@@ -14,7 +14,7 @@ import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import { findHostEtcd, findMemberOnHost } from '../../../triage/etcd/host.js';
 import { findMountFault } from '../../../triage/etcd/mount-fault.js';
 import { findValue } from '../../../triage/etcd/probe-result.js';
-import type { CauseId } from '../../../triage/etcd/start/cause.js';
+import type { CauseId } from '../../../triage/etcd/start/cause-ids.js';
 import type { Finding } from '../../../triage/finding.js';
 import { readIds } from '../../../triage/host-probes/membership/stored-ids.js';
 import { type Condition, type Refusal, type RemedyContext, type RemedyStep, refuse } from '../remedy.js';

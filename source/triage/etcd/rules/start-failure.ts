@@ -45,10 +45,7 @@ import { findMountFault } from '../mount-fault.js';
 import { findValue } from '../probe-result.js';
 import { memberLabel } from '../responding-members.js';
 import {
-  type CauseId,
-  causeIds,
   causeTraits,
-  findCauseLink,
   hasCauseTrait,
   includesStart,
   isFrozenOrBlocked,
@@ -61,6 +58,8 @@ import {
   type StartCause,
   type StartEvidence,
 } from '../start/cause.js';
+import { type CauseId, causeIds } from '../start/cause-ids.js';
+import { findCauseLink } from '../start/cause-link.js';
 import { checkAgainstCluster } from '../start/cluster-facts.js';
 import { describeLog } from '../start/last-lines.js';
 import { listStartDoubts } from '../start-doubt.js';

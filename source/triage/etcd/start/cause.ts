@@ -3,53 +3,12 @@ import type { ManifestProof } from '../../../host/last-run/last-run.js';
 import type { Entry } from '../../../host/logs/entry.js';
 import { citeLine, quoteLine } from '../../../host/logs/quote.js';
 import { isRepairCommand, type TypedCommand } from '../../../messages/typed-command.js';
-import type { LinkId } from '../../chain/links.js';
 import type { FindingCode, Steps } from '../../finding.js';
 import { type Trait, type TraitTable, validityTraits } from '../../traits.js';
 import type { PeerPaths } from '../path-evidence.js';
-import { fatalMessages, waitingMessages } from './messages/etcd.js';
-import { kernelMessages, kubeletMessages, podMessages, systemdMessages } from './messages/host.js';
+import type { CauseId } from './cause-ids.js';
 import { type Catalogue, type KnownMessage, matchesMessage } from './messages/message.js';
 import type { Dismissal, Fact, Witness } from './witness.js';
-
-const logged = {
-  ...fatalMessages,
-  ...waitingMessages,
-  ...kubeletMessages,
-  ...podMessages,
-  ...systemdMessages,
-  ...kernelMessages,
-};
-
-/** The causes that no known log message shows. */
-const unloggedCauseIds = [
-  'certificate-usage',
-  'cgroup-frozen',
-  'disk-hung',
-  'duplicate-manifest',
-  'empty-database',
-  'ignored-directory',
-  'ignored-key',
-  'invalid-config-file',
-  'kubelet-down',
-  'missing-volume',
-  'port-blocked',
-  'process-frozen',
-  'start-pending',
-  'torn-wal',
-  'unknown-failure',
-  'unmounted-directory',
-] as const;
-
-export type CauseId = keyof typeof logged | (typeof unloggedCauseIds)[number];
-
-declare module '../../finding.js' {
-  interface CodeLists {
-    readonly causes: CauseId;
-  }
-}
-
-export const causeIds = [...Object.keys(logged), ...unloggedCauseIds] as readonly CauseId[];
 
 export const causeTraits: TraitTable<CauseId> = {
   'certificate-expired': validityTraits.expired,
@@ -218,24 +177,6 @@ export interface StartEvidence extends Examination {
   readonly isThorough: boolean;
   /** Wall time in milliseconds. */
   readonly examinedAtMs: number;
-}
-
-/** The causes that would keep any program from starting on this host. All others concern the member or its cluster. */
-const hostCauseIds: readonly CauseId[] = [
-  ...(Object.keys({ ...kubeletMessages, ...kernelMessages }) as CauseId[]),
-  ...(['disk-full', 'read-only-directory', 'disk-error', 'out-of-memory', 'unmounted-directory'] as const),
-  ...(['kubelet-down', 'image-missing', 'pod-not-created', 'stopped-repeatedly'] as const),
-  ...(['unit-dependency', 'start-limit', 'cgroup-frozen', 'disk-hung'] as const),
-];
-
-export function findCauseLink({ id }: StartCause): LinkId {
-  if (id === 'removed-member' || id === 'other-cluster' || id === 'not-a-member') {
-    return 'membership';
-  }
-  if (id === 'peers-unreachable') {
-    return 'peers';
-  }
-  return hostCauseIds.includes(id) ? 'host' : 'member';
 }
 
 /** True if the member's data must be replaced, by a rejoin or a rescue. */

@@ -1,5 +1,6 @@
 import { dropPeriod } from '../../../base/text/sentence.js';
-import type { CauseId, Correction, Examination, StartCause } from '../../etcd/start/cause.js';
+import type { Correction, Examination, StartCause } from '../../etcd/start/cause.js';
+import type { CauseId } from '../../etcd/start/cause-ids.js';
 
 /** The failures that follow if a flag, or a section of the configuration file, is not set. */
 const consequences: readonly (readonly [flags: RegExp, ids: readonly CauseId[]])[] = [

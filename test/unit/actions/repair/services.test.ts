@@ -4,7 +4,8 @@ import { findServiceRemedy } from '../../../../source/actions/repair/remedies/se
 import type { RemedyContext } from '../../../../source/actions/repair/remedy.js';
 import { hostCommand } from '../../../../source/messages/typed-command.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { type CauseId, correctBy } from '../../../../source/triage/etcd/start/cause.js';
+import { correctBy } from '../../../../source/triage/etcd/start/cause.js';
+import type { CauseId } from '../../../../source/triage/etcd/start/cause-ids.js';
 import {
   allDown,
   causeOf,

@@ -19,8 +19,9 @@ import {
 } from '../../../../host/member-data/member-files.js';
 import { findOldWal } from '../../../../host/member-data/old-wal.js';
 import { findSecondWal } from '../../../../host/member-data/second-wal.js';
-import type { CauseId, Examination, StartCause } from '../../../etcd/start/cause.js';
+import type { Examination, StartCause } from '../../../etcd/start/cause.js';
 import { needsReplacementData } from '../../../etcd/start/cause.js';
+import type { CauseId } from '../../../etcd/start/cause-ids.js';
 import {
   type DataScans,
   findDataCauses,
