@@ -1,5 +1,6 @@
 import { type SuspendTerminal, Text, useApp, useInput, useIsScreenReaderEnabled, usePaste } from 'ink';
 import { type ReactNode, useEffect, useMemo } from 'react';
+import { CaretContext } from '../components/prompt.js';
 import { SkinContext } from '../components/skin-context.js';
 import { batchUpdates, StoreContext, useAppState } from '../components/use-app-state.js';
 import type { AppEvent } from '../state/app.js';
@@ -57,9 +58,12 @@ function SkinnedScreen({ environment }: Pick<AppProps, 'environment'>): ReactNod
   const skin = useAppState(({ ui }) => chooseSkin(environment, ui.settings, ui.hasLightBackground));
   // Ink draws only after a commit. A new key forces one when the terminal was cleared and nothing has changed.
   const redraws = useAppState(({ ui }) => ui.redraws);
+  const afterCaret = useAppState(({ ui }) => ui.afterCaret);
   return (
     <SkinContext value={skin}>
-      <Screen key={redraws} />
+      <CaretContext value={afterCaret}>
+        <Screen key={redraws} />
+      </CaretContext>
     </SkinContext>
   );
 }

@@ -25,6 +25,8 @@ export interface PaletteContent {
   readonly selected: number | undefined;
   readonly problem: string | undefined;
   readonly lines: readonly PaletteLine[];
+  /** True if ↑ puts an earlier line into the field. */
+  readonly canRecall?: boolean;
 }
 
 const columnsMax = 100;
@@ -56,13 +58,16 @@ function lineRow(shown: PaletteLine): Row {
 const choosingHints = [{ key: '↓', text: 'choose' }, ...hints.slice(1)];
 
 /** Draws how many commands are out of sight, and the keys. */
-function useNoteRow({ lines, selected }: PaletteContent, columns: number, rows: number): Row {
+function useNoteRow({ lines, selected, canRecall }: PaletteContent, columns: number, rows: number): Row {
   const hidden = lines.length - rows;
   const more = hidden > 0 ? `${hidden} more  ` : '';
   return [
     span(more, 'dim'),
     ...hintsRow(
-      useSpelledHints(selected === undefined && lines.length > 0 ? choosingHints : hints),
+      useSpelledHints([
+        ...(canRecall === true ? [{ key: '↑', text: 'recall' }] : []),
+        ...(selected === undefined && lines.length > 0 ? choosingHints : hints),
+      ]),
       columns - more.length,
     ),
   ];

@@ -1,8 +1,9 @@
 import type { Row } from '../../base/text/row.js';
-import type { Binding, KeyPress } from '../keymap/binding.js';
+import type { Binding } from '../keymap/binding.js';
 import type { Subject } from '../keymap/subject.js';
 import type { PaneId } from '../state/intent.js';
 import type { ScreenRoom } from './screen-room.js';
+import type { TextField, TypingHandler } from './text-field.js';
 
 /** Room inside a pane's border. */
 export type PaneSize = ScreenRoom;
@@ -10,13 +11,6 @@ export type PaneSize = ScreenRoom;
 export interface ViewContext {
   /** Wall time in milliseconds, to show an age. */
   readonly nowMs: number;
-}
-
-export interface TextField {
-  readonly label: string;
-  readonly text: string;
-  /** Examples of the syntax, shown at the right while there is room. */
-  readonly syntax?: string;
 }
 
 export interface PaneLine {
@@ -79,7 +73,7 @@ export interface PaneModel<State, Event> {
    * Returns a function that takes every key press while a text field is open; null leaves the key presses to
    * the bindings.
    */
-  typing(state: State): ((key: KeyPress) => readonly Event[]) | null;
+  typing(state: State): TypingHandler<Event> | null;
   /** Creates the event that sends the reducer the pane's size, so that it can page and scroll exactly. */
   createResizeEvent?(size: PaneSize, screen: ScreenRoom): Event;
 }

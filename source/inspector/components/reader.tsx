@@ -4,10 +4,10 @@ import { rowWidth } from '../../base/text/rows.js';
 import { hintsRow } from './hints.js';
 import { List } from './list.js';
 import { Modal } from './modal.js';
-import type { TextField } from './pane-model.js';
 import { Prompt } from './prompt.js';
 import { frameColumns, frameRows, type ScreenRoom } from './screen-room.js';
 import { scrollingRow } from './scrolling.js';
+import type { TextField } from './text-field.js';
 
 /** A page of text over the screen: the help, the notices, the description of an object, or logs. */
 export interface ReaderPage {

@@ -8,6 +8,8 @@ export interface KeyPress {
   readonly unescaped?: string;
   /** Set for a paste: its whole text, for a field that takes several lines. */
   readonly pasted?: string;
+  /** The text of the open field after its cursor. If the field does not end with it, the cursor is at the end. */
+  readonly afterCaret?: string;
 }
 
 export interface ShortcutAdvice {

@@ -11,6 +11,7 @@ import {
   type ActionsState,
   initialActions,
 } from '../actions/state.js';
+import { type CaretPlaced, isCaretPlaced } from '../components/text-field.js';
 import { reduceContexts } from '../contexts/reduce.js';
 import {
   type ContextsEffect,
@@ -142,6 +143,13 @@ export type AppEffect = {
 export function domainEvent<Id extends DomainId>(to: Id, event: DomainEvents[Id]): AppEvent {
   return { to, event } as AppEvent;
 }
+
+/** Addresses the events of a text field: its cursor belongs to the UI. */
+export const fieldEvents = <Event extends object>(
+  events: readonly (Event | CaretPlaced)[],
+  address: (event: Event) => AppEvent,
+): readonly AppEvent[] =>
+  events.map((event) => (isCaretPlaced(event) ? { to: 'ui', event } : address(event)));
 
 function domainEffect<Id extends DomainId>(from: Id, effect: DomainEffects[Id]): AppEffect {
   return { from, effect } as AppEffect;

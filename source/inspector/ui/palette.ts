@@ -6,11 +6,15 @@ export interface PaletteState {
   readonly selected: number | undefined;
   /** Why the last entered line was refused. */
   readonly problem: string | undefined;
+  /** The index of the earlier line that is in the field, until it is edited. */
+  readonly recalled?: number;
 }
 
 export type PaletteEvent =
   | { readonly type: 'palette-opened' }
   | { readonly type: 'palette-typed'; readonly text: string }
+  /** An index of -1 empties the field. */
+  | { readonly type: 'palette-recalled'; readonly index: number }
   | { readonly type: 'palette-moved'; readonly selected: number }
   | { readonly type: 'palette-refused'; readonly problem: string }
   /** A line was run. The palette closes and remembers it. */
@@ -34,6 +38,10 @@ export function reducePalette({ palette, ran }: CommandState, event: PaletteEven
       return { palette: opened, ran };
     case 'palette-typed':
       return { palette: { ...opened, text: event.text }, ran };
+    case 'palette-recalled': {
+      const text = ran[event.index];
+      return { palette: text === undefined ? opened : { ...opened, text, recalled: event.index }, ran };
+    }
     case 'palette-moved':
       return { palette: palette && { ...palette, selected: event.selected, problem: undefined }, ran };
     case 'palette-refused':

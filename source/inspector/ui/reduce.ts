@@ -3,6 +3,7 @@
 import type { ConnectionState } from '../../etcd/client/api.js';
 import { type Discontinuity, describeDiscontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import type { Moment } from '../../keyspace/history/moment.js';
+import type { CaretPlaced } from '../components/text-field.js';
 import type { Intent, PaneId, ReaderPageId } from '../state/intent.js';
 import { endsPermission, type SessionEvent, type SessionFacts } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';
@@ -59,6 +60,8 @@ export interface UiState extends CommandState, CopyState, LeavingState, Settings
   readonly isSplitHeld: boolean;
   readonly reader: Reader | undefined;
   readonly dialog: DialogScroll;
+  /** The text after the cursor of the open text field. */
+  readonly afterCaret: string;
   /** The notice on the screen. */
   readonly toast: Notice | undefined;
   /**
@@ -77,6 +80,7 @@ export interface UiState extends CommandState, CopyState, LeavingState, Settings
 export type UiEvent =
   | Extract<Intent, { type: 'focus' | 'notify' | 'reader-opened' | 'write-allowed' | 'write-revoked' }>
   | PaletteEvent
+  | CaretPlaced
   | LeavingEvent
   | CopyEvent
   | SettingsEvent
@@ -120,6 +124,7 @@ export const initialUi: UiState = {
   isSplitHeld: false,
   reader: undefined,
   dialog: { title: undefined, top: 0, topMax: 0, seen: 0 },
+  afterCaret: '',
   toast: undefined,
   keyAdvice: undefined,
   notices: [],
@@ -277,6 +282,8 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
         keyAdvice:
           event.text === undefined ? undefined : { tone: 'warning', text: event.text, sinceMs: state.nowMs },
       };
+    case 'caret-placed':
+      return { ...state, afterCaret: event.afterCaret };
     case 'reader-opened':
       return openReader(state, event.page);
     case 'reader-filtered': {
@@ -297,6 +304,7 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
       return { ...state, columns: event.columns, rows: event.rows };
     case 'palette-opened':
     case 'palette-typed':
+    case 'palette-recalled':
     case 'palette-moved':
     case 'palette-refused':
     case 'palette-ran':

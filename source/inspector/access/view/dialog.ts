@@ -7,10 +7,9 @@ import { cutRow, span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { capitalize } from '../../../base/text/sentence.js';
 import { markGone } from '../../components/list-cursor.js';
-import type { DialogModel, PaneSize, TextField } from '../../components/pane-model.js';
+import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
-import { createTypingHandler } from '../../components/text-field.js';
-import type { KeyPress } from '../../keymap/binding.js';
+import { createTypingHandler, type TextField, type TypingHandler } from '../../components/text-field.js';
 import {
   type AccessEvent,
   type AccessList,
@@ -133,6 +132,7 @@ function describeField(question: Question, typed: string): TextField {
   const isSecret = question.kind === 'password' || question.kind === 'root-password';
   return {
     label: labelOf(question),
+    isSecret,
     text: isSecret ? '•'.repeat(Array.from(typed).length) : safeText(typed),
   };
 }
@@ -159,9 +159,7 @@ function labelOf(question: Question): string {
   }
 }
 
-export function findAccessTypingHandler({
-  field,
-}: AccessState): ((key: KeyPress) => readonly AccessEvent[]) | null {
+export function findAccessTypingHandler({ field }: AccessState): TypingHandler<AccessEvent> | null {
   return field === undefined
     ? null
     : createTypingHandler<AccessEvent>(field.text, {

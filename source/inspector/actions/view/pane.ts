@@ -21,8 +21,8 @@ import { alarmsOf } from '../../../triage/etcd/rules/alarms.js';
 import { reclaimableBytes } from '../../../triage/etcd/rules/storage.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize } from '../../components/pane-model.js';
 import { labelledRows, paragraph, resultRows } from '../../components/plan-rows.js';
-import { createTypingHandler } from '../../components/text-field.js';
-import type { Binding, KeyPress, ShortcutRefusal } from '../../keymap/binding.js';
+import { createTypingHandler, type TypingHandler } from '../../components/text-field.js';
+import type { Binding, ShortcutRefusal } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import { explainNoPlan, writesForbiddenText } from '../../state/session.js';
 import { type ActionId, actionItems } from '../list.js';
@@ -188,7 +188,7 @@ function pastLines({ past }: ActionsState, width: number): readonly PaneLine[] {
 /**
  * Returns the key handler of the open text field, if there is one. Return enters the text, escape leaves it.
  */
-function findTypingHandler(state: ActionsState): ((key: KeyPress) => readonly ActionsEvent[]) | null {
+function findTypingHandler(state: ActionsState): TypingHandler<ActionsEvent> | null {
   const { dialog } = state;
   switch (dialog?.kind) {
     case 'target':
@@ -211,8 +211,8 @@ function findTypingHandler(state: ActionsState): ((key: KeyPress) => readonly Ac
 
 /** Backspace in an empty field does not close the dialog, because the answers so far would be lost. */
 const handleTyping =
-  (text: string) =>
-  (key: KeyPress): readonly ActionsEvent[] =>
+  (text: string): TypingHandler<ActionsEvent> =>
+  (key) =>
     key.name === 'tab'
       ? [{ type: 'secrets-toggled' }]
       : createTypingHandler<ActionsEvent>(text, {

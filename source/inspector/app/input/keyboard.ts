@@ -1,11 +1,19 @@
 /** Sends each key press to what is in front: a question, a page, the palette, a dialog or a pane. */
 
+import { isEditingKey } from '../../components/text-field.js';
 import { chooseBinding, type KeyPress, offeredBindings } from '../../keymap/binding.js';
 import { findBinding, pressesOf } from '../../keymap/key-press.js';
 import { isForeignLetter, latinPress } from '../../keymap/latin-keys.js';
 import { defaultPageSize, findListStep, isNavigationKey } from '../../keymap/list-bindings.js';
 import { cursorRefusals } from '../../keymap/subject.js';
-import { type AppEvent, type AppState, domainEvent, reduceApp } from '../../state/app.js';
+import {
+  type AppEvent,
+  type AppState,
+  type DomainEvents,
+  domainEvent,
+  fieldEvents,
+  reduceApp,
+} from '../../state/app.js';
 import type { PaneId } from '../../state/intent.js';
 import { findDialogHost, isUnread } from '../layout/dialogs.js';
 import { isTooSmall } from '../layout/layout.js';
@@ -34,7 +42,8 @@ function typeIntoField<Id extends DialogHostId>(
   id: Id,
   press: KeyPress,
 ): readonly AppEvent[] | undefined {
-  return findTypingHandler(state, id)?.(press)?.map((event) => domainEvent(id, event));
+  const events = findTypingHandler(state, id)?.(press);
+  return events && fieldEvents<DomainEvents[Id]>(events, (event) => domainEvent(id, event));
 }
 
 function runShortcut(
@@ -125,12 +134,6 @@ const freeKeys = ['ctrl+c', 'ctrl+l', 'ctrl+z'];
 const escapePress: KeyPress = { name: 'escape', text: '' };
 
 /**
- * Shells and editors use alt with these keys to move and delete by words. In a text field they do nothing, so
- * that they do not close it.
- */
-const wordKeys = ['b', 'd', 'f', 'backspace'];
-
-/**
  * Splits a press with alt into escape and the key after it. The two look like one press when they arrive
  * together, as they do in tmux, which by default holds escape back for half a second. A press that is bound
  * with alt stays as it is.
@@ -143,8 +146,8 @@ export function separateEscape(state: AppState, press: KeyPress): readonly KeyPr
   if (name === undefined || findBinding(globalBindings, press) !== undefined) {
     return [press];
   }
-  if (isTyping(state) && wordKeys.includes(name)) {
-    return [];
+  if (isTyping(state) && isEditingKey(press)) {
+    return [press];
   }
   return [escapePress, ...(/^[a-z]{2,}$/u.test(name) ? [{ name, text: '' }] : pressesOf(name))];
 }
@@ -157,11 +160,23 @@ function handleCancellingKey(state: AppState, press: KeyPress): readonly AppEven
   const binding = isTyping(state) ? undefined : chooseBinding(listPaneShortcuts(state), state, press.name);
   return binding !== undefined && needsCursor(binding)
     ? [createWarning(cursorRefusals.pending)]
-    : handleKey(state, press);
+    : routeKey(state, press);
 }
 
 /** Returns the events that a key press causes. */
-export function handleKey(state: AppState, typedPress: KeyPress): readonly AppEvent[] {
+export function handleKey(state: AppState, press: KeyPress): readonly AppEvent[] {
+  const { afterCaret } = state.ui;
+  if (afterCaret === '' || freeKeys.includes(press.name)) {
+    return routeKey(state, press);
+  }
+  // A field that keeps its cursor places it again, so that the next field begins with the cursor at its end.
+  return [
+    { to: 'ui', event: { type: 'caret-placed', afterCaret: '' } },
+    ...routeKey(state, { ...press, afterCaret }),
+  ];
+}
+
+function routeKey(state: AppState, typedPress: KeyPress): readonly AppEvent[] {
   const press = isTyping(state) ? typedPress : latinPress(typedPress);
   if (freeKeys.includes(press.name)) {
     return runShortcut(state, globalBindings, press) ?? [];

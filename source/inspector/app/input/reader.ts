@@ -13,7 +13,7 @@ import { findBinding } from '../../keymap/key-press.js';
 import { findListStep, pagerKeys } from '../../keymap/list-bindings.js';
 import { partRows } from '../../objects/view/description.js';
 import { logRows } from '../../objects/view/logs.js';
-import type { AppEvent, AppState } from '../../state/app.js';
+import { type AppEvent, type AppState, fieldEvents } from '../../state/app.js';
 import { isFullScreenPage, type Reader } from '../../ui/reduce.js';
 import { numberedBindings } from './bindings.js';
 import { copyText } from './copy-selection.js';
@@ -119,7 +119,8 @@ export function handleReaderKey(state: AppState, reader: Reader, press: KeyPress
   const pageSize = Math.min(pageMax, readerRoom(state.ui).rows);
   const scroll = (by: number): readonly AppEvent[] => scrollPage(reader, by);
   if (isTyping) {
-    return createFilterHandler(filter, setFilter, { onMove: scroll, pageSize })(press);
+    const events = createFilterHandler(filter, setFilter, { onMove: scroll, pageSize })(press);
+    return fieldEvents<AppEvent>(events, (event) => event);
   }
   if (press.name === '/' || (press.name === 'escape' && filter !== '')) {
     return [setFilter('', press.name === '/')];

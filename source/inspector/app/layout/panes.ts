@@ -9,8 +9,8 @@ import type {
   PaneSize,
   ViewContext,
 } from '../../components/pane-model.js';
+import type { TypingHandler } from '../../components/text-field.js';
 import { contextsDialog, findContextsTypingHandler } from '../../contexts/view/dialog.js';
-import type { KeyPress } from '../../keymap/binding.js';
 import { keysPane } from '../../keys/view/pane.js';
 import { membersPane } from '../../members/view/pane.js';
 import { objectsPane } from '../../objects/view/pane.js';
@@ -46,11 +46,8 @@ export function contentOf<Id extends PaneId>(state: AppState, id: Id, size: Pane
 /** The domains that can open a dialog: the panes, leases and users, the choice of another cluster, what was deleted, and the timeline. */
 export type DialogHostId = PaneId | 'access' | 'contexts' | 'undelete' | 'time';
 
-/** Returns undefined for a key that it leaves to the bindings. */
-type TypingHandler<Id extends DialogHostId> = (press: KeyPress) => readonly DomainEvents[Id][] | undefined;
-
 type DialogHost<Id extends DialogHostId> = Pick<PaneModel<DomainStates[Id], DomainEvents[Id]>, 'dialog'> & {
-  readonly typing: (state: DomainStates[Id]) => TypingHandler<Id> | null;
+  readonly typing: (state: DomainStates[Id]) => TypingHandler<DomainEvents[Id]> | null;
 };
 
 type DialogOf<State, Event> = NonNullable<PaneModel<State, Event>['dialog']>;
@@ -104,7 +101,7 @@ export const dialogHosts: { readonly [Id in DialogHostId]: DialogHost<Id> } = {
 export function findTypingHandler<Id extends DialogHostId>(
   state: AppState,
   id: Id,
-): TypingHandler<Id> | null {
+): TypingHandler<DomainEvents[Id]> | null {
   const host: DialogHost<Id> = dialogHosts[id];
   return host.typing(state[id]);
 }

@@ -5,8 +5,8 @@ import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
-import { createTypingHandler } from '../../components/text-field.js';
-import type { Binding, KeyPress } from '../../keymap/binding.js';
+import { createTypingHandler, type TypingHandler } from '../../components/text-field.js';
+import type { Binding } from '../../keymap/binding.js';
 import { unescapePress } from '../../keymap/key-press.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import {
@@ -219,15 +219,14 @@ function passwordView(
     prompt: {
       label: `Password of ${safeText(user)}:`,
       text: bullet.repeat(Array.from(typed).length),
+      isSecret: true,
     },
     bindings: [createEnterBinding('log in'), otherUser, createLeaveBinding('stop')],
   };
 }
 
 /** Handles key presses in a text field. It leaves tab to the bindings. */
-export function findContextsTypingHandler({
-  dialog,
-}: ContextsState): ((key: KeyPress) => readonly ContextsEvent[] | undefined) | null {
+export function findContextsTypingHandler({ dialog }: ContextsState): TypingHandler<ContextsEvent> | null {
   if (dialog === undefined || !('typed' in dialog)) {
     return null;
   }

@@ -11,9 +11,9 @@ import {
 } from '../../../keyspace/search/describe-search.js';
 import { explainNoMatch, parseListFilter } from '../../../kubernetes/objects/list-filter.js';
 import { messageLines } from '../../components/message-lines.js';
-import type { DialogModel, PaneLine, PaneSize, TextField } from '../../components/pane-model.js';
+import type { DialogModel, PaneLine, PaneSize } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
-import { filterField } from '../../components/text-field.js';
+import { filterField, type TextField } from '../../components/text-field.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
 import { extentOf, type KeysSearch, reportOf, type SearchMatch, type WidePhase } from '../search.js';
 import { bytesText, matchRow } from './rows.js';

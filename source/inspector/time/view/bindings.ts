@@ -1,5 +1,5 @@
-import { createTypingHandler } from '../../components/text-field.js';
-import type { Binding, KeyPress } from '../../keymap/binding.js';
+import { createTypingHandler, isEditingKey, type TypingHandler } from '../../components/text-field.js';
+import type { Binding } from '../../keymap/binding.js';
 import type { BarCursor } from '../bar.js';
 import type { MomentUse, TimeEvent, TimeState } from '../reduce.js';
 import { type BarWindow, findCursorRevision, moveByColumns, moveToMark } from './bar-window.js';
@@ -69,12 +69,8 @@ export function listBarBindings(window: BarWindow | undefined): readonly TimeBin
   ];
 }
 
-const editingKeys = ['backspace', 'ctrl+u'];
-
-/** Takes the keys that edit the field, and leaves the others to the bindings. */
-export function findTimeTypingHandler({
-  bar,
-}: TimeState): ((key: KeyPress) => readonly TimeEvent[] | undefined) | null {
+/** Takes the keys that edit the field, and leaves the others to the bindings. The arrows move on the timeline. */
+export function findTimeTypingHandler({ bar }: TimeState): TypingHandler<TimeEvent> | null {
   if (bar === undefined) {
     return null;
   }
@@ -83,5 +79,8 @@ export function findTimeTypingHandler({
     onEnter: () => [],
     onLeave: () => [{ type: 'bar-closed' }],
   });
-  return (key) => (key.text !== '' || editingKeys.includes(key.name) ? field(key) : undefined);
+  return (key) =>
+    key.text !== '' || (isEditingKey(key) && !moves.some(([name]) => name === key.name))
+      ? field(key)
+      : undefined;
 }

@@ -26,8 +26,8 @@ import { joinTexts, listParts, type Text } from '../../../messages/message.js';
 import { goneNameRow, withGoneRow } from '../../components/list-cursor.js';
 import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { messageRows, paragraph } from '../../components/plan-rows.js';
-import { createTypingHandler } from '../../components/text-field.js';
-import type { Binding, KeyPress, ShortcutRefusal } from '../../keymap/binding.js';
+import { createTypingHandler, type TypingHandler } from '../../components/text-field.js';
+import type { Binding, ShortcutRefusal } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import { advise } from '../../keymap/refusal.js';
 import {
@@ -372,9 +372,7 @@ function savedView(
 }
 
 /** Handles key presses in the field for the file's name. */
-export function findUndeleteTypingHandler({
-  dialog,
-}: UndeleteState): ((key: KeyPress) => readonly UndeleteEvent[]) | null {
+export function findUndeleteTypingHandler({ dialog }: UndeleteState): TypingHandler<UndeleteEvent> | null {
   return dialog?.kind !== 'naming'
     ? null
     : createTypingHandler<UndeleteEvent>(dialog.text, {

@@ -321,6 +321,7 @@ describe('search', () => {
     session.send({ type: 'search-begun' });
     const press = (name: string, text = '') => {
       for (const event of keysPane.typing(session.state)?.({ name, text }) ?? []) {
+        assert.ok(event.type !== 'caret-placed');
         session.send(event);
       }
     };

@@ -36,10 +36,10 @@ describe('keys that arrive together', () => {
       await packet(screen, '\x1b\x1b[A', 'the palette is closed', () => !isFieldOpen(screen));
     }));
 
-  test('are alt and a letter in a field, where shells go by words: what was typed stays', () =>
+  test('are alt and a letter in a field, which move and delete by words', () =>
     withScreen(open(), async (screen) => {
-      await screen.press('/', 'c', '\x1bb', '\x1b\x7f', 'o');
-      assert.equal(screen.inspector.runtime.getState().keys.search?.text, 'co');
+      await screen.press('/', 'a/b', '\x1bb', '\x1b\x7f', 'o');
+      assert.equal(screen.inspector.runtime.getState().keys.search?.text, 'ob');
     }));
 });
 

@@ -7,7 +7,7 @@ import type { PaletteContent } from '../../../components/palette.js';
 import { createTypingHandler } from '../../../components/text-field.js';
 import type { KeyPress, ShortcutRefusal } from '../../../keymap/binding.js';
 import { formatRefusal } from '../../../keymap/refusal.js';
-import type { AppEvent, AppState } from '../../../state/app.js';
+import { type AppEvent, type AppState, fieldEvents } from '../../../state/app.js';
 import type { UiEvent } from '../../../ui/reduce.js';
 import { storedValue } from '../../../value/state.js';
 import { explainNoRegistry } from '../../registry-root.js';
@@ -100,19 +100,36 @@ function moveSelection(state: AppState, by: number): readonly AppEvent[] {
 
 const pageSize = 8;
 
+/** As in a shell, up in the empty field recalls earlier lines, and down returns from them. */
+function findRecalled({ ui: { palette, ran } }: AppState, { name }: KeyPress): number | undefined {
+  const isUntouched = palette?.text === '' && palette.selected === undefined && ran.length > 0;
+  const index = palette?.recalled;
+  if (name === 'up' && (isUntouched || index !== undefined)) {
+    return Math.min((index ?? -1) + 1, ran.length - 1);
+  }
+  return name === 'down' && index !== undefined ? index - 1 : undefined;
+}
+
 /** Returns the events of a key press while the palette is open. The palette takes all keys. */
 export function handlePaletteKey(state: AppState, press: KeyPress): readonly AppEvent[] {
-  const text = state.ui.palette?.text ?? '';
+  const { text = '', selected } = state.ui.palette ?? {};
   if (press.name === 'tab') {
     return completeText(state);
   }
-  return createTypingHandler<AppEvent>(text, {
+  const recalled = findRecalled(state, press);
+  if (recalled !== undefined) {
+    return [toUi({ type: 'palette-recalled', index: recalled })];
+  }
+  // The list is at its start until the user moves in it.
+  const key = press.name === 'home' && selected === undefined ? { ...press, name: 'ctrl+a' } : press;
+  const events = createTypingHandler<AppEvent>(text, {
     onText: (next) => typeText(state, next),
     onEnter: () => runSelected(state, text),
     onLeave: () => [toUi({ type: 'palette-left' })],
     onMove: (by) => moveSelection(state, by),
     pageSize,
-  })(press);
+  })(key);
+  return fieldEvents<AppEvent>(events, (event) => event);
 }
 
 function lineOf(state: AppState, { line, command, isRecent }: Suggestion) {
@@ -135,7 +152,8 @@ export function paletteContent(state: AppState): PaletteContent | undefined {
   const suggestions = suggestionsFor(state);
   const lines = suggestions.map((suggestion) => lineOf(state, suggestion));
   const selected = findSelectedIndex(state, suggestions);
-  return { text: safeText(palette.text), selected, problem: palette.problem, lines };
+  const canRecall = findRecalled(state, { name: 'up', text: '' }) !== undefined;
+  return { text: safeText(palette.text), selected, problem: palette.problem, lines, canRecall };
 }
 
 /** Returns the palette as text for a screen reader. */
