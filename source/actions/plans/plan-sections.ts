@@ -9,29 +9,22 @@ import type { MaintenancePlan, PlanCheck, PlanPreview } from './plan.js';
 import type { SizeChange } from './steps.js';
 
 export type PlanSection = { readonly label: string } & (
-  | {
-      readonly kind: 'text';
-      readonly texts: readonly Text[];
-      readonly commands: readonly string[];
-      /** True for the etcdctl commands that do the same as the plan. */
-      readonly isEquivalent?: boolean;
-    }
+  | { readonly kind: 'text'; readonly texts: readonly Text[]; readonly commands: readonly string[] }
   /** Each check's text begins with its sign. */
   | { readonly kind: 'checks'; readonly checks: readonly PlanCheck[] }
   | { readonly kind: 'preview'; readonly preview: PlanPreview }
 );
 
-const checkSigns: Readonly<Record<PlanCheck['result'], string>> = { passed: '✔', caution: '▲', failed: '✖' };
+export const checkSigns: Readonly<Record<PlanCheck['result'], string>> = {
+  passed: '✔',
+  caution: '▲',
+  failed: '✖',
+};
 
-export const describeUndo = (
-  { undo, undoCommands = [] }: MaintenancePlan,
+export const listUndoCommands = (
+  { undoCommands = [] }: MaintenancePlan,
   flags: CommandFlags,
-): PlanSection => ({
-  kind: 'text',
-  label: 'Undo',
-  texts: [undo],
-  commands: undoCommands.map((command) => commandText(command, pinCluster(flags))),
-});
+): readonly string[] => undoCommands.map((command) => commandText(command, pinCluster(flags)));
 
 /** Names the cluster of a plan. The id is 0 for a host whose cluster is not known. */
 export function nameCluster({ confirmation, clusterId }: MaintenancePlan): string {
@@ -63,12 +56,12 @@ export function listPlanSections(
   return [
     ...(found === undefined || found.length === 0 ? [] : [section('Now', found)]),
     section('What happens', happens),
-    ...(sameAs.length === 0 ? [] : [{ ...section('Same as', [], sameAs), isEquivalent: true }]),
+    ...(sameAs.length === 0 ? [] : [section('Same as', [], sameAs)]),
     { kind: 'checks', label: 'Checked now', checks },
     ...(preview === undefined ? [] : [{ kind: 'preview', label: 'Changes', preview } as const]),
     // A salvage comes late, so that a small terminal still shows it when it asks for confirmation.
     ...(plan.salvage?.sections ?? []).map(({ label, texts }) => section(label, texts)),
-    describeUndo(plan, flags),
+    { ...section('Undo', [plan.undo]), commands: listUndoCommands(plan, flags) },
     ...(backup === undefined ? [] : [section('Backup', [backup.text], [backup.command])]),
     ...(plan.instead === undefined ? [] : [section('Instead', [plan.instead])]),
     ...(plan.edits ?? [])

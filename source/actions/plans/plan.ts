@@ -49,6 +49,8 @@ export interface MaintenancePlan {
   readonly title: string;
   /** The facts about the cluster that make the action useful. */
   readonly found?: readonly Text[];
+  /** The texts of `found` that are only evidence, and say nothing about a loss. A dialog shows them on request. */
+  readonly background?: readonly Text[];
   readonly edits?: readonly FileEdit[] | undefined;
   /** A better way than the plan, which only the operator can take. */
   readonly instead?: Text | undefined;

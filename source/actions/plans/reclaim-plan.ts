@@ -98,6 +98,7 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget | undefined
       action: 'reclaim',
       title: 'Free space',
       found: [...found, ...describeProgress(evidence, compaction === undefined, defragment, isFull)],
+      background: found,
       happens: [
         ...describeSnapshot(snapshot, save),
         ...(compaction?.happens ?? []),

@@ -105,27 +105,15 @@ export function planRepair(
   ports: RepairPorts,
 ): MaintenancePlan {
   const { journal, isResumed, steps, preview } = repair;
-  const { remedy, finding, directory } = journal;
+  const { remedy, directory } = journal;
   const { etcd } = context;
-  const [first] = context.findings;
   const nested = preview?.planned.kind === 'plan' ? preview.planned.plan : undefined;
-  const isDataReplaced = remedy.steps.some(replacesData) && !steps.some(replacesData);
   const usesDirectory = steps.some(({ command }) => command.words.some((word) => word.includes(directory)));
   const planSteps = steps.map((step) => createStep(step, journal, ports));
   return {
     action: 'repair',
     title: isResumed ? `Continue the repair: ${remedy.title}` : remedy.title,
-    found: [
-      ...(isResumed || first === undefined || first.code === finding?.code
-        ? []
-        : [`${dropPeriod(first.title)}. [${first.code}]`]),
-      ...(finding === undefined
-        ? []
-        : [`${isResumed ? 'Before the repair: ' : ''}${dropPeriod(finding.title)}. [${finding.code}]`]),
-      ...(nested?.found ?? (finding?.evidence && !isResumed ? [finding.evidence] : [])),
-      ...(isResumed ? [`Steps done: ${remedy.steps.length - steps.length} of ${remedy.steps.length}.`] : []),
-      ...(isDataReplaced ? ['The data of this host is already replaced.'] : []),
-    ],
+    ...describeFindings(repair, context, nested),
     ...(nested?.salvage && { salvage: nested.salvage }),
     edits: remedy.edits,
     instead: describeCorrection(repair),
@@ -160,6 +148,37 @@ export function planRepair(
     evidence: undefined,
     host: describeDiagnosedHost({ ...context, choices: journal.choices }),
     steps: planSteps,
+  };
+}
+
+function describeFindings(
+  { journal: { remedy, finding }, isResumed, steps }: Repair,
+  { findings: [first] }: RemedyContext,
+  nested: MaintenancePlan | undefined,
+): Pick<MaintenancePlan, 'found' | 'background'> {
+  const isDataReplaced = remedy.steps.some(replacesData) && !steps.some(replacesData);
+  const problems = [
+    ...(isResumed || first === undefined || first.code === finding?.code
+      ? []
+      : [`${dropPeriod(first.title)}. [${first.code}]`]),
+    ...(finding === undefined
+      ? []
+      : [`${isResumed ? 'Before the repair: ' : ''}${dropPeriod(finding.title)}. [${finding.code}]`]),
+  ];
+  const evidence = nested?.found ?? (finding?.evidence && !isResumed ? [finding.evidence] : []);
+  // A diff shows the problem better than its title does.
+  const background = [
+    ...(remedy.edits?.length ? problems : []),
+    ...(nested?.found === undefined ? evidence : (nested.background ?? [])),
+  ];
+  return {
+    found: [
+      ...problems,
+      ...evidence,
+      ...(isResumed ? [`Steps done: ${remedy.steps.length - steps.length} of ${remedy.steps.length}.`] : []),
+      ...(isDataReplaced ? ['The data of this host is already replaced.'] : []),
+    ],
+    background: remedy.steps.some(replacesData) ? [] : background,
   };
 }
 

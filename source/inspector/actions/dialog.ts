@@ -61,6 +61,7 @@ export type ActionsDialog =
       readonly isStale?: boolean;
       /** True if the changes of a secret are shown. */
       readonly showsSecrets: boolean;
+      readonly showsDetails?: boolean;
       /** Set for the plan of a `KeysForm`. */
       readonly request?: KeysRequest | undefined;
     }
@@ -84,6 +85,7 @@ export type ActionsDialog =
       readonly plan: MaintenancePlan;
       readonly result: RunResult;
       readonly request?: KeysRequest | undefined;
+      readonly showsDetails?: boolean;
       /** The result of a load test that was done. */
       readonly load?: JudgedLoad | undefined;
     };

@@ -80,6 +80,8 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
       return copyCommands(state);
     case 'secrets-toggled':
       return step({ ...state, dialog: toggleSecrets(state.dialog) });
+    case 'details-toggled':
+      return step({ ...state, dialog: toggleDetails(state.dialog) });
     case 'planned':
       return showPlan(state, event.action, event.planned);
     case 'write-wanted':
@@ -252,6 +254,12 @@ function showFreshPlan(state: ActionsState, planned: PlanResult): ActionsStep {
 
 function toggleSecrets(dialog: ActionsDialog | undefined): ActionsDialog | undefined {
   return dialog?.kind === 'confirm' ? { ...dialog, showsSecrets: !dialog.showsSecrets } : dialog;
+}
+
+function toggleDetails(dialog: ActionsDialog | undefined): ActionsDialog | undefined {
+  return dialog?.kind === 'confirm' || dialog?.kind === 'ended'
+    ? { ...dialog, showsDetails: dialog.showsDetails !== true }
+    : dialog;
 }
 
 const isWrite = ({ action }: MaintenancePlan): boolean => action === 'put' || action === 'delete';

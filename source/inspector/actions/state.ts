@@ -84,6 +84,7 @@ export type ActionsEvent =
   | { readonly type: 'text-typed'; readonly text: string }
   | { readonly type: 'text-entered' }
   | { readonly type: 'secrets-toggled' }
+  | { readonly type: 'details-toggled' }
   | { readonly type: 'undo-wanted' }
   /** Copy the commands of the dialog. */
   | { readonly type: 'commands-copied' }

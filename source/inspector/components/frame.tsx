@@ -24,7 +24,7 @@ const padRow = (row: Row): Row => [span(' '), ...row, span(' ')];
 /** A box with labels in its top and bottom borders. */
 export function Frame({ name, title = [], note = [], tone, columns, rows, children }: FrameProps): ReactNode {
   const skin = use(SkinContext);
-  const { color, dimColor = false } = skin.tones[tone];
+  const { color, dimColor = false } = skin.tones[skin.isDimmed ? 'dim' : tone];
   const spelledNote = useSpelledRow(note);
   const heading = [
     ...(name === undefined ? [] : [span(name, tone === 'dim' ? 'plain' : tone, true)]),

@@ -15,6 +15,8 @@ export interface Skin {
   readonly tones: Readonly<Record<Tone, TextStyle>>;
   /** Lines and signs are drawn in ASCII only. */
   readonly inAscii?: true;
+  /** All text is faint, without colour or emphasis. */
+  readonly isDimmed?: true;
 }
 
 /**

@@ -9,6 +9,9 @@ export interface StyledText {
 }
 
 function styleOf({ tone = 'plain', bold, inverse }: Span, skin: Skin): TextStyle | undefined {
+  if (skin.isDimmed) {
+    return skin.tones.dim;
+  }
   const style = { ...skin.tones[tone], ...(bold && { bold }), ...(inverse && { inverse }) };
   return Object.keys(style).length === 0 ? undefined : style;
 }

@@ -110,7 +110,10 @@ for (const version of oldestAndNewest) {
     shell.type('41\r');
     const plan = await shell.see(`Type ${name} to confirm:`);
     assert.match(plan, /Compact at revision 41/u);
-    assert.match(plan, /etcdctl --endpoints=https:\S+ .*--key=\S+ .*compact 41 .*--physical/su);
+    shell.type('\x0f');
+    await shell.see(/etcdctl --endpoints=https:\S+ .*--key=\S+ .*compact 41 .*--physical/su);
+    shell.type('\x0f');
+    await shell.see(`Type ${name} to confirm:`);
     shell.type(`${name}\r`);
     await shell.see('Compact at revision 41 ─ done');
     shell.type('\r');
@@ -147,7 +150,7 @@ test('without --write an action shows its plan, and says how to run it', async (
   shell.type('6');
   await shell.see('This session is read-only');
   shell.type(':defrag\r');
-  assert.match(await shell.see('Checked now'), /─ plan only[\s\S]*:write/u);
+  assert.match(await shell.see('checks passed'), /─ plan only[\s\S]*:write/u);
   assert.doesNotMatch(shell.screen(), /to confirm/u);
   shell.type('\x1b');
   await shell.unsee('plan only');

@@ -28,6 +28,19 @@ export const close = createLeaveBinding('close');
 /** Copies the commands in one piece, without the border of the dialog. */
 export const copy = createBinding('c', 'copy', { type: 'commands-copied' }, 'copy the commands');
 export const reveal = createBinding('tab', 'reveal', { type: 'secrets-toggled' }, 'show secret');
+/** It types no character, so it also works in the prompt. */
+export const detailsKey = 'ctrl+o';
+export const openDetails = createBinding(
+  detailsKey,
+  'details',
+  { type: 'details-toggled' },
+  'details',
+  'show the evidence, the passed checks and the shell commands',
+);
+export const closeDetails = {
+  ...createBinding('escape', 'close-details', { type: 'details-toggled' }, 'back'),
+  keys: ['escape', detailsKey],
+};
 export const undoDeletion = createBinding('u', 'undo', { type: 'undo-wanted' }, 'undo');
 export const repairAgain = createBinding(
   'R',

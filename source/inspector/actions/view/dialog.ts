@@ -1,24 +1,24 @@
-import { canRun, changesCluster, failedChecks, type MaintenancePlan } from '../../../actions/plans/plan.js';
+import { canRun, changesCluster, type MaintenancePlan } from '../../../actions/plans/plan.js';
 import { nameCluster } from '../../../actions/plans/plan-sections.js';
-import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { CommandFlags } from '../../../messages/command-flags.js';
-import { message } from '../../../messages/message.js';
 import type { DialogModel, PaneSize, ViewContext } from '../../components/pane-model.js';
-import { messageRows, paragraph, planRows } from '../../components/plan-rows.js';
+import { messageRows, paragraph } from '../../components/plan-rows.js';
 import { allowChangesBinding, readOnlyRows } from '../../components/read-only.js';
 import type { ActionsDialog } from '../dialog.js';
 import { type ActionId, actionItems } from '../list.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 import { asksForName } from '../submit.js';
-import { cancel, close, copy, createEnterBinding, reveal } from './bindings.js';
+import { cancel, close, copy, createEnterBinding, openDetails, reveal } from './bindings.js';
 import { nextRows } from './command-rows.js';
+import { detailsView } from './details.js';
 import { loadView, memberView, reportFileView, snapshotView, targetView } from './fields.js';
 import { keysFormView } from './keys-form.js';
+import { detailRows, planRows, problemRows } from './plan.js';
 import { recoveryView } from './recovery.js';
 import { repairedView, repairingView } from './repair.js';
-import { addUndoShortcut, endedView, runningView } from './run.js';
+import { endedView, runningView } from './run.js';
 
 type ActionsDialogView = DialogModel<ActionsState, ActionsEvent>;
 
@@ -114,41 +114,23 @@ function refusedView(
   };
 }
 
-/**
- * Draws the failed checks. They are at the top, because the list of all checks is below a plan that may be
- * longer than the screen.
- */
-function obstacleRows({ checks }: MaintenancePlan, flags: CommandFlags, width: number): readonly Row[] {
-  const obstacles = failedChecks(checks).map(({ text }) => message`✖ ${text}`);
-  return ['This cannot be started now:', ...obstacles].flatMap((text) =>
-    messageRows(text, flags, width, 'critical'),
-  );
-}
-
-function listConfirmBindings(plan: MaintenancePlan, isOnlyShown: boolean, { forbidsWrites }: ActionsState) {
-  const secrets = plan.preview?.isSecret === true ? [reveal] : [];
+function listConfirmBindings(
+  plan: MaintenancePlan,
+  isOnlyShown: boolean,
+  hasDetails: boolean,
+  { forbidsWrites }: ActionsState,
+) {
+  const views = [...(plan.preview?.isSecret === true ? [reveal] : []), ...(hasDetails ? [openDetails] : [])];
   if (canRun(plan) && !isOnlyShown) {
     const start = createEnterBinding('start', 'start the plan; a change needs the name of the cluster first');
-    return [start, ...secrets, cancel];
+    return [start, ...views, cancel];
   }
   return [
     ...(isOnlyShown && !forbidsWrites ? [allowChangesBinding<ActionsEvent>({ type: 'write-wanted' })] : []),
     ...(!canRun(plan) && (plan.next ?? []).length > 0 ? [copy] : []),
-    ...secrets,
+    ...views,
     close,
   ];
-}
-
-const repeatedKeysMax = 3;
-
-/** The Undelete dialog has just listed the keys, so the operator need not page through them again. */
-function shortenPreview(plan: MaintenancePlan): MaintenancePlan {
-  const { action, preview } = plan;
-  if (action !== 'undelete' || preview === undefined || preview.lines.length <= repeatedKeysMax + 1) {
-    return plan;
-  }
-  const lines = [...preview.lines.slice(0, repeatedKeysMax), '… and the other keys that were found'];
-  return { ...plan, preview: { ...preview, lines } };
 }
 
 function confirmView(
@@ -156,7 +138,13 @@ function confirmView(
   state: ActionsState,
   width: number,
 ): ActionsDialogView {
-  const { plan, typed, isMistyped, showsSecrets } = dialog;
+  const { plan, typed, isMistyped } = dialog;
+  const { commandFlags: flags } = state;
+  const details = detailRows(plan, flags, width);
+  if (dialog.showsDetails === true) {
+    return detailsView(plan.title, details);
+  }
+  const problems = problemRows(plan, flags, width);
   const isOnlyShown = !state.isWritable && changesCluster(plan);
   const name = safeText(plan.confirmation);
   const label = isMistyped === true ? `Not started: this is not ${name}:` : `Type ${name} to confirm:`;
@@ -169,16 +157,12 @@ function confirmView(
     tone: canRun(plan) ? (asksForName(state, plan) ? 'warning' : 'plain') : 'critical',
     lines: [
       ...(isOnlyShown ? readOnlyRows(state.forbidsWrites, width) : []),
-      ...(canRun(plan)
-        ? []
-        : [
-            ...obstacleRows(plan, state.commandFlags, width),
-            [],
-            ...nextRows(plan, state.commandFlags, width),
-          ]),
-      ...planRows(shortenPreview(addUndoShortcut(dialog)), state.commandFlags, showsSecrets, width),
+      ...(canRun(plan) ? [] : paragraph('This cannot be started now:', width, 'critical')),
+      ...(problems.length === 0 ? [] : [...problems, []]),
+      ...(canRun(plan) ? [] : nextRows(plan, flags, width)),
+      ...planRows(dialog, flags, width),
     ],
     ...(asksForName(state, plan) ? { prompt: { label, text: typed } } : {}),
-    bindings: listConfirmBindings(plan, isOnlyShown, state),
+    bindings: listConfirmBindings(plan, isOnlyShown, details.length > 0, state),
   };
 }

@@ -28,6 +28,7 @@ import { explainNoPlan, writesForbiddenText } from '../../state/session.js';
 import { type ActionId, actionItems } from '../list.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 import { asksForName } from '../submit.js';
+import { detailsKey } from './bindings.js';
 import { dialogView } from './dialog.js';
 
 const fileReason = message`A file cannot be changed, so it has no actions. To run a cluster with this data: ${withoutCluster('snapshot', 'restore', 'FILE')}`;
@@ -203,7 +204,9 @@ function findTypingHandler(state: ActionsState): TypingHandler<ActionsEvent> | n
       }
       return dialog.field === undefined || dialog.progress !== undefined ? null : handleTyping(dialog.text);
     case 'confirm':
-      return asksForName(state, dialog.plan) ? handleTyping(dialog.typed) : null;
+      return asksForName(state, dialog.plan) && dialog.showsDetails !== true
+        ? (key) => (key.name === detailsKey ? [{ type: 'details-toggled' }] : handleTyping(dialog.typed)(key))
+        : null;
     default:
       return null;
   }

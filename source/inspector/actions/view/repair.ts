@@ -17,6 +17,7 @@ import { labelledRows, messageRows, paragraph, stepSign } from '../../components
 import type { ActionsDialog, RunningDialog, StepProgress } from '../dialog.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 import { close, copy, createLeaveBinding, repairAgain } from './bindings.js';
+import { joinBlocks } from './plan.js';
 
 type RepairView = DialogModel<ActionsState, ActionsEvent>;
 
@@ -115,7 +116,7 @@ export function repairedView(
   return {
     title: [span('Repair', 'plain', true), span(` ─ ${title}`, tone)],
     tone: tone === 'ok' ? 'plain' : tone,
-    lines: parts.flatMap((rows) => (rows.length === 0 ? [] : [[], ...rows])).slice(1),
+    lines: joinBlocks(parts),
     bindings: [
       ...(tone === 'ok' ? [] : [repairAgain]),
       ...(hasCommands ? [copy] : []),

@@ -1,7 +1,7 @@
 import { canResume, restartAdvice } from '../../../actions/plans/interruption.js';
 import { joinSizes } from '../../../actions/plans/join-sizes.js';
 import type { MaintenancePlan, PlanStep } from '../../../actions/plans/plan.js';
-import { describeUndo, sizeText } from '../../../actions/plans/plan-sections.js';
+import { sizeText } from '../../../actions/plans/plan-sections.js';
 import type { RunResult } from '../../../actions/plans/run.js';
 import { nameStep, stopsAtOnce } from '../../../actions/plans/step-kinds.js';
 import { fit, fitRight } from '../../../base/text/cells.js';
@@ -11,15 +11,22 @@ import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { CommandFlags } from '../../../messages/command-flags.js';
-import { message } from '../../../messages/message.js';
 import type { DialogModel } from '../../components/pane-model.js';
-import { labelledRows, paragraph, resultRows, sectionRows, stepSign } from '../../components/plan-rows.js';
+import {
+  labelledMessages,
+  labelledRows,
+  paragraph,
+  resultRows,
+  stepSign,
+} from '../../components/plan-rows.js';
 import { columnWidth } from '../../components/table.js';
 import type { ActionsDialog, RunningDialog, StepProgress } from '../dialog.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
-import { close, copy, createLeaveBinding, undoDeletion } from './bindings.js';
+import { close, copy, createLeaveBinding, openDetails, undoDeletion } from './bindings.js';
 import { commandRows, nextRows } from './command-rows.js';
+import { detailsView } from './details.js';
 import { loadRows } from './load.js';
+import { describeUndo, undoCommandRows } from './plan.js';
 
 type RunView = DialogModel<ActionsState, ActionsEvent>;
 
@@ -163,26 +170,6 @@ function resumeRows({ action }: MaintenancePlan, result: RunResult, width: numbe
   return action === 'reclaim' ? [...paragraph(result.message, width), []] : [];
 }
 
-/** Adds the shortcut that undoes the plan. It replaces the shell command, unless the undo needs several commands. */
-export function addUndoShortcut({ plan, request }: Pick<RunningDialog, 'plan' | 'request'>): MaintenancePlan {
-  const { undo, undoCommands = [], steps } = plan;
-  if (request?.action === 'delete') {
-    const shortcut = 'Press u when the result is shown, or later in Keys.';
-    return {
-      ...plan,
-      undo: message`${shortcut} ${undo}`,
-      undoCommands: undoCommands.length > 1 ? undoCommands : [],
-    };
-  }
-  const replacesValue = steps.some((step) => step.kind === 'write' && step.before !== undefined);
-  return replacesValue
-    ? {
-        ...plan,
-        undo: message`${undo} u in Value undoes the last change by any client. This keeps later changes:`,
-      }
-    : plan;
-}
-
 export function endedView(
   dialog: Extract<ActionsDialog, { kind: 'ended' }>,
   flags: CommandFlags,
@@ -195,6 +182,11 @@ export function endedView(
   const hasChangedKeys = result.steps.some(
     ({ write, keys }) => write?.kind === 'written' || (keys?.changed ?? 0) > 0,
   );
+  const isUndoable = hasChangedKeys || (result.outcome === 'done' && Boolean(plan.undoCommands?.length));
+  const details = isUndoable ? undoCommandRows(plan, flags, width) : [];
+  if (dialog.showsDetails === true) {
+    return detailsView(plan.title, details);
+  }
   return {
     title: [span(plan.title, 'plain', true), span(` ─ ${title}`, text)],
     tone,
@@ -206,12 +198,13 @@ export function endedView(
       ...(canResume(plan) ? resumeRows(plan, result, width) : []),
       ...(sizes.length === 0 ? [] : labelledRows('Sizes', sizes, width)),
       ...(plan.action === 'compact' ? labelledRows('', [freedLater], width, 'dim') : []),
-      ...(hasChangedKeys ? sectionRows(describeUndo(addUndoShortcut(dialog), flags), flags, width) : []),
+      ...(isUndoable ? labelledMessages('Undo', [describeUndo(dialog)], flags, width) : []),
       ...labelledRows('Audit log', [safeText(result.auditPath)], width),
     ],
     bindings: [
       ...(hasChangedKeys && request?.action === 'delete' ? [undoDeletion] : []),
       ...(next.length === 0 ? [] : [copy]),
+      ...(details.length === 0 ? [] : [openDetails]),
       { ...close, keys: ['escape', 'return'] },
     ],
   };

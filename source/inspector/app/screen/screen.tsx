@@ -9,6 +9,7 @@ import { Tabs } from '../../components/tabs.js';
 import { useAppState } from '../../components/use-app-state.js';
 import { isTooSmall, usableMin } from '../layout/layout.js';
 import { selectTabs } from '../layout/tabs.js';
+import { Backdrop } from './backdrop.js';
 import { Footer } from './footer.js';
 import { Notices } from './notices.js';
 import { Overlays } from './overlays.js';
@@ -27,8 +28,10 @@ export function Screen(): ReactNode {
   return (
     <Box flexDirection="column" width={screen.columns} height={screen.rows}>
       <StatusLine columns={screen.columns} />
-      <PaneTabs columns={screen.columns} />
-      <PaneGrid />
+      <Backdrop>
+        <PaneTabs columns={screen.columns} />
+        <PaneGrid />
+      </Backdrop>
       <Notices columns={screen.columns} />
       <Footer columns={screen.columns} />
       <Overlays screen={screen} />

@@ -114,7 +114,7 @@ for (const [command, answers] of Object.entries(changes)) {
         await screen.type(`${answer}\r`);
       }
       await waitFor(screen, 'confirm');
-      assert.match(screen.frame, /─ plan only[\s\S]*:write[\s\S]*Checked now/u);
+      assert.match(screen.frame, /─ plan only[\s\S]*:write[\s\S]*checks? passed/u);
       assert.doesNotMatch(screen.frame, /to confirm/u);
 
       const { runtime } = screen.inspector;

@@ -94,7 +94,7 @@ test('a read-only session shows a dry run, and plans again once changes are allo
   const { screen, see, confirm, commands, shell, readAudit, endStep } = await openRepair(t, {
     writable: false,
   });
-  await see(/plan only.*:write.*- {4}- --nmae=m1.*\+ {4}- --name=m1.*What happens/su);
+  await see(/plan only.*:write.*- {4}- --nmae=m1.*\+ {4}- --name=m1.*Steps/su);
   await screen.press('m1', 'return');
   assert.deepEqual([commands, readAudit()], [['repair --dry-run'], []]);
   await screen.press('w', 'prod-a', 'return');

@@ -44,7 +44,7 @@ describe('a dialog', () => {
   });
 
   test('is not confirmed before its last line was on the screen', async () => {
-    await withScreen(open(80, 24), async (screen) => {
+    await withScreen(open(80, 12), async (screen) => {
       await planDefragmentation(screen);
       assert.match(screen.frame, /↓ \d+ more lines? {2}⏎ read on/);
       await screen.type('prod-a');

@@ -278,12 +278,15 @@ describe('editing a value on the screen', () => {
   });
 });
 
-test('the plan of an edit shows the change first, and the etcdctl command last', async (t) => {
+test('the plan of an edit shows the change first, and the shell commands on request', async (t) => {
   const place = await placeWith(t, 'printf 500 > "$1"');
   await withKey(place, [120, 40], ['/config/rps', '250'], async (screen) => {
     await screen.press('e');
     await settleUntil(screen, 'Write /config/rps');
-    assert.match(screen.frame, /Changes.*\+500.*What happens.*Undo.*Same as.*etcdctl/su);
+    assert.match(screen.frame, /\+500.*Steps.*Undo.*u in Value/su);
+    assert.doesNotMatch(screen.frame, /etcdctl|etcdscope undo/u);
+    await screen.press('ctrl+o');
+    assert.match(screen.frame, /✔ a leader.*etcdscope undo.*Same as.*etcdctl/su);
   });
 });
 

@@ -1,0 +1,14 @@
+import { type ReactNode, use, useMemo } from 'react';
+import { SkinContext } from '../../components/skin-context.js';
+import { useAppState } from '../../components/use-app-state.js';
+import type { AppState } from '../../state/app.js';
+import type { Skin } from '../../theme/skin.js';
+
+const hasDialog = ({ ui }: AppState): boolean => ui.dialog.title !== undefined || ui.leaving === 'asked';
+
+/** Dims its children while a dialog is open. They are painted again only when the dialog opens and closes. */
+export function Backdrop({ children }: { readonly children: ReactNode }): ReactNode {
+  const skin = use(SkinContext);
+  const dimmed = useMemo((): Skin => ({ ...skin, isDimmed: true }), [skin]);
+  return <SkinContext value={useAppState(hasDialog) ? dimmed : skin}>{children}</SkinContext>;
+}
