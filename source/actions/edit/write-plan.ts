@@ -117,6 +117,7 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
       undo: undoText(facts),
       undoCommands: [onExamined('undo', String(facts.revision), ...words)],
       confirmation: confirmationFor(contextName, evidence),
+      isBypass: request.bypasses,
       clusterId: evidence.clusterId,
       evidence,
       steps: [step],

@@ -54,6 +54,9 @@ export interface CountedDeletion {
   readonly witnesses: readonly Witness[];
   readonly volume: WriteVolume;
   readonly isKubernetes: boolean;
+  readonly isBypass: boolean;
+  /** Known only for a single key. */
+  readonly hasNoLease: boolean;
   /** The first keys and directories, with their numbers of keys. */
   readonly entries: ReadonlyMap<ByteString, number>;
 }
@@ -63,7 +66,7 @@ export const manyKeys = 1_000;
 
 const entriesMax = 20;
 
-/** Lists the keys at one revision, without their values. @throws EtcdError */
+/** Lists the keys at one revision. @throws EtcdError */
 export async function countDeletion(
   ports: KeysPorts,
   selection: KeySelection,
@@ -78,8 +81,12 @@ export async function countDeletion(
   const nameStart = findSharedPrefix(selection).length + 1;
   let [listed, lastWritten, volume] = [0, 0, noWrites];
   let witnesses: readonly Witness[] = [];
-  for await (const page of scanSelected(ports, selection, { revision, total: count, withValues: false })) {
-    for (const { key, modRevision } of page) {
+  // From 3.7 on, etcd leaves the lease out of a keys-only range.
+  const withValues = count === 1;
+  let hasNoLease = withValues;
+  for await (const page of scanSelected(ports, selection, { revision, total: count, withValues })) {
+    for (const { key, modRevision, lease } of page) {
+      hasNoLease &&= lease === 0n;
       guard.add(key);
       volume = addVolumes(volume, measureChange({ remove: key }));
       lastWritten = Math.max(lastWritten, modRevision);
@@ -100,7 +107,19 @@ export async function countDeletion(
   const verdict = await guard.judge(ports, bypasses);
   return 'reason' in verdict
     ? verdict
-    : { kind: 'counted', selection, revision, count, lastWritten, witnesses, volume, ...verdict, entries };
+    : {
+        kind: 'counted',
+        selection,
+        revision,
+        count,
+        lastWritten,
+        witnesses,
+        volume,
+        ...verdict,
+        entries,
+        isBypass: bypasses,
+        hasNoLease,
+      };
 }
 
 export interface DeletionOptions {
@@ -157,6 +176,7 @@ export async function planDeletion(
       checks,
       ...addSnapshotUndo(undo, counted, evidence, snapshot),
       confirmation: confirmationFor(contextName, evidence),
+      isBypass: counted.isBypass,
       clusterId: evidence.clusterId,
       evidence,
       steps: [...save, createKeysStep(work, ports)],
@@ -187,7 +207,7 @@ export const recallDeletion = (selection: KeySelection, revision: number, total?
   }) satisfies PlannedChange;
 
 function describeWork(
-  { selection, revision, count, volume, lastWritten, witnesses }: CountedDeletion,
+  { selection, revision, count, volume, lastWritten, witnesses, hasNoLease }: CountedDeletion,
   choice: SnapshotChoice,
 ): ChangeWork {
   const snapshot = choice.kind === 'none' ? undefined : { path: choice.path, revision: lastWritten };
@@ -198,7 +218,7 @@ function describeWork(
     witnesses,
     volume,
     leases: [],
-    wayBack: { revision, isOnlyCopy: snapshot === undefined, snapshot },
+    wayBack: { revision, isOnlyCopy: snapshot === undefined, hasNoLease, snapshot },
     countLeft: async ({ client, signal }) => (await countSelected(client, selection, signal)).count,
   };
 }

@@ -79,6 +79,8 @@ export interface MaintenancePlan {
   readonly backup?: { readonly text: string; readonly command: TypedCommand } | undefined;
   /** The text that the operator types to confirm. */
   readonly confirmation: string;
+  /** True if the operator has insisted on the change, whether or not Kubernetes manages its keys. */
+  readonly isBypass?: boolean;
   /** The cluster that the plan is for. No step runs on another cluster. */
   readonly clusterId: bigint;
   /** The probe that the plan rests on. Undefined for work on files, which needs no cluster. */

@@ -3,6 +3,7 @@ import { findHostAlias } from '../../actions/plans/confirmation.js';
 import { parseLoadOptions } from '../../actions/plans/load/load-options.js';
 import { parseNewMember, parsePeerUrls } from '../../actions/plans/new-member.js';
 import { canRun, changesCluster, type MaintenancePlan } from '../../actions/plans/plan.js';
+import { acceptsShortConfirmation, shortConfirmation } from '../../actions/plans/short-confirmation.js';
 import { step } from '../state/step.js';
 import { beginPlanning, noSnapshot, planMember } from './choose.js';
 import { type ActionsDialog, createRunningDialog, type MemberDialog } from './dialog.js';
@@ -87,15 +88,19 @@ function beginReport(state: ActionsState, file: string): ActionsStep {
 export const asksForName = ({ isWritable }: ActionsState, plan: MaintenancePlan): boolean =>
   isWritable && changesCluster(plan) && canRun(plan);
 
-/** A plan that changes the cluster starts only if the operator typed the whole name exactly. */
+/** A plan that changes the cluster starts only if the operator typed the whole name exactly, or an accepted `y`. */
 function confirmPlan(state: ActionsState, dialog: Extract<ActionsDialog, { kind: 'confirm' }>): ActionsStep {
   const { plan, typed, request } = dialog;
   const isChange = changesCluster(plan);
   if (dialog.isStale === true || !canRun(plan) || (isChange && (!state.isWritable || state.isPast))) {
     return step(state);
   }
-  return !isChange ||
-    [plan.confirmation, findHostAlias(state.contextName, state.evidence)].includes(typed.trim())
+  const accepted = [
+    plan.confirmation,
+    findHostAlias(state.contextName, state.evidence),
+    ...(acceptsShortConfirmation(plan) ? [shortConfirmation] : []),
+  ];
+  return !isChange || accepted.includes(typed.trim())
     ? step({ ...state, dialog: { ...createRunningDialog(plan), request } }, [
         plan.action === 'repair'
           ? { type: 'confirm-repair', typed: plan.confirmation }

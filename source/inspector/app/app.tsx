@@ -42,7 +42,9 @@ function dispatchInput(runtime: Runtime, { presses, isPaste }: Input): void {
       return;
     }
     for (const each of separateEscape(runtime.getState(), press)) {
-      for (const event of handleKey(runtime.getState(), each)) {
+      // Text that was typed ahead or pasted must not answer a plan that nobody has seen.
+      const isEarly = (each.text !== '' || each.name === 'return') && runtime.hasUnseenPlan;
+      for (const event of isEarly ? [] : handleKey(runtime.getState(), each)) {
         runtime.dispatch(event);
       }
     }

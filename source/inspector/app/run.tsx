@@ -328,7 +328,12 @@ const usesScreenReader = (environment: InspectorOptions['environment']): boolean
   environment['INK_SCREEN_READER'] === 'true';
 
 /** Starts Ink on the alternate screen. Frequent frames show each key at once. */
-function renderApp(app: ReactNode, options: InspectorOptions, stdin: TerminalInput): Instance {
+function renderApp(
+  app: ReactNode,
+  options: InspectorOptions,
+  stdin: TerminalInput,
+  onRender: () => void,
+): Instance {
   // The skin decides about colour. Chalk guesses from TERM and CI, and would also drop bold and inverse text.
   chalk.level = 1;
   const isSpoken = usesScreenReader(options.environment);
@@ -340,6 +345,7 @@ function renderApp(app: ReactNode, options: InspectorOptions, stdin: TerminalInp
     alternateScreen: true,
     incrementalRendering: isSpoken,
     maxFps: options.maxFps ?? 60,
+    onRender,
     patchConsole: false,
     exitOnCtrlC: false,
     isScreenReaderEnabled: isSpoken,
@@ -500,7 +506,7 @@ export function openInspector(
     setMouse: mouse.set,
     copy: () => void copyText(runtime, options),
   });
-  const instance = renderApp(app, options, mouse.stdin);
+  const instance = renderApp(app, options, mouse.stdin, runtime.noteFrameDrawn);
   stdout.write(keepTitleSequence);
   setMouseAndTitle();
   askForBackground(runtime, options);

@@ -1,5 +1,6 @@
 /** The loop of the inspector: events change the state, and effects do the I/O. */
 
+import type { MaintenancePlan } from '../../actions/plans/plan.js';
 import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import { readerTopMax } from '../components/reader.js';
 import { paneRoom } from '../components/screen-room.js';
@@ -22,6 +23,7 @@ import type { SessionFacts } from '../state/session.js';
 import { findAge } from '../state/staleness.js';
 import type { EffectSlots, RunEffect } from '../state/step.js';
 import type { UiState } from '../ui/reduce.js';
+import { findOpenPlan } from './input/open-plan.js';
 import { readerPage } from './input/reader.js';
 import { findDialogExtent } from './layout/dialogs.js';
 import { type Placement, placementsFor } from './layout/layout.js';
@@ -70,6 +72,7 @@ export class Runtime {
   readonly #sentRooms = new Map<PaneId, string>();
   #state: AppState = initialApp;
   #measured: UiState | undefined;
+  #drawnPlan: MaintenancePlan | undefined;
   #inputMs = 0;
   #notifiedMs = 0;
   #isDispatching = false;
@@ -140,6 +143,17 @@ export class Runtime {
 
   /** Called after the frame that shows the result of an input. */
   readonly noteInputDrawn = (): void => sharedTicks(this.#services).runBetweenKeys();
+
+  /** Called after each frame that was written to the terminal. */
+  readonly noteFrameDrawn = (): void => {
+    this.#drawnPlan = findOpenPlan(this.#state);
+  };
+
+  /** True from the moment that a plan opens until a frame shows it. */
+  get hasUnseenPlan(): boolean {
+    const plan = findOpenPlan(this.#state);
+    return plan !== undefined && plan !== this.#drawnPlan;
+  }
 
   #receive(next: WaitingEvent, isSilent = false): void {
     if (this.#isStopped || next.run?.isReplaced === true) {

@@ -35,6 +35,8 @@ export interface WayBack {
   readonly revision: number;
   /** True if a compaction of that revision also stops a running step, because nothing else has the old values. */
   readonly isOnlyCopy: boolean;
+  /** True if the old keys are known to have no lease, which could end before the undo. */
+  readonly hasNoLease?: boolean;
   readonly snapshot?: PromisedSnapshot | undefined;
 }
 

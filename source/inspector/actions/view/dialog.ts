@@ -1,5 +1,6 @@
 import { canRun, changesCluster, type MaintenancePlan } from '../../../actions/plans/plan.js';
 import { nameCluster } from '../../../actions/plans/plan-sections.js';
+import { acceptsShortConfirmation, shortConfirmation } from '../../../actions/plans/short-confirmation.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { CommandFlags } from '../../../messages/command-flags.js';
@@ -122,7 +123,7 @@ function listConfirmBindings(
 ) {
   const views = [...(plan.preview?.isSecret === true ? [reveal] : []), ...(hasDetails ? [openDetails] : [])];
   if (canRun(plan) && !isOnlyShown) {
-    const start = createEnterBinding('start', 'start the plan; a change needs the name of the cluster first');
+    const start = createEnterBinding('start', 'start the plan; a change needs its confirmation first');
     return [start, ...views, cancel];
   }
   return [
@@ -146,7 +147,7 @@ function confirmView(
   }
   const problems = problemRows(plan, flags, width);
   const isOnlyShown = !state.isWritable && changesCluster(plan);
-  const name = safeText(plan.confirmation);
+  const name = acceptsShortConfirmation(plan) ? shortConfirmation : safeText(plan.confirmation);
   const label = isMistyped === true ? `Not started: this is not ${name}:` : `Type ${name} to confirm:`;
   return {
     title: [

@@ -273,7 +273,7 @@ describe('editing a value on the screen', () => {
       await screen.press('e');
       assert.match(screen.frame, /Type prod-a to allow changes/u);
       await screen.type('prod-a\r');
-      await settleUntil(screen, 'Type prod-a to confirm');
+      await settleUntil(screen, 'Type y to confirm');
     });
   });
 });

@@ -1,0 +1,51 @@
+import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
+import type { MaintenancePlan, PlanStep, WriteStep } from './plan.js';
+
+export const shortConfirmation = 'y';
+
+/** A lease can end before the undo, and take the key with it or leave it without an owner. */
+function keepsLease({ before, value, lease, ttlSeconds }: WriteStep): boolean {
+  if (before === undefined) {
+    return true;
+  }
+  return value === undefined
+    ? before.lease === 0n
+    : ttlSeconds === undefined && (lease === 'keep' || lease === before.lease);
+}
+
+/** A new key needs no way back, because a deletion undoes it. */
+function changesOneKeyReversibly(step: PlanStep): boolean {
+  switch (step.kind) {
+    case 'write':
+      return (step.before === undefined || step.effect.wayBack !== 'none') && keepsLease(step);
+    case 'restore-keys':
+      return step.keys.length === 1;
+    case 'change-keys': {
+      const { wayBack } = step.effect;
+      if (step.details['planned'] !== 1 || wayBack === 'none') {
+        return false;
+      }
+      // A move changes two keys. A copy or an import that replaces a value may also replace a lease.
+      return step.change === 'delete'
+        ? wayBack.hasNoLease === true
+        : ['copy', 'import'].includes(step.change) && !wayBack.isOnlyCopy;
+    }
+    default:
+      return false;
+  }
+}
+
+/**
+ * True if the inspector accepts `y` in place of the cluster's name: for a change of one key that can be undone. A plan
+ * for a key of Kubernetes always has a warning, and a full cluster refuses the write that undoes a deletion.
+ */
+export function acceptsShortConfirmation({ steps, checks, evidence, isBypass }: MaintenancePlan): boolean {
+  return (
+    steps.length === 1 &&
+    steps.every(changesOneKeyReversibly) &&
+    checks.every(({ result }) => result === 'passed') &&
+    isBypass !== true &&
+    evidence !== undefined &&
+    !hasAlarm(evidence, 'NOSPACE')
+  );
+}
