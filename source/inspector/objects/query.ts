@@ -60,7 +60,13 @@ export const foundRowsMax = 20_000;
 /** A table to open, by typed names. The effect finds the kind, which may be a custom resource. */
 export type QueryTarget =
   /** `argument` is a namespace, or the name of an object if the kind has no namespaces. */
-  | { readonly by: 'name'; readonly name: string; readonly argument: string }
+  | {
+      readonly by: 'name';
+      readonly name: string;
+      readonly argument: string;
+      /** The namespace for an empty argument; left out for all namespaces. */
+      readonly namespace?: string | undefined;
+    }
   /** The directory of a kind in the registry: `pods/`, `acme.io/widgets/`. */
   | { readonly by: 'directory'; readonly directory: ByteString }
   | { readonly by: 'query'; readonly query: ObjectsQuery; readonly selected: ByteString | undefined }

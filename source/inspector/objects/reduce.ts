@@ -15,7 +15,7 @@ import {
   listByPriority,
 } from './columns.js';
 import { reduceLogs } from './logs.js';
-import { offerFormat, type QueryTarget, type Relation } from './query.js';
+import { type ObjectsQuery, offerFormat, type QueryTarget, type Relation } from './query.js';
 import type { ObjectRow } from './row.js';
 import { type AppliedChanges, applyRowChanges, applyVerdicts, judgeAgain } from './rows.js';
 import {
@@ -28,6 +28,7 @@ import {
 } from './state.js';
 
 type ObjectsStep = Step<ObjectsState, ObjectsEffect>;
+type Opening = NonNullable<ObjectsState['opening']>;
 type EventOf<Type extends ObjectsEvent['type']> = Extract<ObjectsEvent, { type: Type }>;
 
 /** The maximum number of tables that the user can go back to. */
@@ -56,11 +57,11 @@ function openTable(
   state: ObjectsState,
   root: ByteString,
   target: QueryTarget,
-  { visit, trail }: { readonly visit: Omit<Visit, 'query'>; readonly trail: readonly Visit[] },
+  { visit, trail, choosesNamespace = false }: Pick<Opening, 'visit' | 'trail'> & Partial<Opening>,
   isChosen = false,
 ): ObjectsStep {
   const run = state.run + 1;
-  const opening = { visit, trail, isChosen, isPending: target.by !== 'query' };
+  const opening = { visit, trail, isChosen, choosesNamespace, isPending: target.by !== 'query' };
   return step({ ...state, run, opening }, [
     { type: 'open-objects', run, root, target, moment: state.moment },
   ]);
@@ -88,7 +89,14 @@ function openWanted(state: ObjectsState, { root, target }: EventOf<'objects-want
   const [, argument = '', filter = ''] =
     /^(?:-A\b|(?:-n +)?([^-/!\s][^=|\s]*)(?!\S))? *\/?(.*)$/su.exec(target.argument) ?? [];
   const visit = { ...plainVisit, arrangement: { ...plainArrangement, filter } };
-  return openTable(state, root, { ...target, argument }, { visit, trail }, true);
+  const namespace = /^-A\b/u.test(target.argument) ? undefined : state.namespace;
+  return openTable(
+    state,
+    root,
+    { ...target, argument, namespace },
+    { visit, trail, choosesNamespace: true },
+    true,
+  );
 }
 
 function showObjects(state: ObjectsState, event: EventOf<'show-objects'>): ObjectsStep {
@@ -100,12 +108,21 @@ function showObjects(state: ObjectsState, event: EventOf<'show-objects'>): Objec
 }
 
 /** Opens a table that the current table leads to. */
-function goOn(state: ObjectsState, target: QueryTarget, visit = plainVisit): ObjectsStep {
+function goOn(
+  state: ObjectsState,
+  target: QueryTarget,
+  visit = plainVisit,
+  choosesNamespace = false,
+): ObjectsStep {
   const { open } = state;
   if (open === undefined) {
     return step(state);
   }
-  return openTable(state, open.query.root, target, { visit, trail: trailFrom(state, true) });
+  return openTable(state, open.query.root, target, {
+    visit,
+    trail: trailFrom(state, true),
+    choosesNamespace,
+  });
 }
 
 /** Opens the same table again, for example at another moment. */
@@ -117,6 +134,15 @@ function reopen(state: ObjectsState): ObjectsStep {
   const { query, cursor } = open;
   const target: QueryTarget = { by: 'query', query, selected: cursor };
   return openTable(state, query.root, target, { visit: visitOf(open), trail });
+}
+
+/** A table of all namespaces ends the choice, however the user came to it. A jump to an object chooses nothing. */
+function findChosenNamespace({ namespace, opening }: ObjectsState, query: ObjectsQuery): string | undefined {
+  if (!query.kind.isNamespaced) {
+    return namespace;
+  }
+  const showsAll = query.namespace === undefined && query.belonging === undefined;
+  return showsAll || opening?.choosesNamespace === true ? query.namespace : namespace;
 }
 
 function showOpened(
@@ -149,7 +175,7 @@ function showOpened(
     cost: { objects: 0, bytes: 0, ms: 0 },
     judgedMs: 0,
   };
-  const next = { ...state, open, trail, opening: undefined };
+  const next = { ...state, open, trail, opening: undefined, namespace: findChosenNamespace(state, query) };
   return step(
     next,
     [],
@@ -284,12 +310,16 @@ function sortByColumn({ table, arrangement }: OpenTable, by: 1 | -1): Arrangemen
 function toggleNamespace(state: ObjectsState, { query, cursor, arrangement }: OpenTable): ObjectsStep {
   const namespace = query.namespace === undefined ? selectedRow(state)?.namespace : undefined;
   const target: QueryTarget = { by: 'query', query: { ...query, namespace }, selected: cursor };
-  return goOn(state, target, { ...plainVisit, arrangement });
+  return goOn(state, target, { ...plainVisit, arrangement }, true);
 }
 
 function goToRelated(state: ObjectsState, { query }: OpenTable, relation: Relation): ObjectsStep {
   const key = selectedRow(state)?.key;
-  return key === undefined ? step(state) : goOn(state, { by: 'relation', relation, kind: query.kind, key });
+  const { kind } = query;
+  const entersNamespace = relation === 'pods' && kind.group === '' && kind.plural === 'namespaces';
+  return key === undefined
+    ? step(state)
+    : goOn(state, { by: 'relation', relation, kind, key }, plainVisit, entersNamespace);
 }
 
 function goBack(state: ObjectsState): ObjectsStep {

@@ -98,8 +98,12 @@ export interface ObjectsState {
         readonly isPending: boolean;
         /** True if the user chose the kind by its name or its tab, so that `q` has no pane to return to. */
         readonly isChosen: boolean;
+        /** True if the user chooses the namespace of the table for later kinds, too. */
+        readonly choosesNamespace: boolean;
       }
     | undefined;
+  /** The namespace that the user chose. It stays for each kind that is typed without one. */
+  readonly namespace?: string | undefined;
   /** The page that opens when its first read ends. */
   readonly pendingPage: 'description' | 'logs' | undefined;
   /** The object of the description or the logs. The selection of a live list may have moved on. */

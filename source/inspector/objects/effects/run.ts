@@ -193,7 +193,8 @@ class ObjectsRuns {
       case 'name': {
         const kind = findBuiltInKind(target.name) ?? (await readAll()).find(target.name);
         if (kind !== undefined) {
-          return this.#openNamed({ root, kind, argument: target.argument, revision }, signal);
+          const argument = target.argument || ((kind.isNamespaced ? target.namespace : undefined) ?? '');
+          return this.#openNamed({ root, kind, argument, revision }, signal);
         }
         const { gap } = await readAll();
         return gap === undefined

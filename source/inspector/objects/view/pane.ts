@@ -72,7 +72,13 @@ function titleRow(state: ObjectsState, open: OpenTable, columns: number): Row {
   const room = titleRoom('Objects', columns) - rowWidth(status);
   const name: Row = [span(kindText(open), 'plain', true), span(placeText(open))];
   const shown = cutRow(name, Math.max(12, room - rowWidth(filters)));
-  return [...shown, ...status, ...cutRow(filters, room - rowWidth(shown))];
+  const { namespace, belonging } = open.query;
+  const wayBack = [separator, span('n', 'accent'), span(' all namespaces', 'dim')];
+  const showsWayBack =
+    namespace !== undefined &&
+    belonging === undefined &&
+    rowWidth([...shown, ...filters, ...wayBack]) <= room;
+  return [...shown, ...status, ...cutRow(filters, room - rowWidth(shown)), ...(showsWayBack ? wayBack : [])];
 }
 
 /** Says how much is not read yet, and what reading on costs, estimated from the mean size so far. */

@@ -31,6 +31,8 @@ describe('going to places', () => {
       await run(screen, 'pods default');
       assert.match(screen.frame, /Objects ─ pods in default/);
       await run(screen, 'cm');
+      assert.match(screen.frame, /Objects ─ configmaps in default/);
+      await run(screen, 'cm -A');
       assert.match(screen.frame, /Objects ─ configmaps in all namespaces/);
     });
   });
