@@ -320,7 +320,7 @@ export const watchPane: PaneModel<WatchState, WatchEvent> = {
   name: 'Watch',
   bindings: watchBindings,
   subject: findWatchSubject,
-  footer: ['escape', 'p', 'space', 'return', 'u', '/', 'W', 'l', 'y', 'd', 'D', 'h', 'c'],
+  footer: ['escape', 'p', 'space', 'return', 'u', '/', 'W', 'd', 'D', 'l', 'y', 'h', 'c'],
   close: ({ tail, filter }) => {
     if (tail.isShown) {
       return tail.opened && { type: 'tail-left' };
