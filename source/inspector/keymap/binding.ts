@@ -29,6 +29,8 @@ export interface Binding<State, Event> {
   readonly keys: readonly string[];
   /** A name that does not change, such as `keys.expand`. */
   readonly action: string;
+  /** The name in the menu, and for an action on the selection also in the palette. By default the end of `action`. */
+  readonly name?: string;
   /** A few words for the help: "expand, or open the value". */
   readonly description: string;
   /**
@@ -53,6 +55,8 @@ export interface Binding<State, Event> {
    * whichever finding is first.
    */
   readonly target?: 'none' | 'deleted' | 'diagnosis';
+  /** True for a shortcut of a pane that acts on the selected row. Return and changes count as such anyway. */
+  readonly isOnRow?: boolean;
   /** What the shortcut needs from Kubernetes. The palette lists it only if the cluster has Kubernetes. */
   readonly needs?: 'registry' | 'object';
   /** Returns why the shortcut does nothing now, or undefined if it works. */

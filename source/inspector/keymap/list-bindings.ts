@@ -52,6 +52,10 @@ export function isNavigationKey({ name }: KeyPress): boolean {
   return ['up', 'down', 'pageup', 'pagedown', 'home', 'end'].includes(name);
 }
 
+/** True for a binding that only moves the cursor or goes back. Menus leave it out. */
+export const isMovement = ({ keys: [name = ''] }: Pick<Binding<never, never>, 'keys'>): boolean =>
+  ['left', 'right', 'escape'].includes(name) || findListStep({ name, text: '' }) !== undefined;
+
 interface ListOptions<State, Event> {
   /** Creates the event that moves the cursor. `by` may be infinite: the reducer stops at the ends. */
   readonly move: (by: number) => Event;

@@ -8,6 +8,7 @@ import type { Intent, PaneId, ReaderPageId } from '../state/intent.js';
 import { endsPermission, type SessionEvent, type SessionFacts } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';
 import { type CopyEvent, type CopyState, reduceCopy } from './copy.js';
+import type { OpenHelp } from './help.js';
 import { type LeavingEvent, type LeavingState, reduceLeaving } from './leaving.js';
 import { createConnectionNotice, type Notice, withNotice } from './notices.js';
 import { type CommandState, type PaletteEvent, reducePalette } from './palette.js';
@@ -22,6 +23,9 @@ export interface Reader {
   /** Index of the first visible line. */
   readonly top: number;
   readonly topMax: number;
+  readonly help?: OpenHelp;
+  /** The selected line of the help, among the lines that the filter shows. */
+  readonly cursor: number;
 }
 
 export const isFullScreenPage = (page: ReaderPageId): boolean => page === 'description' || page === 'logs';
@@ -98,6 +102,8 @@ export type UiEvent =
   | { readonly type: 'key-explained'; readonly text: string | undefined }
   | { readonly type: 'reader-filtered'; readonly filter: string; readonly isTyping: boolean }
   | { readonly type: 'reader-closed' }
+  | { readonly type: 'help-listed'; readonly help: OpenHelp }
+  | { readonly type: 'help-moved'; readonly cursor: number; readonly top: number }
   | { readonly type: 'reader-scrolled'; readonly by: number }
   /** `topMax`: number of lines above the last screenful. */
   | { readonly type: 'reader-measured'; readonly topMax: number }
@@ -177,7 +183,7 @@ function focusPane(state: UiState, pane: PaneId, isOpened = false): UiState {
 /** The footer of a full-screen page shows the notice. An earlier notice would seem to be about the page. */
 function openReader(state: UiState, page: ReaderPageId): UiState {
   const toast = isFullScreenPage(page) && state.toast?.tone !== 'critical' ? undefined : state.toast;
-  return { ...state, toast, reader: { page, filter: '', isTyping: false, top: 0, topMax: 0 } };
+  return { ...state, toast, reader: { page, filter: '', isTyping: false, top: 0, topMax: 0, cursor: 0 } };
 }
 
 function withTime(state: UiState, nowMs: number): UiState {
@@ -288,8 +294,16 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
       return openReader(state, event.page);
     case 'reader-filtered': {
       const { filter, isTyping } = event;
-      return { ...state, reader: state.reader && { ...state.reader, filter, isTyping, top: 0, topMax: 0 } };
+      const cursor = filter === state.reader?.filter ? state.reader.cursor : 0;
+      return {
+        ...state,
+        reader: state.reader && { ...state.reader, filter, isTyping, top: 0, topMax: 0, cursor },
+      };
     }
+    case 'help-listed':
+      return { ...state, reader: state.reader && { ...state.reader, help: event.help } };
+    case 'help-moved':
+      return { ...state, reader: state.reader && { ...state.reader, cursor: event.cursor, top: event.top } };
     case 'reader-closed':
       return { ...state, reader: undefined };
     case 'reader-scrolled':

@@ -212,7 +212,7 @@ export const globalBindings: readonly AppBinding[] = [
   {
     keys: ['?'],
     action: 'app.help',
-    description: 'show all shortcuts; / searches them',
+    description: 'show what the selection can do, then all shortcuts; / searches them',
     hint: 'help',
     run: () => [{ to: 'ui', event: { type: 'reader-opened', page: 'help' } }],
   },

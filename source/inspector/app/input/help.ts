@@ -1,28 +1,23 @@
-import { cellWidth, fit, wrap } from '../../../base/text/cells.js';
+import { cellWidth, cutMiddle, fit, wrap } from '../../../base/text/cells.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
+import type { ReaderPage } from '../../components/reader.js';
 import { type Binding, offeredBindings } from '../../keymap/binding.js';
 import { keyLabels } from '../../keymap/labels.js';
 import type { AppState } from '../../state/app.js';
 import { type PaneId, paneIds } from '../../state/intent.js';
+import type { KeyHelp, KeySection } from '../../ui/help.js';
 import { type PaneOf, panes } from '../layout/panes.js';
 import { type AppBinding, globalBindings, numberedBindings } from './bindings.js';
 import { selectionOf } from './subjects/action.js';
 import { type SubjectKind, subjectKinds } from './subjects/kinds.js';
 
-export interface KeyHelp {
-  readonly keys: string;
-  readonly description: string;
-}
-
-export interface KeySection {
-  readonly title: string;
-  readonly lines: readonly KeyHelp[];
-}
-
-const describeBinding = (binding: Pick<Binding<never, never>, 'keys' | 'description'>): KeyHelp => ({
+const describeBinding = (
+  binding: Pick<Binding<never, never>, 'keys' | 'description' | 'action'>,
+): KeyHelp => ({
   keys: keyLabels(binding),
   description: binding.description,
+  action: binding.action,
 });
 
 const isNumbered = (binding: AppBinding): boolean => numberedBindings.includes(binding);
@@ -73,16 +68,49 @@ export function keySections(state?: AppState): readonly KeySection[] {
   ];
 }
 
-/** Draws the help. Descriptions are wrapped, never cut. */
-export function helpRows(sections: readonly KeySection[], columns: number): readonly Row[] {
-  const indent =
-    2 + Math.max(0, ...sections.flatMap(({ lines }) => lines.map(({ keys }) => cellWidth(keys))));
-  const lineRows = ({ keys, description }: KeyHelp): readonly Row[] =>
-    wrap(description, Math.max(1, columns - indent)).map((line, index) => [
-      span(fit(index === 0 ? keys : '', indent), 'accent'),
-      span(line),
-    ]);
-  return sections
-    .flatMap(({ title, lines }) => [[], [span(title, 'plain', true)], ...lines.flatMap(lineRows)])
-    .slice(1);
+type HelpRows = Pick<ReaderPage, 'rows' | 'selected'>;
+
+interface HelpLook {
+  /** The index of the selected line. */
+  readonly cursor?: number;
+  readonly isRefused?: (line: KeyHelp) => boolean;
+}
+
+const findWidest = (texts: readonly string[]): number => Math.max(0, ...texts.map(cellWidth));
+
+/**
+ * Draws the help. Descriptions are wrapped, never cut. A line of the menu has a name, and shows only the first
+ * clause of its description until the cursor is on it.
+ */
+export function helpRows(
+  sections: readonly KeySection[],
+  columns: number,
+  { cursor, isRefused }: HelpLook = {},
+): HelpRows {
+  const rows: Row[] = [];
+  let selected: HelpRows['selected'];
+  let index = 0;
+  for (const { title, lines } of sections) {
+    const keysWidth = 2 + Math.max(6, findWidest(lines.map(({ keys }) => keys)));
+    const namesWidth = 2 + findWidest(lines.map(({ name = '' }) => name));
+    rows.push(...(rows.length === 0 ? [] : [[]]), [span(cutMiddle(title, columns), 'plain', true)]);
+    for (const line of lines) {
+      const { keys, name, description } = line;
+      const tone = isRefused?.(line) === true ? 'dim' : 'plain';
+      const nameWidth = name === undefined ? 0 : namesWidth;
+      const text =
+        name === undefined || index === cursor ? description : description.replace(/(?:[;:]|, or) .*/u, '');
+      const from = rows.length;
+      rows.push(
+        ...wrap(text, columns - keysWidth - nameWidth).map((part, at) => [
+          span(fit(at === 0 ? keys : '', keysWidth), 'accent'),
+          span(fit(at === 0 ? (name ?? '') : '', nameWidth), tone),
+          span(part, name === undefined ? tone : 'dim'),
+        ]),
+      );
+      selected = index === cursor ? [from, rows.length] : selected;
+      index += 1;
+    }
+  }
+  return { rows, selected };
 }

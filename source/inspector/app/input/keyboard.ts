@@ -20,6 +20,7 @@ import { isTooSmall } from '../layout/layout.js';
 import { type DialogHostId, findTypingHandler } from '../layout/panes.js';
 import { type AppBinding, dismissNotice, globalBindings } from './bindings.js';
 import { needsCursor } from './cursor-guard.js';
+import { createHelp } from './menu.js';
 import { handlePaletteKey } from './palette/palette.js';
 import { findPendingView } from './pending-view.js';
 import { handleQuestionKey, quit } from './quit-question.js';
@@ -166,13 +167,14 @@ function handleCancellingKey(state: AppState, press: KeyPress): readonly AppEven
 /** Returns the events that a key press causes. */
 export function handleKey(state: AppState, press: KeyPress): readonly AppEvent[] {
   const { afterCaret } = state.ui;
-  if (afterCaret === '' || freeKeys.includes(press.name)) {
-    return routeKey(state, press);
-  }
+  const events = routeKey(state, { ...press, afterCaret });
+  const opensHelp = events.some(({ event }) => event.type === 'reader-opened' && event.page === 'help');
   // A field that keeps its cursor places it again, so that the next field begins with the cursor at its end.
+  const resetsCaret = afterCaret !== '' && !freeKeys.includes(press.name);
   return [
-    { to: 'ui', event: { type: 'caret-placed', afterCaret: '' } },
-    ...routeKey(state, { ...press, afterCaret }),
+    ...(resetsCaret ? [{ to: 'ui', event: { type: 'caret-placed', afterCaret: '' } } as const] : []),
+    ...events,
+    ...(opensHelp ? [{ to: 'ui', event: { type: 'help-listed', help: createHelp(state) } } as const] : []),
   ];
 }
 

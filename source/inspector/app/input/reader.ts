@@ -1,12 +1,13 @@
 /** Pages to read over the screen: the help, the notices of the session, an object's description, and logs. */
 
+import { clampIndex } from '../../../base/text/list-window.js';
 import { clockTime } from '../../../base/text/quantities.js';
 import { rowText } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { createRowTest, explainNoMatch } from '../../../kubernetes/objects/list-filter.js';
 import { pastRows } from '../../components/notice.js';
 import { paragraph } from '../../components/plan-rows.js';
-import { type ReaderPage, readerRoom } from '../../components/reader.js';
+import { findReaderTop, type ReaderPage, readerRoom } from '../../components/reader.js';
 import { createFilterHandler, filterField } from '../../components/text-field.js';
 import type { KeyPress } from '../../keymap/binding.js';
 import { findBinding } from '../../keymap/key-press.js';
@@ -14,10 +15,13 @@ import { findListStep, pagerKeys } from '../../keymap/list-bindings.js';
 import { partRows } from '../../objects/view/description.js';
 import { logRows } from '../../objects/view/logs.js';
 import { type AppEvent, type AppState, fieldEvents } from '../../state/app.js';
+import type { KeyHelp, KeySection, OpenHelp } from '../../ui/help.js';
 import { isFullScreenPage, type Reader } from '../../ui/reduce.js';
 import { numberedBindings } from './bindings.js';
 import { copyText } from './copy-selection.js';
-import { helpRows, type KeySection, keySections } from './help.js';
+import { helpRows } from './help.js';
+import { findMenuAction, isRefused, runHelpLine } from './menu.js';
+import { closePage, closingKeys } from './page-closing.js';
 
 type TextTest = (...texts: readonly string[]) => boolean;
 
@@ -26,19 +30,26 @@ export function createTextTest(filter: string): TextTest {
   return (...texts) => matches(texts.join(' ').toLowerCase());
 }
 
-export const findShortcuts = (state: AppState, has: TextTest): readonly KeySection[] =>
-  keySections(state)
-    .map(({ title, lines }) => ({
+export const findShortcuts = ({ help }: Reader, has: TextTest): readonly KeySection[] =>
+  (help?.sections ?? [])
+    // The first title names the selected row, which is not what the user searches for.
+    .map(({ title, lines }, at) => ({
       title,
-      lines: lines.filter((line) => has(title, line.keys, line.description)),
+      lines: lines.filter((line) => has(at === 0 ? '' : title, line.keys, line.name ?? '', line.description)),
     }))
     .filter(({ lines }) => lines.length > 0);
 
 /** Draws the entries that pass the test. A match in a heading keeps its whole section. */
-function drawPage(state: AppState, { page }: Reader, has: TextTest, columns: number): ReaderPage {
-  switch (page) {
-    case 'help':
-      return { name: 'Shortcuts', rows: helpRows(findShortcuts(state, has), columns) };
+function drawPage(state: AppState, reader: Reader, has: TextTest, columns: number): ReaderPage {
+  switch (reader.page) {
+    case 'help': {
+      const { help, cursor } = reader;
+      const look = {
+        cursor,
+        isRefused: (line: KeyHelp) => help !== undefined && isRefused(state, help, line),
+      };
+      return { name: 'Shortcuts', ...helpRows(findShortcuts(reader, has), columns, look) };
+    }
     case 'notices': {
       const found = state.ui.notices
         .filter(({ text, sinceMs }) => has(clockTime(sinceMs), text))
@@ -76,7 +87,7 @@ export function readerPage(state: AppState, reader: Reader): ReaderPage {
   const { filter, isTyping } = reader;
   const isFullScreen = isFullScreenPage(reader.page);
   const { columns } = readerRoom(state.ui, isFullScreen);
-  const { name, rows } = drawPage(state, reader, createTextTest(filter), columns);
+  const { name, rows, selected } = drawPage(state, reader, createTextTest(filter), columns);
   const hidden = rows.length > 0 ? 0 : drawPage(state, reader, () => true, columns).rows.length;
   const none = hidden === 0 ? (emptyTexts[reader.page] ?? '') : explainNoMatch(filter, hidden, 'line', false);
   return {
@@ -84,6 +95,7 @@ export function readerPage(state: AppState, reader: Reader): ReaderPage {
     rows: rows.length > 0 ? rows : paragraph(none, columns, 'dim'),
     prompt: isTyping ? filterField(filter, false) : undefined,
     isFullScreen,
+    selected,
   };
 }
 
@@ -92,13 +104,6 @@ const pageMax = 20;
 
 /** Copied lines are wrapped only beyond this width. */
 const copiedColumns = 10_000;
-
-export const closingKeys = ['?', '!', 'd', 'escape', 'q', 'return'];
-
-export const closePage: readonly AppEvent[] = [
-  { to: 'ui', event: { type: 'reader-closed' } },
-  { to: 'objects', event: { type: 'page-left' } },
-];
 
 /** Logs stand still while the user reads above their end. */
 const scrollPage = ({ page, top, topMax }: Reader, by: number): readonly AppEvent[] => [
@@ -113,11 +118,37 @@ const setFilter = (filter: string, isTyping: boolean): AppEvent => ({
   event: { type: 'reader-filtered', filter, isTyping },
 });
 
+const listHelpLines = (reader: Reader) =>
+  findShortcuts(reader, createTextTest(reader.filter)).flatMap(({ lines }) => lines);
+
+function moveInHelp(state: AppState, reader: Reader, by: number): readonly AppEvent[] {
+  const cursor = clampIndex(reader.cursor + by, listHelpLines(reader).length);
+  const top = findReaderTop(readerPage(state, { ...reader, cursor }), reader.top, state.ui);
+  return [{ to: 'ui', event: { type: 'help-moved', cursor, top } }];
+}
+
+/** Return runs the line at the cursor, and a shortcut of the menu runs its own line. */
+function runInHelp(
+  state: AppState,
+  reader: Reader,
+  help: OpenHelp,
+  key: string,
+): readonly AppEvent[] | undefined {
+  if (key === 'return') {
+    const line = listHelpLines(reader)[reader.cursor];
+    return line && runHelpLine(state, help, line.action);
+  }
+  const action = findMenuAction(help, key);
+  return action === undefined ? undefined : runHelpLine(state, help, action);
+}
+
 /** Returns the events of a key press while a page is open. */
 export function handleReaderKey(state: AppState, reader: Reader, press: KeyPress): readonly AppEvent[] {
-  const { filter, isTyping } = reader;
-  const pageSize = Math.min(pageMax, readerRoom(state.ui).rows);
-  const scroll = (by: number): readonly AppEvent[] => scrollPage(reader, by);
+  const { filter, isTyping, help } = reader;
+  // The help moves by lines that may take two rows, and has headings between them.
+  const pageSize = Math.ceil(Math.min(pageMax, readerRoom(state.ui).rows) / (help === undefined ? 1 : 2));
+  const scroll = (by: number): readonly AppEvent[] =>
+    help === undefined ? scrollPage(reader, by) : moveInHelp(state, reader, by);
   if (isTyping) {
     const events = createFilterHandler(filter, setFilter, { onMove: scroll, pageSize })(press);
     return fieldEvents<AppEvent>(events, (event) => event);
@@ -134,5 +165,11 @@ export function handleReaderKey(state: AppState, reader: Reader, press: KeyPress
     return [...closePage, ...pane.run(state)];
   }
   const by = pagerKeys.includes(press.name) ? pageSize : findListStep(press, pageSize);
-  return by !== undefined ? scroll(by) : closingKeys.includes(press.name) ? closePage : [];
+  if (by !== undefined) {
+    return scroll(by);
+  }
+  return (
+    (help && runInHelp(state, reader, help, press.name)) ??
+    (closingKeys.includes(press.name) ? closePage : [])
+  );
 }

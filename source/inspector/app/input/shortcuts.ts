@@ -17,7 +17,7 @@ import { findDialogHost, isUnread } from '../layout/dialogs.js';
 import { type DialogHostId, dialogOf, type PaneOf, panes } from '../layout/panes.js';
 import { type AppBinding, copyBinding, globalBindings } from './bindings.js';
 import { guardBinding } from './cursor-guard.js';
-import { closePage, closingKeys } from './reader.js';
+import { closePage, closingKeys } from './page-closing.js';
 import { type Selection, selectionOf } from './subjects/action.js';
 import { subjectKinds } from './subjects/kinds.js';
 
@@ -45,7 +45,7 @@ export function listPaneBindings<Id extends PaneId>(id: Id): readonly AppBinding
 }
 
 /** @param closing events that close what covers the pane, before an action runs */
-function listSubjectShortcuts(
+export function listSubjectShortcuts(
   selection: Selection,
   closing: readonly AppEvent[] = [],
 ): readonly AppBinding[] {

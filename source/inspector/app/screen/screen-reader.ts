@@ -93,15 +93,20 @@ function spokenTabs(state: AppState): string {
   return `Panes: ${tabs.join(', ')}`;
 }
 
+const cursorLead = 'Enter runs ';
+
 function spokenPage(state: AppState, reader: Reader): readonly string[] {
   const { name, rows, prompt } = readerPage(state, reader);
-  const sections = reader.page === 'help' ? findShortcuts(state, createTextTest(reader.filter)) : [];
+  const sections = findShortcuts(reader, createTextTest(reader.filter));
+  const selected = sections.flatMap(({ lines }) => lines)[reader.cursor];
   const help = sections.flatMap(({ title, lines }) => [
     title,
-    ...lines.map(({ keys, description }) => `${keys}: ${description}`),
+    ...lines.map((line) => `${line === selected ? cursorLead : ''}${line.keys}: ${line.description}`),
   ]);
   const lines = help.length > 0 ? help : [name, ...rows.map((row) => formatSpoken(rowText(row)))];
-  return [...lines.slice(reader.top, reader.top + spokenRoom.rows), ...formatPrompt(prompt)];
+  const top =
+    help.length > 0 ? Math.max(0, help.findIndex((line) => line.startsWith(cursorLead)) - 1) : reader.top;
+  return [...lines.slice(top, top + spokenRoom.rows), ...formatPrompt(prompt)];
 }
 
 /**

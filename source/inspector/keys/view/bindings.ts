@@ -123,6 +123,7 @@ export const keysBindings: readonly KeysBinding[] = [
   {
     keys: ['w'],
     action: 'keys.watch',
+    isOnRow: true,
     description: 'watch this directory',
     hint: 'watch here',
     run: () => [{ type: 'watch-wanted' }],
@@ -130,6 +131,7 @@ export const keysBindings: readonly KeysBinding[] = [
   {
     keys: ['#'],
     action: 'keys.count',
+    isOnRow: true,
     description: 'count the keys in the directory; the server visits every key to count them',
     disabled: explainNoDirectory,
     run: () => [{ type: 'count-wanted' }],

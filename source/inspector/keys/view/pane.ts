@@ -172,7 +172,7 @@ export const keysPane: PaneModel<KeysState, KeysEvent> = {
   name: 'Keys',
   bindings: keysBindings,
   subject: findKeysSubject,
-  footer: ['return', '/', 'V', 'A', 'm', 'd', 'l', 'L', 'N', 'delete', 'H', 'w', 'c'],
+  footer: ['return', '/', 'V', 'A', 'm', 'd', 'l', 'L', 'N', 'delete', 'M', 'C', 'H', 'w', 'c'],
   view,
   dialog: (state, size) =>
     largestKeysDialog(state, size) ?? usageDialog(state, size) ?? searchDialog(state, size),

@@ -114,6 +114,7 @@ export const objectsBindings: readonly ObjectsBinding[] = [
   {
     keys: ['o'],
     action: 'objects.owner',
+    isOnRow: true,
     description: 'go to the owner',
     hint: 'owner',
     disabled: explainNoObject,
@@ -122,6 +123,7 @@ export const objectsBindings: readonly ObjectsBinding[] = [
   {
     keys: ['O'],
     action: 'objects.owned',
+    isOnRow: true,
     description: 'show what the object owns, such as the replica sets of a deployment',
     disabled: (state) =>
       isAboutPods(state) ? ['A pod owns no objects.', advise('o', 'for its owner')] : explainNoObject(state),
@@ -139,8 +141,10 @@ export const objectsBindings: readonly ObjectsBinding[] = [
   {
     keys: ['n'],
     action: 'objects.namespace',
-    description: 'show only the namespace of the selected object, or all namespaces again',
-    hint: 'namespace',
+    isOnRow: true,
+    description:
+      'show only the namespace of the selected object, or all again; the choice stays for other kinds',
+    hint: ({ open }) => (open?.query.namespace === undefined ? 'namespace' : 'all namespaces'),
     disabled: explainNoNamespaces,
     run: () => [{ type: 'namespace-toggled' }],
   },

@@ -113,6 +113,7 @@ const historyBindings: readonly ValueBinding[] = [
   {
     keys: ['h', 'left'],
     action: 'value.older',
+    isOnRow: true,
     description:
       'list the changes of a Kubernetes object; for other keys, show the history, then older revisions',
     hint: ({ past }) => (past === undefined || past.list !== undefined ? 'history' : 'older'),

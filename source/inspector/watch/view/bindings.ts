@@ -5,7 +5,7 @@ import { advise } from '../../keymap/refusal.js';
 import { currentChange } from '../selection.js';
 import type { WatchEvent, WatchState } from '../state.js';
 import { countWorkloadRows, selectedTailLine } from '../tail.js';
-import { findScopes } from '../tail-changes.js';
+import { findWatchSubject } from './subject.js';
 
 const explainNoList = ({ tail }: WatchState): ShortcutRefusal | undefined =>
   tail.isShown
@@ -26,6 +26,12 @@ function explainNoDetail(state: WatchState): string | undefined {
   return tail.isShown && tail.opened !== undefined && selectedTailLine(tail, state)?.objectKey === undefined
     ? 'Select one pod or a workload first.'
     : explainNoSelection(state);
+}
+
+/** True for a row of the tail whose object is a pod, which `d` describes. */
+function isOnPod(state: WatchState): boolean {
+  const { key, podKey } = findWatchSubject(state) ?? {};
+  return podKey !== undefined && podKey === key;
 }
 
 const openDetail = ({ tail }: WatchState): readonly WatchEvent[] => [
@@ -77,8 +83,9 @@ export const watchBindings: readonly Binding<WatchState, WatchEvent>[] = [
   {
     keys: ['d'],
     action: 'watch.details',
+    isOnRow: true,
     description: 'show the details of a change, or the pods of a workload',
-    isOffered: (state) => !state.tail.isShown || findScopes(state).selected.podKey === undefined,
+    isOffered: (state) => !isOnPod(state),
     disabled: explainNoDetail,
     run: openDetail,
   },
@@ -113,6 +120,7 @@ export const watchBindings: readonly Binding<WatchState, WatchEvent>[] = [
   {
     keys: ['*'],
     action: 'watch.follow-key',
+    isOnRow: true,
     description:
       'show only this key, noise included, or all keys again; in the pod tail, list the changes of the selection',
     hint: ({ tail, filter }) => (tail.isShown || filter.followed === undefined ? 'only this' : 'all keys'),

@@ -180,7 +180,7 @@ describe('help', () => {
   const screen = { columns: 80, rows: 24 };
   const page = {
     name: 'Shortcuts',
-    rows: helpRows([{ title: 'Everywhere', lines }], readerRoom(screen).columns),
+    ...helpRows([{ title: 'Everywhere', lines }], readerRoom(screen).columns),
   };
 
   test('scrolls to its end and no further', () => {
@@ -203,7 +203,7 @@ describe('help', () => {
     const rows = drawPage(
       {
         name: 'Shortcuts',
-        rows: helpRows([{ title: 'Keys', lines: [{ keys: 'x', description }] }], readerRoom(narrow).columns),
+        ...helpRows([{ title: 'Keys', lines: [{ keys: 'x', description }] }], readerRoom(narrow).columns),
       },
       0,
       narrow,

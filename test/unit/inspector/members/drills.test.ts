@@ -127,7 +127,7 @@ test('on a cluster that somebody else has started there is nothing to stop membe
     await screen.press('return');
     assert.match(screen.frame, /There is no command drill-lose-leader/u);
     await screen.press('escape', '?');
-    for (let page = 0; page < 10; page += 1) {
+    for (let page = 0; page < 20; page += 1) {
       assert.doesNotMatch(screen.frame, /local clusters only/u);
       await screen.press('pagedown');
     }

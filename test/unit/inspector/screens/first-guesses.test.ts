@@ -13,7 +13,7 @@ import { OwnCluster } from '../members/own-cluster.js';
 test('the palette does not take a word for a kind whose name merely has its letters', async () => {
   const state = await captureState(kubernetesKeys);
   const findBest = (text: string) => paletteContent(pressKeys(state, ':', ...text).state)?.lines[0]?.line;
-  assert.equal(findBest('logs'), 'watch.pod-logs');
+  assert.equal(findBest('logs'), 'logs');
   assert.equal(findBest('metrics'), 'metrics');
   assert.match(findBest('backup') ?? '', /^snapshot/u);
   assert.match(findBest('dply') ?? '', /^deployments/u);

@@ -95,7 +95,7 @@ describe('the mouse', () => {
       const members = cellOf(screen, '4:Members');
       await screen.press('?');
       await screen.wheel(40, 12, 1);
-      assert.equal(screen.inspector.runtime.getState().ui.reader?.top, 3);
+      assert.equal(screen.inspector.runtime.getState().ui.reader?.cursor, 3);
       await screen.click(...members);
       await screen.press('escape', ':');
       await screen.wheel(40, 12, 1);

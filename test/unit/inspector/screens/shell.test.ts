@@ -128,11 +128,11 @@ describe('the screen', () => {
         assertGolden(screen, `help-${columns}x${rows}`);
         await screen.press('z', 'end');
         assert.match(screen.frame, /╭ Shortcuts/);
-        assert.match(screen.frame, /─ ↑ \d+ above {2}esc close/, 'nothing more below');
+        assert.match(screen.frame, /─ ↑ \d+ above {2}⏎ run/, 'nothing more below');
         await screen.press('g');
-        assert.match(screen.frame, /↓ \d+ more lines {2}esc close/);
+        assert.match(screen.frame, /↓ \d+ more lines {2}⏎ run/);
         await screen.press('G', 'ctrl+u', 'pagedown');
-        assert.match(screen.frame, /─ ↑ \d+ above {2}esc close/);
+        assert.match(screen.frame, /─ ↑ \d+ above {2}⏎ run/);
         await screen.press('escape');
         assert.equal(screen.frame, before);
       });

@@ -45,10 +45,11 @@ describe('with a screen reader', () => {
   test('reads the keys on ?', async () => {
     await withScreen(spoken(), async (screen) => {
       await screen.press('?');
+      assert.match(screen.frame, /^Selected: .*\nEnter runs ⏎: open the directory/m);
       assert.match(screen.frame, /^Keys$/m);
-      await screen.press('pagedown');
+      await screen.press('/', 'draw', 'return');
       assert.match(screen.frame, /^Everywhere$/m);
-      assert.match(screen.frame, /^ctrl\+l: draw the screen again$/m);
+      assert.match(screen.frame, /^Enter runs ctrl\+l: draw the screen again$/m);
     });
   });
 });

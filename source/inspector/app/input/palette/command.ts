@@ -29,6 +29,8 @@ export interface Command {
   readonly needs?: 'registry' | 'object' | undefined;
   /** Returns false where the command does not exist. Left out for commands that always exist. */
   readonly isOffered?: ((state: AppState) => boolean) | undefined;
+  /** Returns false where the palette shows the command only for its whole name. Left out for listed commands. */
+  readonly isListed?: (state: AppState) => boolean;
   /** Returns why the command cannot run now, or undefined if it can. */
   readonly disabled?: ((state: AppState) => ShortcutRefusal | undefined) | undefined;
   readonly run: (state: AppState, argument: string) => readonly AppEvent[];

@@ -1,5 +1,6 @@
 import type { Binding } from '../../../keymap/binding.js';
 import { keyLabels } from '../../../keymap/labels.js';
+import { isMovement } from '../../../keymap/list-bindings.js';
 import { drills } from '../../../members/drills.js';
 import { explainNoDrill } from '../../../members/own-cluster.js';
 import { explainNoMembers } from '../../../members/view/changes.js';
@@ -28,6 +29,7 @@ const globalCommands: readonly Command[] = globalBindings.map((binding) => ({
   description: binding.description,
   keys: keyLabels(binding),
   needs: binding.action === 'app.show-objects' ? 'registry' : undefined,
+  isListed: () => !isMovement(binding),
   disabled: binding.disabled,
   run: binding.run,
 }));
@@ -36,6 +38,26 @@ const globalCommands: readonly Command[] = globalBindings.map((binding) => ({
 function focusPane(state: AppState, pane: PaneId): readonly AppEvent[] {
   return state.ui.focus === pane ? [] : [{ to: 'ui', event: { type: 'focus', pane } }];
 }
+
+/** Shortcuts of panes that do what a command with a plain name does. */
+const twins: ReadonlySet<string> = new Set([
+  'overview.snapshot',
+  'overview.tail-pods',
+  'keys.sort',
+  'keys.separator',
+  'keys.search-everywhere',
+  'value.kubectl',
+  'watch.details',
+  'watch.filter',
+  'watch.save',
+  'watch.top',
+  'objects.filter',
+]);
+
+const dropPrefix = (name: string): string => name.slice(name.indexOf('.') + 1);
+
+/** Several panes have a `refresh` or an `undelete`. The palette lists only the one of the focused pane. */
+const isShared = (name: string): boolean => (namesakes.get(dropPrefix(name))?.length ?? 0) > 1;
 
 function paneCommands<Id extends PaneId>(id: Id): readonly Command[] {
   const pane: PaneOf<Id> = panes[id];
@@ -46,6 +68,8 @@ function paneCommands<Id extends PaneId>(id: Id): readonly Command[] {
     isChange: binding.changes !== undefined,
     needs: id === 'objects' ? 'registry' : binding.needs,
     isOffered: binding.isOffered && ((state) => binding.isOffered?.(state[id]) !== false),
+    isListed: ({ ui }) =>
+      !isMovement(binding) && !twins.has(binding.action) && (ui.focus === id || !isShared(binding.action)),
     disabled: (state) => explainNoCursor(state, id, binding) ?? binding.disabled?.(state[id]),
     run: (state) => [
       ...focusPane(state, id),
@@ -61,16 +85,20 @@ function createSubjectCommand(
   name: string,
 ): Command {
   const pane = paneIds.find((id) => name.startsWith(`${id}.`));
+  const isPlain = !name.includes('.');
   const select = (state: AppState) => selectionOf(state, pane ?? state.ui.focus);
   return {
     name,
-    aliases: action.words ?? [],
+    aliases: isPlain ? (action.words ?? []) : [],
     description: action.description,
     keys: keyLabels(action),
     isChange: action.changes !== undefined,
     needs: pane === 'objects' ? 'registry' : action.needs,
+    isListed: (state) =>
+      name === action.action ? pane !== undefined && (pane === state.ui.focus || !isShared(name)) : isPlain,
     isOffered: (state) =>
-      (pane !== undefined || isSelected(select(state))) && action.isOffered?.(select(state)) !== false,
+      (pane !== undefined || isPlain || isSelected(select(state))) &&
+      action.isOffered?.(select(state)) !== false,
     disabled: (state) =>
       isSelected(select(state))
         ? (explainNoCursor(state, select(state).pane, action) ?? action.disabled?.(select(state)))
@@ -116,11 +144,7 @@ const argumentCommandNames = new Set(argumentCommands.map(({ name }) => name));
  */
 const isOffered = ({ name }: Command): boolean => !argumentCommandNames.has(name) && name !== 'command';
 
-/**
- * All commands of the palette: the commands with an argument, every key binding, and a jump to every kind of
- * Kubernetes.
- */
-export const commands: readonly Command[] = [
+const namedCommands: readonly Command[] = [
   ...argumentCommands,
   ...drillCommands,
   ...[...globalCommands, ...paneIds.flatMap(paneCommands), ...subjectCommands].filter(isOffered),
@@ -128,3 +152,19 @@ export const commands: readonly Command[] = [
   createDetailsCommand('metrics', [], 'metrics'),
   ...kindCommands,
 ];
+
+/** The actions on the selection by plain names: `rename` stands for `selected.rename` and `keys.rename`. */
+const plainCommands: readonly Command[] = subjectKinds.flatMap((kind) =>
+  kind.actions.flatMap((action) => {
+    const name = action.name ?? action.action.replace(/^selected\./u, '');
+    return namedCommands.some((each) => each.name === name) ? [] : [createSubjectCommand(kind, action, name)];
+  }),
+);
+
+/**
+ * All commands of the palette: the commands with an argument, every key binding, and a jump to every kind of
+ * Kubernetes.
+ */
+export const commands: readonly Command[] = [...namedCommands, ...plainCommands];
+
+const namesakes = Map.groupBy(commands, ({ name }) => dropPrefix(name));

@@ -70,7 +70,8 @@ function rateFit({ name, aliases = [], description }: Command, typed: string): n
 function findMatches(state: AppState, typed: string): readonly Suggestion[] {
   return listSuggestedCommands(state)
     .flatMap((command) => {
-      const fit = rateFit(command, typed);
+      const isHidden = command.name !== typed && command.isListed?.(state) === false;
+      const fit = isHidden ? undefined : rateFit(command, typed);
       return fit === undefined ? [] : [{ fit, suggestion: { line: command.name, command, isRecent: false } }];
     })
     .toSorted((one, other) => other.fit - one.fit)

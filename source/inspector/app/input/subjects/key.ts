@@ -11,6 +11,7 @@ export const keyActions: readonly SubjectAction[] = [
   {
     keys: ['y', 'v'],
     action: 'selected.value',
+    name: 'show-value',
     aliases: ['keys.value', 'watch.value', 'objects.value'],
     description: 'show the value; an object is shown as YAML',
     hint: (selection) => (findObject(selection) === undefined ? 'value' : 'YAML'),
@@ -37,6 +38,7 @@ export const keyActions: readonly SubjectAction[] = [
   {
     keys: ['ctrl+s'],
     action: 'selected.save',
+    name: 'save-value',
     changes: 'this-host',
     description: 'save the value as a file; protobuf as YAML',
     isOffered: ({ pane }) => pane === 'keys' || pane === 'objects',
@@ -51,6 +53,7 @@ export const keyActions: readonly SubjectAction[] = [
   {
     keys: ['w'],
     action: 'selected.watch',
+    name: 'watch-key',
     aliases: ['objects.watch'],
     description: 'watch the changes of the key',
     hint: 'watch',
@@ -92,14 +95,25 @@ const createPathAction = (
     }),
 });
 
+const hintInKeys = (hint: string) => (selection: Selection) =>
+  selection.pane === 'keys' && findObject(selection) === undefined ? hint : undefined;
+
 export const pathActions: readonly SubjectAction[] = [
-  createPathAction('C', 'copy', 'copy the key or directory to another name'),
-  createPathAction('M', 'rename', 'rename or move the key or directory'),
+  { ...createPathAction('M', 'rename', 'rename or move the key or directory'), hint: hintInKeys('rename') },
+  {
+    ...createPathAction('C', 'copy', 'duplicate the key or directory under another name'),
+    name: 'duplicate',
+    hint: hintInKeys('duplicate'),
+  },
   {
     ...createPathAction('delete', 'delete', 'delete the key or directory; shows a plan first'),
     hint: (selection) =>
       findObject(selection) === undefined && selection.subject.change === undefined ? 'delete' : undefined,
     isOffered: isInList,
   },
-  { ...createPathAction('E', 'export', 'export the key or directory to a file'), isOffered: isInList },
+  {
+    ...createPathAction('E', 'export', 'export the key or directory to a file'),
+    name: 'export-keys',
+    isOffered: isInList,
+  },
 ];

@@ -90,7 +90,7 @@ export const objectActions: readonly SubjectAction[] = [
     keys: ['l', 'L'],
     action: 'selected.logs',
     aliases: ['watch.pod-logs', 'objects.logs'],
-    words: ['log', 'logs'],
+    words: ['log'],
     needs: 'registry',
     description: 'follow the logs of a pod, or of the pods of a workload or service, on this host',
     hint: 'logs',

@@ -1,0 +1,8 @@
+import type { AppEvent } from '../../state/app.js';
+
+export const closingKeys = ['?', '!', 'd', 'escape', 'q', 'return'];
+
+export const closePage: readonly AppEvent[] = [
+  { to: 'ui', event: { type: 'reader-closed' } },
+  { to: 'objects', event: { type: 'page-left' } },
+];
