@@ -51,7 +51,10 @@ test('a walk through the demo: a key, the log, the help, a compaction, and out',
   shell.type('keep 5\r');
   const plan = await shell.see('Type local to confirm:');
   assert.match(plan, /History from revision 1 to [\d,]+ is dropped/u);
-  assert.match(plan, /etcdctl --endpoints=http:\/\/127\.0\.0\.1:\d+ compact \d+/u);
+  shell.type('\x0f');
+  await shell.see(/etcdctl --endpoints=http:\/\/127\.0\.0\.1:\d+ compact \d+/u);
+  shell.type('\x0f');
+  await shell.see('Type local to confirm:');
   shell.type('loca\r');
   await shell.see('loca▏');
   shell.type('l\r');

@@ -53,7 +53,11 @@ test('a read-only inspector saves a snapshot from the Backups row, and never rep
   terminal.type('\x15');
   await terminal.see('Snapshot: ▏');
   terminal.type('~/backups/one.db\r');
+  await terminal.see('ctrl+o details');
+  terminal.type('\x0f');
   await terminal.see('✔ space for a file');
+  terminal.type('\x0f');
+  await terminal.see('⏎ start');
   terminal.type('\r');
   await terminal.see('Save a snapshot ─ done');
   terminal.type('\r');

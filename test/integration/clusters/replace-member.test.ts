@@ -130,7 +130,10 @@ test('the inspector replaces a lost member', async (t) => {
   shell.type('R');
   await shell.see(/New member: m3 http\S+▏/u);
   shell.type('\r');
+  await shell.see(' to confirm:');
+  shell.type('\x0f');
   await shell.see(/removing m3 leaves 2 of 2/u);
+  shell.type('\x0f');
   const plan = await shell.see(/Type \S+ to confirm:/u);
   shell.type(`${/Type (\S+) to confirm:/u.exec(plan)?.[1] ?? ''}\r`);
   await shell.see(/m3 has not started yet.*--initial-cluster-state=existing/su);

@@ -40,7 +40,7 @@ async function editing<Opened extends Terminal>(
 
 async function confirm(shell: Shell, etcd: RunningEtcd): Promise<void> {
   const name = `m1:${new URL(etcd.endpoints[0] ?? '').port}`;
-  await shell.see(`Type ${name} to confirm`);
+  await shell.see(/Type \S+ to confirm/u);
   shell.type(name);
   await shell.see(`to confirm: ${name}`);
   shell.type('\r');
@@ -119,6 +119,34 @@ for (const version of oldestAndNewest) {
     assert.ok(lines.every(({ outcome }) => outcome === 'confirmed' || outcome === 'done'));
     shell.type('\x03');
     assert.equal(await shell.backInShell(), 0);
+  });
+
+  test(`etcd ${version}: y deletes one key, but neither two keys nor a key with a lease`, async (t) => {
+    if (!haveEtcd(t, version)) {
+      return;
+    }
+    const etcd = await startEtcd({ version });
+    t.after(etcd.stop);
+    const [, lease = ''] = (await etcd.etcdctl('lease', 'grant', '3600')).split(' ');
+    await etcd.etcdctl('put', key, 'one');
+    await etcd.etcdctl('put', '/config/owner', 'me', '--lease', lease);
+    const { shell } = await editing(t, etcd, openTerminal);
+    t.after(() => shell.kill('SIGKILL'));
+    for (const prefix of ['/config/', '/config/owner']) {
+      shell.type(`:delete-prefix ${prefix}\r`);
+      await shell.see(/Type m1:\d+ to confirm/u);
+      shell.type('y\r');
+      await shell.see('Not started');
+      shell.type('\x1b');
+      await shell.unsee('Not started');
+    }
+    shell.type(`:delete-prefix ${key}\r`);
+    await shell.see('Type y to confirm');
+    shell.type('y\r');
+    assert.doesNotMatch(await shell.see(/─ done.*Undo +Press u/su), /etcdscope undo/u);
+    assert.equal(await storedValue(etcd), '');
+    shell.type('\x0f');
+    await shell.see(/etcdscope undo \d+ del \/config\/limits/u);
   });
 
   test(`etcd ${version}: an interrupt in the editor is the editor's, and a signal ends both`, async (t) => {

@@ -9,6 +9,7 @@ import { findRepairAdvice } from '../../../source/actions/repair/advice.js';
 import { noChoices } from '../../../source/actions/repair/choices.js';
 import { chooseRemedy, prepareRepair } from '../../../source/actions/repair/choose-remedy.js';
 import { nameRepairDirectory } from '../../../source/actions/repair/journal.js';
+import { listChanged } from '../../../source/actions/repair/kept-files.js';
 import { planRepair } from '../../../source/actions/repair/repair-plan.js';
 import type { RepairPorts } from '../../../source/actions/repair/run-step.js';
 import { rowText } from '../../../source/base/text/rows.js';
@@ -47,6 +48,7 @@ import { listRepairItems } from '../../../source/triage/repair-advice.js';
 import { adviceJson, findingJson } from '../../../source/triage/report/finding-json.js';
 import { isProblem, worstSeverity } from '../../../source/triage/severity.js';
 import { createHostTree } from '../../support/hosts/host-tree.js';
+import { assertPlanFits } from '../../support/inspector/plan-dialog.js';
 import { printGuide } from '../../support/printed-plans.js';
 import { JsonReference } from '../../support/program/json-reference.js';
 import { machineRules, outages } from '../../support/real-hosts/outages.js';
@@ -77,17 +79,19 @@ async function planOnFiles(t: TestContext, examined: Examined, { files }: Record
     finding,
     choices: noChoices,
     directory,
-    kept: [],
+    kept: listChanged(remedy.steps),
     step: 0,
     hasFailed: false,
     updatedAtMs: 0,
   };
   const repair = { journal, isResumed: false, steps: remedy.steps, preview: undefined };
-  const { found, steps, edits } = planRepair(repair, diagnosis, [], {} as RepairPorts);
+  const plan = planRepair(repair, diagnosis, [], {} as RepairPorts);
+  const { found, steps, edits } = plan;
   const commands = steps.map((step) => ('command' in step ? step.command : ''));
   return {
     advice,
     firstCode: /\[(\S+)\]$/u.exec(renderPlain(found?.[0] ?? ''))?.[1],
+    plan,
     commands,
     diff: edits?.flatMap(formatPatch),
   };
@@ -146,6 +150,17 @@ test('a changed line has the documented JSON fields, and is in the plan', async 
   const { diff } = await planOnFiles(t, examined, recording);
   assert.match(diff?.join('\n') ?? '', /- .*:2380\n.*\+ .*:2379$/u);
 });
+
+for (const name of ['manifest-typo', 'api-unknown-flag', 'api-etcd-port', 'scheduler-flag']) {
+  test(`${name}: the dialog of the plan fits 80×24, with its diff and without shell commands`, async (t) => {
+    const recording = recordings.get(name) ?? assert.fail();
+    const examined = explainDiagnosis(diagnose(recording.observations, machineRules));
+    const { plan = assert.fail() } = await planOnFiles(t, examined, recording);
+    const text = assertPlanFits(plan);
+    assert.match(text, /^Changes to .*\n-.*Steps.*Undo/su);
+    assert.doesNotMatch(text, /pkill|systemctl/u);
+  });
+}
 
 for (const [name, recording] of recordings) {
   const { observations, released } = recording;

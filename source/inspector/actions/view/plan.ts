@@ -78,10 +78,13 @@ function previewRows(
 const commandsHint = (count: number): string => `${detailsKey} shows the command${count === 1 ? '' : 's'}.`;
 
 /** Says whether the plan can be undone, and with which shortcut. */
-export function describeUndo({ plan: { undo, undoCommands = [], steps }, request }: RequestedPlan): Text {
+export function describeUndo(
+  { plan: { undo, undoCommands = [], steps }, request }: RequestedPlan,
+  when: 'now' | 'in the result',
+): Text {
   if (request?.action === 'delete') {
     const more = undoCommands.length > 1 ? ` ${commandsHint(undoCommands.length)}` : '';
-    return message`Press u in the result, or later in Keys. ${undo}${more}`;
+    return message`Press u ${when}, or later in Keys. ${undo}${more}`;
   }
   if (steps.some((step) => step.kind === 'write' && step.before !== undefined)) {
     return message`${undo} u in Value undoes the key's last change, by any client.`;
@@ -99,7 +102,7 @@ export function planRows(
     { label: 'Now', texts: found.filter((text) => !background.includes(text)) },
     { label: 'Steps', texts: plan.happens },
     ...(plan.salvage?.sections ?? []),
-    { label: 'Undo', texts: [describeUndo({ plan, request })] },
+    { label: 'Undo', texts: [describeUndo({ plan, request }, 'in the result')] },
     { label: 'Backup', texts: backup === undefined ? [] : [message`${backup.text} ${commandsHint(1)}`] },
     { label: 'Instead', texts: instead === undefined ? [] : [instead] },
   ].filter(({ texts }) => texts.length > 0);

@@ -198,7 +198,7 @@ export function endedView(
       ...(canResume(plan) ? resumeRows(plan, result, width) : []),
       ...(sizes.length === 0 ? [] : labelledRows('Sizes', sizes, width)),
       ...(plan.action === 'compact' ? labelledRows('', [freedLater], width, 'dim') : []),
-      ...(isUndoable ? labelledMessages('Undo', [describeUndo(dialog)], flags, width) : []),
+      ...(isUndoable ? labelledMessages('Undo', [describeUndo(dialog, 'now')], flags, width) : []),
       ...labelledRows('Audit log', [safeText(result.auditPath)], width),
     ],
     bindings: [

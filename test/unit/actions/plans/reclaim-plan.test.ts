@@ -7,6 +7,7 @@ import { runPlan } from '../../../../source/actions/plans/run.js';
 import type { SnapshotChoice } from '../../../../source/actions/plans/snapshot-first.js';
 import { renderPlain } from '../../../../source/messages/render.js';
 import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/etcd/evidence.js';
+import { assertPlanFits } from '../../../support/inspector/plan-dialog.js';
 import { clusterOf, memberId, silentMember, withStatus } from '../../../support/triage/cluster-evidence.js';
 import { fakePorts } from './fake-ports.js';
 
@@ -48,6 +49,13 @@ const stepsOf = (planned: PlanResult) =>
   planIn(planned).steps.map((step) =>
     step.kind === 'defragment' ? `${step.kind} ${step.member.name}` : step.kind,
   );
+
+test('the dialog for three full members fits 80×24, with the pause and the loss', () => {
+  assert.match(
+    assertPlanFits(planIn(plan(three(full)))),
+    /Drops the history.*no requests.*Cannot be undone/su,
+  );
+});
 
 test('a full cluster needs every step, in the safe order, and the snapshot comes from a follower', () => {
   const planned = plan(three(full));

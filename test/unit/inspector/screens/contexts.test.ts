@@ -277,7 +277,7 @@ describe(':write', () => {
       await onScreen(async ({ screen, first }) => {
         await planNewKey(screen);
         await screen.type(`${keys}prod-a\r`);
-        await see(screen, 'Type prod-a to confirm');
+        await see(screen, 'Type y to confirm');
         assert.deepEqual(readNewKey(first), []);
         await screen.type('prod-a\r');
         await see(screen, '─ done');
