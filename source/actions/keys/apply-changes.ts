@@ -135,9 +135,11 @@ class ChangeRun {
       if (this.#skipped > 0) {
         return this.#end('failed', this.#describeSkipped());
       }
-      return shortfall === undefined
-        ? this.#end('done', await this.#describeLeft())
-        : this.#end('failed', `; ${shortfall}`);
+      if (shortfall === undefined) {
+        return this.#end('done', await this.#describeLeft());
+      }
+      const ended = this.#end('failed', `; ${shortfall}`);
+      return { ...ended, keys: { ...ended.keys, isPartial: true } };
     } catch (error) {
       const mayBeApplied = error instanceof UnknownOutcomeError;
       if (this.#stop.aborted) {

@@ -281,6 +281,8 @@ export interface KeysOutcome {
     readonly skipped: number;
     /** True if all planned changes were made, so that nothing is left to resume. */
     readonly isComplete: boolean;
+    /** True if the step counts as failed only because its plan has left keys out. */
+    readonly isPartial?: boolean;
     /** The changes that had an effect, and the revision of the last transaction. Undefined if a response was lost. */
     readonly end: { readonly applied: number; readonly revision: number } | undefined;
     /** Empty unless the plan asks for them. */

@@ -61,7 +61,10 @@ export function diffRows(lines: readonly string[], width: number): readonly Row[
   return lines.map((line) => [span(cutEnd(line, width), findDiffTone(line))]);
 }
 
-export function stepSign({ outcome }: StepResult): Span {
+export function stepSign({ outcome, keys }: StepResult): Span {
+  if (keys?.isPartial === true) {
+    return span('▲', 'warning');
+  }
   return outcome === 'done' ? span('✔', 'ok') : span('✖', 'critical');
 }
 

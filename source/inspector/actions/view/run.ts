@@ -151,6 +151,7 @@ function progressRow(step: PlanStep, progress: StepProgress, nowMs: number): Row
 const outcomes = {
   done: { title: 'done', tone: 'plain', text: 'ok' },
   stopped: { title: 'stopped', tone: 'warning', text: 'warning' },
+  partial: { title: 'done in part', tone: 'warning', text: 'warning' },
   failed: { title: 'failed', tone: 'critical', text: 'critical' },
 } as const;
 
@@ -165,7 +166,9 @@ function resumeRows({ action }: MaintenancePlan, result: RunResult, width: numbe
   if (result.outcome !== 'done') {
     // If no step failed, the result's own message has the advice.
     const isStepFailed = result.steps.at(-1)?.outcome === 'failed';
-    return isStepFailed ? [...paragraph(restartAdvice, width), []] : [];
+    return isStepFailed && result.steps.at(-1)?.keys?.isComplete !== true
+      ? [...paragraph(restartAdvice, width), []]
+      : [];
   }
   return action === 'reclaim' ? [...paragraph(result.message, width), []] : [];
 }
@@ -176,7 +179,8 @@ export function endedView(
   width: number,
 ): RunView {
   const { plan, result, load, request } = dialog;
-  const { title, tone, text } = outcomes[result.outcome];
+  const { title, tone, text } =
+    outcomes[result.steps.at(-1)?.keys?.isPartial === true ? 'partial' : result.outcome];
   const sizes = joinSizes(result.steps).map(sizeText);
   const next = result.outcome === 'done' ? nextRows(plan, flags, width) : [];
   const hasChangedKeys = result.steps.some(
