@@ -22,6 +22,7 @@ function shortenLine(line: string): string {
 export function previewLines(
   before: Uint8Array | undefined,
   after: Uint8Array | undefined,
+  compare = diffValues,
 ): readonly string[] {
   const size = Math.max(
     ...[before, after].map((value) => (value === undefined ? 0 : estimateContentBytes(value))),
@@ -29,7 +30,7 @@ export function previewLines(
   if (size > comparedMax) {
     return [`${byteSize(before?.length ?? 0)} → ${byteSize(after?.length ?? 0)}; too large to compare here.`];
   }
-  const lines = diffLines(diffValues(before, after), changeCharactersMax).map((line) =>
+  const lines = diffLines(compare(before, after), changeCharactersMax).map((line) =>
     safeText(shortenLine(line)),
   );
   return lines.length <= linesMax

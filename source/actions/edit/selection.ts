@@ -7,6 +7,7 @@ import {
   toBytes,
 } from '../../base/bytes/byte-string.js';
 import { suggestHex } from '../../base/text/escape-hint.js';
+import { formatCount } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 
 /** The keys in [from, to), and how the operator has named them. */
@@ -14,6 +15,32 @@ export interface KeySelection {
   readonly kind: 'key' | 'prefix' | 'range';
   readonly from: ByteString;
   readonly to: ByteString;
+}
+
+/** Several keys and prefixes. It has no `from` and `to`, so that no caller can reach the keys between its parts. */
+export interface MarkedKeys {
+  readonly kind: 'marked';
+  /** In byte order. They do not overlap. */
+  readonly parts: readonly KeySelection[];
+}
+
+export type KeySet = KeySelection | MarkedKeys;
+
+export const listParts = (keys: KeySet): readonly KeySelection[] =>
+  keys.kind === 'marked' ? keys.parts : [keys];
+
+/** @param marks keys and prefixes. A mark inside another mark is dropped */
+export function selectMarked(marks: readonly KeySelection[]): MarkedKeys {
+  const compare = (one: ByteString, other: ByteString): number => Number(one > other) - Number(one < other);
+  const parts: KeySelection[] = [];
+  for (const mark of marks.toSorted(
+    (one, other) => compare(one.from, other.from) || compare(other.to, one.to),
+  )) {
+    if (mark.to > (parts.at(-1)?.to ?? '')) {
+      parts.push(mark);
+    }
+  }
+  return { kind: 'marked', parts };
 }
 
 export const selectKey = (key: ByteString): KeySelection => ({ kind: 'key', from: key, to: keyAfter(key) });
@@ -33,7 +60,11 @@ export const findSharedPrefix = ({ kind, from, to }: KeySelection): ByteString =
 export const nameKey = (key: ByteString): string => keyText(toBytes(key));
 
 /** Returns safe text that follows a count of keys, such as `with the prefix /app/`. */
-export function describeSelection({ kind, from, to }: KeySelection): string {
+export function describeSelection(keys: KeySet): string {
+  if (keys.kind === 'marked') {
+    return `in ${formatCount(keys.parts.length, 'marked row')}`;
+  }
+  const { kind, from, to } = keys;
   if (from === '' && to === endOfKeys) {
     return 'in the whole cluster';
   }
@@ -43,8 +74,8 @@ export function describeSelection({ kind, from, to }: KeySelection): string {
   return `${kind === 'key' ? 'named' : 'with the prefix'} ${nameKey(from)}`;
 }
 
-export const describeMissing = (selection: KeySelection): string =>
-  `there is no key ${describeSelection(selection)}${selection.kind === 'range' ? '' : suggestHex(toBytes(selection.from))}`;
+export const describeMissing = (selection: KeySet): string =>
+  `there is no key ${describeSelection(selection)}${selection.kind === 'range' || selection.kind === 'marked' ? '' : suggestHex(toBytes(selection.from))}`;
 
 export const listPrefixFlag = ({ kind }: KeySelection): readonly string[] =>
   kind === 'key' ? [] : ['--prefix'];

@@ -11,8 +11,11 @@ import {
   describeMissing,
   describeSelection,
   findSharedPrefix,
+  isSelected,
   type KeySelection,
+  type KeySet,
   listBypassFlag,
+  listParts,
   listPrefixFlag,
   nameKey,
 } from '../edit/selection.js';
@@ -38,6 +41,7 @@ import { type ChangeWork, createKeysStep, describeBatches } from './apply-change
 import { describeUndo } from './describe-undo.js';
 import { measureChange } from './key-change.js';
 import { KeyGuard } from './key-guard.js';
+import { createMarkedCommand } from './marked-operands.js';
 import { countSelected, type KeysPorts, scanSelected } from './read-keys.js';
 import { type Witness, witnessesMax } from './run-witnesses.js';
 import type { PlannedChange } from './undo-plan.js';
@@ -45,7 +49,9 @@ import type { PlannedChange } from './undo-plan.js';
 /** The keys that a deletion finds. */
 export interface CountedDeletion {
   readonly kind: 'counted';
-  readonly selection: KeySelection;
+  readonly selection: KeySet;
+  /** The parts of the selection that have keys. */
+  readonly found: readonly KeySelection[];
   readonly revision: number;
   readonly count: number;
   /** The last revision at which one of them was written. */
@@ -69,7 +75,7 @@ const entriesMax = 20;
 /** Lists the keys at one revision. @throws EtcdError */
 export async function countDeletion(
   ports: KeysPorts,
-  selection: KeySelection,
+  selection: KeySet,
   bypasses: boolean,
 ): Promise<CountedDeletion | PlanResult> {
   const { count, revision } = await countSelected(ports.client, selection, ports.signal);
@@ -78,20 +84,27 @@ export async function countDeletion(
   }
   const guard = new KeyGuard(await ports.client.auth.limits());
   const entries = new Map<ByteString, number>();
-  const nameStart = findSharedPrefix(selection).length + 1;
+  const listedMax = Math.max(entriesMax, listParts(selection).length);
+  const found = new Set<KeySelection>();
   let [listed, lastWritten, volume] = [0, 0, noWrites];
   let witnesses: readonly Witness[] = [];
   // From 3.7 on, etcd leaves the lease out of a keys-only range.
   const withValues = count === 1;
   let hasNoLease = withValues;
   for await (const page of scanSelected(ports, selection, { revision, total: count, withValues })) {
+    // A page never spans two parts.
+    const part = findPart(selection, page[0]?.key);
+    if (part === undefined) {
+      continue;
+    }
+    found.add(part);
     for (const { key, modRevision, lease } of page) {
       hasNoLease &&= lease === 0n;
       guard.add(key);
       volume = addVolumes(volume, measureChange({ remove: key }));
       lastWritten = Math.max(lastWritten, modRevision);
-      const entry = count <= entriesMax ? key : key.slice(0, key.indexOf('/', nameStart) + 1 || undefined);
-      if (entries.has(entry) || entries.size < entriesMax) {
+      const entry = findEntry(selection, part, key, count);
+      if (entries.has(entry) || entries.size < listedMax) {
         entries.set(entry, (entries.get(entry) ?? 0) + 1);
       }
     }
@@ -110,6 +123,7 @@ export async function countDeletion(
     : {
         kind: 'counted',
         selection,
+        found: [...found],
         revision,
         count,
         lastWritten,
@@ -120,6 +134,19 @@ export async function countDeletion(
         isBypass: bypasses,
         hasNoLease,
       };
+}
+
+const findPart = (selection: KeySet, key: ByteString | undefined): KeySelection | undefined =>
+  key === undefined ? undefined : listParts(selection).find((part) => isSelected(part, key));
+
+/** Returns the line of the plan that counts a key: the key itself, or among many keys its marked row or its directory. */
+function findEntry({ kind }: KeySet, part: KeySelection, key: ByteString, count: number): ByteString {
+  if (count <= entriesMax) {
+    return key;
+  }
+  return kind === 'marked'
+    ? part.from
+    : key.slice(0, key.indexOf('/', findSharedPrefix(part).length + 1) + 1 || undefined);
 }
 
 export interface DeletionOptions {
@@ -190,10 +217,10 @@ export async function planDeletion(
 }
 
 /** @param total the number of keys, for a run. A run continues after a compaction, because it guards each key */
-export const recallDeletion = (selection: KeySelection, revision: number, total?: number) =>
+export const recallDeletion = (selection: KeySet, revision: number, total?: number) =>
   ({
-    identity: { change: 'delete', selection: describeSelection(selection) },
-    firstKey: selection.from,
+    identity: { change: 'delete', selection: listParts(selection).map(describeSelection).join(', ') },
+    firstKey: listParts(selection)[0]?.from ?? '',
     list: async function* (ports) {
       for await (const page of scanSelected(ports, selection, {
         revision,
@@ -223,23 +250,35 @@ function describeWork(
   };
 }
 
-function checkKeys({
-  selection: { kind, from, to },
-  isKubernetes,
-  entries,
-}: CountedDeletion): readonly PlanCheck[] {
-  const names = [...entries.keys()];
-  const isWider =
-    kind === 'prefix' && !from.endsWith('/') && names.some((name) => name.startsWith(`${from}/`));
+function checkKeys(counted: CountedDeletion): readonly PlanCheck[] {
+  const { selection, isKubernetes } = counted;
   const cautions = [
-    from === '' && to === endOfKeys && 'this deletes every key of the cluster',
-    isWider &&
-      from !== '' &&
-      `the prefix does not end with /, so it matches more than the directory ${nameKey(from)}/`,
+    ...(selection.kind === 'marked' ? [describeGone(counted)] : describeReach(selection, counted)),
     isKubernetes &&
       'this bypasses the API server: no finalizer and no webhook runs, and controllers act on each deletion',
   ];
   return cautions.flatMap((text) => (text === false ? [] : [cautionCheck(text)]));
+}
+
+function describeGone({ selection, found }: CountedDeletion): string | false {
+  const [first, ...others] = listParts(selection).filter((part) => !found.includes(part));
+  const more = others.length === 0 ? '' : ` and ${formatNumber(others.length)} more`;
+  return first !== undefined && `marked, but already gone: ${nameKey(first.from)}${more}`;
+}
+
+function describeReach(
+  { kind, from, to }: KeySelection,
+  { entries }: CountedDeletion,
+): readonly (string | false)[] {
+  const names = [...entries.keys()];
+  const isWider =
+    kind === 'prefix' && !from.endsWith('/') && names.some((name) => name.startsWith(`${from}/`));
+  return [
+    from === '' && to === endOfKeys && 'this deletes every key of the cluster',
+    isWider &&
+      from !== '' &&
+      `the prefix does not end with /, so it matches more than the directory ${nameKey(from)}/`,
+  ];
 }
 
 function checkWayBack({ count }: CountedDeletion, snapshot: SnapshotChoice): readonly PlanCheck[] {
@@ -251,7 +290,11 @@ function checkWayBack({ count }: CountedDeletion, snapshot: SnapshotChoice): rea
   return checkSnapshot(snapshot);
 }
 
-function createCommand({ selection: { kind, from, to }, isKubernetes }: CountedDeletion): EtcdscopeCommand {
+function createCommand({ selection, isKubernetes }: CountedDeletion): EtcdscopeCommand {
+  if (selection.kind === 'marked') {
+    return createMarkedCommand(selection, ...listBypassFlag(isKubernetes));
+  }
+  const { kind, from, to } = selection;
   const isOpen = kind === 'range' && to === endOfKeys;
   const flags = [...(isOpen ? ['--from-key'] : []), ...(kind === 'prefix' ? ['--prefix'] : [])];
   const keys = kind === 'range' && !isOpen ? [from, to] : [from];
@@ -260,7 +303,7 @@ function createCommand({ selection: { kind, from, to }, isKubernetes }: CountedD
 
 function addSnapshotUndo(
   { undo, undoCommands }: Awaited<ReturnType<typeof describeUndo>>,
-  { selection, isKubernetes }: CountedDeletion,
+  { found, isKubernetes }: CountedDeletion,
   evidence: ClusterEvidence,
   snapshot: SnapshotChoice,
 ): Pick<MaintenancePlan, 'undo' | 'undoCommands'> {
@@ -268,22 +311,26 @@ function addSnapshotUndo(
   if (snapshot.kind === 'none') {
     return { undo: joinTexts([undo, alarm]), undoCommands };
   }
-  const prefix = findSharedPrefix(selection);
   // Otherwise undelete prints YAML, and leaves out events and all else that Kubernetes recreates.
-  const flags = [...listPrefixFlag(selection), ...(isKubernetes ? ['--keys', '--all'] : [])];
+  const flags = [...(isKubernetes ? ['--keys', '--all'] : []), '--file', snapshot.path];
   return {
     undo: message`${undo}${alarm} After the compaction, undelete restores each key that the snapshot has there and the cluster lacks.`,
     undoCommands: [
       ...undoCommands,
-      createKeysCommand('undelete', [prefix], ...flags, '--file', snapshot.path),
+      ...found.map((part) =>
+        createKeysCommand('undelete', [findSharedPrefix(part)], ...listPrefixFlag(part), ...flags),
+      ),
     ],
   };
 }
 
 function listEntries({ selection, entries, count }: CountedDeletion): readonly string[] {
-  const nameStart = findSharedPrefix(selection).length + 1;
+  const isDirectory = (name: ByteString): boolean =>
+    selection.kind === 'marked'
+      ? selection.parts.some(({ kind, from }) => kind === 'prefix' && from === name)
+      : name.includes('/', findSharedPrefix(selection).length + 1);
   const lines = Array.from(entries, ([name, keys]) =>
-    count > entriesMax && name.includes('/', nameStart)
+    count > entriesMax && isDirectory(name)
       ? `- ${nameKey(name)}  ${formatCount(keys, 'key')}`
       : `- ${nameKey(name)}`,
   );

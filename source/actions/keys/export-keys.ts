@@ -5,12 +5,12 @@ import { safeText } from '../../base/text/safe-text.js';
 import { isCompacted } from '../../etcd/client/read-failure.js';
 import { writeUserFile } from '../../etcd/files/user-file.js';
 import { guardPath } from '../../etcd/files/write-guard.js';
-import { describeMissing, type KeySelection } from '../edit/selection.js';
+import { describeMissing, type KeySet } from '../edit/selection.js';
 import { formatFileEnd, formatFileKey, formatFileStart, keyFileBytesMax } from './key-file.js';
 import { countSelected, type KeysPorts, scanSelected } from './read-keys.js';
 
 export interface ExportRequest {
-  readonly selection: KeySelection;
+  readonly selection: KeySet;
   readonly path: string;
   /** 0 for the newest. */
   readonly revision: number;

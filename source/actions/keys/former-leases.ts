@@ -30,14 +30,14 @@ const isLock = ({ key, lease }: KeyPut): boolean => parseLockKey(key) === lease;
 /**
  * Leaves out keys whose lease has ended, because they would stay forever. It also leaves out released locks whose
  * client still runs, because that client would not release them again.
- * @param override the flag or command that writes such keys anyway
+ * @param override the flag or command that writes such keys anyway. Undefined if the caller offers that itself
  * @param dropsLeases true to write all keys, without leases
  * @throws EtcdError
  */
 export async function chooseByLease<Put extends KeyPut>(
   ports: Ports,
   all: readonly Put[],
-  { override, dropsLeases }: { readonly override: Part; readonly dropsLeases: boolean },
+  { override, dropsLeases }: { readonly override?: Part; readonly dropsLeases: boolean },
 ): Promise<ChosenKeys<Put>> {
   if (dropsLeases) {
     const checks = all
@@ -67,7 +67,9 @@ export async function chooseByLease<Put extends KeyPut>(
   if (reasons.length === 0) {
     return { puts, leftOut: undefined, checks: [] };
   }
-  const leftOut = message`${reasons.join('; ')}; ${override} writes such keys permanently`;
+  const reason = reasons.join('; ');
+  const leftOut =
+    override === undefined ? reason : message`${reason}; ${override} writes such keys permanently`;
   return { puts, leftOut, checks: [cautionCheck(leftOut)] };
 }
 

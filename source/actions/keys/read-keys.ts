@@ -3,7 +3,7 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { KeyScan, type ScannedKey, type ScanStart } from '../../keyspace/search/key-scan.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import type { ObservePorts } from '../../triage/collect/probe-cluster.js';
-import { findSharedPrefix, type KeySelection } from '../edit/selection.js';
+import { findSharedPrefix, type KeySet, listParts } from '../edit/selection.js';
 
 /** The I/O of an action on many keys. The client delivers stored bytes. */
 export interface KeysPorts extends ObservePorts {
@@ -22,24 +22,36 @@ export interface KeysPorts extends ObservePorts {
 /** Counts the selected keys with a quorum. @param revision 0 for the newest, which the result names */
 export async function countSelected(
   { kv }: Pick<EtcdClient, 'kv'>,
-  { from, to }: KeySelection,
+  keys: KeySet,
   signal: AbortSignal | undefined,
   revision = 0,
 ): Promise<{ readonly count: number; readonly revision: number }> {
-  const request = { key: rangeStart(from), rangeEnd: rangeEnd(to), countOnly: true, revision };
-  const { count, header } = await kv.range(request, { signal });
-  return { count, revision: revision || (header?.revision ?? 0) };
+  let sum = { count: 0, revision };
+  for (const { from, to } of listParts(keys)) {
+    const request = {
+      key: rangeStart(from),
+      rangeEnd: rangeEnd(to),
+      countOnly: true,
+      revision: sum.revision,
+    };
+    const { count, header } = await kv.range(request, { signal });
+    sum = { count: sum.count + count, revision: sum.revision || (header?.revision ?? 0) };
+  }
+  return sum;
 }
 
 /** Reads the selected keys in pages. No stream is used, because it would stay open while a slow caller writes. */
 export async function* scanSelected(
   { reads: { stream: _, ...reads }, signal }: Pick<KeysPorts, 'reads' | 'signal'>,
-  selection: KeySelection,
+  keys: KeySet,
   start: Pick<ScanStart, 'revision' | 'total' | 'isPast' | 'withValues'>,
 ): AsyncGenerator<readonly ScannedKey[]> {
-  const { from, to } = selection;
-  const scan = new KeyScan({ ...start, prefix: findSharedPrefix(selection), from, to }, reads);
-  while (!scan.done) {
-    yield await scan.next(signal);
+  const total = keys.kind === 'marked' ? undefined : start.total;
+  for (const part of listParts(keys)) {
+    const { from, to } = part;
+    const scan = new KeyScan({ ...start, total, prefix: findSharedPrefix(part), from, to }, reads);
+    while (!scan.done) {
+      yield await scan.next(signal);
+    }
   }
 }

@@ -3,6 +3,7 @@ import { selectKey } from '../../actions/edit/selection.js';
 import { recallDeletion } from '../../actions/keys/delete-plan.js';
 import { type LoggedIdentity, listLoggedChanges } from '../../actions/keys/earlier-runs.js';
 import { recallImport } from '../../actions/keys/import-plan.js';
+import { markedDeletionName, parseMarkedOperands } from '../../actions/keys/marked-operands.js';
 import { recallPut } from '../../actions/keys/recall-put.js';
 import { recallTransfer } from '../../actions/keys/transfer-plan.js';
 import { type PlannedChange, prepareUndo } from '../../actions/keys/undo-plan.js';
@@ -36,7 +37,7 @@ export const undoCommand: Command = {
   description:
     'The plan of each change prints its undo command. Keys that have changed since then are left as they are.',
   operands: '[REVISION COMMAND ARGUMENT...]',
-  maxOperands: 4,
+  maxOperands: Number.POSITIVE_INFINITY,
   flags: [
     { name: 'prefix', type: 'boolean', description: 'the del, cp or mv was run with --prefix' },
     { name: 'from-key', type: 'boolean', description: 'the del was run with --from-key' },
@@ -55,6 +56,8 @@ export const undoCommand: Command = {
     'etcdscope undo': 'list the last changes, each with the command that undoes it',
     'etcdscope undo 340 del /jobs/done/ --prefix --dry-run':
       'show which keys would be restored from the deletion that was planned at revision 340',
+    'etcdscope undo 340 del-marked key=/config/motd prefix=/jobs/done/':
+      'restore the keys and directories that were marked and deleted in the inspector',
     'etcdscope undo 340 cp /app/ /staging/app/ --prefix':
       'delete the keys that this copy created, and restore the values that it replaced',
   },
@@ -132,10 +135,19 @@ async function recallChange(
 ): Promise<PlannedChange<LoggedIdentity>> {
   const { operands, flags, io } = invocation;
   const [first = ''] = operands;
-  if (name === 'del' && operands.length > 0) {
+  if (name === 'del' && operands.length > 0 && operands.length <= 2) {
     const selection =
       parseSelection(invocation) ?? selectKey(fromBytes(parseKeyOperand(first, flags.has('hex'))));
     return { ...recallDeletion(selection, revision), isSingle: selection.kind === 'key' };
+  }
+  if (name === markedDeletionName && !flags.has('from-key') && !flags.has('prefix')) {
+    const marked = parseMarkedOperands(operands, (text) =>
+      fromBytes(parseKeyOperand(text, flags.has('hex'))),
+    );
+    if (marked === undefined) {
+      throw new UsageError(`after ${markedDeletionName}, write key=KEY or prefix=PREFIX for each marked row`);
+    }
+    return recallDeletion(marked, revision);
   }
   if (name === 'put' && operands.length === 1 && !flags.has('from-key') && !flags.has('prefix')) {
     return recallPut(fromBytes(parseKeyOperand(first, flags.has('hex'))), revision);

@@ -9,7 +9,7 @@ import type { Intent } from '../state/intent.js';
 
 export type KeysRequest = Extract<Intent, { type: 'change-keys' }>;
 
-export type KeysField = 'key' | 'value' | 'ttl' | 'target' | 'snapshot' | 'file';
+export type KeysField = 'key' | 'value' | 'ttl' | 'target' | 'snapshot' | 'file' | 'leases';
 
 export interface KeysForm {
   readonly kind: 'keys-form';
@@ -25,12 +25,13 @@ export interface KeysForm {
   readonly problem?: string | undefined;
 }
 
-/** A deletion asks for its snapshot only after the count. */
+/** A deletion asks for its snapshot only after the count, and an import about leases only if it must. */
 export const keysFields: Readonly<Record<KeysRequest['action'], readonly KeysField[]>> = {
   new: ['key', 'value', 'ttl'],
   copy: ['target'],
   rename: ['target'],
   delete: [],
+  undelete: [],
   export: ['file'],
   import: ['file'],
   save: ['file'],
@@ -53,6 +54,9 @@ function suggestText(request: KeysRequest): string {
     const name = key.match(/\w[\w.-]*/gu)?.at(-1) ?? 'value';
     return canSaveYaml(request) ? `${name}.yaml` : name;
   }
+  if (action === 'export' && request.marks !== undefined) {
+    return 'marked.json';
+  }
   if (action === 'export') {
     return `${key.match(/\w[\w.-]*/gu)?.join('-') ?? 'keys'}.json`;
   }
@@ -63,6 +67,9 @@ function suggestText(request: KeysRequest): string {
 export function checkAnswer({ field, text }: KeysForm): string | undefined {
   if (field === 'value') {
     return undefined;
+  }
+  if (field === 'leases') {
+    return ['skip', 'write'].includes(text.trim()) ? undefined : 'Type skip or write.';
   }
   if (field === 'ttl') {
     return text === '' || parseTtl(text) !== undefined ? undefined : `Type ${ttlForms}, or nothing.`;

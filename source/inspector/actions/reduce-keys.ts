@@ -33,7 +33,7 @@ export function submitKeysForm(state: ActionsState, form: KeysForm): ActionsStep
   }
   const answered = { ...form, answers: { ...form.answers, [field]: text }, problem: undefined };
   const fields = keysFields[request.action];
-  const next = fields[fields.indexOf(field) + 1];
+  const next = fields.includes(field) ? fields[fields.indexOf(field) + 1] : undefined;
   return next === undefined
     ? sendForm(state, answered)
     : step({ ...state, dialog: { ...answered, field: next, text: form.answers[next] ?? '' } });
@@ -58,10 +58,10 @@ export function reduceKeysForm(
   switch (event.type) {
     case 'keys-progressed':
       return step({ ...state, dialog: { ...form, progress: event.text } });
-    case 'keys-counted':
+    case 'keys-asked':
       return step({
         ...state,
-        dialog: { ...form, field: 'snapshot', text: event.file, note: event.note, progress: undefined },
+        dialog: { ...form, field: event.field, text: event.text, note: event.note, progress: undefined },
       });
     case 'keys-planned':
       return step({ ...state, dialog: { ...createConfirmation(event.plan), request: form.request } });
@@ -69,9 +69,11 @@ export function reduceKeysForm(
       // The first question returns, so that the operator can correct each answer.
       const field = keysFields[form.request.action][0] ?? form.field;
       const text = (field && form.answers[field]) ?? '';
+      const { leases, ...answers } = form.answers;
+      const note = leases === undefined ? form.note : undefined;
       return step({
         ...state,
-        dialog: { ...form, field, text, progress: undefined, problem: event.problem },
+        dialog: { ...form, answers, note, field, text, progress: undefined, problem: event.problem },
       });
     }
     case 'keys-finished':
@@ -88,6 +90,12 @@ export function undoDeletion(state: ActionsState): ActionsStep {
   const { key, isPrefix: isDirectory } = dialog.request;
   const wayBack = dialog.plan.steps.find((each) => each.kind === 'change-keys')?.effect.wayBack;
   const revision = wayBack === 'none' ? undefined : wayBack?.revision;
+  if (dialog.request.marks !== undefined) {
+    return beginKeysAction(
+      { ...state, dialog: undefined },
+      { ...dialog.request, action: 'undelete', revision },
+    );
+  }
   return step(
     { ...state, dialog: undefined },
     [],

@@ -59,7 +59,7 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
     case 'change-keys':
       return beginKeysAction(state, event);
     case 'keys-progressed':
-    case 'keys-counted':
+    case 'keys-asked':
     case 'keys-planned':
     case 'keys-refused':
     case 'keys-finished':
@@ -331,10 +331,16 @@ function endRun(state: ActionsState, result: RunResult, load: JudgedLoad | undef
   }
   if (!isWrite(before.plan)) {
     const changesKeys = before.plan.steps.some(({ kind }) => kind === 'change-keys');
+    const endsMarks =
+      before.request?.action === 'delete' && before.request.marks && result.outcome === 'done';
     return step(
       { ...state, past, dialog: { kind: 'ended', plan: before.plan, request: before.request, result, load } },
       [],
-      [{ type: 'refresh-members' }, ...(changesKeys ? [{ type: 'write-ended', result } as const] : [])],
+      [
+        { type: 'refresh-members' },
+        ...(changesKeys ? [{ type: 'write-ended', result } as const] : []),
+        ...(endsMarks ? [{ type: 'marks-cleared' } as const] : []),
+      ],
     );
   }
   // Value shows the conflicting change of its own plans. The plan for a new key comes from a form instead.

@@ -17,7 +17,7 @@ import type { Intent } from '../state/intent.js';
 import type { SessionEvent, SessionFacts } from '../state/session.js';
 import type { Step } from '../state/step.js';
 import type { ActionsDialog } from './dialog.js';
-import type { KeysForm } from './keys-form.js';
+import type { KeysField, KeysForm } from './keys-form.js';
 import type { ActionId } from './list.js';
 
 export interface ActionsState {
@@ -92,8 +92,8 @@ export type ActionsEvent =
   | { readonly type: 'planned'; readonly action: ActionId; readonly planned: PlanResult }
   | { readonly type: 'planned-again'; readonly planned: PlanResult }
   | { readonly type: 'keys-progressed'; readonly text: string }
-  /** A deletion has found so many keys that it offers a snapshot in `file`. */
-  | { readonly type: 'keys-counted'; readonly note: string; readonly file: string }
+  /** The reading has raised another question. `text` is the suggested answer. */
+  | { readonly type: 'keys-asked'; readonly field: KeysField; readonly note: string; readonly text: string }
   | { readonly type: 'keys-planned'; readonly plan: MaintenancePlan }
   | { readonly type: 'keys-refused'; readonly problem: string }
   /** An action on keys has ended without a plan. */

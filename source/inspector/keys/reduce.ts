@@ -6,6 +6,7 @@ import type { Intent } from '../state/intent.js';
 import type { ShownFile } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';
 import { applyChanges } from './apply-changes.js';
+import { reduceComparison } from './comparison.js';
 import {
   cursorDirectory,
   cursorRow,
@@ -33,6 +34,7 @@ import {
   type UnsettledStep,
 } from './directories.js';
 import { keepVisitedChildren, withEarlyChildren } from './early-children.js';
+import { reduceMarks } from './marks.js';
 import { followSelectedDirectory, readPreviewedDirectory } from './preview.js';
 import { readAgain } from './read-again.js';
 import { findUsagePlace, reduceUsage } from './reduce-usage.js';
@@ -446,6 +448,7 @@ function reloadAfterWrite(state: KeysState): KeysStep {
 const endsWaiting: ReadonlySet<KeysEvent['type']> = new Set<KeysEvent['type']>([
   'end-given-up',
   'cursor-moved',
+  'mark-toggled',
   'row-opened',
   'row-closed',
   'row-entered',
@@ -580,6 +583,15 @@ const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
     case 'largest-keys-accepted':
     case 'largest-keys-advanced':
       return reduceUsage(state, event);
+    case 'mark-toggled':
+    case 'marks-cleared':
+    case 'marks-used':
+      return reduceMarks(state, event);
+    case 'comparison-wanted':
+    case 'comparison-advanced':
+    case 'comparison-unmasked':
+    case 'comparison-left':
+      return reduceComparison(state, event);
     case 'change-wanted':
       return requestChange(state, event.action);
     case 'usage-entered':

@@ -6,7 +6,7 @@ import type { UsageQuery } from '../../keyspace/search/usage-survey.js';
 import type { Discovery, FoundKey } from '../../keyspace/tree/discovery.js';
 import type { ListingCost } from '../../keyspace/tree/listing.js';
 import { defaultSeparator } from '../../keyspace/tree/separator.js';
-import type { Intent } from '../state/intent.js';
+import type { Intent, Mark } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import type { GoneRows } from './gone-rows.js';
 import type { LargestKeys, LargestKeysStage } from './largest-keys.js';
@@ -35,6 +35,36 @@ export type Feed =
 
 /** A row to go to: a key, or a directory whose path ends with the separator. */
 export type SoughtRow = Extract<Intent, { type: 'row-wanted' }>['row'];
+
+/** A key that differs between two marked rows. */
+export interface Difference {
+  /** Safe text, relative to the marked directories. Empty for two marked keys. */
+  readonly name: string;
+  /** `-`: only the first side has the key. `+`: only the second. `~`: the values differ. */
+  readonly sign: '-' | '+' | '~';
+  /** The diff of the values. Safe text. */
+  readonly lines: readonly string[];
+  readonly isSecret: boolean;
+}
+
+/** All texts are safe. */
+export type ComparisonStage =
+  | { readonly kind: 'reading'; readonly progress: string }
+  | { readonly kind: 'offered'; readonly cost: string }
+  | { readonly kind: 'failed'; readonly reason: string }
+  | {
+      readonly kind: 'done';
+      readonly revision: number;
+      /** Counts all keys, also those that `differences` leaves out. */
+      readonly counts: Readonly<Record<Difference['sign'] | '=', number>>;
+      readonly differences: readonly Difference[];
+    };
+
+export interface Comparison {
+  readonly sides: readonly [Mark, Mark];
+  readonly stage: ComparisonStage;
+  readonly showsSecrets: boolean;
+}
 
 export interface KeysState {
   readonly tree: KeyTree;
@@ -65,6 +95,9 @@ export interface KeysState {
    */
   readonly missedTo: number;
   readonly search: KeysSearch | undefined;
+  /** In the order in which they were marked. */
+  readonly marks: readonly Mark[];
+  readonly comparison: Comparison | undefined;
   readonly usage: KeysUsage | undefined;
   readonly largestKeys: LargestKeys | undefined;
   /** The past revision that is shown; undefined while the pane shows the present. */
@@ -167,7 +200,21 @@ export type KeysEvent =
       readonly report: SearchReport;
     }
   | { readonly type: 'search-failed'; readonly reason: string }
+  | MarksEvent
+  | ComparisonEvent
   | UsageEvent;
+
+export type MarksEvent =
+  | { readonly type: 'mark-toggled' }
+  | Extract<Intent, { type: 'marks-cleared' }>
+  | { readonly type: 'marks-used'; readonly action: 'delete' | 'export'; readonly bypasses?: boolean };
+
+export type ComparisonEvent =
+  /** While a cost is shown, this agrees to it. */
+  | { readonly type: 'comparison-wanted' }
+  | { readonly type: 'comparison-advanced'; readonly stage: ComparisonStage }
+  | { readonly type: 'comparison-unmasked' }
+  | { readonly type: 'comparison-left' };
 
 export type UsageEvent =
   /** `argument` is `kind`, `namespace` or a prefix. */
@@ -259,6 +306,14 @@ export type KeysEffect =
   | { readonly type: 'measure-usage'; readonly question: UsageQuery }
   /** Without a plan it makes a plan first, and reads the keys only if that is cheap. */
   | { readonly type: 'measure-keys'; readonly prefix: ByteString; readonly plan?: KeyUsagePlan }
+  /** Unless `isAgreed`, a large comparison only reports its cost. */
+  | {
+      readonly type: 'compare-marks';
+      readonly sides: Comparison['sides'];
+      readonly revision: number | undefined;
+      readonly isAgreed: boolean;
+    }
+  | { readonly type: 'stop-comparison' }
   | { readonly type: 'stop-usage' };
 
 export const initialKeys: KeysState = {
@@ -278,6 +333,8 @@ export const initialKeys: KeysState = {
   budgetPercent: 0,
   missedTo: 0,
   search: undefined,
+  marks: [],
+  comparison: undefined,
   usage: undefined,
   largestKeys: undefined,
   moment: undefined,

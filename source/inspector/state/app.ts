@@ -224,6 +224,8 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
     case 'write-left':
     case 'access-regained':
       return [{ to: 'value', event: intent }];
+    case 'marks-cleared':
+      return [{ to: 'keys', event: intent }];
     case 'change-keys':
     case 'confirm-plan':
     case 'change-member':

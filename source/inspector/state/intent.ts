@@ -25,6 +25,12 @@ export const paneIds = [
 
 export type PaneId = (typeof paneIds)[number];
 
+/** A marked row of Keys: a key, or a directory whose path ends with the separator. */
+export interface Mark {
+  readonly path: ByteString;
+  readonly isDirectory: boolean;
+}
+
 export type ReaderPageId = 'help' | 'notices' | 'description' | 'logs';
 
 /**
@@ -151,16 +157,20 @@ export type Intent =
   /** Begin an action on a key or a prefix. A new key gets `key` as its beginning. */
   | {
       readonly type: 'change-keys';
-      readonly action: 'new' | 'copy' | 'rename' | 'delete' | 'export' | 'import' | 'save';
+      readonly action: 'new' | 'copy' | 'rename' | 'delete' | 'export' | 'import' | 'save' | 'undelete';
       /** The bytes that `save` writes to a file. */
       readonly value?: Uint8Array;
       readonly key: ByteString;
       readonly isPrefix: boolean;
-      /** The past revision that is shown; undefined for the present. */
+      /** The past revision that is shown; undefined for the present. For `undelete`, the revision of the deletion's plan. */
       readonly revision?: number | undefined;
+      /** The rows to delete or export. `key` and `isPrefix` then repeat the first of them. */
+      readonly marks?: readonly Mark[];
       /** True to delete keys of Kubernetes. */
       readonly bypasses?: boolean;
     }
+  /** All marked keys were deleted. */
+  | { readonly type: 'marks-cleared' }
   /** Ask for the permission to change this cluster. `edit` is an edit that waits for the permission. */
   | { readonly type: 'write-wanted'; readonly edit?: { readonly bypasses: boolean } | undefined }
   | { readonly type: 'write-allowed'; readonly edit?: { readonly bypasses: boolean } | undefined }

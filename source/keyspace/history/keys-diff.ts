@@ -38,7 +38,10 @@ export class KeysAt implements SortedKeys {
   #page: readonly ScannedKey[] = [];
   #at = 0;
 
-  constructor(start: Pick<ScanStart, 'prefix' | 'from' | 'revision' | 'withValues'>, ports: ListingPorts) {
+  constructor(
+    start: Pick<ScanStart, 'prefix' | 'from' | 'to' | 'revision' | 'withValues'>,
+    ports: ListingPorts,
+  ) {
     this.#scan = new KeyScan({ ...start, isPast: true }, ports);
   }
 
@@ -63,6 +66,21 @@ export class KeysAt implements SortedKeys {
     this.#at += 1;
   }
 }
+
+/** Gives keys their names below a prefix, so that two directories can be compared. */
+export const stripPrefix = (keys: SortedKeys, prefix: ByteString): SortedKeys => ({
+  get requests() {
+    return keys.requests;
+  },
+  get keysRead() {
+    return keys.keysRead;
+  },
+  async peek(signal) {
+    const next = await keys.peek(signal);
+    return next && { ...next, key: next.key.slice(prefix.length) };
+  },
+  advance: () => keys.advance(),
+});
 
 type IsSame = (before: KeyVersion, after: KeyVersion) => boolean;
 

@@ -1,16 +1,21 @@
 /** Reads the cluster for an action on keys, and returns its plan. An export has none, and is written at once. */
 
-import { readBoundedFile } from '../../../../node-core/shared/bounded-read.js';
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { parseTtl } from '../../../actions/edit/parse-ttl.js';
 import { prepareWrite } from '../../../actions/edit/prepare-write.js';
-import { describeSelection, nameKey, selectKey, selectPrefix } from '../../../actions/edit/selection.js';
-import { countDeletion, manyKeys, planDeletion } from '../../../actions/keys/delete-plan.js';
+import {
+  describeSelection,
+  type KeySet,
+  nameKey,
+  selectKey,
+  selectMarked,
+  selectPrefix,
+} from '../../../actions/edit/selection.js';
+import { countDeletion, manyKeys, planDeletion, recallDeletion } from '../../../actions/keys/delete-plan.js';
 import { exportKeys } from '../../../actions/keys/export-keys.js';
-import { prepareImport } from '../../../actions/keys/import-plan.js';
-import { keyFileBytesMax, parseKeyFile } from '../../../actions/keys/key-file.js';
 import type { KeysPorts } from '../../../actions/keys/read-keys.js';
 import { prepareTransfer } from '../../../actions/keys/transfer-plan.js';
+import { prepareUndo } from '../../../actions/keys/undo-plan.js';
 import { readAuditLog } from '../../../actions/plans/audit-file.js';
 import { type PlanResult, refusePlan } from '../../../actions/plans/plan.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
@@ -18,13 +23,14 @@ import { explainError } from '../../../base/errors/explain-error.js';
 import { byteSize, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { writeUserFile } from '../../../etcd/files/user-file.js';
-import { reasonOf } from '../../../etcd/snapshots/snapshot-file.js';
+import { GapTally } from '../../../keyspace/history/log/gap-tally.js';
 import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { describeValue } from '../../../kubernetes/codec/describe.js';
 import { objectYaml } from '../../../kubernetes/codec/object-text.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { renderForCaller } from '../../../messages/caller.js';
 import { checkPlanned } from '../../effects/check-planned.js';
+import { getSessionPast } from '../../effects/past.js';
 import type { Services } from '../../effects/services.js';
 import { resolveSnapshotPath, resolveUserPath } from '../../effects/user-path.js';
 import { getListingPorts } from '../../keys/effects/run.js';
@@ -32,6 +38,7 @@ import { noSnapshot } from '../choose.js';
 import { canSaveYaml, type KeysRequest, readKeyAnswer } from '../keys-form.js';
 import type { ActionsEffect, ActionsEvent } from '../state.js';
 import { findAuditLog } from './find-audit-log.js';
+import { planImport } from './import.js';
 
 type PlanKeys = Extract<ActionsEffect, { type: 'plan-keys' }>;
 
@@ -67,8 +74,8 @@ export async function planKeys(
 }
 
 /** The reads share the budget of the tree, but they deliver the stored bytes of the present. */
-function createPorts(services: Services): KeysPorts {
-  const { client, readHost, registryRoot } = services;
+function createPorts(services: Services, client = services.client): KeysPorts {
+  const { readHost, registryRoot } = services;
   return {
     client,
     readHost,
@@ -84,14 +91,15 @@ function createPorts(services: Services): KeysPorts {
   };
 }
 
-function toEvent(planned: PlanResult, { action, key, isPrefix }: KeysRequest): ActionsEvent {
+function toEvent(planned: PlanResult, { action, key, isPrefix, marks }: KeysRequest): ActionsEvent {
   if (planned.kind === 'plan') {
     return { type: 'keys-planned', plan: planned.plan };
   }
   if (planned.kind === 'needless') {
     return { type: 'keys-finished', text: `Nothing to do: ${renderForCaller(planned.reason)}.` };
   }
-  const command = isPrefix ? `:bypass-delete-prefix ${nameKey(key)}` : ':bypass-delete';
+  const forRow = isPrefix ? `:bypass-delete-prefix ${nameKey(key)}` : ':bypass-delete';
+  const command = marks === undefined ? forRow : ':bypass-delete-marked';
   const bypass =
     action === 'delete'
       ? ` To delete anyway, type ${command}`
@@ -105,8 +113,9 @@ function toEvent(planned: PlanResult, { action, key, isPrefix }: KeysRequest): A
 async function perform(
   effect: PlanKeys,
   ports: KeysPorts,
-  { environment }: Services,
+  services: Services,
 ): Promise<PlanResult | ActionsEvent> {
+  const { environment } = services;
   const { form, contextName } = effect;
   const { action, key, isPrefix, revision = 0 } = form.request;
   const selection = isPrefix ? selectPrefix(key) : selectKey(key);
@@ -129,8 +138,15 @@ async function perform(
     }
     case 'delete':
       return planDelete(effect, ports, environment);
+    case 'undelete':
+      return planUndo(effect, ports, services);
     case 'export': {
-      const { message } = await exportKeys(ports, { selection, path, revision, overwrites: false });
+      const { message } = await exportKeys(ports, {
+        selection: selectRequested(form.request),
+        path,
+        revision,
+        overwrites: false,
+      });
       return { type: 'keys-finished', text: message };
     }
     case 'save': {
@@ -139,15 +155,31 @@ async function perform(
       await writeUserFile(path, 'new', (file) => file.append(value));
       return { type: 'keys-finished', text: `Saved ${byteSize(value.length)} to ${safeText(path)}.` };
     }
-    case 'import': {
-      const file = await readBoundedFile(path, keyFileBytesMax, ports.signal)
-        .then(parseKeyFile)
-        .catch((error: unknown) => {
-          throw new ExpectedError(`${path}: ${reasonOf(error)}`);
-        });
-      return prepareImport(ports, { file, name: path, dropsLeases: false, bypasses: false }, contextName);
-    }
+    case 'import':
+      return planImport(ports, path, form, contextName);
   }
+}
+
+function selectRequested({ key, isPrefix, marks }: KeysRequest): KeySet {
+  return marks === undefined
+    ? (isPrefix ? selectPrefix : selectKey)(key)
+    : selectMarked(marks.map(({ path, isDirectory }) => (isDirectory ? selectPrefix : selectKey)(path)));
+}
+
+/** Plans what the printed `undo` command plans, because Undelete would also offer keys between the marked rows. */
+function planUndo(
+  { form, contextName }: PlanKeys,
+  ports: KeysPorts,
+  services: Services,
+): Promise<PlanResult> {
+  const { revision = 0, bypasses = false } = form.request;
+  const gaps = new GapTally();
+  const client = getSessionPast(services).createClient({ onGaps: (found) => gaps.add(found) });
+  return prepareUndo(
+    { ...ports, ...createPorts(services, client), past: client.past, gaps },
+    { ...recallDeletion(selectRequested(form.request), revision), revision, bypasses },
+    contextName,
+  );
 }
 
 function convertToYaml(stored: Uint8Array): Uint8Array {
@@ -177,15 +209,14 @@ async function planDelete(
   ports: KeysPorts,
   environment: Services['environment'],
 ): Promise<PlanResult | ActionsEvent> {
-  const { key, isPrefix, bypasses = false } = form.request;
-  const counted = await countDeletion(ports, isPrefix ? selectPrefix(key) : selectKey(key), bypasses);
+  const counted = await countDeletion(ports, selectRequested(form.request), form.request.bypasses === true);
   if (counted.kind !== 'counted') {
     return counted;
   }
   const file = form.answers.snapshot?.trim();
   if (file === undefined && counted.count >= manyKeys) {
     const note = `There are ${formatCount(counted.count, 'key')} ${describeSelection(counted.selection)}.`;
-    return { type: 'keys-counted', note, file: `before-${counted.revision}.db` };
+    return { type: 'keys-asked', field: 'snapshot', note, text: `before-${counted.revision}.db` };
   }
   const snapshotPath =
     file === undefined || file === noSnapshot ? undefined : resolveSnapshotPath(file, environment);

@@ -1,4 +1,5 @@
 import { nameKey } from '../../../actions/edit/selection.js';
+import { formatCount } from '../../../base/text/quantities.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { DialogModel } from '../../components/pane-model.js';
@@ -23,15 +24,18 @@ const labels: Readonly<Record<KeysField, string>> = {
   target: 'To',
   snapshot: 'Snapshot',
   file: 'File',
+  leases: 'skip or write',
 };
 
-function describeTitle({ action, key, isPrefix }: KeysRequest): string {
-  const subject = key === '' ? 'all keys' : `${isPrefix ? 'the prefix ' : ''}${nameKey(key)}`;
+function describeTitle({ action, key, isPrefix, marks }: KeysRequest): string {
+  const named = key === '' ? 'all keys' : `${isPrefix ? 'the prefix ' : ''}${nameKey(key)}`;
+  const subject = marks === undefined ? named : formatCount(marks.length, 'marked row');
   const titles = {
     new: 'New key',
     copy: `Copy ${subject}`,
     rename: `Rename or move ${subject}`,
     delete: `Delete ${subject}`,
+    undelete: `Undo the deletion of ${subject}`,
     export: `Export ${subject}`,
     import: 'Import keys',
     save: `Save the value of ${subject}`,
@@ -52,6 +56,8 @@ function describeField(field: KeysField, request: KeysRequest): string {
       return isPrefix ? 'Type the new prefix of the keys.' : 'Type the whole new name.';
     case 'snapshot':
       return `Type a file on this host to save a snapshot first, or ${noSnapshot} to skip the snapshot.`;
+    case 'leases':
+      return 'Type skip to import only the other keys, or write to import these too. Without a lease, they never expire.';
     case 'file':
       if (action === 'save') {
         return canSaveYaml(request)

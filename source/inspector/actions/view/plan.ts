@@ -82,6 +82,9 @@ export function describeUndo(
   { plan: { undo, undoCommands = [], steps }, request }: RequestedPlan,
   when: 'now' | 'in the result',
 ): Text {
+  if (request?.action === 'delete' && request.marks !== undefined) {
+    return message`Press u ${when}. ${undo} ${commandsHint(undoCommands.length)}`;
+  }
   if (request?.action === 'delete') {
     const more = undoCommands.length > 1 ? ` ${commandsHint(undoCommands.length)}` : '';
     return message`Press u ${when}, or later in Keys. ${undo}${more}`;

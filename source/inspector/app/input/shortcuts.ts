@@ -102,9 +102,14 @@ function rankHints(hints: readonly Hint[], keys: readonly string[]): readonly Hi
   );
 }
 
+function listFooterKeys<Id extends PaneId>(state: AppState, id: Id): readonly string[] {
+  const pane: PaneOf<Id> = panes[id];
+  return [...(pane.listUrgentHints?.(state[id]) ?? []), ...(pane.footer ?? [])];
+}
+
 /** Cached, because React asks several times for each frame. */
 export const paneHints = cacheLast((state: AppState): readonly Hint[] =>
-  rankHints(hintsOf(listPaneShortcuts(state), state), panes[state.ui.focus].footer ?? []),
+  rankHints(hintsOf(listPaneShortcuts(state), state), listFooterKeys(state, state.ui.focus)),
 );
 
 /** Return scrolls while the dialog has unread lines, and its hint says so. */

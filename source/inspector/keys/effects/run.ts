@@ -39,6 +39,7 @@ class KeysRuns {
   #meter: BudgetMeter | undefined;
   #feed: KeysFeed | undefined;
   #cancelPreview: (() => void) | undefined;
+  #comparison: AbortController | undefined;
   #generation = 0;
   readonly #search: KeysSearchRun;
   readonly #usage: KeysUsageRun;
@@ -129,9 +130,27 @@ class KeysRuns {
       case 'measure-keys':
         void this.#usage.measureKeys(effect, dispatch);
         return;
+      case 'compare-marks':
+        void this.#compare(effect, dispatch);
+        return;
+      case 'stop-comparison':
+        this.#comparison?.abort();
+        return;
       case 'stop-usage':
         this.#usage.stop();
     }
+  }
+
+  async #compare(effect: Extract<KeysEffect, { type: 'compare-marks' }>, dispatch: Dispatch): Promise<void> {
+    this.#comparison?.abort();
+    this.#comparison = new AbortController();
+    const signal = AbortSignal.any([this.#comparison.signal, this.#services.signal]);
+    const { compareMarks } = await import('./compare.js');
+    await compareMarks(effect, this.#services, { ...this.#ports, signal }, (stage) => {
+      if (!signal.aborted) {
+        dispatch({ type: 'comparison-advanced', stage });
+      }
+    });
   }
 
   #list(effect: Extract<KeysEffect, { type: 'list-directory' }>, dispatch: Dispatch): void {

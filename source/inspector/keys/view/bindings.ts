@@ -8,6 +8,7 @@ import { explainNoPlan } from '../../state/session.js';
 import { cursorRow } from '../cursor.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
 import { sortOrders } from '../sort.js';
+import { marksBindings } from './marks.js';
 
 type KeysBinding = Binding<KeysState, KeysEvent>;
 
@@ -120,6 +121,7 @@ export const keysBindings: readonly KeysBinding[] = [
     disabled: explainNotBusy,
     run: ({ search }) => [{ type: search === undefined ? 'end-given-up' : 'search-left' }],
   },
+  ...marksBindings,
   {
     keys: ['w'],
     action: 'keys.watch',

@@ -14,7 +14,9 @@ import type { KeysEvent, KeysState } from '../reduce.js';
 import { rowAt, rowIndex } from '../rows.js';
 import { entryOf, loadedKeys, totalKeys } from '../tree.js';
 import { keysBindings } from './bindings.js';
+import { comparisonDialog } from './comparison-dialog.js';
 import { largestKeysDialog } from './largest-keys-dialog.js';
+import { drawWithMarks, listPlaces, type MarkableLine, marksFooter } from './marks.js';
 import { goneRow, type ReadingToEnd, treeRow } from './rows.js';
 import { matchLines, searchDialog, searchField, searchNote, searchTitle } from './search-view.js';
 import { findKeysSubject } from './subject.js';
@@ -85,7 +87,7 @@ function treeLines(state: KeysState, size: PaneSize, context: ViewContext): read
   const absence = state.gone && judgeAbsence(state.tree, state.gone);
   const selected = state.cursor === undefined ? -1 : rowIndex(tree, state.cursor);
   const toEnd = findReadingToEnd(state);
-  const lines: PaneLine[] = [];
+  const lines: MarkableLine[] = [];
   for (let index = state.top; index < state.top + size.rows; index += 1) {
     const row = rowAt(tree, index);
     if (row === undefined) {
@@ -102,6 +104,7 @@ function treeLines(state: KeysState, size: PaneSize, context: ViewContext): read
           ? goneRow({ ...row, child: kept.child }, size.columns, absence)
           : treeRow(row, { width: size.columns, clock: context, toEnd, sortedBy: state.tree.sortedBy }),
       selected: index === selected,
+      places: row.kind === 'child' ? listPlaces(row.child) : [],
     });
   }
   return lines;
@@ -172,10 +175,14 @@ export const keysPane: PaneModel<KeysState, KeysEvent> = {
   name: 'Keys',
   bindings: keysBindings,
   subject: findKeysSubject,
-  footer: ['return', '/', 'V', 'A', 'm', 'd', 'l', 'L', 'N', 'delete', 'M', 'C', 'H', 'w', 'c'],
-  view,
+  footer: ['return', '/', 'V', 'A', 'm', 'd', 'l', 'L', 'N', 'delete', 'space', 'M', 'C', 'H', 'w', 'c'],
+  listUrgentHints: ({ marks }) => (marks.length === 0 ? [] : marksFooter),
+  view: (state, size, context) => drawWithMarks(state, size, (room) => view(state, room, context)),
   dialog: (state, size) =>
-    largestKeysDialog(state, size) ?? usageDialog(state, size) ?? searchDialog(state, size),
+    comparisonDialog(state, size) ??
+    largestKeysDialog(state, size) ??
+    usageDialog(state, size) ??
+    searchDialog(state, size),
   typing: findTypingHandler,
   createResizeEvent: ({ rows }) => ({ type: 'keys-resized', rows }),
 };

@@ -16,6 +16,7 @@ import { paragraph } from '../../components/plan-rows.js';
 import { filterField, type TextField } from '../../components/text-field.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
 import { extentOf, type KeysSearch, reportOf, type SearchMatch, type WidePhase } from '../search.js';
+import type { MarkableLine } from './marks.js';
 import { bytesText, matchRow } from './rows.js';
 
 type KeysDialog = DialogModel<KeysState, KeysEvent>;
@@ -101,7 +102,7 @@ const beforeWords: Readonly<Record<WidePhase['kind'], string>> = {
   failed: '✖ not searched',
 };
 
-export function matchLines(search: KeysSearch, size: PaneSize): readonly PaneLine[] {
+export function matchLines(search: KeysSearch, size: PaneSize): readonly MarkableLine[] {
   const advice = [...describeLimit(search), ...listAdvice(search)].flatMap((text) =>
     paragraph(text, size.columns, 'dim'),
   );
@@ -118,6 +119,7 @@ export function matchLines(search: KeysSearch, size: PaneSize): readonly PaneLin
     key: `${match.isDirectory ? 'd' : 'k'}${match.path}`,
     row: matchRow(match, marked ?? [], size.columns),
     selected: top + index === search.selected,
+    places: [match],
   }));
   return [...lines, ...remarks];
 }

@@ -43,6 +43,8 @@ function focusPane(state: AppState, pane: PaneId): readonly AppEvent[] {
 const twins: ReadonlySet<string> = new Set([
   'overview.snapshot',
   'overview.tail-pods',
+  'keys.compare',
+  'keys.mark',
   'keys.sort',
   'keys.separator',
   'keys.search-everywhere',
@@ -136,6 +138,33 @@ const drillCommands: readonly Command[] = drills.map((drill) => ({
   run: () => [{ to: 'members', event: { type: 'drill-wanted', id: drill.id } }],
 }));
 
+/** In Value, Watch and Triage, these words abbreviate commands of that pane. */
+const hasNoOwnComparison = ({ ui }: AppState): boolean => !['value', 'watch', 'triage'].includes(ui.focus);
+
+const marksCommands: readonly Command[] = paneCommands('keys').flatMap(
+  ({ isListed: _, ...command }): readonly Command[] => {
+    switch (command.name) {
+      case 'keys.mark':
+        return [{ ...command, name: 'mark', isOffered: ({ ui }) => ui.focus === 'keys' }];
+      case 'keys.compare':
+        return [{ ...command, name: 'compare', aliases: ['diff'], isOffered: hasNoOwnComparison }];
+      case 'keys.delete-marked':
+        return [
+          {
+            ...command,
+            name: 'bypass-delete-marked',
+            description:
+              'delete marked keys of Kubernetes without its API server, once the plan is confirmed',
+            keys: '',
+            run: () => [domainEvent('keys', { type: 'marks-used', action: 'delete', bypasses: true })],
+          },
+        ];
+      default:
+        return [];
+    }
+  },
+);
+
 const argumentCommandNames = new Set(argumentCommands.map(({ name }) => name));
 
 /**
@@ -147,6 +176,7 @@ const isOffered = ({ name }: Command): boolean => !argumentCommandNames.has(name
 const namedCommands: readonly Command[] = [
   ...argumentCommands,
   ...drillCommands,
+  ...marksCommands,
   ...[...globalCommands, ...paneIds.flatMap(paneCommands), ...subjectCommands].filter(isOffered),
   createDetailsCommand('certs', ['cert', 'certificates'], 'TLS certificate'),
   createDetailsCommand('metrics', [], 'metrics'),

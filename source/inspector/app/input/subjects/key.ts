@@ -7,6 +7,10 @@ import { findObject, openValue } from './object.js';
 /** Value has its own history, edit and deletion, which act on the revision that it shows. */
 const isInList = ({ pane }: Selection): boolean => pane !== 'value';
 
+/** Marked rows take the place of the selected row, and have their own deletion and export. */
+const isUnmarkedList = (selection: Selection): boolean =>
+  isInList(selection) && (selection.pane !== 'keys' || selection.app.keys.marks.length === 0);
+
 export const keyActions: readonly SubjectAction[] = [
   {
     keys: ['y', 'v'],
@@ -109,11 +113,11 @@ export const pathActions: readonly SubjectAction[] = [
     ...createPathAction('delete', 'delete', 'delete the key or directory; shows a plan first'),
     hint: (selection) =>
       findObject(selection) === undefined && selection.subject.change === undefined ? 'delete' : undefined,
-    isOffered: isInList,
+    isOffered: isUnmarkedList,
   },
   {
     ...createPathAction('E', 'export', 'export the key or directory to a file'),
     name: 'export-keys',
-    isOffered: isInList,
+    isOffered: isUnmarkedList,
   },
 ];

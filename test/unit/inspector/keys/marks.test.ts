@@ -1,0 +1,73 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { selectKey, selectMarked, selectPrefix } from '../../../../source/actions/edit/selection.js';
+import { createMarkedCommand, parseMarkedOperands } from '../../../../source/actions/keys/marked-operands.js';
+import { reduceKeys } from '../../../../source/inspector/keys/reduce.js';
+import { demoCluster } from '../../../support/inspector/demo-cluster.js';
+import { FakeClient } from '../../../support/inspector/fake-client.js';
+import { type Screen, withScreen } from '../../../support/inspector/harness.js';
+
+const keys = { '/svc/a': '1', '/svc/b': '2', '/svc/c': '3', '/svc/dir/x': '4', '/svc/dir/y': '5' };
+const createClient = () => new FakeClient({ ...demoCluster, keys }).up();
+const keysOf = (screen: Screen) => screen.inspector.runtime.getState().keys;
+const listMarks = (screen: Screen) => keysOf(screen).marks.map(({ path }) => path);
+
+test('space marks and moves on, a search keeps the marks, and esc clears them', async () => {
+  await withScreen({ client: createClient() }, async (screen) => {
+    await screen.type(':key /svc/a\r');
+    await screen.press('space', 'down', 'space');
+    assert.deepEqual(listMarks(screen), ['/svc/a', '/svc/c']);
+    assert.match(screen.frame, /✔ +a .*\n[^✔]* b .*\n.*✔ +c /u);
+    assert.match(screen.lines.at(-1) ?? '', /= compare {2}Del delete marked {2}E export {2}esc clear/u);
+    await screen.type('/dir/y\r');
+    await screen.advance(500);
+    await screen.type(':mark\r');
+    assert.match(screen.frame, /3 marked, 2 out of sight/u);
+    await screen.press('escape');
+    assert.deepEqual(listMarks(screen), ['/svc/a', '/svc/c', '/svc/dir/y']);
+    await screen.press('escape');
+    assert.deepEqual(listMarks(screen), []);
+  });
+});
+
+test('a directory replaces the marks inside it, and none of its keys can be left out', async () => {
+  await withScreen({ client: createClient() }, async (screen) => {
+    await screen.type(':key /svc/dir/x\r');
+    await screen.press('space', 'left', 'space', 'down', 'space');
+    assert.deepEqual(listMarks(screen), ['/svc/dir/']);
+    assert.match(screen.frame, /All of \/svc\/dir\/ is marked/u);
+  });
+});
+
+test('a mark stays on its name when the key vanishes, and ends with the history', async () => {
+  const client = createClient();
+  await withScreen({ client }, async (screen) => {
+    await screen.type(':key /svc/a\r');
+    await screen.press('space');
+    client.write('/svc/a', undefined, screen.clock.nowMs());
+    await screen.advance(300);
+    assert.deepEqual(listMarks(screen), ['/svc/a']);
+    assert.doesNotMatch(screen.frame, /✔/u);
+    const discontinuity = { kind: 'broken', seenRevision: 9, revision: 1 } as const;
+    const reset = { type: 'history-reset', discontinuity, nowMs: 0 } as const;
+    assert.deepEqual(reduceKeys(keysOf(screen), reset).state.marks, []);
+  });
+});
+
+test('the undo command names each mark once, also for keys that cannot be typed', () => {
+  const marks = [
+    selectKey('/b/'),
+    selectPrefix('/b/'),
+    selectKey('/b/x'),
+    selectKey('/a=1'),
+    selectKey('/b0'),
+  ];
+  const { words } = createMarkedCommand(selectMarked(marks));
+  assert.deepEqual(words, ['del-marked', 'key=/a=1', 'prefix=/b/', 'key=/b0']);
+  assert.deepEqual(parseMarkedOperands(words.slice(1), String), selectMarked(marks));
+  const binary = createMarkedCommand(selectMarked([selectKey('\xff'), selectPrefix('a/')]));
+  assert.deepEqual(binary.words, ['del-marked', 'prefix=612f', 'key=ff', '--hex']);
+  for (const operands of [[], ['/a'], ['prefix='], ['key=/a', '/b']]) {
+    assert.equal(parseMarkedOperands(operands, String), undefined);
+  }
+});
