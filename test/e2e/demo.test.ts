@@ -74,7 +74,7 @@ test('a walk through the demo: a key, the log, the help, a compaction, and out',
 test('Triage explains the finding of the demo, and Actions frees its space', async (t) => {
   const shell = await openDemo(t);
   shell.type('5');
-  await shell.see(/╭ Triage.*metrics-server.*OOMKilled/su);
+  await shell.see(/╭ Triage.*metrics-server.*OOMKilled.*memory limit is 256Mi/su);
 
   shell.type('4');
   await shell.see(/local +leader/u);

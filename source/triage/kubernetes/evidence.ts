@@ -471,12 +471,22 @@ export interface PodEvidence extends ObjectName {
   readonly message: string;
   /** How the container ended the last time, such as `Error, exit code 1`. */
   readonly lastEnd: string;
+  /** Set if that end was `OOMKilled`. */
+  readonly oomKill?: OomKill | undefined;
   /** The last transition of its Ready condition, and the last restart of a container. */
   readonly unreadySinceMs?: number | undefined;
   readonly restartedAtMs?: number | undefined;
   readonly isOfDaemonSet?: boolean;
   /** The number of healthy pods of its workload. */
   readonly healthyReplicas?: number;
+}
+
+/** The runtime also reports `OOMKilled` if the node ran out of memory, so the limit need not have been reached. */
+export interface OomKill {
+  /** Such as `256Mi`. Empty if neither the container nor its pod has a memory limit. */
+  readonly limit: string;
+  /** True if only the pod has a limit, which its containers share. */
+  readonly isOfPod: boolean;
 }
 
 export type CreateFailure = Pick<ConditionEvidence, 'reason' | 'message'>;

@@ -26,6 +26,7 @@ import type {
   LeaseEvidence,
   NamespaceEvidence,
   NodeEvidence,
+  OomKill,
   PodEvidence,
   ServiceName,
   Taint,
@@ -130,6 +131,7 @@ export function readPod(object: KubeMap, { namespace, name }: StoredObject): Pod
       textAt(object, 'status', 'message') ||
       (unmet?.message ?? ''),
     lastEnd: describeEnd(container),
+    oomKill: readOomKill(object, container),
     unreadySinceMs:
       readConditions(object).find(({ type, status }) => type === 'Ready' && status !== 'True')?.sinceMs ||
       undefined,
@@ -150,10 +152,30 @@ function findTroubledContainer(pod: KubeMap): KubeTree | undefined {
   ].find((container) => !isDone(container));
 }
 
-function describeEnd(container: KubeTree | undefined): string {
-  const ended = [mapAt(container, 'state', 'terminated'), mapAt(container, 'lastState', 'terminated')].find(
+const findEnd = (container: KubeTree | undefined): KubeMap | undefined =>
+  [mapAt(container, 'state', 'terminated'), mapAt(container, 'lastState', 'terminated')].find(
     ({ size }) => size > 0,
   );
+
+const readMemoryLimit = (holder: KubeTree | undefined): string =>
+  textAt(holder, 'resources', 'limits', 'memory');
+
+/** During a resize in place, the status has the limit that is in force, and the spec has the wanted limit. */
+function readOomKill(pod: KubeMap, status: KubeTree | undefined): OomKill | undefined {
+  const spec = [...listAt(pod, 'spec', 'initContainers'), ...listAt(pod, 'spec', 'containers')].find(
+    (container) => textAt(container, 'name') === textAt(status, 'name'),
+  );
+  if (spec === undefined || textAt(findEnd(status), 'reason') !== 'OOMKilled') {
+    return undefined;
+  }
+  const podLimit = readMemoryLimit(mapAt(pod, 'spec'));
+  return readMemoryLimit(spec) === '' && podLimit !== ''
+    ? { limit: podLimit, isOfPod: true }
+    : { limit: readMemoryLimit(status) || readMemoryLimit(spec), isOfPod: false };
+}
+
+function describeEnd(container: KubeTree | undefined): string {
+  const ended = findEnd(container);
   const exitCode = valueAt(ended, 'exitCode');
   return ended === undefined
     ? ''

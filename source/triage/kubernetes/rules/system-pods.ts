@@ -14,6 +14,7 @@ import { findJoiningNodes, findPlannedAbsences, findReturnedNodes, isLeaving } f
 import { explainLostLease, isControllerSilent } from './controllers.js';
 import { blameNetworkPods, isFailingNetworkPod, startingStatus } from './network-pods.js';
 import { findSilentNodes, judgeNodes } from './nodes.js';
+import { adviseOnOomKill, describeMemoryLimit, findOomKill, nameOomKill } from './oom-killed-pods.js';
 import { judgeWebhooks } from './webhooks.js';
 
 const codes = [
@@ -138,10 +139,12 @@ function reportPods(group: Group<PodEvidence>, evidence: KubernetesEvidence): Ve
   const first = omitOldRestarts(group[0]);
   const { namespace, name, status, restarts, container, message, lastEnd } = first;
   const names = group.map((pod) => safeText(pod.name));
-  const state = safeText(status);
+  const state = safeText(nameOomKill(group) ?? status);
+  const kill = findOomKill(first);
   const details = [
     message,
     lastEnd === '' ? '' : `container ${container} terminated: ${lastEnd}`,
+    kill === undefined ? '' : describeMemoryLimit(kill),
     restarts === 0 ? '' : `${formatCount(restarts, 'restart')} so far`,
   ].filter((part) => part !== '');
   // The status of a deleted pod whose containers have ended is not Terminating.
@@ -185,9 +188,14 @@ function advise(pod: PodEvidence, evidence: KubernetesEvidence): Advice {
   const hasRun = status === 'Running' || restarts > 0 || lastEnd !== '';
   if (hasRun && !imageFaults.test(status)) {
     const logs = `*_${name}_*/${container || '*'}/*.log`;
+    const kill = findOomKill(pod);
+    const memory = kill && adviseOnOomKill(kill, host);
     return {
-      next: `on ${host}, read the container’s log. The Pod object shows how the container is started`,
+      next:
+        memory?.next ??
+        `on ${host}, read the container’s log. The Pod object shows how the container is started`,
       commands: [
+        ...(memory?.commands ?? []),
         {
           ...hostCommand('find', '/var/log/pods', '-path', logs, '-exec', 'tail', '-n', '50', '{}', '+'),
           log:

@@ -62,6 +62,47 @@ test('a restart is evidence only if it is close to the fault', async () => {
   assert.doesNotMatch(await describe(200 * dayMs), /OOMKilled|restarts/u);
 });
 
+const limitTo = (memory: string) => ({ resources: { limits: { memory } } });
+
+function oomKilled(spec: object, status: object = {}, number = 0): FakeObject {
+  const state = { waiting: { reason: 'CrashLoopBackOff' } };
+  const lastState = { terminated: { exitCode: 137, reason: 'OOMKilled' } };
+  const containerStatuses = [{ name: 'agent', restartCount: 3, state, lastState, ...status }];
+  return { ...daemon({ containerStatuses }, number), spec: { nodeName: 'worker-1', ...spec } };
+}
+
+const limitAgent = (memory: string) => ({ containers: [{ name: 'agent', ...limitTo(memory) }] });
+
+test('an OOM kill names the memory limit that applies to the killed container', async () => {
+  const describe = async (...pods: readonly FakeObject[]) => {
+    const [finding = assert.fail()] = await findProblems(...pods);
+    return `${finding.title}; ${finding.evidence}`;
+  };
+  const sidecar = { name: 'sidecar', ...limitTo('32Mi') };
+  const containers = [sidecar, { name: 'agent' }];
+  assert.match(
+    await describe(oomKilled({ containers: [sidecar, ...limitAgent('1Gi').containers] })),
+    /fails: OOMKilled, memory limit 1Gi;.*its memory limit is 1Gi/u,
+  );
+  assert.match(await describe(oomKilled({ containers })), /OOMKilled, no memory limit/u);
+  assert.match(
+    await describe(oomKilled({ containers, ...limitTo('2Gi') })),
+    /its pod’s memory limit is 2Gi/u,
+  );
+  // A resize in place has not reached the container yet.
+  assert.match(await describe(oomKilled(limitAgent('1Gi'), limitTo('64Mi'))), /its memory limit is 64Mi/u);
+  assert.match(
+    await describe(oomKilled(limitAgent('1Gi')), oomKilled(limitAgent('2Gi'), {}, 1)),
+    /2 pods .* fail: CrashLoopBackOff/u,
+  );
+  for (const other of [
+    { lastState: { terminated: { exitCode: 137, reason: 'Error' } } },
+    { state: { waiting: { reason: 'ImagePullBackOff' } } },
+  ]) {
+    assert.doesNotMatch(await describe(oomKilled(limitAgent('1Gi'), other)), /memory limit/u);
+  }
+});
+
 test('a DaemonSet may start slowly on a joining node, but not forever, and not in a new cluster', async () => {
   const join = (name: string, minutes: number) =>
     amend(node(name), { creationTimestamp: timeBefore(minutes * minuteMs) });
