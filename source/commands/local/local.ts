@@ -85,7 +85,8 @@ const demoNote = 'Try it: p follows the rollout of shop/web, 5 explains the find
 async function inspectLocal(cluster: LocalCluster, invocation: Invocation): Promise<number> {
   const { flags, io } = invocation;
   const endpoints = cluster.clientUrls.join();
-  const options = localConnection(...cluster.clientUrls);
+  // The clients also use members that are added later, because a drill may kill the first member.
+  const options = { ...localConnection(...cluster.clientUrls), otherMembers: [] };
   const client = createEtcdClient(options, systemEnvironment);
   // The demo and the drills have their own client, because the inspector closes its client when it switches to another
   // cluster.

@@ -2,6 +2,7 @@
 
 import { InvariantError } from '../../base/errors/invariant-error.js';
 import { formatList } from '../../base/text/format-list.js';
+import { formatCount } from '../../base/text/quantities.js';
 import type { OwnMember } from '../../local/cluster/own-members.js';
 import type { ClusterEvidence, MemberStatus } from '../../triage/etcd/evidence.js';
 import {
@@ -12,8 +13,8 @@ import {
 } from '../../triage/etcd/responding-members.js';
 import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
 import { raftLag } from '../../triage/etcd/rules/lag.js';
-import type { DrillId } from './drills.js';
-import type { DrillStep } from './own-cluster.js';
+import { type DrillId, drillMembersMin } from './drills.js';
+import type { DrillPosition, DrillStep } from './own-cluster.js';
 
 type PrepareStep = (evidence: ClusterEvidence, members: readonly OwnMember[]) => DrillStep;
 
@@ -26,12 +27,11 @@ const steps: Readonly<Record<DrillId, readonly PrepareStep[]>> = {
 
 /** @param members the processes as they are when the step is shown */
 export function prepareStep(
-  id: DrillId,
-  at: number,
+  { id, at, addsMembers }: DrillPosition,
   evidence: ClusterEvidence,
   members: readonly OwnMember[],
 ): DrillStep {
-  const prepare = steps[id][at];
+  const prepare = [...(addsMembers ? [addMembers] : []), ...steps[id]][at];
   if (prepare === undefined) {
     throw new InvariantError(`The drill ${id} has no step ${at + 1}.`);
   }
@@ -55,6 +55,28 @@ const readTerm = (evidence: ClusterEvidence): number =>
 
 const listMissing = (members: readonly OwnMember[]): readonly string[] =>
   members.filter(({ state }) => state !== 'running').map(({ name }) => name);
+
+function addMembers(_: ClusterEvidence, members: readonly OwnMember[]): DrillStep {
+  const added = formatCount(drillMembersMin - members.length, 'more member');
+  const restart = members.length === 1 ? ` ${members[0]?.name} restarts first, to accept peers.` : '';
+  const countVoters = (now: ClusterEvidence): number =>
+    findRespondingMembers(now).filter(({ member }) => !member.isLearner).length;
+  return {
+    text: `This drill needs ${drillMembersMin} members, and the cluster keeps them until you quit.${restart}`,
+    action: `start ${added}`,
+    orders: [{ type: 'grow', count: drillMembersMin }],
+    signs: [
+      {
+        text: 'A new member joins as a learner: it copies the data, and has no vote.',
+        isSeen: (now) => now.members.length > members.length,
+      },
+      {
+        text: `Each learner is promoted. Then ${drillMembersMin} members vote, and one of them may fail.`,
+        isSeen: (now) => countVoters(now) >= drillMembersMin,
+      },
+    ],
+  };
+}
 
 function killLeader(evidence: ClusterEvidence, members: readonly OwnMember[]): DrillStep {
   const leader = nameLeader(evidence, members);
@@ -117,7 +139,7 @@ function killMost(evidence: ClusterEvidence, members: readonly OwnMember[]): Dri
   const victims = members
     .map(({ name }) => name)
     .filter((name) => name !== leader)
-    .slice(0, quorum);
+    .slice(0, members.length - quorum + 1);
   const names = formatList(victims);
   const areGone = (now: ClusterEvidence): boolean => victims.every((name) => isSilent(now, name));
   const hasNoLeader = (now: ClusterEvidence): boolean =>

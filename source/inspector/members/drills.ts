@@ -9,6 +9,9 @@ export interface Drill {
   readonly needsSeveral: boolean;
 }
 
+/** The smallest cluster that survives the loss of a member. */
+export const drillMembersMin = 3;
+
 export const drills: readonly Drill[] = [
   {
     id: 'lose-leader',

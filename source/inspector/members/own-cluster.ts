@@ -6,7 +6,7 @@ import { isProblem } from '../../triage/severity.js';
 import type { Intent } from '../state/intent.js';
 import type { OwnCluster } from '../state/session.js';
 import { type Step, step } from '../state/step.js';
-import { type Drill, type DrillId, drills } from './drills.js';
+import { type Drill, type DrillId, drillMembersMin, drills } from './drills.js';
 
 /** Members that this program has started: what their processes do, and the running drill. */
 
@@ -39,10 +39,15 @@ export interface DrillStep {
   readonly suggests?: readonly string[];
 }
 
-/** `ready`: the operator reads the step. `watching`: it was done. */
-export interface RunningDrill {
+export interface DrillPosition {
   readonly id: DrillId;
   readonly at: number;
+  /** True if the drill has one more step at its beginning, which starts the members that it needs. */
+  readonly addsMembers: boolean;
+}
+
+/** `ready`: the operator reads the step. `watching`: it was done. */
+export interface RunningDrill extends DrillPosition {
   readonly phase: 'preparing' | 'ready' | 'acting' | 'watching' | 'ending';
   readonly step: DrillStep | undefined;
   /** Positions of the signs that were seen. */
@@ -73,8 +78,7 @@ export type OwnEffect =
   | { readonly type: 'carry-out'; readonly orders: readonly Order[] }
   | {
       readonly type: 'prepare-drill';
-      readonly id: DrillId;
-      readonly at: number;
+      readonly position: DrillPosition;
       readonly evidence: ClusterEvidence;
       readonly members: readonly OwnMember[];
     };
@@ -126,10 +130,10 @@ export function reduceOwn(
       const chosen = own.dialog?.kind === 'drills' ? drills[own.dialog.cursor] : undefined;
       return chosen === undefined
         ? step(own)
-        : beginStep({ ...own, dialog: undefined }, evidence, chosen.id, 0);
+        : beginDrill({ ...own, dialog: undefined }, evidence, chosen.id);
     }
     case 'drill-wanted':
-      return beginStep(own, evidence, event.id, 0);
+      return beginDrill(own, evidence, event.id);
     case 'drill-prepared':
       return own.drill?.phase === 'preparing'
         ? step({ ...own, drill: { ...own.drill, phase: 'ready', step: event.step } })
@@ -172,23 +176,31 @@ function toggleCut(own: OwnState, isAll: boolean): OwnStep {
   return step(own, [{ type: 'carry-out', orders }]);
 }
 
+const findDrill = (id: DrillId): Drill | undefined => drills.find((drill) => drill.id === id);
+
+const lacksMembers = (own: OwnState, drill: Drill | undefined): boolean =>
+  drill?.needsSeveral === true && own.members.length < drillMembersMin;
+
+const beginDrill = (own: OwnState, evidence: ClusterEvidence | undefined, id: DrillId): OwnStep =>
+  beginStep(own, evidence, { id, at: 0, addsMembers: lacksMembers(own, findDrill(id)) });
+
 /** Prepares a step from the evidence, which says who is the leader now. */
-function beginStep(own: OwnState, evidence: ClusterEvidence | undefined, id: DrillId, at: number): OwnStep {
+function beginStep(own: OwnState, evidence: ClusterEvidence | undefined, position: DrillPosition): OwnStep {
   if (evidence === undefined) {
     return step(own);
   }
-  const drill: RunningDrill = { id, at, phase: 'preparing', step: undefined, seen: [] };
+  const drill: RunningDrill = { ...position, phase: 'preparing', step: undefined, seen: [] };
   const { members } = own;
   return step(
     { ...own, drill },
-    [{ type: 'prepare-drill', id, at, evidence, members }],
-    at === 0 ? [{ type: 'focus', pane: 'members' }] : [],
+    [{ type: 'prepare-drill', position, evidence, members }],
+    position.at === 0 ? [{ type: 'focus', pane: 'members' }] : [],
   );
 }
 
 /** Does what the step says, or continues to the next step. */
 function advance(own: OwnState, drill: RunningDrill, evidence: ClusterEvidence | undefined): OwnStep {
-  const { id, at, phase } = drill;
+  const { id, at, addsMembers, phase } = drill;
   if (phase === 'ready' && drill.step !== undefined) {
     const { orders, suggests } = drill.step;
     const acting: OwnState = {
@@ -207,7 +219,7 @@ function advance(own: OwnState, drill: RunningDrill, evidence: ClusterEvidence |
   if (phase !== 'watching') {
     return step(own);
   }
-  return isLastStep(drill) ? endDrill(own) : beginStep(own, evidence, id, at + 1);
+  return isLastStep(drill) ? endDrill(own) : beginStep(own, evidence, { id, at: at + 1, addsMembers });
 }
 
 /** An election is over by then, also on a busy computer. */
@@ -218,24 +230,25 @@ export const isDisturbed = (own: OwnState | undefined, atMs: number): boolean =>
   own !== undefined && atMs - own.changedMs < aftermathMs;
 
 /** Returns why a drill cannot begin. */
-export function explainNoDrill(own: OwnState, { needsSeveral, id }: Drill): string | undefined {
+export function explainNoDrill(own: OwnState, drill: Drill): string | undefined {
   if (own.drill !== undefined) {
     return 'A drill is running. Press D in Members to end it.';
   }
-  if (needsSeveral && own.members.length < 3) {
-    return 'This drill needs several members: start etcdscope local --members 3.';
+  if (lacksMembers(own, drill) && !own.isTemporary) {
+    return 'This drill would add members, and this cluster keeps its data: start etcdscope local without --data-dir.';
   }
   if (own.members.some(({ state, cutFrom }) => state !== 'running' || cutFrom.length > 0)) {
     return 'A drill begins with every member running and no network cut.';
   }
-  return id === 'fill-disk' && !own.isTemporary
+  return drill.id === 'fill-disk' && !own.isTemporary
     ? 'This drill drops history, and this cluster keeps its data: start etcdscope local without --data-dir.'
     : undefined;
 }
 
-export function isLastStep({ id, at }: RunningDrill): boolean {
-  return at + 1 === drills.find((drill) => drill.id === id)?.steps;
-}
+export const countSteps = ({ id, addsMembers }: DrillPosition): number =>
+  (findDrill(id)?.steps ?? 0) + Number(addsMembers);
+
+export const isLastStep = (drill: DrillPosition): boolean => drill.at + 1 === countSteps(drill);
 
 function endDrill(own: OwnState): OwnStep {
   return own.drill === undefined || own.drill.phase === 'ending'
@@ -253,7 +266,9 @@ function endOrders(own: OwnState, { orders, problem }: Extract<OwnEvent, { type:
   const intents: readonly Intent[] =
     problem === undefined ? [refresh] : [refresh, { type: 'notify', tone: 'critical', text: problem }];
   if (drill?.phase === 'acting' && drill.step?.orders === orders) {
-    return step({ ...own, drill: { ...drill, phase: 'watching' } }, [], intents);
+    // The next step builds on this one, so a step that failed is offered again.
+    const phase = problem === undefined ? 'watching' : 'ready';
+    return step({ ...own, drill: { ...drill, phase } }, [], intents);
   }
   if (drill?.phase === 'ending') {
     if (!orders.some(({ type }) => type === 'bring-back')) {

@@ -1,7 +1,9 @@
 import type { EtcdClient } from '../../etcd/client/api.js';
 import type { LocalCluster } from './cluster.js';
 import { fillDatabase, freeSpace, planFill, writeSmallValues } from './drill-data.js';
+import { growCluster } from './grow.js';
 import type { Order, OwnMembers } from './own-members.js';
+import { waitUntilServing } from './retry.js';
 
 /**
  * Gives the inspector control over a local cluster.
@@ -13,9 +15,10 @@ export function controlCluster(cluster: LocalCluster, client: EtcdClient): OwnMe
   let stopWriting = new AbortController();
   let writing: Promise<void> = Promise.resolve();
   const fill = async (signal: AbortSignal) => {
+    await waitUntilServing(client, cluster.clientUrls);
     const plan = await planFill(client, cluster.clientUrls);
     isFilled = true;
-    await restartAll(cluster, plan.quotaBytes);
+    await restartAll(cluster, client, plan.quotaBytes);
     await fillDatabase(client, plan, signal);
   };
   /** Waits for the writes of an order that is given up. */
@@ -29,8 +32,9 @@ export function controlCluster(cluster: LocalCluster, client: EtcdClient): OwnMe
     cluster.joinAll();
     await Promise.all(cluster.members.map((member) => member.bringBack()));
     if (isFilled) {
+      await waitUntilServing(client, cluster.clientUrls);
       await freeSpace(client, cluster.clientUrls);
-      await restartAll(cluster, undefined);
+      await restartAll(cluster, client, undefined);
       isFilled = false;
     }
   };
@@ -43,6 +47,9 @@ export function controlCluster(cluster: LocalCluster, client: EtcdClient): OwnMe
         return cluster.members[0]?.openPeerPort();
       case 'add':
         return cluster.add(order.name, order.peerPort);
+      case 'grow':
+        writing = growCluster(cluster, client, order.count, stopWriting.signal);
+        return writing;
       case 'remove':
         return cluster.remove(order.name);
       case 'write':
@@ -67,8 +74,13 @@ export function controlCluster(cluster: LocalCluster, client: EtcdClient): OwnMe
 }
 
 /** Restarts one member after the other, so that the cluster keeps its quorum. */
-async function restartAll({ members }: LocalCluster, quotaBytes: number | undefined): Promise<void> {
+async function restartAll(
+  { members, clientUrls }: LocalCluster,
+  client: EtcdClient,
+  quotaBytes: number | undefined,
+): Promise<void> {
   for (const member of members) {
     await member.restart(quotaBytes);
   }
+  await waitUntilServing(client, clientUrls);
 }

@@ -24,17 +24,19 @@ export type Order =
   | { readonly type: 'open-peer-port' }
   /** Starts a member that was added to the cluster, with an empty data directory. */
   | { readonly type: 'add'; readonly name: string; readonly peerPort: number }
+  /** Adds and starts members until a temporary cluster has `count` voting members. */
+  | { readonly type: 'grow'; readonly count: number }
   /** Ends a member that was removed from the cluster, and never starts it again. */
   | { readonly type: 'remove'; readonly name: string }
   /** Writes a few hundred small values through this member. */
   | { readonly type: 'write'; readonly through: string }
   /** Gives each member a small quota, and writes until the database is full. */
   | { readonly type: 'fill' }
-  /** Undoes all other orders. */
+  /** Undoes all other orders, except that added members stay. */
   | { readonly type: 'bring-back' };
 
 export interface OwnMembers {
-  /** True if the data is deleted at the end, so that drills may fill it and drop its history. */
+  /** True if the data is deleted at the end, so that drills may add members, fill it and drop its history. */
   readonly isTemporary: boolean;
   /** True if it can carry out `add`. */
   readonly canGrow?: boolean;

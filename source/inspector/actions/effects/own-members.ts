@@ -11,17 +11,14 @@ import {
 import type { RunEvent, RunResult } from '../../../actions/plans/run.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { chooseMemberName } from '../../../local/cluster/grow.js';
 import { localUrl } from '../../../local/cluster/member-process.js';
 import type { Order, OwnMembers } from '../../../local/cluster/own-members.js';
 import { findFreePorts } from '../../../local/free-port.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 
 export async function chooseOwnMember({ members }: ClusterEvidence): Promise<NewMember> {
-  let number = members.length + 1;
-  while (members.some(({ name }) => name === `local${number}`)) {
-    number += 1;
-  }
-  return { name: `local${number}`, peerUrls: (await findFreePorts(1)).map(localUrl) };
+  return { name: chooseMemberName(members), peerUrls: (await findFreePorts(1)).map(localUrl) };
 }
 
 const isOwn = (own: OwnMembers | undefined, name: string): boolean =>

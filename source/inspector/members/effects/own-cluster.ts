@@ -25,8 +25,8 @@ export function runOwnEffect(
       return;
     case 'prepare-drill': {
       bringBackAtEnd(services);
-      const { id, at, evidence, members } = effect;
-      dispatch({ type: 'drill-prepared', step: prepareStep(id, at, evidence, members) });
+      const { position, evidence, members } = effect;
+      dispatch({ type: 'drill-prepared', step: prepareStep(position, evidence, members) });
       return;
     }
     case 'carry-out':

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 // Loaded here, the code of the drills is there at once, as `settle` expects.
 import '../../../../source/inspector/members/effects/own-cluster.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
@@ -83,6 +84,17 @@ test('a drill that is left half-way brings every member back', async () => {
     await screen.press('D');
     assert.deepEqual(cluster.orders.at(-1), { type: 'bring-back' });
     assert.doesNotMatch(screen.frame, /Drill:/u);
+  });
+});
+
+test('a step that failed is offered again', async () => {
+  await withOwnCluster(sizes[0], async (screen, cluster) => {
+    cluster.carryOut = () => Promise.reject(new ExpectedError('m2 did not start.'));
+    await screen.press(':');
+    await screen.type('drill-fill-disk');
+    await screen.press('return', 'return');
+    await screen.advance(1_000);
+    assert.match(screen.frame, /⏎ fill the database.*m2 did not start/su);
   });
 });
 

@@ -6,7 +6,7 @@ import { span } from '../../../../base/text/rows.js';
 import type { PaneSize } from '../../../components/pane-model.js';
 import { paragraph } from '../../../components/plan-rows.js';
 import { drills } from '../../drills.js';
-import { isLastStep, type RunningDrill } from '../../own-cluster.js';
+import { countSteps, isLastStep, type RunningDrill } from '../../own-cluster.js';
 import type { MembersState } from '../../reduce.js';
 
 const signWidth = 2;
@@ -19,8 +19,11 @@ export function drillRows(drill: RunningDrill, { columns, rows }: PaneSize): rea
 
 function listRows(drill: RunningDrill, width: number): readonly Row[] {
   const { id, at, phase, step, seen } = drill;
-  const { name = '', steps = 0 } = drills.find((each) => each.id === id) ?? {};
-  const title: Row = [span(`Drill: ${name}`, 'accent', true), span(`  step ${at + 1} of ${steps}`, 'dim')];
+  const { name = '' } = drills.find((each) => each.id === id) ?? {};
+  const title: Row = [
+    span(`Drill: ${name}`, 'accent', true),
+    span(`  step ${at + 1} of ${countSteps(drill)}`, 'dim'),
+  ];
   if (phase === 'ending') {
     return [[], title, ...paragraph('Every member is brought back …', width)];
   }
