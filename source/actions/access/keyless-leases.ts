@@ -1,6 +1,7 @@
 /** Plans and runs the revocation of the leases that have no keys and a long TTL. */
 
 import { explainError } from '../../base/errors/explain-error.js';
+import { describeStop } from '../../base/errors/hangup.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
@@ -118,7 +119,7 @@ async function revokeAll(
     revokeIfUnused(context, lease).then((result) => counts[result]++, noteError);
   for (let from = 0; from < leases.length; from += batchSize) {
     if (stop.aborted) {
-      return { outcome: 'failed', message: `stopped as asked: ${describe()}` };
+      return { outcome: 'failed', message: `${describeStop(stop)}: ${describe()}` };
     }
     const batch = leases.slice(from, from + batchSize);
     // All requests of a batch end before its first error counts, so that the audit log has their results.

@@ -6,6 +6,7 @@
 
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import { describeStop } from '../../base/errors/hangup.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { CallOptions } from '../../etcd/client/api.js';
@@ -143,7 +144,7 @@ class ChangeRun {
     } catch (error) {
       const mayBeApplied = error instanceof UnknownOutcomeError;
       if (this.#stop.aborted) {
-        return { ...this.#end('failed', '; stopped as asked'), mayBeApplied };
+        return { ...this.#end('failed', `; ${describeStop(this.#stop)}`), mayBeApplied };
       }
       if (error instanceof CheckFailure) {
         return this.#end('failed', `; stopped, because ${error.message}`);

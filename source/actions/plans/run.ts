@@ -1,5 +1,6 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { explainError } from '../../base/errors/explain-error.js';
+import { describeStop } from '../../base/errors/hangup.js';
 import { leaseField } from '../../base/text/json-output.js';
 import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -108,7 +109,7 @@ export async function runPlan(
         });
       const obstacle = await gate.waitUntilClear(step, reportObstacle);
       if (isStopAsked()) {
-        return await endBefore(step, 'stopped', stoppedText(index, plan));
+        return await endBefore(step, 'stopped', stoppedText(index, plan, stop));
       }
       if (obstacle !== undefined) {
         return await endBefore(
@@ -128,7 +129,7 @@ export async function runPlan(
       report({ type: 'step-ended', step: index, result });
       const { stops } = kindOf(step);
       if (result.outcome === 'failed' && stops !== 'after' && isStopAsked()) {
-        return endRun('stopped', stops === 'in-part' ? result.message : stoppedText(index, plan));
+        return endRun('stopped', stops === 'in-part' ? result.message : stoppedText(index, plan, stop));
       }
       if (result.outcome === 'failed') {
         return endRun('failed', result.message);
@@ -184,10 +185,10 @@ function freedText(steps: readonly StepResult[]): string {
   return `done: freed ${byteSize(total)} on ${formatCount(freed.length, 'member')}`;
 }
 
-function stoppedText(stepsDone: number, plan: MaintenancePlan): string {
+function stoppedText(stepsDone: number, plan: MaintenancePlan, stop: AbortSignal): string {
   return stepsDone === 0
-    ? 'stopped as asked, before anything was done'
-    : `stopped as asked, after ${stepsDone} of ${formatCount(plan.steps.length, 'step')}`;
+    ? `${describeStop(stop)}, before anything was done`
+    : `${describeStop(stop)}, after ${stepsDone} of ${formatCount(plan.steps.length, 'step')}`;
 }
 
 function confirmationEntry(plan: MaintenancePlan, atMs: number): AuditEntry {
@@ -257,7 +258,7 @@ async function attemptStep(step: PlanStep, run: StepRun): Promise<PerformedStep>
   } catch (error) {
     // Every failure needs its line in the audit log, also an abort and an internal error.
     const isAbort = run.stop.aborted && !(error instanceof ExpectedError);
-    const message = isAbort ? 'stopped as asked' : safeText(explainError(error));
+    const message = isAbort ? describeStop(run.stop) : safeText(explainError(error));
     const mayBeApplied = error instanceof UnknownOutcomeError || !(isAbort || error instanceof ExpectedError);
     return { outcome: 'failed', mayBeApplied, message };
   }

@@ -24,6 +24,10 @@ export class Stopped extends ExpectedError {
     this.output = output;
   }
 
+  get isHangup(): boolean {
+    return this.exitCode === 128 + constants.signals.SIGHUP;
+  }
+
   static bySignal(signal: 'SIGINT' | 'SIGTERM' | 'SIGHUP'): Stopped {
     return new Stopped(`stopped by ${signal}`, 128 + constants.signals[signal]);
   }
@@ -51,7 +55,7 @@ export const isCancelled = (error: unknown, io: CommandIo): boolean =>
   (error === io.signal.reason || !(error instanceof Stopped));
 
 export const isHungUp = ({ signal: { reason } }: CommandIo): boolean =>
-  reason instanceof Stopped && reason.exitCode === 128 + constants.signals.SIGHUP;
+  reason instanceof Stopped && reason.isHangup;
 
 /** The process's own streams, environment, clock and signals. */
 export function processIo(): CommandIo {

@@ -106,6 +106,10 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
       return askAnotherFile(state, event.problem);
     case 'dialog-left':
       return leaveDialog(state);
+    case 'hung-up':
+      return state.dialog?.kind === 'running'
+        ? stopRun(state, state.dialog, { isHangup: true })
+        : step(state);
     case 'history-reset':
       return event.discontinuity.kind === 'broken'
         ? dropPlan(state, event.discontinuity)
@@ -388,7 +392,9 @@ function dropPlan(state: ActionsState, found: Discontinuity): ActionsStep {
   switch (dialog?.kind) {
     case 'running': {
       const running = { ...dialog, request: undefined };
-      return replacesData(dialog.plan) ? step(state) : stopRun({ ...state, dialog: running }, running, found);
+      return replacesData(dialog.plan)
+        ? step(state)
+        : stopRun({ ...state, dialog: running }, running, { found });
     }
     case 'ended':
       return replacesData(dialog.plan) ? step(state) : leaveDialog(state);
@@ -427,13 +433,17 @@ function dropWaitingPlan(state: ActionsState, found: Discontinuity): ActionsStep
   }
 }
 
-function stopRun(state: ActionsState, dialog: RunningDialog, found?: Discontinuity): ActionsStep {
+function stopRun(
+  state: ActionsState,
+  dialog: RunningDialog,
+  cause?: { readonly found: Discontinuity } | { readonly isHangup: true },
+): ActionsStep {
   if (dialog.isStopping) {
     return step(state);
   }
   return step({ ...state, dialog: { ...dialog, isStopping: true } }, [
     isOfRepair(dialog)
-      ? { type: 'stop-repair' }
-      : { type: 'stop-run', plan: dialog.plan, ...(found && { found }) },
+      ? { type: 'stop-repair', ...cause }
+      : { type: 'stop-run', plan: dialog.plan, ...cause },
   ]);
 }

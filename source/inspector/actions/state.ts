@@ -54,7 +54,7 @@ export type RepairEffect =
   | { readonly type: 'plan-repair'; readonly flags: readonly string[] }
   | { readonly type: 'confirm-repair'; readonly typed: string }
   /** Does what Ctrl-C does to the command. */
-  | { readonly type: 'stop-repair' };
+  | { readonly type: 'stop-repair'; readonly isHangup?: boolean };
 
 export type ActionsEvent =
   | RepairEvent
@@ -105,7 +105,9 @@ export type ActionsEvent =
   | { readonly type: 'report-written'; readonly texts: readonly string[] }
   | { readonly type: 'report-failed'; readonly problem: string }
   /** The operator pressed esc, which closes the dialog, or stops a run after the current step. */
-  | { readonly type: 'dialog-left' };
+  | { readonly type: 'dialog-left' }
+  /** The terminal is gone, which stops a run after the current step. */
+  | { readonly type: 'hung-up' };
 
 export type ActionsEffect =
   | RepairEffect
@@ -155,7 +157,12 @@ export type ActionsEffect =
   | { readonly type: 'plan-again'; readonly plan: MaintenancePlan }
   | { readonly type: 'run-plan'; readonly plan: MaintenancePlan }
   /** Ends the run of the plan after its current step. */
-  | { readonly type: 'stop-run'; readonly plan: MaintenancePlan; readonly found?: Discontinuity };
+  | {
+      readonly type: 'stop-run';
+      readonly plan: MaintenancePlan;
+      readonly found?: Discontinuity;
+      readonly isHangup?: boolean;
+    };
 
 export const initialActions: ActionsState = {
   contextName: '',

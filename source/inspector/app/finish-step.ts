@@ -21,7 +21,7 @@ export async function finishStep(runtime: Runtime, host: Host): Promise<void> {
     host.on(cause, endSoon);
   }
   const unsubscribe = runtime.subscribe(() => isRunning() || end());
-  runtime.dispatch({ to: 'actions', event: { type: 'dialog-left' } });
+  runtime.dispatch({ to: 'actions', event: { type: 'hung-up' } });
   await ended;
   unsubscribe();
   for (const cause of causes) {

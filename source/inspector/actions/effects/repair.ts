@@ -5,6 +5,7 @@ import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { canRun, type MaintenancePlan } from '../../../actions/plans/plan.js';
 import type { RepairOutcome, RepairScreen } from '../../../actions/repair/screen.js';
 import { explainError } from '../../../base/errors/explain-error.js';
+import { HangupError } from '../../../base/errors/hangup.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { Services } from '../../effects/services.js';
 import type { ActionsEvent, RepairEffect } from '../state.js';
@@ -12,14 +13,15 @@ import type { ActionsEvent, RepairEffect } from '../state.js';
 type Dispatch = (event: ActionsEvent) => void;
 
 /** The latest run of each session. */
-const runs = new WeakMap<Services, { stop(): void; answer(typed: string): void }>();
+const runs = new WeakMap<Services, { readonly stop: AbortController; answer(typed: string): void }>();
 
 export function runRepairEffect(effect: RepairEffect, services: Services, dispatch: Dispatch): void {
   if (effect.type === 'confirm-repair') {
     runs.get(services)?.answer(effect.typed);
     return;
   }
-  runs.get(services)?.stop();
+  const isHangup = effect.type === 'stop-repair' && effect.isHangup === true;
+  runs.get(services)?.stop.abort(isHangup ? new HangupError() : new ExpectedError('stopped as asked'));
   if (effect.type === 'plan-repair') {
     // An event starts other effects, which must not count as reads of the repair.
     void repair(effect.flags, services, AsyncLocalStorage.bind(dispatch));
@@ -33,7 +35,7 @@ async function repair(flags: readonly string[], services: Services, dispatch: Di
   const signal = AbortSignal.any([stop.signal, services.signal]);
   const name = Promise.withResolvers<string>();
   signal.addEventListener('abort', () => name.resolve(''), { once: true });
-  runs.set(services, { stop: () => stop.abort(new ExpectedError('stopped as asked')), answer: name.resolve });
+  runs.set(services, { stop, answer: name.resolve });
   let shown: MaintenancePlan | undefined;
   let outcome: RepairOutcome | undefined;
   const screen: RepairScreen = {

@@ -17,6 +17,7 @@ import {
 } from '../../../actions/prepare/prepare-plan.js';
 import { prepareSnapshot } from '../../../actions/prepare/prepare-snapshot.js';
 import { describeRecovery } from '../../../actions/recovery/guide.js';
+import { HangupError } from '../../../base/errors/hangup.js';
 import type { RevisionClock } from '../../../keyspace/history/revision-clock.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { noCommandFlags } from '../../../messages/command-flags.js';
@@ -140,7 +141,9 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
       void executePlan(effect.plan, services, dispatch);
       return;
     case 'stop-run':
-      stops.get(effect.plan)?.abort(effect.found && new PlanDroppedError(effect.found));
+      stops
+        .get(effect.plan)
+        ?.abort(effect.isHangup ? new HangupError() : effect.found && new PlanDroppedError(effect.found));
   }
 };
 

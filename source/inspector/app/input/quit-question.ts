@@ -75,7 +75,12 @@ export function handleQuestionKey(press: KeyPress): readonly AppEvent[] {
   return answers.find(({ keys: [key] }) => key === press.name)?.events() ?? [];
 }
 
-export const quitHints = answers.map(({ keys: [key], text }) => ({ key: keyLabel(key), text }));
+/** A step of a repair is never abandoned, because it may be moving the data. So Ctrl-C only closes the screen. */
+export const listQuitHints = ({ dialog }: ActionsState) =>
+  answers.map(({ keys: [key], text }) => ({
+    key: keyLabel(key),
+    text: key === 'ctrl+c' && isOfRepair(dialog) ? 'wait in the shell' : text,
+  }));
 
 export function quitDialog(actions: ActionsState, { columns }: PaneSize): DialogContent {
   const lines = wrap(quitQuestion(actions), columns).map((line) => [span(line)]);
@@ -89,7 +94,9 @@ export function spokenQuestion({ ui, actions }: AppState): readonly string[] {
   }
   return [
     quitQuestion(actions),
-    `Shortcuts: ${quitHints.map(({ key, text }) => `${key} ${text}`).join(', ')}`,
+    `Shortcuts: ${listQuitHints(actions)
+      .map(({ key, text }) => `${key} ${text}`)
+      .join(', ')}`,
   ];
 }
 

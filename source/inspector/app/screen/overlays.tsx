@@ -7,7 +7,7 @@ import type { ScreenRoom } from '../../components/screen-room.js';
 import { useAppState } from '../../components/use-app-state.js';
 import type { AppState } from '../../state/app.js';
 import { paletteContent } from '../input/palette/palette.js';
-import { quitDialog, quitHints } from '../input/quit-question.js';
+import { listQuitHints, quitDialog } from '../input/quit-question.js';
 import { readerPage } from '../input/reader.js';
 import { dialogHints } from '../input/shortcuts.js';
 import { findDialogHost } from '../layout/dialogs.js';
@@ -53,7 +53,13 @@ function DomainDialog({ screen }: OverlayProps): ReactNode {
 
 function QuitDialog({ screen }: OverlayProps): ReactNode {
   const actions = useAppState((state) => state.actions);
-  return <Dialog content={quitDialog(actions, dialogRoom(screen))} hints={quitHints} screen={screen} />;
+  return (
+    <Dialog
+      content={quitDialog(actions, dialogRoom(screen))}
+      hints={listQuitHints(actions)}
+      screen={screen}
+    />
+  );
 }
 
 /** The help and the palette list the shortcuts and commands of every domain, so they depend on the whole state. */

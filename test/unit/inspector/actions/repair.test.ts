@@ -1,6 +1,7 @@
 /** The real confirmation, runner and audit log of the commands, behind the inspector's dialogs. Only the steps are fakes. */
 
 import assert from 'node:assert/strict';
+import { EventEmitter } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
 import { type TestContext, test } from 'node:test';
@@ -12,6 +13,7 @@ import { ScreenRepairs } from '../../../../source/commands/change/repair/on-scre
 import { printOutcome } from '../../../../source/commands/change/repair/outcome.js';
 import { confirmAndRunPlan } from '../../../../source/commands/change/run-maintenance.js';
 import type { CommandIo } from '../../../../source/commands/shared/command.js';
+import { finishStep } from '../../../../source/inspector/app/finish-step.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { onExamined } from '../../../../source/messages/typed-command.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
@@ -87,7 +89,18 @@ async function openRepair(
     (existsSync(path) ? readFileSync(path, 'utf8').trim().split('\n') : []).map(
       (line) => JSON.parse(line).outcome,
     );
-  return { screen, see, confirm, started, commands, shell, repairs, readAudit, endStep: step.resolve };
+  return {
+    screen,
+    see,
+    confirm,
+    started,
+    commands,
+    shell,
+    repairs,
+    readAudit,
+    auditFile: path,
+    endStep: step.resolve,
+  };
 }
 
 test('a read-only session shows a dry run, and plans again once changes are allowed', async (t) => {
@@ -145,12 +158,24 @@ test('ctrl+c asks, and quits once the step is in the audit log', async (t) => {
   const { screen, see, confirm, readAudit, endStep } = await openRepair(t);
   await confirm();
   await screen.press('ctrl+c');
-  await see(/A repair is running/u);
+  await see(/A repair is running.*wait in the shell/su);
   await screen.press('return');
   assert.equal(screen.ended, undefined);
   endStep();
   await eventually('the inspector has quit', () => screen.ended !== undefined);
   assert.deepEqual(readAudit().slice(0, 2), ['confirmed', 'done']);
+});
+
+test('the audit log tells a hang-up from a stop that the operator has asked for', async (t) => {
+  const { screen, confirm, auditFile, endStep } = await openRepair(t);
+  await confirm();
+  const finishing = finishStep(screen.inspector.runtime, new EventEmitter());
+  await screen.settle();
+  endStep();
+  await finishing;
+  const audit = readFileSync(auditFile, 'utf8');
+  assert.match(audit, /terminal was closed, after 1 of 2 steps/u);
+  assert.doesNotMatch(audit, /as asked/u);
 });
 
 test('an inspector that ends during a step waits for it, and tells the shell how to continue', async (t) => {
