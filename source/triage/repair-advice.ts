@@ -5,7 +5,7 @@ import type { RemedyStep } from '../etcd/distributions/steps/remedy-step.js';
 import { toCommand } from '../etcd/distributions/steps/remedy-step.js';
 import type { Text } from '../messages/message.js';
 import { editProse, message } from '../messages/message.js';
-import { onExamined, type TypedCommand } from '../messages/typed-command.js';
+import { nameExaminedCommand, onExamined, type TypedCommand } from '../messages/typed-command.js';
 import type { ClusterEvidence } from './etcd/evidence.js';
 import { type Correction, type Finding, joinSteps } from './finding.js';
 import type { Examined } from './observations.js';
@@ -70,6 +70,10 @@ export const isOfOtherHosts = ({ link }: Finding, { host }: ClusterEvidence): bo
  */
 export const findChoiceFlag = ({ commands }: Pick<AdviceItem, 'commands'>): string | undefined =>
   commands.flatMap(({ words }) => words).find((word) => ['--new-cluster', '--from', '--join'].includes(word));
+
+/** Like `findChoiceFlag`, but a command for another host is no choice here. */
+export const findOwnChoiceFlag = ({ commands }: Pick<AdviceItem, 'commands'>): string | undefined =>
+  findChoiceFlag({ commands: commands.filter((command) => nameExaminedCommand(command) === 'repair') });
 
 /** A remedy with more steps is printed without its commands, because they would not fit on a screen. */
 const typedMax = 4;

@@ -8,6 +8,8 @@ import type { Refusal } from './remedy.js';
 export interface RepairOutcome {
   readonly outcome: RunResult['outcome'] | 'needless' | 'refused' | 'incomplete';
   readonly message: string;
+  /** The clause that says why a remedy has refused. */
+  readonly reason?: string | undefined;
   /** `runsHere` marks a command for this host that the inspector can replace. */
   readonly next: readonly (Refusal['options'][number] & { readonly runsHere?: 'repair' | 'triage' })[];
   readonly result?: RunResult | undefined;

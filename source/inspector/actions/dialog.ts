@@ -4,6 +4,7 @@ import type { StepReport } from '../../actions/plans/step-report.js';
 import type { JudgedLoad } from '../../actions/prepare/measure-load.js';
 import type { RecoveryGuide } from '../../actions/recovery/outline.js';
 import type { RepairOutcome } from '../../actions/repair/screen.js';
+import type { RepairWay } from '../../actions/repair/ways.js';
 import type { Text } from '../../messages/message.js';
 import type { KeysForm, KeysRequest } from './keys-form.js';
 import type { ActionId } from './list.js';
@@ -72,6 +73,8 @@ export type ActionsDialog =
       readonly reason: Text;
       readonly isNeedless: boolean;
     }
+  | WaysDialog
+  | WayFieldDialog
   | RunningDialog
   /** `steps` is empty if the repair has ended without a confirmed plan. */
   | {
@@ -99,6 +102,28 @@ export interface MemberDialog {
   readonly name: string;
   readonly text: string;
   readonly problem: string | undefined;
+}
+
+/** The operator chooses among the ways that can lose writes. */
+export interface WaysDialog {
+  readonly kind: 'ways';
+  /** The clause that says why `repair` does not choose. */
+  readonly reason: string;
+  /** What to try or to know first. */
+  readonly advice: RepairOutcome['next'];
+  readonly ways: readonly RepairWay[];
+  /** Undefined until the operator moves, so that no habit of pressing return chooses a way. */
+  readonly cursor: number | undefined;
+}
+
+/** The operator types the value that a way needs. */
+export interface WayFieldDialog {
+  readonly kind: 'way-field';
+  readonly list: WaysDialog;
+  readonly way: RepairWay;
+  readonly field: NonNullable<RepairWay['field']>;
+  readonly text: string;
+  readonly problem?: undefined;
 }
 
 export interface RunningDialog {

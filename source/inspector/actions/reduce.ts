@@ -24,6 +24,7 @@ import {
   initialActions,
 } from './state.js';
 import { setDialogText, submitText } from './submit.js';
+import { moveAmongWays, planTypedRepair, returnToWays } from './ways.js';
 
 const pastMax = 20;
 
@@ -39,6 +40,11 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
       return step(noteAdvice(state, event.advice));
     case 'repair-wanted':
       return openAction(state, event.command);
+    case 'repair-typed':
+      return state.dialog === undefined ? planTypedRepair(state, event.text) : step(state);
+    case 'way-moved':
+      return state.dialog?.kind === 'ways' ? moveAmongWays(state, state.dialog, event.by) : step(state);
+    case 'ways-listed':
     case 'repair-planned':
     case 'repair-noted':
     case 'repair-ended':
@@ -105,7 +111,7 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
     case 'report-failed':
       return askAnotherFile(state, event.problem);
     case 'dialog-left':
-      return leaveDialog(state);
+      return returnToWays(state) ?? leaveDialog(state);
     case 'hung-up':
       return state.dialog?.kind === 'running'
         ? stopRun(state, state.dialog, { isHangup: true })
@@ -230,7 +236,7 @@ function askConfirmation(state: ActionsState, plan: MaintenancePlan): ActionsSte
 function refreshPlan(state: ActionsState): ActionsStep {
   const { dialog } = state;
   if (isOfRepair(dialog) && dialog?.kind !== 'running') {
-    return planRepair(state);
+    return planRepair(state, state.repairChoice);
   }
   return dialog?.kind === 'confirm'
     ? step({ ...state, dialog: { ...dialog, isStale: true } }, [{ type: 'plan-again', plan: dialog.plan }])

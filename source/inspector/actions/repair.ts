@@ -14,15 +14,16 @@ export const isOfRepair = (dialog: ActionsDialog | undefined): boolean =>
     ? dialog.action === 'repair'
     : (dialog?.kind === 'confirm' || dialog?.kind === 'running') && dialog.plan.action === 'repair';
 
-export function planRepair(state: ActionsState): ActionsStep {
+export function planRepair(state: ActionsState, repairChoice?: ActionsState['repairChoice']): ActionsStep {
   const { evidence, commandFlags } = state;
   if (evidence === undefined || !canRepairHost(evidence)) {
     const reason =
       evidence === undefined ? 'The first check of the cluster has not ended yet.' : otherHostText;
     return step({ ...state, dialog: { kind: 'refused', action: 'repair', reason } });
   }
-  return step({ ...state, dialog: { kind: 'planning', action: 'repair' } }, [
-    { type: 'plan-repair', flags: [...listRepairChoices(evidence), ...commandFlags.etcdscope] },
+  const choices = repairChoice?.flags ?? listRepairChoices(evidence);
+  return step({ ...state, repairChoice, dialog: { kind: 'planning', action: 'repair' } }, [
+    { type: 'plan-repair', flags: [...choices, ...commandFlags.etcdscope], evidence },
   ]);
 }
 
@@ -35,6 +36,8 @@ export function reduceRepair(state: ActionsState, event: RepairEvent): ActionsSt
     case 'repair-planned':
       // The command also leaves these commands out when it asks.
       return step({ ...state, dialog: createConfirmation({ ...event.plan, sameAs: [] }) });
+    case 'ways-listed':
+      return step({ ...state, dialog: event.list });
     case 'repair-noted':
       return step(
         dialog?.kind === 'running' || dialog?.kind === 'planning'

@@ -16,8 +16,8 @@ import type { RepairAdvice } from '../../triage/repair-advice.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, SessionFacts } from '../state/session.js';
 import type { Step } from '../state/step.js';
-import type { ActionsDialog } from './dialog.js';
 import type { KeysField, KeysForm } from './keys-form.js';
+import type { ActionsDialog, WaysDialog } from './dialog.js';
 import type { ActionId } from './list.js';
 
 export interface ActionsState {
@@ -40,18 +40,21 @@ export interface ActionsState {
   readonly connection: Pick<SessionFacts, 'source' | 'endpoints'>;
   readonly cursor: number;
   readonly dialog: ActionsDialog | undefined;
+  /** The operator's choice for the latest run of `repair`, and the list that it was made in. */
+  readonly repairChoice?: { readonly flags: readonly string[]; readonly list?: WaysDialog } | undefined;
   /** Finished runs of this session, oldest first. */
   readonly past: readonly RunResult[];
 }
 
 export type RepairEvent =
   | { readonly type: 'repair-planned'; readonly plan: MaintenancePlan }
+  | { readonly type: 'ways-listed'; readonly list: WaysDialog }
   | { readonly type: 'repair-noted'; readonly note: string }
   | { readonly type: 'repair-ended'; readonly outcome: RepairOutcome };
 
 export type RepairEffect =
   /** Starts the command `repair`, as a dry run in a read-only session. */
-  | { readonly type: 'plan-repair'; readonly flags: readonly string[] }
+  | { readonly type: 'plan-repair'; readonly flags: readonly string[]; readonly evidence: ClusterEvidence }
   | { readonly type: 'confirm-repair'; readonly typed: string }
   /** Does what Ctrl-C does to the command. */
   | { readonly type: 'stop-repair'; readonly isHangup?: boolean };
@@ -80,6 +83,9 @@ export type ActionsEvent =
   | { readonly type: 'action-chosen' }
   /** Open the action that does the same as this command of etcdscope, such as `repair`. */
   | { readonly type: 'repair-wanted'; readonly command: string }
+  /** The arguments of `:repair`. */
+  | { readonly type: 'repair-typed'; readonly text: string }
+  | { readonly type: 'way-moved'; readonly by: number }
   /** The text in the dialog's field after a key press. */
   | { readonly type: 'text-typed'; readonly text: string }
   | { readonly type: 'text-entered' }

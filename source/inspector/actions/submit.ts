@@ -9,6 +9,7 @@ import { beginPlanning, noSnapshot, planMember } from './choose.js';
 import { type ActionsDialog, createRunningDialog, type MemberDialog } from './dialog.js';
 import { submitKeysForm } from './reduce-keys.js';
 import type { ActionsState, ActionsStep } from './state.js';
+import { chooseWay, submitWayField } from './ways.js';
 
 export function setDialogText(dialog: ActionsDialog | undefined, text: string): ActionsDialog | undefined {
   switch (dialog?.kind) {
@@ -18,6 +19,7 @@ export function setDialogText(dialog: ActionsDialog | undefined, text: string): 
     case 'load':
     case 'keys-form':
     case 'report-file':
+    case 'way-field':
       return { ...dialog, text, problem: undefined };
     case 'confirm':
       return { ...dialog, typed: text, isMistyped: false };
@@ -65,6 +67,10 @@ export function submitText(state: ActionsState): ActionsStep {
     }
     case 'report-file':
       return beginReport(state, dialog.text.trim());
+    case 'ways':
+      return chooseWay(state, dialog);
+    case 'way-field':
+      return submitWayField(state, dialog);
     case 'confirm':
       return confirmPlan(state, dialog);
     default:

@@ -17,7 +17,7 @@ import {
 } from '../../triage/finding-targets.js';
 import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
 import type { AdviceItem, RepairAdvice } from '../../triage/repair-advice.js';
-import { isOfOtherHosts } from '../../triage/repair-advice.js';
+import { findOwnChoiceFlag, isOfOtherHosts } from '../../triage/repair-advice.js';
 
 /** The diagnosis that a pane shows. */
 export interface FindingContext {
@@ -83,10 +83,21 @@ export function createShortcutAdapter(
   context: FindingContext,
   finding: Finding,
 ): (item: AdviceItem) => AdviceItem {
-  const { evidence, kubernetes, isFile } = context;
+  const { evidence, kubernetes, isFile, advice } = context;
   const log = isFile ? undefined : evidence && findHostLog(finding, evidence, kubernetes);
   const repair = chooseRepair(context, finding);
+  const hasWays =
+    repair === 'repair' &&
+    advice !== undefined &&
+    'options' in advice &&
+    advice.options.some(findOwnChoiceFlag);
   const describe = (command: TypedCommand, item: AdviceItem): string | undefined => {
+    if (
+      hasWays &&
+      (nameExaminedCommand(command) === 'recover' || findOwnChoiceFlag({ commands: [command] }))
+    ) {
+      return 'R lists the ways to repair it';
+    }
     const isRepair =
       item.remedy !== undefined ||
       (finding.commands?.includes(command) && (finding.rule === 'repair' || isRepairCommand(command)));

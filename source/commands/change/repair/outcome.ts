@@ -67,7 +67,7 @@ function describeEdit(edit: FileEdit & { readonly copy: string }): readonly stri
 
 /** @returns 0 @throws ExpectedError with the message, unless the outcome is a success */
 export async function printOutcome(
-  { outcome, message, findings, headline, next, result, journal }: Outcome,
+  { outcome, message, reason, findings, headline, next, result, journal }: Outcome,
   flags: CommandFlags,
   invocation: Invocation,
 ): Promise<number> {
@@ -80,6 +80,7 @@ export async function printOutcome(
   invocation.io.screen?.showOutcome({
     outcome,
     message,
+    reason,
     next,
     result,
     copies: edits.map(({ copy }) => copy),
@@ -164,6 +165,7 @@ export async function reportNoRemedy(
     {
       outcome: 'refused',
       message: `nothing was done: ${reason}`,
+      reason: refusal?.reason,
       findings: findings.map((each) => (each === headline && shown ? shown : each)),
       headline: shown,
       next: refusal?.options ?? [],

@@ -7,6 +7,7 @@ import type { RepairOutcome, RepairScreen } from '../../../actions/repair/screen
 import { explainError } from '../../../base/errors/explain-error.js';
 import { HangupError } from '../../../base/errors/hangup.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { findOwnChoiceFlag } from '../../../triage/repair-advice.js';
 import type { Services } from '../../effects/services.js';
 import type { ActionsEvent, RepairEffect } from '../state.js';
 
@@ -24,11 +25,15 @@ export function runRepairEffect(effect: RepairEffect, services: Services, dispat
   runs.get(services)?.stop.abort(isHangup ? new HangupError() : new ExpectedError('stopped as asked'));
   if (effect.type === 'plan-repair') {
     // An event starts other effects, which must not count as reads of the repair.
-    void repair(effect.flags, services, AsyncLocalStorage.bind(dispatch));
+    void repair(effect, services, AsyncLocalStorage.bind(dispatch));
   }
 }
 
-async function repair(flags: readonly string[], services: Services, dispatch: Dispatch): Promise<void> {
+async function repair(
+  { flags, evidence }: Extract<RepairEffect, { type: 'plan-repair' }>,
+  services: Services,
+  dispatch: Dispatch,
+): Promise<void> {
   const { runRepair, user, ownMembers } = services;
   const isDryRun = services.isWritable !== true;
   const stop = new AbortController();
@@ -67,7 +72,11 @@ async function repair(flags: readonly string[], services: Services, dispatch: Di
       outcome ??= { outcome: signal.aborted ? 'stopped' : 'failed', message, next: [] };
     }
   }
-  if (outcome !== undefined) {
+  if (outcome?.outcome === 'refused' && outcome.next.some(findOwnChoiceFlag)) {
+    screen.showNote('Looking for backups…');
+    const { prepareWays } = await import('./ways.js');
+    dispatch({ type: 'ways-listed', list: await prepareWays(outcome, evidence, services, signal) });
+  } else if (outcome !== undefined) {
     dispatch({ type: 'repair-ended', outcome });
   }
 }

@@ -20,6 +20,7 @@ import { detailRows, planRows, problemRows } from './plan.js';
 import { recoveryView } from './recovery.js';
 import { repairedView, repairingView } from './repair.js';
 import { endedView, runningView } from './run.js';
+import { wayFieldView, waysView } from './ways.js';
 
 type ActionsDialogView = DialogModel<ActionsState, ActionsEvent>;
 
@@ -68,6 +69,10 @@ export function dialogView(
       return dialog.plan.action === 'repair'
         ? repairingView(dialog, { columns, rows }, nowMs)
         : runningView(dialog, state.commandFlags, columns, nowMs);
+    case 'ways':
+      return waysView(dialog, state.commandFlags, { columns, rows }, nowMs);
+    case 'way-field':
+      return wayFieldView(dialog, columns);
     case 'repaired':
       return repairedView(dialog, state.commandFlags, columns);
     case 'ended':

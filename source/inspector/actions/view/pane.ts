@@ -197,6 +197,7 @@ function findTypingHandler(state: ActionsState): TypingHandler<ActionsEvent> | n
     case 'member':
     case 'load':
     case 'report-file':
+    case 'way-field':
       return handleTyping(dialog.text);
     case 'keys-form':
       if (dialog.field === 'value') {

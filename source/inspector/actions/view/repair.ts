@@ -74,7 +74,7 @@ const outcomes = {
 
 const inspectorWays = { repair: 'press R', triage: 'close this, and see Triage' } as const;
 
-function adviceRows(
+export function adviceRows(
   { text, commands, runsHere }: RepairOutcome['next'][number],
   flags: CommandFlags,
   width: number,

@@ -424,10 +424,14 @@ export const argumentCommands: readonly Command[] = [
   {
     name: 'repair',
     isChange: true,
-    description: 'plan to fix the first problem on this host',
+    argument: { label: 'FLAGS', isRequired: false },
+    description: 'plan to fix the first problem on this host, or a choice such as: --from BACKUP',
     keys: '',
     disabled: explainActionsDisabled,
-    run: (state) => chooseAction(state, 'repair'),
+    run: (state, text) =>
+      text === ''
+        ? chooseAction(state, 'repair')
+        : [focusPane('actions'), { to: 'actions', event: { type: 'repair-typed', text } }],
   },
   {
     name: 'reclaim',
