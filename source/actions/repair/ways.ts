@@ -53,7 +53,7 @@ function describeOwnData(evidence: ClusterEvidence, files: readonly ListedSnapsh
     ...(others.length === 0
       ? []
       : [
-          `Loses writes that are only on ${namesOf(others)}. Only if ${others.length === 1 ? 'it is' : 'they are'} lost permanently.`,
+          `Only if ${namesOf(others)} ${others.length === 1 ? 'is' : 'are'} lost permanently. Loses writes that this host lacks.`,
         ]),
     ...newer.map(
       ({ member, status }) => `${memberLabel(member)} has newer data: rev ${formatNumber(status.revision)}.`,

@@ -5,15 +5,15 @@ import type { TestContext } from 'node:test';
 import { eventually } from '../../../support/eventually.js';
 import { openCommand } from '../../../support/program/terminal.js';
 import { hostTimeoutScale, type RealHost } from '../../../support/real-hosts/lab.js';
-import { runRepair } from '../../../support/real-hosts/repair.js';
+import { runRepair, waitForFinding } from '../../../support/real-hosts/repair.js';
 import { onMaster, type RepairCase } from './case.js';
 
 const manifests = '/etc/kubernetes/manifests';
 /** The machine of the lab may cause a warning about etcd. */
 const recovered = /^(?!.*repair)[^✖\n]*[●▲] etcd[^✖\n]*● K(?:ubernete|8)s/u;
 
-function logIn(t: TestContext, host: RealHost) {
-  const terminal = openCommand(...host.loginCommand(), { columns: 80, rows: 24 });
+function logIn(t: TestContext, host: RealHost, size = { columns: 80, rows: 24 }) {
+  const terminal = openCommand(...host.loginCommand(), size);
   t.after(() => terminal.kill());
   const press = async (keys: string, expected: RegExp): Promise<void> => {
     terminal.type(keys);
@@ -29,6 +29,35 @@ function logIn(t: TestContext, host: RealHost) {
     await press('m1\r', /Repair ─ /u);
   };
   return { press, confirm };
+}
+
+const down = '\x1b[B';
+
+/** Repairs by the way that `keys` select, from a new inspector. */
+async function takeWay(session: ReturnType<typeof logIn>, keys: string, way: RegExp): Promise<void> {
+  const { press, confirm } = session;
+  await press('clear; sudo etcdscope --write\r', /R lists the ways/u);
+  await press('R', /choose a way/u);
+  await press(keys, way);
+  await press('\r', /Type m1 to confirm/u);
+  await confirm();
+  await press('', /Repair ─ done/u);
+  await press('\r', recovered);
+  await press('q', /\$\s*$/u);
+}
+
+/** The drop-in does not remember where it has saved, so the backup must be found. */
+const saveAndWrite = (host: RealHost): Promise<string> =>
+  host.run('sudo etcdscope ctl snapshot save /var/backups/etcd-snap.db && kubectl create configmap late');
+
+const hasLateWrite = async (host: RealHost): Promise<boolean> =>
+  (await host.run('kubectl get configmaps -o name')).includes('configmap/late\n');
+
+async function damageDatabase(host: RealHost): Promise<void> {
+  await host.runAsRoot(`pkill -STOP -x etcd
+    dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 count=2 conv=notrunc
+    pkill -KILL -x etcd`);
+  await waitForFinding(host, /damaged-database/u);
 }
 
 export const inspectorCases: readonly RepairCase[] = [
@@ -79,4 +108,41 @@ export const inspectorCases: readonly RepairCase[] = [
       await judge.waitUntilWorking(host);
     },
   ),
+
+  onMaster(
+    'inspector-salvage',
+    'R salvages a damaged database, and loses no write',
+    async ({ t, judge, host }) => {
+      await saveAndWrite(host);
+      await damageDatabase(host);
+      await takeWay(logIn(t, host), down, /❯ Salvage/u);
+      await judge.waitUntilWorking(host);
+      assert.equal(await hasLateWrite(host), true);
+    },
+  ),
+
+  onMaster(
+    'inspector-backup',
+    'R finds a backup in /var/backups, and restores it',
+    async ({ t, judge, host }) => {
+      await saveAndWrite(host);
+      await damageDatabase(host);
+      await takeWay(
+        logIn(t, host, { columns: 120, rows: 40 }),
+        down + down,
+        /❯ Restore \/var\/backups\/etcd-snap\.db/u,
+      );
+      await judge.waitUntilWorking(host);
+      assert.equal(await hasLateWrite(host), false);
+    },
+  ),
+
+  onMaster('inspector-quorum', 'R continues alone after the quorum is lost', async ({ t, judge, host }) => {
+    await saveAndWrite(host);
+    // A voter that never starts takes the quorum of a single member.
+    await host.run(`sudo etcdscope ctl member add m2 --peer-urls https://${host.address}:2390`);
+    await takeWay(logIn(t, host), down, /❯ Continue alone/u);
+    await judge.waitUntilWorking(host);
+    assert.equal(await hasLateWrite(host), true);
+  }),
 ];

@@ -39,6 +39,8 @@ const dialogs: {
     running: 'actions-running',
     ended: 'actions-ended',
     repaired: 'actions-repair-refused',
+    ways: 'actions-ways',
+    'way-field': 'actions-way-field',
     load: 'actions-load',
     outdated: 'actions-outdated',
     'keys-form': 'keys-new',
