@@ -15,6 +15,9 @@ import { hostTimeoutScale, Lab } from '../test/support/real-hosts/lab.js';
 import { machineRules } from '../test/support/real-hosts/outages.js';
 import { recordScreen } from './media/animation.js';
 
+/** These lines change every second, so the recording does not see a pause that it could cut. */
+const countedWait = /\bwait(?:s|ing)\b.*\(\d+ s\)/u;
+
 /** Waits before and after typing, so that a viewer can read along. */
 async function enter(terminal: Terminal, line: string): Promise<void> {
   await pause(1_500);
@@ -57,8 +60,9 @@ try {
   );
   const terminal = openCommand(...host.loginCommand(), { columns: 100, rows: 34 });
   await terminal.see(/\$ $/mu);
-  const title = 'Triage shows the changed line that keeps the API server down, and repair puts it back';
-  const svg = await recordScreen(terminal, title, playRepair(terminal));
+  const title =
+    'Triage shows the changed line that keeps the API server down, and repair puts it back. The waits are cut';
+  const svg = await recordScreen(terminal, title, playRepair(terminal), countedWait);
   writeFileSync(path.join(import.meta.dirname, '../media/repair.svg'), svg);
   terminal.kill('SIGTERM');
 } finally {

@@ -84,12 +84,22 @@ function animate(frames: readonly Frame[], rows: number): readonly string[] {
   ];
 }
 
-/** Records each complete frame until `ended` resolves. */
-export async function recordScreen(terminal: Terminal, title: string, ended: Promise<void>): Promise<string> {
+/**
+ * Records each complete frame until `ended` resolves.
+ * @param skipped matches the screens to leave out, such as a wait that counts its seconds
+ */
+export async function recordScreen(
+  terminal: Terminal,
+  title: string,
+  ended: Promise<void>,
+  skipped?: RegExp,
+): Promise<string> {
   const recorded: Frame[] = [];
   let hasEnded = false;
   const recording = terminal.until('for the end of the recording', () => {
-    recorded.push({ atMs: performance.now(), rows: drawRows(terminal.emulator) });
+    if (skipped?.test(terminal.screen()) !== true) {
+      recorded.push({ atMs: performance.now(), rows: drawRows(terminal.emulator) });
+    }
     return hasEnded;
   });
   await ended;
