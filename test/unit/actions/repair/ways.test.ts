@@ -6,7 +6,7 @@ import { buildJoinCommand } from '../../../../source/actions/repair/remedies/dat
 import { findNewClusterRemedy } from '../../../../source/actions/repair/remedies/new-cluster.js';
 import { listWays } from '../../../../source/actions/repair/ways.js';
 import type { ListedSnapshot } from '../../../../source/etcd/snapshots/listed-file.js';
-import { onExamined } from '../../../../source/messages/typed-command.js';
+import { onExamined, type TypedCommand } from '../../../../source/messages/typed-command.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
 import { diagnosisOf, problemOf, quorumLost, withData } from '../../../support/repair/diagnoses.js';
@@ -64,7 +64,7 @@ test('a lost quorum names the members that must be lost', async () => {
 
 test('a join for another host is no way of this host', () => {
   const url = 'https://10.0.0.2:2380';
-  const listFlags = (command = onExamined('repair', '--join', url)) =>
+  const listFlags = (command: TypedCommand = onExamined('repair', '--join', url)) =>
     listWays([{ text: '', commands: [command] }], quorumLost, []).map(({ flags }) => flags);
   assert.deepEqual([listFlags(), listFlags(buildJoinCommand(url))], [[[`--join=${url}`]], []]);
 });
