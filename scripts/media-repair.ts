@@ -15,8 +15,8 @@ import { hostTimeoutScale, Lab } from '../test/support/real-hosts/lab.js';
 import { machineRules } from '../test/support/real-hosts/outages.js';
 import { recordScreen } from './media/animation.js';
 
-/** These lines change every second, so the recording does not see a pause that it could cut. */
-const countedWait = /\bwait(?:s|ing)\b.*\(\d+ s\)/u;
+/** During a wait, the last line keeps changing, so the recording does not see a pause that it could cut. */
+const waitingScreen = /\bwaits:.*\(\d+ s\)|waiting up to \d+ s(?![\s\S]*^repaired:)/mu;
 
 /** Waits before and after typing, so that a viewer can read along. */
 async function enter(terminal: Terminal, line: string): Promise<void> {
@@ -62,7 +62,7 @@ try {
   await terminal.see(/\$ $/mu);
   const title =
     'Triage shows the changed line that keeps the API server down, and repair puts it back. The waits are cut';
-  const svg = await recordScreen(terminal, title, playRepair(terminal), countedWait);
+  const svg = await recordScreen(terminal, title, playRepair(terminal), waitingScreen);
   writeFileSync(path.join(import.meta.dirname, '../media/repair.svg'), svg);
   terminal.kill('SIGTERM');
 } finally {
