@@ -36,7 +36,8 @@ const down = '\x1b[B';
 /** Repairs by the way that `keys` select, from a new inspector. */
 async function takeWay(session: ReturnType<typeof logIn>, keys: string, way: RegExp): Promise<void> {
   const { press, confirm } = session;
-  await press('clear; sudo etcdscope --write\r', /R lists the ways/u);
+  await press('clear; sudo etcdscope --write\r', /✖ etcd.*R repair/su);
+  await press('5', /R lists the ways/u);
   await press('R', /choose a way/u);
   await press(keys, way);
   await press('\r', /Type m1 to confirm/u);
