@@ -1,4 +1,4 @@
-/** The lower part of the pod tail: the changes of the selection, and the other changes in the tail's scope. */
+/** The lower part of the pod tail: all changes in the tail's scope, or first the changes of the selection. */
 
 import {
   beginExcerpt,
@@ -8,7 +8,7 @@ import {
 } from '../../keyspace/watch/log-excerpt.js';
 import type { PodScope } from '../../keyspace/watch/pod-scope.js';
 import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
-import { selectedTailLine, type TailState } from './tail.js';
+import { isTailNarrowed, selectedTailLine, type TailState } from './tail.js';
 
 export interface TailChanges {
   readonly log: WatchLogView;
@@ -45,6 +45,12 @@ export function findScopes(state: TailPane): { readonly selected: PodScope; read
   };
 }
 
+/** The cursor starts on the worst workload, whose errors must not hide the changes of the others. */
+function findListedScopes(state: TailPane): ReturnType<typeof findScopes> {
+  const scopes = findScopes(state);
+  return isTailNarrowed(state.tail) ? scopes : { ...scopes, selected: scopes.whole };
+}
+
 const isSame = (one: PodScope | undefined, other: PodScope | undefined): boolean =>
   JSON.stringify(one) === JSON.stringify(other);
 
@@ -54,7 +60,7 @@ export function needsSearch(state: TailPane): boolean {
   if (!tail.isShown || log === undefined) {
     return false;
   }
-  const { selected, whole } = findScopes(state);
+  const { selected, whole } = findListedScopes(state);
   return (
     known?.log !== log ||
     known.isSearching ||
@@ -96,10 +102,10 @@ export function searchChanges(state: TailPane, nowMs: number): TailChanges | und
       ? excerpt
       : extendExcerpt(excerpt, log, Math.max(high, excerpt.high), entriesMax);
   };
-  const scopes = findScopes(state);
+  const scopes = findListedScopes(state);
   const selected = update(known?.selected, scopes.selected);
   if (selected.entries.length === entriesMax) {
-    // The other changes have no rows, and finding them among so many would take long.
+    // Finding the other changes among so many would take long.
     return {
       log,
       gap,

@@ -206,6 +206,17 @@ function enterLine(state: TailState, room: TailRoom): TailStep {
   return step({ ...state, opened: { id: line.workload.id, cursor: state.cursor }, cursor: topCursor });
 }
 
+/** False until the operator moves the cursor, opens a workload or sets a filter. */
+export const isTailNarrowed = ({ cursor, opened, filter }: TailState): boolean =>
+  cursor.line !== undefined || opened !== undefined || filter !== '';
+
+function widenTail(state: TailState): TailState {
+  if (state.opened !== undefined) {
+    return { ...state, opened: undefined, cursor: state.opened.cursor };
+  }
+  return state.filter === '' ? { ...state, cursor: topCursor } : { ...state, filter: '' };
+}
+
 export function reduceTail(state: TailState, event: TailEvent, room: TailRoom): TailStep {
   switch (event.type) {
     case 'tail-pods': {
@@ -234,11 +245,7 @@ export function reduceTail(state: TailState, event: TailEvent, room: TailRoom): 
     case 'tail-entered':
       return enterLine(state, room);
     case 'tail-left':
-      return step(
-        state.opened === undefined
-          ? { ...state, filter: '' }
-          : { ...state, opened: undefined, cursor: state.opened.cursor },
-      );
+      return step(widenTail(state));
     case 'tail-filter-typed':
       return step({ ...state, filter: event.text, isTyping: event.isTyping, cursor: topCursor });
   }

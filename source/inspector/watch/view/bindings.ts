@@ -4,7 +4,7 @@ import { listBindings } from '../../keymap/list-bindings.js';
 import { advise } from '../../keymap/refusal.js';
 import { currentChange } from '../selection.js';
 import type { WatchEvent, WatchState } from '../state.js';
-import { countWorkloadRows, selectedTailLine } from '../tail.js';
+import { countWorkloadRows, isTailNarrowed, selectedTailLine } from '../tail.js';
 import { findWatchSubject } from './subject.js';
 
 const explainNoList = ({ tail }: WatchState): ShortcutRefusal | undefined =>
@@ -149,10 +149,15 @@ export const watchBindings: readonly Binding<WatchState, WatchEvent>[] = [
   {
     keys: ['escape'],
     action: 'watch.clear-filter',
-    description: 'clear the filter',
-    hint: ({ tail, filter }) => (tail.isShown || filter.scope !== undefined ? 'back' : undefined),
+    description: 'clear the filter; in the pod tail, show the changes of all workloads again',
+    hint: ({ tail, filter }) => {
+      if (tail.isShown) {
+        return tail.opened === undefined && tail.filter === '' ? 'all workloads' : 'back';
+      }
+      return filter.scope && 'back';
+    },
     disabled: ({ tail, filter }) => {
-      const isNarrowed = tail.isShown ? tail.opened !== undefined || tail.filter !== '' : isFiltering(filter);
+      const isNarrowed = tail.isShown ? isTailNarrowed(tail) : isFiltering(filter);
       return isNarrowed ? undefined : 'Nothing is filtered.';
     },
     run: ({ tail, filter }) => {

@@ -8,6 +8,7 @@ import type { PodScope } from '../../../keyspace/watch/pod-scope.js';
 import { changeSigns } from '../../components/change-signs.js';
 import { isRoutine, joinParts, partSpans } from '../../components/change-words.js';
 import { dimWholeRow, timeText } from './entry-rows.js';
+import { maskPodSuffix, type Repeats } from './fold-repeats.js';
 import { nameSpans, shortKeyName } from './key-name.js';
 
 const namespaceColumnsMin = 100;
@@ -17,11 +18,18 @@ const usualWordsWidth = 72;
 const writerWidth = '  by kube-controller-manager'.length;
 
 /** Leaves out what the heading says already: that these are pods, their namespace, and the name of a single pod. */
-function nameRow(change: LoggedChange, { namespace, podKey }: PodScope, columns: number): Row {
+function nameRow(
+  change: LoggedChange,
+  { namespace, podKey }: PodScope,
+  columns: number,
+  isOfSiblings: boolean,
+): Row {
   if (podKey !== undefined) {
     return [];
   }
-  const { resource, name: whole } = shortKeyName(change.key, findIdentifyingValue(change));
+  const { resource, name: whole } = isOfSiblings
+    ? shortKeyName(maskPodSuffix(change.key))
+    : shortKeyName(change.key, findIdentifyingValue(change));
   const hasNamespace = namespace === undefined && columns >= namespaceColumnsMin;
   const name = hasNamespace ? whole : whole.slice(whole.indexOf('/') + 1);
   const width = Math.min(nameWidthMax, Math.floor(columns * 0.3));
@@ -54,12 +62,18 @@ function wordsRow(change: LoggedChange, room: number): Row {
 }
 
 /** Draws a change in one line, for the pod tail. The sign of an update is dim, because its usual colour looks like a warning. */
-export function briefRow(change: LoggedChange, scope: PodScope, columns: number): Row {
+export function briefRow(
+  change: LoggedChange,
+  scope: PodScope,
+  columns: number,
+  { count, isOfSiblings }: Repeats,
+): Row {
   const [sign, tone] = changeSigns[change.type];
   const lead = [
     span(`${timeText(change, false)} `, 'dim'),
     span(`${sign} `, change.type === 'updated' ? 'dim' : tone),
-    ...nameRow(change, scope, columns),
+    ...nameRow(change, scope, columns, isOfSiblings),
+    ...(count > 1 ? [span(`×${count} `, 'accent')] : []),
   ];
   const row = [...lead, ...wordsRow(change, columns - rowWidth(lead))];
   return isRoutine(describeChange(change)) ? dimWholeRow(row) : row;

@@ -9,8 +9,10 @@ import type { LogExcerpt } from '../../../keyspace/watch/log-excerpt.js';
 import { nameScope } from '../../../keyspace/watch/pod-scope.js';
 import type { PaneLine, PaneSize } from '../../components/pane-model.js';
 import type { WatchState } from '../state.js';
+import { isTailNarrowed } from '../tail.js';
 import { briefRow } from './brief-row.js';
 import { entryRows } from './entry-rows.js';
+import { foldRepeats } from './fold-repeats.js';
 
 function headingRow(title: Row, hint: Row, columns: number): Row {
   const right = rowWidth([...title, ...hint]) + 5 <= columns ? [span(' '), ...hint] : [];
@@ -24,18 +26,22 @@ function headingRow(title: Row, hint: Row, columns: number): Row {
 
 const hintRow = (key: string, text: string): Row => [span(key, 'accent'), span(` ${text}`, 'dim')];
 
-/** Each entry belongs to one excerpt, so only a new width changes its rows. */
-const drawnEntries = new WeakMap<LogEntry, { readonly columns: number; readonly rows: readonly Row[] }>();
+/** Each entry belongs to one excerpt, so only a new width or count changes its rows. */
+const drawnEntries = new WeakMap<LogEntry, { readonly shape: string; readonly rows: readonly Row[] }>();
 
 const excerptRows = ({ entries, scope }: LogExcerpt, count: number, columns: number): readonly Row[] =>
-  entries.slice(Math.max(0, entries.length - count)).flatMap((entry) => {
+  foldRepeats(entries, count).flatMap((repeats) => {
+    const { entry } = repeats;
+    const shape = `${columns} ${repeats.count}`;
     const drawn = drawnEntries.get(entry);
-    if (drawn?.columns === columns) {
+    if (drawn?.shape === shape) {
       return drawn.rows;
     }
     const rows =
-      entry.kind === 'change' ? [briefRow(entry, scope, columns)] : entryRows(entry, columns, describeChange);
-    drawnEntries.set(entry, { columns, rows });
+      entry.kind === 'change'
+        ? [briefRow(entry, scope, columns, repeats)]
+        : entryRows(entry, columns, describeChange);
+    drawnEntries.set(entry, { shape, rows });
     return rows;
   });
 
@@ -58,7 +64,7 @@ export function explainNoChanges({ stream, file, tailChanges }: WatchState): Spa
 const otherRowsMin = 3;
 const spaciousRows = 8;
 
-/** Draws the changes of the selection. The other changes in the scope get the rows that are left. */
+/** Draws all changes in the scope, or the changes of the selection and the others in the rows that are left. */
 export function tailChangeLines(state: WatchState, { rows, columns }: PaneSize): readonly PaneLine[] {
   if (state.tailChanges === undefined || rows < 2) {
     return [];
@@ -70,8 +76,11 @@ export function tailChangeLines(state: WatchState, { rows, columns }: PaneSize):
     span(nameScope(scope)),
   ];
   const limit = span(`▲ Only keys below ${keyText(toBytes(state.prefix))} are watched.  `, 'warning');
+  const isNarrowed = isTailNarrowed(state.tail);
+  const shortcut = isNarrowed ? '*' : 'p';
+  const hints = [...(isNarrowed ? [] : hintRow('↑↓', 'select a workload  ')), ...hintRow(shortcut, 'open')];
   const head = [
-    headingRow(title('Changes', selected), hintRow('*', 'open'), columns),
+    headingRow(title('Changes', selected), hints, columns),
     ...(state.prefix === '' ? [] : [[limit, ...hintRow('W', 'watch all')]]),
   ];
   const own = [
@@ -91,7 +100,7 @@ export function tailChangeLines(state: WatchState, { rows, columns }: PaneSize):
           ...excerptRows(others, left - 1, columns),
         ];
   return [
-    ...own.map((row, at) => ({ key: `change ${at}`, row, shortcut: '*' })),
+    ...own.map((row, at) => ({ key: `change ${at}`, row, shortcut })),
     ...rest.map((row, at) => ({ key: `other change ${at}`, row, shortcut: 'p' })),
   ];
 }

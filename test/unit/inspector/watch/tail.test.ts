@@ -87,11 +87,16 @@ describe('the view by workload', () => {
     const client = new FakeClient({ ...demoCluster, keys }).up();
     await withScreen({ client, columns: 120, rows: 40 }, async (screen) => {
       await screen.press(':', ...'tail shop', '\r');
+      await see(screen, /OOMKilled.*Changes ─ pods of shop.*none since/su);
+      await screen.press('up');
       await see(screen, /OOMKilled.*Changes ─ shop\/web.*none since/su);
       for (const path of ['shop/web-7d9f-new', 'shop/cart-a1-x', 'bank/web-7d9f-far']) {
         client.write(`/registry/pods/${path}`, replica(path.slice(5), 0, readyStatus(0)).value, startMs);
       }
-      await see(screen, /^(?!.*7d9f-far).*Changes ─ shop\/web.*web-7d9f-new.*Other changes.*cart-a1-x/su);
+      await see(
+        screen,
+        /^(?!.*7d9f-far).*● shop\/cart.*Changes ─ shop\/web.*web-7d9f-new.*Other changes.*cart-a1-x/su,
+      );
       await screen.click(
         5,
         screen.lines.findIndex((line) => line.includes('Changes ─ shop/web')),
@@ -111,6 +116,34 @@ describe('the view by workload', () => {
       assert.match(screen.frame, /^(?!.*7d9f-far).*changes of pods of shop.*web-7d9f-new.*cart-a1-x/su);
       await screen.press('W');
       assert.match(screen.frame, /everything.*7d9f-far/su);
+    });
+  });
+
+  test('shows all changes until a workload is selected, and folds the repeats of failing pods', async () => {
+    const keys = Object.fromEntries(stuckRollout(startMs).map(({ key, value }) => [key, value]));
+    const client = new FakeClient({ ...demoCluster, keys }).up();
+    const write = (name: string, status: Parameters<typeof replica>[2]): void => {
+      const { key, value } = replica(name, startMs, status);
+      client.write(key, value, startMs);
+    };
+    await withScreen({ client }, async (screen) => {
+      await screen.press(':', ...'tail', '\r');
+      await see(screen, /OOMKilled.*Changes ─ all pods/su);
+      const failing = ['web-7d9f-a', 'web-7d9f-b', 'web-7d9f-c'];
+      for (const name of failing) {
+        write(name, readyStatus(startMs));
+      }
+      write('cart-a1-x', readyStatus(startMs));
+      for (const name of [...failing, ...failing, ...failing]) {
+        write(name, crashingStatus(startMs));
+        write(name, readyStatus(startMs));
+      }
+      const all = /Changes ─ all pods.*\+ cart-a1-x.*web-7d9f-\* +×9 .*CrashLoop.*web-7d9f-c +×3 /su;
+      await see(screen, all);
+      await screen.press('up');
+      await see(screen, /Changes ─ shop\/web.*×9.*esc all workloads/su);
+      await screen.press('escape');
+      await see(screen, all);
     });
   });
 
