@@ -454,6 +454,7 @@ export const reduceObjects: Reduce<ObjectsState, ObjectsEvent, ObjectsEffect> = 
         state.pendingPage === undefined ? [] : [{ type: 'reader-opened', page: 'description' }],
       );
     case 'logs-read':
+    case 'logs-toggled':
     case 'logs-held': {
       const opens = event.type === 'logs-read' && event.isFirst;
       const logs = reduceLogs(state.logs, event);
@@ -503,6 +504,7 @@ type OpenEvent = Exclude<
     | 'object-described'
     | 'logs-read'
     | 'logs-held'
+    | 'logs-toggled'
     | 'page-failed'
     | 'page-left'
     | 'opening-cancelled'

@@ -31,7 +31,7 @@ export interface Mark {
   readonly isDirectory: boolean;
 }
 
-export type ReaderPageId = 'help' | 'notices' | 'description' | 'logs';
+export type ReaderPageId = 'help' | 'notices' | 'description' | 'logs' | 'certificates';
 
 /**
  * A request of one domain to another. Domains do not import each other; `routeIntent` in `app.ts` delivers
@@ -193,4 +193,10 @@ export type Intent =
   /** The plan was carried out. `write-left`: the user closed it. */
   | { readonly type: 'write-ended'; readonly result: RunResult }
   | { readonly type: 'write-left' }
-  | { readonly type: 'notify'; readonly tone: 'ok' | 'warning' | 'critical'; readonly text: string };
+  | {
+      readonly type: 'notify';
+      readonly tone: 'ok' | 'warning' | 'critical';
+      readonly text: string;
+      /** True if a finding says the same. */
+      readonly isFinding?: boolean;
+    };

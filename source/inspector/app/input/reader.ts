@@ -12,8 +12,9 @@ import { createFilterHandler, filterField } from '../../components/text-field.js
 import type { KeyPress } from '../../keymap/binding.js';
 import { findBinding } from '../../keymap/key-press.js';
 import { findListStep, pagerKeys } from '../../keymap/list-bindings.js';
+import { certificateRows, listCertificates } from '../../members/view/certificates.js';
 import { partRows } from '../../objects/view/description.js';
-import { logRows } from '../../objects/view/logs.js';
+import { describeLogsPage, logsPageRows } from '../../objects/view/logs.js';
 import { type AppEvent, type AppState, fieldEvents } from '../../state/app.js';
 import type { KeyHelp, KeySection, OpenHelp } from '../../ui/help.js';
 import { isFullScreenPage, type Reader } from '../../ui/reduce.js';
@@ -69,17 +70,26 @@ function drawPage(state: AppState, reader: Reader, has: TextTest, columns: numbe
       return { name: safeText(text), rows };
     }
     case 'logs': {
-      const { title = '', lines = [], held } = state.objects.logs ?? {};
-      const rows = (held ?? lines)
-        .filter(({ source, text }) => has(source, text))
-        .flatMap((line) => logRows(line, columns, state.ui.nowMs));
-      return { name: `${safeText(title)} ─ ${held === undefined ? 'following' : 'paused, G follows'}`, rows };
+      const { logs } = state.objects;
+      return logs === undefined
+        ? { name: '', rows: [] }
+        : {
+            name: safeText(describeLogsPage(logs)),
+            rows: logsPageRows(logs, reader.filter === '' ? undefined : has, columns, state.ui.nowMs),
+          };
+    }
+    case 'certificates': {
+      const { evidence, kubernetes } = state.triage;
+      const host = kubernetes.kind === 'judged' ? kubernetes.evidence.host : undefined;
+      const listed = listCertificates(evidence?.members ?? [], host);
+      return { name: 'Certificates', rows: certificateRows(listed, has, columns, state.ui.nowMs) };
     }
   }
 }
 
 const emptyTexts: Partial<Record<Reader['page'], string>> = {
   notices: 'No notices yet. Notices from the bottom of the screen are kept here.',
+  certificates: 'No member is known yet.',
   logs: 'The logs on this host have no lines yet.',
 };
 

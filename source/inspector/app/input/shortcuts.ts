@@ -4,6 +4,8 @@ import { cacheLast } from '../../components/cache-last.js';
 import { dialogRoom } from '../../components/dialog.js';
 import { adaptBinding, type Binding, offeredBindings } from '../../keymap/binding.js';
 import { type Hint, hintsOf, keyLabel } from '../../keymap/labels.js';
+import type { LogsPage } from '../../objects/logs.js';
+import { logsBindings } from '../../objects/view/logs.js';
 import {
   type AppEvent,
   type AppState,
@@ -79,17 +81,37 @@ export function listDialogShortcuts<Id extends DialogHostId>(state: AppState, id
       ];
 }
 
+/** Another run opens at its end. */
+const listLogsShortcuts = (logs: LogsPage): readonly AppBinding[] =>
+  logsBindings.map((binding) =>
+    adaptBinding(
+      binding,
+      () => logs,
+      (events): readonly AppEvent[] => [
+        ...events.map((event) => domainEvent('objects', event)),
+        ...(binding.action === 'logs.previous'
+          ? [{ to: 'ui', event: { type: 'reader-scrolled', by: Number.POSITIVE_INFINITY } } as const]
+          : []),
+      ],
+    ),
+  );
+
 /** The description and the logs of an object lead to its other views. */
 export function listPageShortcuts(app: AppState): readonly AppBinding[] {
   const { reader } = app.ui;
-  const subject = app.objects.pageSubject;
-  if (reader === undefined || reader.isTyping || !isFullScreenPage(reader.page) || subject === undefined) {
+  const { pageSubject: subject, logs } = app.objects;
+  if (reader === undefined || reader.isTyping || !isFullScreenPage(reader.page)) {
     return [];
   }
+  const ofLogs = logs === undefined || reader.page !== 'logs' ? [] : listLogsShortcuts(logs);
+  if (subject === undefined) {
+    return ofLogs;
+  }
   const own = reader.page === 'logs' ? 'selected.logs' : 'selected.describe';
-  return listSubjectShortcuts({ app, pane: 'objects', subject }, closePage)
+  const ofSubject = listSubjectShortcuts({ app, pane: 'objects', subject }, closePage)
     .filter(({ action, changes }) => action !== own && changes === undefined)
     .map((binding) => ({ ...binding, keys: binding.keys.filter((key) => !closingKeys.includes(key)) }));
+  return [...ofLogs, ...ofSubject];
 }
 
 export const pageHints = (state: AppState): readonly Hint[] => hintsOf(listPageShortcuts(state), state);

@@ -7,10 +7,12 @@ import { type HostLog, readLogSource } from '../../../host/logs/log-source.js';
 import type { Services } from '../../effects/services.js';
 import { createSleep } from '../../effects/sleep.js';
 import { type LogsEvent, logLinesMax, type ShownLogLine } from '../logs.js';
-import { formatLogText } from './pod-logs.js';
+import { readLogText } from './log-text.js';
 
 /** Each read takes the whole end of the log, and may start `journalctl`. */
 const pollMs = 2_000;
+
+const previousLines = 200;
 
 type Line = LogLine & { readonly isRemark?: true };
 
@@ -25,7 +27,7 @@ const listLines = ({ parts }: Log): readonly Line[] =>
 
 function showLine(line: Line): ShownLogLine {
   const atMs = line.atMs ?? parseEntry(line).atMs;
-  return { source: '', text: formatLogText(line.text), atMs, sortMs: 0, isRemark: line.isRemark === true };
+  return { source: '', ...readLogText(line.text, atMs), sortMs: 0, isRemark: line.isRemark === true };
 }
 
 /** Ends with the signal. The page also opens without a log, because an edited static pod has none for some seconds. */
@@ -49,6 +51,8 @@ export async function followHostLog(
         type: 'logs-read',
         title,
         lines: lines.map(showLine),
+        previous:
+          read.length === 0 ? undefined : (log.parts.at(-2)?.lines.slice(-previousLines).map(showLine) ?? []),
         isFirst: shown === undefined,
         isWhole: lines.length > 0,
       });

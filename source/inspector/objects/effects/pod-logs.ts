@@ -4,12 +4,11 @@ import { errorCode } from '../../../../node-core/shared/disk-error.js';
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { type ByteString, fromBytes, toBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
-import { cutEnd } from '../../../base/text/cells.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { capitalize } from '../../../base/text/sentence.js';
 import { type HostFiles, openHost } from '../../../host/host-files.js';
-import { PodFollower, type PodLine, pollMs, safeLogText } from '../../../host/logs/follow/pod-follower.js';
+import { PodFollower, type PodLine, pollMs } from '../../../host/logs/follow/pod-follower.js';
 import { describeFailure } from '../../../host/logs/log-file.js';
 import { findRoot, type LoggedPod, listLoggedPods } from '../../../host/logs/pod-log.js';
 import { decodeObject } from '../../../keyspace/history/object-changes.js';
@@ -22,12 +21,12 @@ import { createSleep } from '../../effects/sleep.js';
 import { logLinesMax, type ShownLogLine } from '../logs.js';
 import { createBelongingTest, findPodsTest } from '../query.js';
 import type { ObjectsEffect, ObjectsEvent } from '../state.js';
+import { readLogText } from './log-text.js';
 
 type LogsEffect = Extract<ObjectsEffect, { type: 'follow-logs' }>;
 
 /** The lines of each run that the page begins with. */
 const firstLines = 200;
-const lineLengthMax = 1_000;
 /** After this time without etcd, a pod is found by its name alone. In milliseconds. */
 const etcdWaitMs = 1_000;
 
@@ -59,7 +58,8 @@ export async function followLogs(
         throw new ExpectedError(subject.absence);
       }
       if (lines.length > 0 || title !== shownTitle) {
-        dispatch({ type: 'logs-read', title, lines, isFirst: shownTitle === undefined });
+        const previous = pods.takePrevious();
+        dispatch({ type: 'logs-read', title, lines, previous, isFirst: shownTitle === undefined });
       }
       shownTitle = title;
       await createSleep(services)(pollMs, signal).catch(() => undefined);
@@ -78,21 +78,25 @@ export async function followLogs(
   }
 }
 
-export function formatLogText(text: string): string {
-  // A copy, because a slice would keep all of a long line in memory.
-  const start = Buffer.from(text.slice(0, 2 * lineLengthMax)).toString();
-  return cutEnd(safeLogText(start).replaceAll('\t', '  '), lineLengthMax);
-}
-
 const formatId = ({ name, uid, isStatic }: LoggedPod): string =>
   isStatic === true ? name : `${name}_${uid}`;
+
+const mergeLines = (lines: readonly ShownLogLine[]): readonly ShownLogLine[] =>
+  lines.toSorted((one, other) => one.sortMs - other.sortMs).slice(-logLinesMax);
+
+interface FollowedPod {
+  readonly pod: LoggedPod;
+  readonly follower: PodFollower;
+  previous: readonly ShownLogLine[];
+}
 
 class FollowedPods {
   readonly #open: () => HostFiles;
   readonly #root: string;
   readonly #namesPods: boolean;
   /** By name and uid, because the pod of a StatefulSet keeps its name. */
-  readonly #followers = new Map<string, { readonly name: string; readonly follower: PodFollower }>();
+  readonly #followers = new Map<string, FollowedPod>();
+  #hasNewPrevious = false;
 
   constructor(open: () => HostFiles, root: string, namesPods: boolean) {
     this.#open = open;
@@ -101,7 +105,14 @@ class FollowedPods {
   }
 
   get count(): number {
-    return new Set([...this.#followers.values()].map(({ name }) => name)).size;
+    return new Set([...this.#followers.values()].map(({ pod }) => pod.name)).size;
+  }
+
+  /** Returns the previous runs of all containers, if they have changed since the last call. */
+  takePrevious(): readonly ShownLogLine[] | undefined {
+    const isNew = this.#hasNewPrevious;
+    this.#hasNewPrevious = false;
+    return isNew ? mergeLines([...this.#followers.values()].flatMap(({ previous }) => previous)) : undefined;
   }
 
   /** Returns the new lines of all pods, in the order of their times. */
@@ -110,16 +121,20 @@ class FollowedPods {
     for (const pod of pods) {
       lines.push(...(this.#followers.has(formatId(pod)) ? [] : await this.#add(pod)));
     }
-    for (const [id, { name, follower }] of this.#followers) {
+    for (const [id, followed] of this.#followers) {
+      const { pod, follower } = followed;
       const ended = await follower.refresh();
       const read = [...ended, ...(await follower.readLast(logLinesMax))];
-      lines.push(...this.#show(name, follower, read));
+      lines.push(...this.#show(pod.name, follower, read));
+      if (read.some(({ isRemark }) => isRemark)) {
+        await this.#readPrevious(followed);
+      }
       if (follower.isGone && this.#namesPods && read.length === 0) {
         this.#followers.delete(id);
         await follower.close();
       }
     }
-    return lines.toSorted((one, other) => one.sortMs - other.sortMs).slice(-logLinesMax);
+    return mergeLines(lines);
   }
 
   async close(): Promise<void> {
@@ -128,14 +143,21 @@ class FollowedPods {
 
   /** Returns the end of the previous run, which has the cause of a crash. */
   async #add(pod: LoggedPod): Promise<readonly ShownLogLine[]> {
-    const request = { root: this.#root, pod, tail: firstLines };
-    const latest = new PodFollower(this.#open, { ...request, run: 'latest' });
-    const previous = new PodFollower(this.#open, { ...request, run: 'previous' });
-    this.#followers.set(formatId(pod), { name: pod.name, follower: latest });
+    const followed = { pod, follower: this.#follow(pod, 'latest'), previous: [] };
+    this.#followers.set(formatId(pod), followed);
+    if (!(await followed.follower.open())) {
+      this.#followers.delete(formatId(pod));
+    }
+    return this.#readPrevious(followed);
+  }
+
+  #follow(pod: LoggedPod, run: 'latest' | 'previous'): PodFollower {
+    return new PodFollower(this.#open, { root: this.#root, pod, tail: firstLines, run });
+  }
+
+  async #readPrevious(followed: FollowedPod): Promise<readonly ShownLogLine[]> {
+    const previous = this.#follow(followed.pod, 'previous');
     try {
-      if (!(await latest.open())) {
-        this.#followers.delete(formatId(pod));
-      }
       await previous.open();
       const lines = [
         ...(await previous.readLast(logLinesMax, Number.POSITIVE_INFINITY)),
@@ -147,7 +169,9 @@ class FollowedPods {
         atMs: lines.findLast((line) => line.container === container)?.atMs,
         isRemark: true,
       }));
-      return this.#show(pod.name, latest, [...lines, ...ends]);
+      followed.previous = this.#show(followed.pod.name, followed.follower, [...lines, ...ends]);
+      this.#hasNewPrevious = true;
+      return followed.previous;
     } finally {
       await previous.close();
     }
@@ -160,7 +184,7 @@ class FollowedPods {
     return lines.slice(-logLinesMax).map(({ container, text, atMs, isRemark = false }) => {
       sortMs = atMs ?? sortMs;
       const source = safeText([...podNames, ...(containers.length > 1 ? [container] : [])].join('/'));
-      return { source, text: formatLogText(text), atMs, sortMs, isRemark };
+      return { source, ...readLogText(text, atMs), sortMs, isRemark };
     });
   }
 }

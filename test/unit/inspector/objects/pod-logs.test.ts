@@ -194,6 +194,42 @@ test('the page has the time and the container of each line, and wraps long lines
   }
 });
 
+test('JSON lines are shown as text, f shows them raw, and p shows the previous run', async (t) => {
+  const directory = `${webDirectory('8s7mn')}/main`;
+  const slow =
+    '{"level":"warn","ts":"2026-11-21T09:00:20Z","caller":"a.go:1","msg":"slow \\u001b[2J","id":18446744073709551615,"error":"no leader"}';
+  const routine = JSON.stringify({ level: 'info', msg: 'started', flags: 'x'.repeat(90), last: 'needle' });
+  const root = await createRoot(t, {
+    [`${directory}/0.log`]: line('panic: first'),
+    [`${directory}/1.log`]: [routine, slow, '{"broken', '{"a":1}']
+      .map((text) => line(text, 'stderr F', 20))
+      .join(''),
+  });
+  const client = new FakeClient(objectsCluster).up();
+  await withScreen({ client, columns: 100, environment: { ETCDSCOPE_ROOT: root } }, async (screen) => {
+    await screen.type(':pods shop /8s7mn');
+    await screen.press('return', 'l');
+    await see(
+      screen,
+      /info {2}started {2}flags=x+….*warn {2}slow \\\S+2J {2}error="no leader" id=18446744073709551615 /su,
+    );
+    assert.match(
+      screen.frame,
+      /^(?!.*(?:needle|a\.go)).*\{"broken.*\{"a":1\}.*p previous run {2}f raw JSON/su,
+    );
+    await screen.press('/', ...'needle');
+    assert.match(screen.frame, /last=needle/u);
+    await screen.press('escape', 'f');
+    assert.match(screen.frame, /"caller":"a\.go:1"/u);
+    await screen.press('p');
+    assert.match(screen.frame, /^(?!.*broken).*previous run.*panic: first.*p current run/su);
+    await appendFile(`${root}/var/log/pods/${directory}/2.log`, line('third run', 'stderr F', 30));
+    await see(screen, /^(?!.*(?:panic|third)).*previous run.*broken/su);
+    await screen.press('p');
+    await see(screen, /following.*third run/su);
+  });
+});
+
 test('the log of a static pod is followed across a restart, without etcd', async (t) => {
   const directory = `kube-system_kube-apiserver-m1_${'a'.repeat(32)}/kube-apiserver`;
   const root = await createRoot(t, { [`${directory}/0.log`]: line('unknown \x1b[2Jflag') });

@@ -25,7 +25,7 @@ test(':cert and :certs show the certificate of a member, also on a large termina
     await withScreen({ client, columns: 140, rows: 40 }, async (screen) => {
       await screen.advance(1_000);
       await screen.type(`:${name}\r`);
-      assert.match(screen.frame, /certificate +CN=etcd, /u);
+      assert.match(screen.frame, /Certificates.*Served by the members of etcd.* left +m1 {2}CN=etcd/su);
     });
   }
 });

@@ -76,7 +76,7 @@ const dialogs: {
   },
   usage: { prefix: 'du-prefixes', kind: 'du-kinds', namespace: 'du-namespaces' },
   watch: { change: 'watch-change', noise: 'watch-noise', top: 'watch-top' },
-  reader: { help: 'help', notices: 'notices', logs: 'objects-logs' },
+  reader: { help: 'help', notices: 'notices', logs: 'objects-logs', certificates: 'certificates' },
 };
 
 const files = readdirSync(folder);

@@ -115,17 +115,25 @@ const subjectCommands: readonly Command[] = subjectKinds.flatMap((kind) =>
   ),
 );
 
-const createDetailsCommand = (name: string, aliases: readonly string[], subject: string): Command => ({
-  name,
-  aliases,
-  description: `show the ${subject} of each member`,
+const certsCommand: Command = {
+  name: 'certs',
+  aliases: ['cert', 'certificates'],
+  description: 'show when the certificates of etcd, and of Kubernetes on this host, expire',
+  keys: '',
+  disabled: ({ members }) => explainNoMembers(members),
+  run: () => [{ to: 'ui', event: { type: 'reader-opened', page: 'certificates' } }],
+};
+
+const metricsCommand: Command = {
+  name: 'metrics',
+  description: 'show the metrics of each member',
   keys: '',
   disabled: ({ members }) => explainNoMembers(members),
   run: ({ members }) => [
     { to: 'ui', event: { type: 'focus', pane: 'members' } },
     ...(members.showsDetails ? [] : [domainEvent('members', { type: 'details-toggled' })]),
   ],
-});
+};
 
 /** The drills, by name. They exist only on a cluster that this program has started. */
 const drillCommands: readonly Command[] = drills.map((drill) => ({
@@ -178,8 +186,8 @@ const namedCommands: readonly Command[] = [
   ...drillCommands,
   ...marksCommands,
   ...[...globalCommands, ...paneIds.flatMap(paneCommands), ...subjectCommands].filter(isOffered),
-  createDetailsCommand('certs', ['cert', 'certificates'], 'TLS certificate'),
-  createDetailsCommand('metrics', [], 'metrics'),
+  certsCommand,
+  metricsCommand,
   ...kindCommands,
 ];
 

@@ -1,0 +1,75 @@
+/** The certificates that the probes have read: from the members' connections, and from this host's files of Kubernetes. */
+
+import { cellWidth, fit, wrap } from '../../../base/text/cells.js';
+import { calendarDay, formatAge } from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { CertificateEvidence, MemberEvidence } from '../../../triage/etcd/evidence.js';
+import { findFailure } from '../../../triage/etcd/probe-result.js';
+import { memberLabel } from '../../../triage/etcd/responding-members.js';
+import type { HostEvidence } from '../../../triage/kubernetes/evidence.js';
+
+type Dates = Omit<CertificateEvidence, 'subject'>;
+
+interface Section {
+  readonly title: string;
+  /** `name` is safe text. Without dates, it says why there are none. */
+  readonly lines: readonly { readonly name: string; readonly dates?: Dates | undefined }[];
+}
+
+function describeMember(member: MemberEvidence): Section['lines'][number] {
+  const { certificate } = member;
+  const dates = certificate.known ? certificate.value : undefined;
+  const text = certificate.known
+    ? safeText(dates?.subject ?? 'no TLS')
+    : `unknown: ${findFailure(certificate)}`;
+  return { name: `${memberLabel(member)}  ${text}`, dates };
+}
+
+export function listCertificates(
+  members: readonly MemberEvidence[],
+  host: Pick<HostEvidence, 'certificates' | 'forbidden'> | undefined,
+): readonly Section[] {
+  const files = (host?.certificates ?? [])
+    .toSorted((one, other) => one.validToMs - other.validToMs)
+    .map((dates) => ({ name: `${safeText(dates.path)}${dates.isUnused ? ' (not in use)' : ''}`, dates }));
+  const unread = (host?.forbidden ?? []).map((path) => ({
+    name: `${safeText(path)}  unknown: permission denied`,
+  }));
+  return [
+    { title: 'Served by the members of etcd', lines: members.map(describeMember) },
+    { title: 'Kubernetes on this host', lines: [...files, ...unread] },
+  ];
+}
+
+const leftWidth = 'not yet valid'.length;
+
+function datesRow({ validFromMs, validToMs }: Dates, nowMs: number): Row {
+  const fault = validToMs <= nowMs ? 'expired' : validFromMs > nowMs ? 'not yet valid' : undefined;
+  const left = fit(fault ?? `${formatAge(validToMs - nowMs)} left`, leftWidth);
+  return [span(` ${calendarDay(validToMs)}  `, 'dim'), span(`${left} `, fault ? 'critical' : 'plain')];
+}
+
+const datesWidth = cellWidth(' 2000-01-01  ') + leftWidth + 1;
+
+export function certificateRows(
+  sections: readonly Section[],
+  has: (...texts: readonly string[]) => boolean,
+  columns: number,
+  nowMs: number,
+): readonly Row[] {
+  return sections
+    .flatMap(({ title, lines }): readonly Row[] => {
+      const rows = lines
+        .filter(({ name }) => has(title, name))
+        .flatMap(({ name, dates }) =>
+          wrap(name, Math.max(1, columns - (dates ? datesWidth : 1))).map((part, index) => [
+            ...(index === 0 && dates ? datesRow(dates, nowMs) : [span(' '.repeat(dates ? datesWidth : 1))]),
+            span(part),
+          ]),
+        );
+      return rows.length === 0 ? [] : [[], [span(title, 'accent', true)], ...rows];
+    })
+    .slice(1);
+}
