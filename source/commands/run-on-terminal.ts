@@ -3,7 +3,7 @@ import type { EtcdClient } from '../etcd/client/api.js';
 import { saveSettings } from '../inspector/config/settings-file.js';
 import { setCallerFlags } from '../messages/caller.js';
 import { ScreenRepairs } from './change/repair/on-screen.js';
-import { createClusters, type StartedCluster } from './cluster/clusters.js';
+import { createClusters, nameShownSource, type StartedCluster } from './cluster/clusters.js';
 import type { CommandIo, Invocation } from './shared/command.js';
 import { identityFlag } from './shared/file-flag.js';
 import { loadCheckedSettings } from './shared/ignored-findings.js';
@@ -41,7 +41,7 @@ export async function runOnTerminal(
   return runInspector({
     client,
     contextName: target.contextName,
-    source: target.source,
+    source: nameShownSource(target.source),
     commandFlags: target.commandFlags,
     notes: target.notes,
     readHost: target.readHost,

@@ -93,7 +93,7 @@ export function createClusters(started: StartedCluster, flags: FlagValues, io: C
     list: () => listClusters(started, path, resolveHost),
     open: async (id, askPassword, signal, login) => {
       if (id === startedId) {
-        return openCluster({ ...started, notes: [] }, login, signal);
+        return openCluster({ ...started, source: nameShownSource(started.source), notes: [] }, login, signal);
       }
       const resolved = await resolveId(id);
       const parsed = await parseConnection({
@@ -110,6 +110,10 @@ export function createClusters(started: StartedCluster, flags: FlagValues, io: C
   };
 }
 
+/** The header says where an address comes from, unless the operator has typed it. */
+export const nameShownSource = (source: string): string =>
+  source === 'flags' || source === 'URL' ? '' : source;
+
 type Target = Omit<OpenedCluster, 'client'> & { readonly options: ConnectOptions };
 
 function describeTarget(
@@ -123,7 +127,7 @@ function describeTarget(
   return {
     options,
     readHost,
-    source,
+    source: nameShownSource(source),
     notes,
     registryRoot,
     contextName: resolved.contextName ?? clusterName(options.endpoints[0] ?? ''),

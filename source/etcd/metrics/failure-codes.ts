@@ -24,13 +24,20 @@ export function sumCodes(calls: readonly (CallCounts & { readonly share?: number
 export const formatCodes = ([first, ...others]: readonly CodeRate[]): string =>
   `${first?.code ?? ''}${others.length > 0 ? ` +${others.length}` : ''}`;
 
+/** A lower rate would read `0.0/s`. */
+const shownRateMin = 0.05;
+
 /** `failures 6.5/s Unauthenticated`, or undefined without failures. The first word is left out if the text exceeds `width`. */
 export function describeFailures(loads: readonly (Load | undefined)[], width: number): string | undefined {
-  const codes = sumCodes(loads.flatMap((load) => [...(load?.calls?.values() ?? [])]));
-  if (codes.length === 0) {
+  // A client that gives up is no failure of etcd.
+  const codes = sumCodes(loads.flatMap((load) => [...(load?.calls?.values() ?? [])])).filter(
+    ({ code }) => code !== 'Canceled',
+  );
+  const total = sumOf(codes, ({ rate }) => rate);
+  if (total < shownRateMin) {
     return undefined;
   }
-  const figures = `${perSecond(sumOf(codes, ({ rate }) => rate))} ${formatCodes(codes)}`;
+  const figures = `${perSecond(total)} ${formatCodes(codes)}`;
   const labelled = `failures ${figures}`;
   return labelled.length <= width ? labelled : figures;
 }

@@ -64,7 +64,7 @@ export interface InspectorOptions extends Fetching {
   readonly runRepair?: RunRepair | undefined;
   /** The cluster's name, which the operator types to confirm an action. */
   readonly contextName: string;
-  /** The source of the connection: `flags`, `local demo`, `kubeadm`. */
+  /** The source of the connection, such as `kubeadm`. Empty if the operator typed the address. */
   readonly source: string;
   /** Flags that suggested commands need to reach this cluster; none when left out. */
   readonly commandFlags?: CommandFlags | undefined;

@@ -424,7 +424,12 @@ function noticesOf(
     .filter(({ atMs }) => atMs === evidence.probedAtMs && !isDisturbed(own, atMs))
     .map(({ name, what }): Intent => {
       const lost = what === 'lost' || what === 'strayed';
-      return { type: 'notify', tone: lost ? 'critical' : 'ok', text: `${name} ${changeTexts[what]}` };
+      return {
+        type: 'notify',
+        tone: lost ? 'critical' : 'ok',
+        text: `${name} ${changeTexts[what]}`,
+        isFinding: lost,
+      };
     });
   return [...leader, ...members];
 }

@@ -55,7 +55,7 @@ export interface OwnCluster {
 export interface SessionFacts {
   /** The cluster's name, which some confirmations ask the user to type. */
   readonly contextName: string;
-  /** The source of the connection settings: `flags`, `local demo`, `kubeadm`. */
+  /** The source of the connection settings, such as `kubeadm`. Empty if the operator typed the address. */
   readonly source: string;
   /** Flags that the suggested commands need to reach this cluster. */
   readonly commandFlags?: CommandFlags | undefined;

@@ -6,6 +6,8 @@ export interface Notice {
   readonly text: string;
   /** When it appeared, in wall milliseconds. */
   readonly sinceMs: number;
+  /** True if a finding says the same. */
+  readonly isFinding?: boolean;
 }
 
 /** The maximum number of notices that are kept. The latest notices stay. */

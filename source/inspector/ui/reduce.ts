@@ -211,8 +211,8 @@ function withConnection(state: UiState, connection: ConnectionState, nowMs: numb
   return { ...withTime(state, nowMs), connection, notices };
 }
 
-function showNotice(state: UiState, { tone, text }: Extract<Intent, { type: 'notify' }>): UiState {
-  const toast = { tone, text, sinceMs: state.nowMs };
+function showNotice(state: UiState, { tone, text, isFinding }: Extract<Intent, { type: 'notify' }>): UiState {
+  const toast = { tone, text, sinceMs: state.nowMs, ...(isFinding && { isFinding }) };
   return { ...state, toast, notices: withNotice(state.notices, toast) };
 }
 

@@ -135,6 +135,7 @@ const restartsWidth = '  RESTARTS'.length;
 const causeWidth = { min: 24, wanted: 40 };
 const podIndent = '  ';
 const nameWidthMin = 14;
+const readableNameWidth = 22;
 /** The cells of the column STATUS that the name of a workload can use. */
 const headOverhang = statusWidth - '1/1 ready'.length;
 const wideColumns = 100;
@@ -176,20 +177,23 @@ export function* planColumns(
     ({ status, restarts }) => rowWidth(hasRestarts ? [...status, span(' '), restarts] : status),
   );
   const name = podIndent.length + (yield* widthOf('NAME'.length, (cells) => cells.name));
-  const since = yield* widthOf('SINCE'.length, (cells) => cells.since);
+  const wantedSince = yield* widthOf('SINCE'.length, (cells) => cells.since);
   const wantedNode = yield* widthOf('NODE'.length, (cells) => cells.node);
   const wantedCrash = (yield* hasAny(({ crash }) => crash !== '')) ? 'LAST CRASH'.length : 0;
-  const left = total - (2 + name) - (2 + state) - (2 + since);
+  const left = total - (2 + name) - (2 + state) - (2 + wantedSince);
   const hasProblem = yield* hasAny(({ status, crash }) => crash !== '' || status[0]?.tone !== 'plain');
   const longest = Math.min(causeWidth.wanted, yield* widthOf(causeWidth.min, ({ cause }) => cause.text));
   const isStacked = canStack && pods.length > 0 && left - 2 - longest < (hasProblem ? 2 + wantedNode : 0);
   let spare = isStacked ? left : left - 2 - (left - 2 >= longest ? longest : causeWidth.min);
+  // The operator types the name of a pod, so its age goes first.
+  const since = spare < 0 && name + spare < readableNameWidth ? 0 : wantedSince;
+  spare += since === 0 ? 2 + wantedSince : 0;
   const take = (width: number): number => {
     const fits = width > 0 && spare >= 2 + width;
     spare -= fits ? 2 + width : 0;
     return fits ? width : 0;
   };
-  const [node, crash] = [take(wantedNode), take(wantedCrash)];
+  const [node, crash] = since === 0 ? [0, 0] : [take(wantedNode), take(wantedCrash)];
   const growth = Math.min(headWidth - name, spare - (isStacked ? 0 : causeWidth.wanted - longest));
   const least =
     pods.length === 0

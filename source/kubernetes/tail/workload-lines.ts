@@ -202,10 +202,10 @@ export const drawName = (view: WorkloadView): Row =>
 const padRow = (row: Row, width: number): Row => (rowWidth(row) < width ? fitRow(row, width) : row);
 
 /** The version of a workload, and its last changes. */
-export const listNews = (view: WorkloadView, nowMs: number): Row =>
+export const listNews = (view: WorkloadView, nowMs: number, hasCreator = true): Row =>
   [
     span(describeVersion(view, 'image '), view.rollout?.previous === undefined ? 'dim' : 'changed'),
-    span(describeAuthor(view, nowMs), 'dim'),
+    span(hasCreator || view.rollout?.previous !== undefined ? describeAuthor(view, nowMs) : '', 'dim'),
     span(describeScaling(view, nowMs), view.scaling?.change === undefined ? 'dim' : 'changed'),
   ].filter(({ text }) => text !== '');
 
@@ -230,11 +230,16 @@ function drawHead(view: WorkloadView, columns: Columns, nowMs: number, isAlone =
   const ready = newReady ?? view.ready;
   const hasBar = !view.isPartial && (newReady !== undefined || (ready > 0 && ready < replicas.desired));
   const bar = hasBar ? [gap, ...progressBar(ready / replicas.desired, barWidth)] : [];
-  const news = listNews(view, nowMs).flatMap((part) => [gap, part]);
   const start = drawNameAndProgress(view, columns);
   const padded = padRow(start, measureColumns(columns));
   const room = columns.isStacked ? 0 : total - rowWidth(padded);
   const isChange = rollout?.previous !== undefined || view.scaling?.change !== undefined;
+  const all = listNews(view, nowMs, isAlone);
+  // The image alone is no news, so it is left out where it would be cut.
+  const isKept = isChange || isAlone;
+  const news = all
+    .filter((_, at) => isKept || rowWidth(all.slice(0, at + 1)) + 2 * (at + 1) <= room)
+    .flatMap((part) => [gap, part]);
   const isBelow = (isChange || isAlone) && rowWidth(news) > room;
   const addBar = (width: number): Row => (rowWidth([...bar, ...news]) <= width ? [...bar, ...news] : news);
   const sum = (): string => (view.hasLeft ? describeLeaving(view) : sumUpPods(view, total - 4));

@@ -8,7 +8,13 @@ import { listNoticeRows } from '../layout/notices.js';
 /** Fills the rows that the layout leaves between the panes and the footer. */
 export function Notices({ columns }: { readonly columns: number }): ReactNode {
   const shown = useAppState(
-    ({ ui: { keyAdvice, toast, connection, rows } }) => ({ keyAdvice, toast, connection, rows }),
+    ({ ui: { keyAdvice, toast, connection, focus, rows } }) => ({
+      keyAdvice,
+      toast,
+      connection,
+      focus,
+      rows,
+    }),
     areShallowEqual,
   );
   return (

@@ -267,7 +267,7 @@ function rightEnd(state: StatusState, isRoomy: boolean): Row {
     return [];
   }
   const mode = session.writable ? span('RW', 'warning', true) : span('RO', 'dim');
-  const source = isRoomy ? [span(`  ${safeText(session.source)}`, 'dim')] : [];
+  const source = isRoomy && session.source !== '' ? [span(`  ${safeText(session.source)}`, 'dim')] : [];
   return [...budgetRow(state, isRoomy), mode, ...source, span(`  ${clockTime(nowMs)} `)];
 }
 

@@ -74,6 +74,10 @@ function countPassed(findings: readonly Finding[]): string {
   return `${formatCount(passed, 'check')} passed${unknown === 0 ? '' : `, ${unknown} unknown`}`;
 }
 
+/** The title and the header say "healthy" already, so a verdict is repeated only if it says more. */
+const addPassed = (text: string, findings: readonly Finding[]): string =>
+  `${text === 'healthy' ? '' : `${text}, `}${countPassed(findings)}`;
+
 /** Adds the reason to "partly checked", unless a finding gives it. */
 function explainPartly({ text }: Statement, { chain }: Diagnosis, name: Judged['name']): string {
   const own = chain.filter(
@@ -102,7 +106,7 @@ function judgeEtcd({ findings: all, downSinceMs, evidence }: OverviewState, diag
     name: 'etcd',
     label: nameStore(evidence),
     severity,
-    text: severity === 'ok' ? `${text}, ${countPassed(findings)}` : text,
+    text: severity === 'ok' ? addPassed(text, findings) : text,
     findings,
     isFaultless: severity === 'ok' || verdict === partlyChecked,
   };
@@ -129,7 +133,7 @@ function judgeKubernetes(state: OverviewState, diagnosis: Diagnosis): readonly J
     const reason = findNewFault(findings)?.title ?? explainPartly(verdict, diagnosis, name);
     return [{ name, severity, text: reason, findings, isFaultless: true }];
   }
-  const passed = `${hasUnhealthyObjects(check) ? 'control plane ' : ''}${text}, ${countPassed(findings)}${check.isReading ? ' so far' : ''}`;
+  const passed = `${addPassed(hasUnhealthyObjects(check) ? `control plane ${text}` : text, findings)}${check.isReading ? ' so far' : ''}`;
   return [
     { name, severity, text: severity === 'ok' ? passed : text, findings, isFaultless: severity === 'ok' },
   ];

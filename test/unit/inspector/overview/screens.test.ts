@@ -272,6 +272,11 @@ describe('the overview', () => {
       async (screen, client) => {
         client.down(screen.clock.nowMs());
         await screen.advance(100);
+        screen.inspector.runtime.dispatch({
+          to: 'ui',
+          event: { type: 'notify', tone: 'critical', text: 'failed' },
+        });
+        await screen.settle();
         assert.match(screen.frame, /│ Changes [^╰]*\n╰.+╯\n ✖ /u);
         assert.match(screen.lines.at(-1) ?? '', /q quit/u);
       },

@@ -46,7 +46,7 @@ describe('the notices', () => {
         }
         client.down(startMs);
         await screen.advance(12_000);
-        for (const pane of '0124563') {
+        for (const pane of '12463') {
           await screen.press(pane);
           const first = screen.lines.findIndex((line, at) => at > 4 && line.startsWith(' ✖ '));
           assert.match(screen.lines[first - 1] ?? '', /^╰/u, screen.frame);
@@ -54,6 +54,22 @@ describe('the notices', () => {
         assert.match(screen.frame, /\/left-0/u);
       });
     }
+  });
+
+  test('do not repeat a finding in the panes that list it', async () => {
+    const client = new FakeClient(demoCluster).up();
+    await withScreen({ client }, async (screen) => {
+      client.down(startMs);
+      await screen.advance(12_000);
+      const listNotices = () => screen.lines.filter((line) => line.startsWith(' ✖ '));
+      for (const pane of '05') {
+        await screen.press(pane);
+        assert.match(screen.frame, /│.*✖ .*no member responds/u);
+        assert.deepEqual(listNotices(), []);
+      }
+      await screen.press('1');
+      assert.equal(listNotices().length, 2);
+    });
   });
 
   test('never lie over the field that is typed into', async () => {

@@ -1,4 +1,4 @@
-import { cellWidth, cutMiddle } from '../../../../base/text/cells.js';
+import { cellWidth, cutEnd } from '../../../../base/text/cells.js';
 import { formatCount } from '../../../../base/text/quantities.js';
 import type { Row } from '../../../../base/text/row.js';
 import { span } from '../../../../base/text/rows.js';
@@ -118,7 +118,7 @@ function entryRows(entry: Entry, state: OverviewState, room: ScreenRoom, isWorst
   if (finding === undefined || isStale || title.length >= rows) {
     return title;
   }
-  const seen = ' '.repeat(labelWidth + 2) + cutWords(summarizeEvidence(finding), columns - 2);
+  const seen = ' '.repeat(labelWidth + 2) + fitFacts(summarizeEvidence(finding), columns - 2);
   return [
     ...title,
     ...(isExplained
@@ -131,9 +131,19 @@ function entryRows(entry: Entry, state: OverviewState, room: ScreenRoom, isWorst
 const summarizeEvidence = (finding: Finding): string =>
   (finding.change?.lines.length ? listNewFacts(finding)[0] : undefined) ?? (finding.evidence || finding.why);
 
-/** Leaves out whole words in the middle, because the last facts are often the most specific. */
-const cutWords = (text: string, width: number): string =>
-  cellWidth(text) <= width ? text : cutMiddle(text, width).replace(/ \S*…\S* /u, ' … ');
+/** Leaves out whole facts, and keeps the last, which are often the most specific. A single fact loses its end. */
+function fitFacts(text: string, width: number): string {
+  if (cellWidth(text) <= width) {
+    return text;
+  }
+  const kept = text.split('; ').reduceRight((later, fact) => {
+    const joined = later === '' ? fact : `${fact}; ${later}`;
+    return cellWidth(`${joined} …`) <= width ? joined : later;
+  }, '');
+  const start = cutEnd(text, width - 1);
+  const clause = start.slice(0, Math.max(0, start.lastIndexOf(': ')));
+  return `${kept || (cellWidth(clause) > width / 3 ? clause : start.replace(/ \S*$|…$/u, ''))} …`;
+}
 
 /** Has the lines of Triage. A step is shown whole or not at all, because half of a remedy is worse than none. */
 function explanationRows(finding: Finding, state: OverviewState, room: ScreenRoom): readonly Row[] {
