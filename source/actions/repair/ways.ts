@@ -4,7 +4,7 @@ import { formatList } from '../../base/text/format-list.js';
 import { calendarDay, clockTime, formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { ListedSnapshot } from '../../etcd/snapshots/listed-file.js';
-import { findDownMember, isDamaged } from '../../triage/etcd/down-member.js';
+import { findDownMember, isDamaged, isListComplete } from '../../triage/etcd/down-member.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findMemberOnHost } from '../../triage/etcd/host.js';
 import { findValue } from '../../triage/etcd/probe-result.js';
@@ -49,12 +49,14 @@ function describeOwnData(evidence: ClusterEvidence, files: readonly ListedSnapsh
   const newer = findRespondingMembers(evidence).filter(
     ({ status }) => revision !== undefined && status.revision > revision,
   );
+  // Without a member list, the entries are endpoints, which may be this host's own.
+  const lost = isListComplete(evidence)
+    ? `${namesOf(others)} ${others.length === 1 ? 'is' : 'are'}`
+    : 'all other members are';
   const ofOthers = [
-    ...(others.length === 0
+    ...(others.length === 0 && isListComplete(evidence)
       ? []
-      : [
-          `Only if ${namesOf(others)} ${others.length === 1 ? 'is' : 'are'} lost permanently. Loses writes that this host lacks.`,
-        ]),
+      : [`Only if ${lost} lost permanently. Loses writes that this host lacks.`]),
     ...newer.map(
       ({ member, status }) => `${memberLabel(member)} has newer data: rev ${formatNumber(status.revision)}.`,
     ),
@@ -95,7 +97,10 @@ function describeBackup(file: ListedSnapshot, evidence: ClusterEvidence): Repair
     revision === undefined || newest <= revision ? '' : `: ${formatNumber(newest - revision)} or more`;
   const after = `${calendarDay(savedAtMs)} ${clockTime(savedAtMs).slice(0, 5)}${revision === undefined ? '' : `, rev ${formatNumber(revision)}`}`;
   const names = kind === 'snapshot' ? file.members : [];
-  const hasOtherNames = names.length > 0 && !evidence.members.some(({ name }) => names.includes(name));
+  const hasOtherNames =
+    isListComplete(evidence) &&
+    names.length > 0 &&
+    !evidence.members.some(({ name }) => names.includes(name));
   const sentences = [
     `Loses all writes after ${after}${otherId === undefined && !hasOtherNames ? lost : ''}.`,
     ...(otherId === undefined ? [] : [`It has another cluster id, ${hexId(otherId)}.`]),

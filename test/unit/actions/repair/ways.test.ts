@@ -62,6 +62,19 @@ test('a lost quorum names the members that must be lost', async () => {
   assert.match(alone?.loss ?? '', /Only if m2 and m3 are lost/u);
 });
 
+test('without a member list, no member is named, and no backup is called foreign', () => {
+  const members = damaged.members.map((member) => ({ ...member, name: '' }));
+  const options = [['--new-cluster'], ['--from', 'BACKUP']].map((flags) => ({
+    text: '',
+    commands: [onExamined('repair', ...flags)],
+  }));
+  const [salvage, backup] = listWays(options, { ...damaged, members, knownFrom: [] }, [
+    snapshotOf('/own.db'),
+  ]);
+  assert.match(salvage?.loss ?? '', /Only if all other members are lost/u);
+  assert.doesNotMatch(backup?.loss ?? '', /other members/u);
+});
+
 test('a join for another host is no way of this host', () => {
   const url = 'https://10.0.0.2:2380';
   const listFlags = (command: TypedCommand = onExamined('repair', '--join', url)) =>
