@@ -193,7 +193,7 @@ test('two directories are compared by relative names, and a private key stays ma
   await screen.press('escape', 'escape');
   await mark('/prod/host');
   await mark('/stage/host');
-  await screen.press('=');
+  await screen.press('d');
   await see(/The values are the same/u);
 });
 

@@ -37,6 +37,9 @@ const explainNotBusy = ({ search, toEnd }: KeysState): string | undefined =>
     ? 'No search is open, and no directory is being read to its end.'
     : undefined;
 
+const clearsMarks = (state: KeysState): boolean =>
+  state.marks.length > 0 && explainNotBusy(state) !== undefined;
+
 /** The next item. After the last one, and for an unknown item, it is the first. */
 const nextOf = <Item extends string>(items: readonly [Item, ...Item[]], item: Item): Item =>
   items[items.indexOf(item) + 1] ?? items[0];
@@ -116,10 +119,13 @@ export const keysBindings: readonly KeysBinding[] = [
   {
     keys: ['escape'],
     action: 'keys.leave-search',
-    description: 'stop a running search or read, or close the search',
-    hint: 'back',
-    disabled: explainNotBusy,
-    run: ({ search }) => [{ type: search === undefined ? 'end-given-up' : 'search-left' }],
+    description: 'stop a running search or read, close the search, or clear the marks',
+    hint: (state) => (clearsMarks(state) ? 'clear' : 'back'),
+    disabled: (state) => (clearsMarks(state) ? undefined : explainNotBusy(state)),
+    run: (state) =>
+      clearsMarks(state)
+        ? [{ type: 'marks-cleared' }]
+        : [{ type: state.search === undefined ? 'end-given-up' : 'search-left' }],
   },
   ...marksBindings,
   {

@@ -94,7 +94,7 @@ const explainNoPair = ({ marks }: KeysState): ShortcutRefusal | undefined =>
       ];
 
 /** The hints that come first while rows are marked. */
-export const marksFooter = ['=', 'delete', 'E', 'escape', 'space'];
+export const marksFooter = ['d', 'delete', 'E', 'escape', 'space'];
 
 /** They precede the actions on the selected row, which have the same shortcuts. */
 export const marksBindings: readonly Binding<KeysState, KeysEvent>[] = [
@@ -128,19 +128,12 @@ export const marksBindings: readonly Binding<KeysState, KeysEvent>[] = [
     run: () => [{ type: 'marks-used', action: 'export' }],
   },
   {
-    keys: ['='],
+    keys: ['d'],
     action: 'keys.compare',
     description: 'compare two marked keys or directories; asks first if that is expensive',
     hint: 'compare',
+    isOffered: ({ marks }) => marks.length === 2,
     disabled: explainNoPair,
     run: () => [{ type: 'comparison-wanted' }],
-  },
-  {
-    keys: ['escape'],
-    action: 'keys.clear-marks',
-    description: 'clear all marks',
-    hint: 'clear',
-    isOffered: hasMarks,
-    run: () => [{ type: 'marks-cleared' }],
   },
 ];

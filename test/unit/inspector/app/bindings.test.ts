@@ -21,11 +21,11 @@ const synonyms: Readonly<Record<string, readonly string[]>> = {
   reload: ['overview.refresh', 'members.refresh', 'triage.refresh'],
   filter: ['keys.search', 'value.search'],
   undelete: ['value.undo'],
-  delete: ['members.remove'],
+  delete: ['members.remove', 'keys.delete-marked'],
   edit: ['members.update'],
   tree: ['watch.reveal'],
   backup: ['overview.snapshot', 'triage.check-store'],
-  details: ['value.diff', 'watch.detail', 'objects.describe', 'triage.compare-data'],
+  details: ['value.diff', 'watch.detail', 'objects.describe', 'triage.compare-data', 'keys.compare'],
 };
 
 /** These keys move, open and leave. What that is depends on the pane. */

@@ -18,7 +18,7 @@ test('space marks and moves on, a search keeps the marks, and esc clears them', 
     await screen.press('space', 'down', 'space');
     assert.deepEqual(listMarks(screen), ['/svc/a', '/svc/c']);
     assert.match(screen.frame, /✔ +a .*\n[^✔]* b .*\n.*✔ +c /u);
-    assert.match(screen.lines.at(-1) ?? '', /= compare {2}Del delete marked {2}E export {2}esc clear/u);
+    assert.match(screen.lines.at(-1) ?? '', /d compare {2}Del delete marked {2}E export {2}esc clear/u);
     await screen.type('/dir/y\r');
     await screen.advance(500);
     await screen.type(':mark\r');
