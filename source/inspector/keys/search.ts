@@ -72,6 +72,7 @@ export function requestOf(
     mode: 'filter',
     pattern: text,
     value: value === undefined ? undefined : Buffer.from(value),
+    ignoresJsonLayout: true,
     damage: findsDamage ? { roots } : undefined,
     revision,
     kept: matchesMax,

@@ -13,6 +13,7 @@ import { RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
 import { type ListingPorts, UnreadableRangeError } from '../tree/listing.js';
 import { defaultSeparator } from '../tree/separator.js';
 import { BestMatches, type RankedKey } from './best-matches.js';
+import { createJsonMatcher } from './json-matcher.js';
 import { KeyScan, type ScanCost, type ScannedKey, type ScanShift } from './key-scan.js';
 import { type KeyMatcher, keyMatcher, type MatchMode } from './matcher.js';
 import { estimateRoughly, surveyUsage, type UsagePorts } from './usage.js';
@@ -24,6 +25,8 @@ export interface SearchOptions {
   readonly pattern: string;
   /** Bytes that the stored value must contain, too. undefined: any value. */
   readonly value: Buffer | undefined;
+  /** True to find `value` also in JSON that has other white space between its tokens. */
+  readonly ignoresJsonLayout?: boolean;
   /** Finds only damaged values. `roots` are the known roots of registries. undefined: any value. */
   readonly damage?:
     | {
@@ -133,6 +136,8 @@ const sliceMs = 8;
 export class KeySearch {
   readonly #options: SearchOptions;
   readonly #matches: KeyMatcher;
+  /** Undefined if any value matches. */
+  readonly #matchesValue: ((value: Buffer) => boolean) | undefined;
   readonly #scan: KeyScan;
   readonly #best: BestMatches<KeyMatch>;
   readonly #damage: DamageFinder | undefined;
@@ -143,9 +148,11 @@ export class KeySearch {
 
   /** @throws PatternError when the regular expression is not valid */
   constructor(options: SearchOptions, extent: SearchExtent, ports: ListingPorts) {
-    const { prefix, mode, pattern, damage, revision, kept } = options;
+    const { prefix, mode, pattern, value, damage, revision, kept } = options;
     this.#options = options;
     this.#matches = keyMatcher(mode, pattern);
+    this.#matchesValue =
+      value && (options.ignoresJsonLayout ? createJsonMatcher(value) : (stored) => stored.includes(value));
     this.#best = new BestMatches(kept);
     this.#damage = damage === undefined ? undefined : new DamageFinder(damage.roots);
     this.#of = extent.keys;
@@ -232,8 +239,7 @@ export class KeySearch {
   }
 
   #fits({ key, value, modRevision }: ScannedKey): KeyMatch | undefined {
-    const wanted = this.#options.value;
-    if (wanted !== undefined && (value === undefined || !bufferOf(value).includes(wanted))) {
+    if (this.#matchesValue !== undefined && (value === undefined || !this.#matchesValue(bufferOf(value)))) {
       this.#countIfUnreadable(key, value);
       return undefined;
     }
