@@ -3,10 +3,12 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { directoriesAbove } from '../../keyspace/tree/child.js';
 import { step } from '../state/step.js';
+import type { Child } from './children.js';
 import { cursorRow, type KeysStep } from './cursor.js';
 import { openDirectory } from './directories.js';
+import { orderedChildren } from './sort.js';
 import type { KeysEffect, KeysState } from './state.js';
-import { withDirectory, withoutDirectory } from './tree.js';
+import { type Directory, newDirectory, withDirectory, withoutDirectory } from './tree.js';
 
 /** The selected directory, unless the preview is hidden or shows a value. */
 export function findPreviewedPath(state: KeysState): ByteString | undefined {
@@ -20,6 +22,19 @@ export function findPreviewedPath(state: KeysState): ByteString | undefined {
   }
   const row = cursorRow(state);
   return row?.kind === 'child' ? row.child.directory?.path : undefined;
+}
+
+/** It has no children while it is not read, or no directory is previewed. */
+export function findPreviewedDirectory(state: KeysState): Directory {
+  const path = findPreviewedPath(state);
+  const directory = path === undefined ? undefined : state.tree.directories.get(path);
+  return directory ?? newDirectory(path ?? '', undefined, 0);
+}
+
+/** The children that fit. The last row is kept for saying that there are more. */
+export function listPreviewedChildren(state: KeysState, rows: number): readonly Child[] {
+  const ordered = orderedChildren(findPreviewedDirectory(state).children, state.tree.sortedBy);
+  return Array.from({ length: rows - 1 }, (_, at) => ordered.at(at)).filter((child) => child !== undefined);
 }
 
 /** Schedules the read of the selected directory, and drops an unfinished read that the cursor has left. */

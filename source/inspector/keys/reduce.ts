@@ -45,6 +45,7 @@ import { applyGuessedSeparator, changeSeparator } from './separator.js';
 import { openSingleRoot } from './single-root.js';
 import type { KeysEffect, KeysEvent, KeysState, SoughtRow } from './state.js';
 import { directoryName, withDirectory } from './tree.js';
+import { followVisibleValues } from './visible-values.js';
 import {
   enterSearch,
   reduceWideSearch,
@@ -475,7 +476,11 @@ function countLookUps({ type }: KeysEvent, next: KeysStep): KeysStep {
 }
 
 export const reduceKeys: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) =>
-  countLookUps(event, reopenReturnedDirectory(reduceSelection(state, event)));
+  followVisibleValues(
+    state,
+    event,
+    countLookUps(event, reopenReturnedDirectory(reduceSelection(state, event))),
+  );
 
 const reduceSelection: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
   if (state.toEnd === undefined || !endsWaiting.has(event.type)) {
@@ -557,8 +562,10 @@ const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
       return step({ ...state, search: newSearch('', true, false) }, [stopSearch]);
     case 'search-switched':
       return switchSearch(state);
-    case 'preview-toggled':
-      return step({ ...state, isPreviewVisible: event.isVisible });
+    case 'visibility-changed':
+      return step({ ...state, isVisible: event.isVisible, isPreviewVisible: event.isPreviewVisible });
+    case 'values-read':
+      return step({ ...state, values: event.lines });
     case 'cursor-rested':
       return readPreviewedDirectory(state);
     case 'search-typed':

@@ -8,6 +8,7 @@ import type { ListingCost } from '../../keyspace/tree/listing.js';
 import { defaultSeparator } from '../../keyspace/tree/separator.js';
 import type { Intent, Mark } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
+import type { Leaf } from './children.js';
 import type { GoneRows } from './gone-rows.js';
 import type { LargestKeys, LargestKeysStage } from './largest-keys.js';
 import type { RowName } from './rows.js';
@@ -15,6 +16,7 @@ import type { KeysSearch, SearchMatch, SearchProgress, WideSearch } from './sear
 import type { SortOrder } from './sort.js';
 import type { DirectoryRead, KeyChange, KeyTree } from './tree.js';
 import type { KeysUsage } from './usage.js';
+import type { ValueLines } from './visible-values.js';
 
 /** The live feed of all changes of the cluster, as far as the tree has them. */
 export type Feed =
@@ -110,6 +112,11 @@ export interface KeysState {
   readonly nextListing: number;
   /** The key that the value pane was last asked to show. */
   readonly shown: ByteString | undefined;
+  /** True while the pane is on the screen. */
+  readonly isVisible: boolean;
+  /** The keys on the screen whose values were last asked for. */
+  readonly visibleLeaves: readonly Leaf[];
+  readonly values: ValueLines;
   /** True while the selection is previewed next to the tree. */
   readonly isPreviewVisible: boolean;
   /** The directory that is read for that preview. It has no listing until the cursor has rested on it. */
@@ -156,7 +163,8 @@ export type KeysEvent =
       readonly changedAt: number;
     }
   | { readonly type: 'keys-resized'; readonly rows: number }
-  | { readonly type: 'preview-toggled'; readonly isVisible: boolean }
+  | { readonly type: 'visibility-changed'; readonly isVisible: boolean; readonly isPreviewVisible: boolean }
+  | { readonly type: 'values-read'; readonly lines: ValueLines }
   | { readonly type: 'cursor-rested' }
   | { readonly type: 'cursor-moved'; readonly by: number }
   /** Moves to the last row, and reads everything before it. */
@@ -241,7 +249,7 @@ export type UsageEvent =
 
 export type KeysEffect =
   | { readonly type: 'follow-changes' }
-  /** Drops the responses to pending look-ups and counts, and the names that the search has read. */
+  /** Drops the responses to pending look-ups and counts, the names that the search has read, and the values. */
   | { readonly type: 'forget-reads' }
   | {
       readonly type: 'list-directory';
@@ -279,6 +287,13 @@ export type KeysEffect =
       /** Revision of the directory's last change. A later change makes the count inexact. */
       readonly changedAt: number;
       readonly revision: number | undefined;
+    }
+  /** Reports the values of these keys, in place of the previous keys. While the user scrolls, none is read. */
+  | {
+      readonly type: 'show-values';
+      readonly leaves: readonly Leaf[];
+      readonly moment: number | undefined;
+      readonly isScrolling: boolean;
     }
   /** Sends `cursor-rested` after a delay, which each call restarts. */
   | { readonly type: 'schedule-preview' }
@@ -342,6 +357,9 @@ export const initialKeys: KeysState = {
   oldest: undefined,
   nextListing: 1,
   shown: undefined,
+  isVisible: false,
+  visibleLeaves: [],
+  values: new Map(),
   isPreviewVisible: false,
   previewRead: undefined,
 };

@@ -343,12 +343,12 @@ function reportMembersFocus({ ui, members }: AppState): readonly AppEvent[] {
   return hasFocus === members.hasFocus ? [] : [{ to: 'members', event: { type: 'focus-changed', hasFocus } }];
 }
 
-/** Keys reads a directory for the preview only while the preview is on the screen. */
-function reportPreview({ ui, keys }: AppState): readonly AppEvent[] {
-  const isVisible = isPreviewVisible(ui);
-  return isVisible === keys.isPreviewVisible
+/** Keys reads values, and a directory for the preview, only while they are on the screen. */
+function reportKeysVisibility({ ui, keys }: AppState): readonly AppEvent[] {
+  const shown = { isVisible: ui.focus === 'keys', isPreviewVisible: isPreviewVisible(ui) };
+  return shown.isVisible === keys.isVisible && shown.isPreviewVisible === keys.isPreviewVisible
     ? []
-    : [{ to: 'keys', event: { type: 'preview-toggled', isVisible } }];
+    : [{ to: 'keys', event: { type: 'visibility-changed', ...shown } }];
 }
 
 function reduceDomain<Id extends DomainId>(state: AppState, id: Id, event: DomainEvents[Id]): AppStep {
@@ -447,7 +447,7 @@ export const reduceApp: Reduce<AppState, AppEvent, AppEffect> = (state, event) =
       ...reportLog(next, current),
       ...followFocus(next, before),
       ...reportMembersFocus(current),
-      ...reportPreview(current),
+      ...reportKeysVisibility(current),
     );
   }
 };

@@ -44,9 +44,9 @@ test('etcd 3.6: the inspector follows changes of permissions', async (t) => {
   });
 
   await t.test('who may not write is told before an editor opens, and in place of a plan', async () => {
-    await ann.see(/ a +rev 2[\s\S]*this user may not read the rest/u);
+    await ann.see(/ a +one[\s\S]*this user may not read the rest/u);
     ann.type('j');
-    await ann.see(/❯ +a +rev 2/u);
+    await ann.see(/❯ +a +one/u);
     ann.type('v');
     await ann.see(/❯one/u);
     ann.type('e');
@@ -85,10 +85,10 @@ test('etcd 3.6: the inspector follows changes of permissions', async (t) => {
     for (const key of ['/pub/secret', '/app/new', '/pub/b']) {
       await etcd.etcdctl('put', key, 'x');
     }
-    const screen = await ann.see(/ new +rev 5[\s\S]*\/pub\/ +1\b/u);
+    const screen = await ann.see(/ new +x[\s\S]*\/pub\/ +1\b/u);
     assert.doesNotMatch(screen, /not live/u);
     await etcd.etcdctl('del', '/app/new');
-    await ann.unsee(/ new +rev 5/u);
+    await ann.unsee(/ new +x/u);
   });
 
   await t.test('Watch and the search cover the readable ranges, and say so', async (sub) => {
@@ -117,11 +117,11 @@ test('etcd 3.6: the inspector follows changes of permissions', async (t) => {
     await ann.see(/\/ops\//u);
     await ann.unsee('not live');
     await etcd.etcdctl('put', '/zed', 'told live');
-    await ann.see(/\/zed +rev 8/u);
+    await ann.see(/\/zed +told live/u);
   });
 
   await t.test('who may write now is shown the plan', async () => {
-    await ann.see(/❯ +a +rev 2/u);
+    await ann.see(/❯ +a +one/u);
     ann.type('v');
     await ann.see(/❯one/u);
     ann.type('e');

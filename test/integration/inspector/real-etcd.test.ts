@@ -75,7 +75,7 @@ for (const version of oldestAndNewest) {
       await shell.see(new RegExp(`❯ *▾ /?${name}/`, 'u'));
       shell.type('l');
     }
-    await shell.see(/❯ +web-1 +rev 3/u);
+    await shell.see(/❯ +web-1 +Running/u);
     shell.type('\r');
     await shell.see(/"phase": "Running"/u);
     await shell.see(/rev 3 · created 2 · version 2/u);

@@ -126,7 +126,7 @@ for (const version of oldestAndNewest) {
     await shell.see(/restartCount {2}0 → 1/u);
 
     shell.type('T');
-    await shell.see(/❯ +cart-7 +rev/u);
+    await shell.see(/❯ +cart-7 +CrashLoopBackOff/u);
     await quit(shell);
   });
 

@@ -49,7 +49,7 @@ for (const version of oldestAndNewest) {
     });
     await shell.see('● healthy');
     await shell.see(/❯▾ \/app\/ +1/u);
-    await shell.see(/\/app\/kept|kept +rev/u);
+    await shell.see(/kept +as it is/u);
     shell.type('j');
     await shell.see('as it is');
 
@@ -62,7 +62,7 @@ for (const version of oldestAndNewest) {
     shell.type('3');
     await shell.see(/\+ \/app\/later/u);
     shell.type('1');
-    await shell.see(/dropped +rev/u);
+    await shell.see(/dropped +x/u);
     assert.doesNotMatch(shell.screen(), /│ +later/u, 'the tree stands still');
 
     shell.type('6\r');
@@ -72,9 +72,9 @@ for (const version of oldestAndNewest) {
     await shell.unsee('The screen shows the past');
     shell.type('\x1b');
     await shell.unsee('PAST');
-    await shell.see(/later +rev/u);
+    await shell.see(/later +x/u);
     await shell.see('as it is');
-    await shell.unsee(/dropped +rev/u);
+    await shell.unsee(/dropped +x/u);
 
     shell.type(`:since ${then}\r`);
     await shell.see(new RegExp(`watching from rev ${then} on, up to rev 6 read again`, 'u'));
@@ -90,7 +90,7 @@ for (const version of oldestAndNewest) {
     shell.type('r');
     await shell.see(/was compacted and cannot be read any more\. The current data is shown instead/u);
     await shell.unsee('PAST');
-    await shell.see(/later +rev/u);
+    await shell.see(/later +y/u);
     await shell.see(/rev 7…7/u);
 
     shell.type(`:at ${then}\r`);
@@ -115,13 +115,13 @@ for (const version of oldestAndNewest) {
     await etcd.etcdctl('compact', '5');
 
     const shell = await openShell(t, ['--endpoints', etcd.endpoints[0] ?? '']);
-    await shell.see(/kept +rev 4/u);
+    await shell.see(/kept +as it is/u);
     shell.type('j');
     await shell.see('as it is');
     shell.type(':at 3\r');
     await shell.see('▲ PAST (WAL): rev 3');
     await shell.see(/history since .+, from this host's WAL/u);
-    await shell.see(/lost +rev 3/u);
+    await shell.see(/lost +x/u);
     await shell.see('as it was');
     shell.type(':at now\r');
     await shell.unsee('PAST');
@@ -160,7 +160,7 @@ for (const version of oldestAndNewest) {
     await shell.see('● healthy');
     await shell.see(/\/app\/ +1/u);
     shell.type('\r');
-    await shell.see(/state +rev/u);
+    await shell.see(/state +after/u);
     shell.type('j');
     await shell.see('after');
     // The value was changed between two renewals of the Lease.

@@ -21,6 +21,7 @@ import { ListingRun } from './listing.js';
 import { findRegistries } from './registries.js';
 import { KeysSearchRun } from './search.js';
 import { KeysUsageRun } from './usage.js';
+import { VisibleValuesRun } from './values.js';
 
 type Dispatch = (event: KeysEvent) => void;
 
@@ -38,6 +39,7 @@ class KeysRuns {
   readonly #budget: Budget;
   #meter: BudgetMeter | undefined;
   #feed: KeysFeed | undefined;
+  #values: VisibleValuesRun | undefined;
   #cancelPreview: (() => void) | undefined;
   #comparison: AbortController | undefined;
   #generation = 0;
@@ -83,6 +85,7 @@ class KeysRuns {
         return;
       case 'forget-reads':
         this.#generation += 1;
+        this.#values?.forget();
         this.#search.stop();
         return;
       case 'list-directory':
@@ -106,6 +109,10 @@ class KeysRuns {
         return;
       case 'count-directory':
         void this.#dispatchResult(() => this.#count(effect), dispatch);
+        return;
+      case 'show-values':
+        this.#values ??= new VisibleValuesRun(this.#services, dispatch);
+        this.#values.show(effect);
         return;
       case 'schedule-preview':
         this.#cancelPreview?.();

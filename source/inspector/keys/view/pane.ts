@@ -17,7 +17,7 @@ import { keysBindings } from './bindings.js';
 import { comparisonDialog } from './comparison-dialog.js';
 import { largestKeysDialog } from './largest-keys-dialog.js';
 import { drawWithMarks, listPlaces, type MarkableLine, marksFooter } from './marks.js';
-import { goneRow, type ReadingToEnd, treeRow } from './rows.js';
+import { findValueColumn, goneRow, type ReadingToEnd, treeRow } from './rows.js';
 import { matchLines, searchDialog, searchField, searchNote, searchTitle } from './search-view.js';
 import { findKeysSubject } from './subject.js';
 import { keysTitle } from './title.js';
@@ -86,13 +86,17 @@ function treeLines(state: KeysState, size: PaneSize, context: ViewContext): read
   const tree = shownTree(state);
   const absence = state.gone && judgeAbsence(state.tree, state.gone);
   const selected = state.cursor === undefined ? -1 : rowIndex(tree, state.cursor);
-  const toEnd = findReadingToEnd(state);
+  const rows = Array.from({ length: size.rows }, (_, at) => rowAt(tree, state.top + at) ?? []).flat();
+  const style = {
+    width: size.columns,
+    clock: context,
+    toEnd: findReadingToEnd(state),
+    sortedBy: state.tree.sortedBy,
+    values: state.values,
+    valueColumn: findValueColumn(rows, size.columns),
+  };
   const lines: MarkableLine[] = [];
-  for (let index = state.top; index < state.top + size.rows; index += 1) {
-    const row = rowAt(tree, index);
-    if (row === undefined) {
-      break;
-    }
+  for (const [at, row] of rows.entries()) {
     const name = row.kind === 'child' ? row.child.name : '…';
     const kept = state.gone?.lineage.find(
       ({ parent, child }) => parent === row.parent.path && child.name === name,
@@ -102,8 +106,8 @@ function treeLines(state: KeysState, size: PaneSize, context: ViewContext): read
       row:
         absence && row.kind === 'child' && kept && !hasChild(state.tree, kept)
           ? goneRow({ ...row, child: kept.child }, size.columns, absence)
-          : treeRow(row, { width: size.columns, clock: context, toEnd, sortedBy: state.tree.sortedBy }),
-      selected: index === selected,
+          : treeRow(row, style),
+      selected: state.top + at === selected,
       places: row.kind === 'child' ? listPlaces(row.child) : [],
     });
   }

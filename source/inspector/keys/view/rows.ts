@@ -2,7 +2,7 @@ import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
 import { cellWidth, cutMiddle } from '../../../base/text/cells.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import type { Row, Span, Tone } from '../../../base/text/row.js';
-import { span, spreadRow } from '../../../base/text/rows.js';
+import { rowWidth, span, spreadRow } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
 import { type Absence, markGone } from '../../components/list-cursor.js';
 import type { ViewContext } from '../../components/pane-model.js';
@@ -13,17 +13,19 @@ import type { TreeRow } from '../rows.js';
 import type { SearchMatch } from '../search.js';
 import type { SortOrder } from '../sort.js';
 import type { Directory } from '../tree.js';
+import { markedMs, type ValueLines } from '../visible-values.js';
+import { fitValue } from './value-text.js';
 
 export const bytesText = (key: ByteString): string => keyText(toBytes(key));
 
 type Clock = Pick<ViewContext, 'nowMs'>;
 
-/** A change is marked for this time, and the mark stands out at first. In milliseconds. */
-const markedMs = 60_000;
+/** The mark of a change stands out for this time, in milliseconds. */
 const loudMs = 2_000;
 
 /** `•` after a row that changed lately. The column is always there, so that nothing moves. */
-function changeMark(changedMs: number, clock: Clock): Span {
+export function changeMark({ leaf, directory }: Child, clock: Clock): Span {
+  const changedMs = Math.max(leaf?.changedMs ?? 0, directory?.changedMs ?? 0);
   if (changedMs === 0) {
     return span('  ');
   }
@@ -40,7 +42,7 @@ function indentation(depth: number, width: number): string {
 }
 
 /** The name of a child within its directory. */
-function nameText(parent: Directory, { name, leaf, directory }: Child): string {
+export function nameText(parent: Directory, { name, leaf, directory }: Child): string {
   const path = directory?.path ?? leaf?.key ?? name;
   return path === parent.path ? '(the directory’s own key)' : bytesText(path.slice(parent.path.length));
 }
@@ -51,23 +53,61 @@ export interface TreeStyle {
   readonly clock: Clock;
   readonly sortedBy: SortOrder;
   readonly toEnd: ReadingToEnd | undefined;
+  readonly values: ValueLines;
+  /** The cell at which values begin, unless a name is longer. */
+  readonly valueColumn: number;
 }
 
-function childRow(row: Extract<TreeRow, { kind: 'child' }>, { width, clock, sortedBy }: TreeStyle): Row {
+/** A long name is cut to leave this width to its value. */
+const valueCellsMin = 10;
+/** The sign of a directory, the gap after a name, and the mark of a change each take this many cells. */
+const signCells = 2;
+
+/** The column after the longest name of a key, but not beyond the middle. It moves in steps, so that scrolling rarely shifts it. */
+export function findValueColumn(rows: readonly TreeRow[], width: number): number {
+  const ends = rows.map((row) =>
+    row.kind === 'child' && row.child.directory === undefined
+      ? indentation(row.depth, width).length + cellWidth(nameText(row.parent, row.child))
+      : 0,
+  );
+  return Math.min(width >> 1, 8 * Math.ceil((Math.max(0, ...ends) + 2 * signCells) / 8));
+}
+
+/** The value of a key that is no directory. Undefined if the row shows other details, or the value was not read. */
+function findValueText({ leaf, directory }: Child, nameEnd: number, style: TreeStyle): Row | undefined {
+  const { width, sortedBy, values, valueColumn, clock } = style;
+  const line = leaf && directory === undefined && sortedBy === 'name' ? values.get(leaf.key) : undefined;
+  if (leaf === undefined || line?.kind !== 'read') {
+    return line?.kind === 'reading' ? [] : undefined;
+  }
+  const room = Math.max(valueCellsMin, width - Math.max(valueColumn, nameEnd + signCells) - signCells);
+  const { value, note } = fitValue(leaf, line, room, clock.nowMs);
+  return spreadRow([value], note, room);
+}
+
+function childRow(row: Extract<TreeRow, { kind: 'child' }>, style: TreeStyle): Row {
+  const { width, clock, sortedBy } = style;
   const { parent, child, isOpen, depth } = row;
   const candidate = findCandidate(parent, child.name);
   const [right, tone] = describeChild(child, candidate, sortedBy);
   const sign = child.directory === undefined ? '  ' : isOpen ? '▾ ' : '▸ ';
   const indent = indentation(depth, width);
-  const changedMs = Math.max(child.leaf?.changedMs ?? 0, child.directory?.changedMs ?? 0);
-  const shownRight = width >= (candidate === undefined ? 24 : 12) + cellWidth(right) ? right : '';
-  const room = width - indent.length - 2 - cellWidth(shownRight) - 3;
-  const name = cutMiddle(nameText(parent, child), Math.max(4, room));
+  const fullName = nameText(parent, child);
+  const nameStart = indent.length + signCells;
+  const value = candidate ? undefined : findValueText(child, nameStart + cellWidth(fullName), style);
+  const hasRoom = width >= (candidate === undefined ? 24 : 12) + cellWidth(right);
+  const detail = value ?? (hasRoom ? [span(right, tone)] : []);
+  const name = cutMiddle(fullName, Math.max(4, width - nameStart - rowWidth(detail) - signCells - 1));
   return spreadRow(
     [span(indent), span(sign, 'accent'), span(name, child.directory === undefined ? 'key' : 'plain')],
-    [span(shownRight, tone), changeMark(changedMs, clock)],
+    [...detail, changeMark(child, clock)],
     width,
   );
+}
+
+/** The row below the children of a directory. */
+export function tailRow(parent: Directory, indent: string, toEnd?: ReadingToEnd): Row {
+  return [span(indent), span(...tailText(parent, toEnd))];
 }
 
 export function goneRow(
@@ -127,8 +167,7 @@ export function treeRow(row: TreeRow, style: TreeStyle): Row {
   if (row.kind === 'child') {
     return childRow(row, style);
   }
-  const [text, tone] = tailText(row.parent, style.toEnd);
-  return [span(`${indentation(row.depth, style.width)}  `), span(text, tone)];
+  return tailRow(row.parent, `${indentation(row.depth, style.width)}  `, style.toEnd);
 }
 
 /** Highlights the characters of a searched word, in order. A word that occurs without gaps is preferred. */

@@ -41,8 +41,12 @@ const findTreeFault: FindFault = (frame, read) => {
       const holdsCursor = rows.some((each) => isGoneRow(each.text) && covers(path, each.path));
       return holdsCursor ? undefined : `Keys lists ${path}, which etcd does not have`;
     }
-    const expected = path.endsWith('/') ? `${below.length}` : `rev ${below[0]?.revision}`;
-    return compare(path, isGoneRow(row) ? row : /(rev )?\d+/u.exec(detail)?.[0], expected);
+    if (isGoneRow(row)) {
+      return `Keys marks ${path} as gone, but etcd has it`;
+    }
+    return path.endsWith('/')
+      ? compare(path, /\d+/u.exec(detail)?.[0], `${below.length}`)
+      : compare(path, detail.split(/ {2,}/u).at(-1), below[0] && text(below[0].value));
   });
   const missing = read.entries.find(
     ({ key }) => !rows.some(({ path, isOpen }) => !isOpen && covers(path, key)),
@@ -54,10 +58,29 @@ const findTreeFault: FindFault = (frame, read) => {
   );
 };
 
+function findPreviewFault(frame: string, read: FreshRead, path: string): string | undefined {
+  const below = listBelow(read, path);
+  const describe = (name: string): string => {
+    const inside = listBelow(read, path + name);
+    return name.endsWith('/') ? `${inside.length}` : text(inside[0]?.value ?? new Uint8Array());
+  };
+  const rows = readBox(frame, 'Directory').rows;
+  const shown = rows.flatMap(
+    (row) => /^ (\S+) +(value-\d+\.|\d+(?= key))/u.exec(row)?.slice(1).join(' ') ?? [],
+  );
+  const names = [...new Set(below.map(({ key }) => key.slice(path.length).replace(/\/.*/u, '/')))];
+  const count = rows.at(-1)?.includes('more …') ? rows.length - 1 : undefined;
+  return compare(
+    `the preview of ${path}`,
+    shown,
+    names.slice(0, count).map((name) => `${name} ${describe(name)}`),
+  );
+}
+
 const findValueFault: FindFault = (frame, read) => {
-  const { path = '/' } = readTree(frame).find((row) => row.text.startsWith('❯')) ?? {};
-  if (path.endsWith('/')) {
-    return undefined;
+  const { path, text: row = '' } = readTree(frame).find((each) => each.text.startsWith('❯')) ?? {};
+  if (path === undefined || path.endsWith('/')) {
+    return path === undefined || isGoneRow(row) ? undefined : findPreviewFault(frame, read, path);
   }
   const [entry] = listBelow(read, path);
   const shown = /value-\d+\./u.exec(readBox(frame, 'Value').rows.join('\n'))?.[0];

@@ -1,0 +1,275 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import type { Event, KeyValue } from '../../../../proto/generated/mvccpb.js';
+import { type ByteString, fromBytes, toBytes } from '../../../base/bytes/byte-string.js';
+import { explainError } from '../../../base/errors/explain-error.js';
+import type { WatchMessage } from '../../../etcd/client/api.js';
+import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
+import { isLarge } from '../../../keyspace/values/document.js';
+import { describePrevious, summariseValue } from '../../../keyspace/values/summary.js';
+import { changeType } from '../../../keyspace/watch/logged-change.js';
+import { changeFeed } from '../../effects/change-feed.js';
+import { getDecryptingClient } from '../../effects/decrypting-client.js';
+import { runInTurns } from '../../effects/run-in-turns.js';
+import type { Services } from '../../effects/services.js';
+import { sharedTicks } from '../../effects/shared-ticks.js';
+import { createSleep } from '../../effects/sleep.js';
+import type { Leaf } from '../children.js';
+import type { KeysEffect, KeysEvent } from '../reduce.js';
+import { markedMs, type ValueLine } from '../visible-values.js';
+import { VisibleLeases } from './leases.js';
+
+/** Rows that scroll by faster than this are not read. */
+const restMs = 80;
+/** No further row is read once the values on the screen have this size. */
+const screenBytesMax = 4_000_000;
+/** etcd tells the size of a value only with the value. So requests begin with one key, and grow to this many. */
+const batchMax = 8;
+/** A pause after each response keeps scrolling through large values below 4 MB a second. */
+const bytesPerMs = 4_000;
+const cachedMax = 1_000;
+
+const reading: ValueLine = { kind: 'reading' };
+const overLimit: ValueLine = { kind: 'unread', reason: 'too much data for one screen' };
+
+/** A line, and the revision of the key that it is about. */
+interface Entry {
+  readonly revision: number;
+  readonly line: ValueLine;
+}
+
+type Update = Pick<Event, 'prevKv'> & { readonly kv: KeyValue };
+
+/** Reads the values of the rows on the screen once, and takes their changes from the shared watch. */
+export class VisibleValuesRun {
+  readonly #services: Services;
+  readonly #dispatch: (event: KeysEvent) => void;
+  readonly #batch: RangeBatch;
+  readonly #leases: VisibleLeases;
+  #leaves: ReadonlyMap<ByteString, Leaf> = new Map();
+  #moment: number | undefined;
+  /** Replaced when the history or the moment changes, so that late responses end in the old map. */
+  #entries = new Map<ByteString, Entry>();
+  /** The newest change of each visible key, until it has a line. */
+  #updates = new Map<ByteString, Update>();
+  #lines: ReadonlyMap<ByteString, ValueLine> = new Map();
+  #cancelWait: (() => void) | undefined;
+  #isScrolling = false;
+  #isReading = false;
+
+  constructor(services: Services, dispatch: (event: KeysEvent) => void) {
+    this.#services = services;
+    this.#dispatch = dispatch;
+    this.#batch = new RangeBatch(getDecryptingClient(services).kv);
+    this.#leases = new VisibleLeases(services, () => this.#publish());
+    changeFeed(services).listen((message) => this.#take(message));
+  }
+
+  show({ leaves, moment, isScrolling }: Extract<KeysEffect, { type: 'show-values' }>): void {
+    this.#leaves = new Map(leaves.map((leaf) => [leaf.key, leaf]));
+    if (moment !== this.#moment) {
+      this.#moment = moment;
+      this.forget();
+    }
+    this.#dropEntries(
+      (key, { line }) => !this.#leaves.has(key) && (line.kind === 'unread' || this.#entries.size > cachedMax),
+    );
+    if (isScrolling) {
+      this.#isScrolling = true;
+      this.#cancelWait?.();
+      this.#cancelWait = undefined;
+    }
+    this.#refresh();
+  }
+
+  forget(): void {
+    this.#entries = new Map();
+    this.#updates = new Map();
+    this.#lines = new Map();
+    this.#leases.show([]);
+    this.#refresh();
+  }
+
+  #dropEntries(isDropped: (key: ByteString, entry: Entry) => boolean): void {
+    for (const [key, entry] of this.#entries) {
+      if (isDropped(key, entry)) {
+        this.#entries.delete(key);
+      }
+    }
+  }
+
+  #take(message: WatchMessage): void {
+    if (message.kind === 'reset') {
+      this.forget();
+    } else if (message.kind === 'created') {
+      this.#dropEntries((_, { line }) => line.kind === 'unread');
+      // A restart or an election renews every lease.
+      this.#leases.show([]);
+      this.#refresh();
+    } else if (message.kind === 'events' && this.#leaves.size > 0 && this.#moment === undefined) {
+      for (const event of message.events) {
+        const { kv, prevKv } = event;
+        if (kv !== undefined && changeType(event) !== 'deleted' && this.#leaves.has(fromBytes(kv.key))) {
+          this.#updates.set(fromBytes(kv.key), { kv, prevKv });
+          sharedTicks(this.#services).schedule(this.#applyUpdates);
+        }
+      }
+    }
+  }
+
+  readonly #applyUpdates = (): void => {
+    void runInTurns(this.#summariseUpdates()).then(() => this.#refresh());
+  };
+
+  *#summariseUpdates(): Generator<void, void> {
+    const updates = this.#updates;
+    for (const [key, update] of updates) {
+      if (updates !== this.#updates) {
+        return;
+      }
+      updates.delete(key);
+      this.#store(this.#entries, key, this.#createEntry(key, update));
+      yield;
+    }
+  }
+
+  #createEntry(key: ByteString, { kv, prevKv }: Update): Entry {
+    const nowMs = this.#services.dataTimeMs?.() ?? this.#services.nowMs();
+    const summary = summariseValue(key, kv.value, nowMs);
+    const was = prevKv && describePrevious(summariseValue(key, prevKv.value, nowMs), summary);
+    return { revision: kv.modRevision, line: { kind: 'read', summary, was } };
+  }
+
+  /** A response may be older than a change that the watch has brought meanwhile. */
+  #store(entries: Map<ByteString, Entry>, key: ByteString, entry: Entry): void {
+    const known = entries.get(key);
+    if (
+      known === undefined ||
+      known.revision < entry.revision ||
+      (known.revision === entry.revision && entry.line.kind === 'read')
+    ) {
+      entries.set(key, entry);
+    }
+  }
+
+  #findCurrent({ key, modRevision }: Leaf): ValueLine | undefined {
+    const entry = this.#entries.get(key);
+    return entry !== undefined && entry.revision >= modRevision ? entry.line : undefined;
+  }
+
+  #listSizes(): readonly number[] {
+    return [...this.#leaves.values()].flatMap((leaf) => {
+      const line = this.#findCurrent(leaf);
+      return line?.kind === 'read' ? line.summary.bytes : [];
+    });
+  }
+
+  get #bytesLeft(): number {
+    return this.#listSizes().reduce((left, bytes) => left - bytes, screenBytesMax);
+  }
+
+  #refresh(): void {
+    this.#publish();
+    if (this.#leaves.size === 0) {
+      this.#leases.show([]);
+      return;
+    }
+    this.#cancelWait ??= this.#services.after(restMs, () => {
+      this.#cancelWait = undefined;
+      this.#isScrolling = false;
+      const hasClock = this.#moment === undefined && this.#services.isFile !== true;
+      this.#leases.show(hasClock ? [...this.#leaves.values()].map(({ lease }) => lease) : []);
+      void this.#readMissing();
+    });
+  }
+
+  /** A row keeps its line until the line of its change is made, so that it does not flicker. */
+  #publish(): void {
+    if (this.#services.signal.aborted) {
+      return;
+    }
+    const isFull = this.#bytesLeft <= 0;
+    const lines = new Map<ByteString, ValueLine>();
+    for (const [key, leaf] of this.#leaves) {
+      const missing = isFull && !this.#updates.has(key) ? overLimit : (this.#lines.get(key) ?? reading);
+      const line = this.#findCurrent(leaf) ?? missing;
+      lines.set(key, line.kind === 'read' ? { ...line, lease: this.#leases.find(leaf.lease) } : line);
+    }
+    if (!isDeepStrictEqual(lines, this.#lines) || lines.size === 0) {
+      this.#lines = lines;
+      this.#dispatch({ type: 'values-read', lines });
+    }
+  }
+
+  #chooseBatch(countMax: number): readonly Leaf[] {
+    const fitting = Math.ceil(this.#bytesLeft / Math.max(1, ...this.#listSizes()));
+    return [...this.#leaves.values()]
+      .filter((leaf) => this.#findCurrent(leaf) === undefined && !this.#updates.has(leaf.key))
+      .slice(0, Math.max(0, Math.min(countMax, fitting)));
+  }
+
+  async #readMissing(): Promise<void> {
+    if (this.#isReading) {
+      return;
+    }
+    this.#isReading = true;
+    const { signal } = this.#services;
+    for (let count = 1; !signal.aborted && !this.#isScrolling; count = Math.min(2 * count, batchMax)) {
+      const leaves = this.#chooseBatch(count);
+      if (leaves.length === 0) {
+        break;
+      }
+      const pauseMs = Math.floor((await this.#read(leaves)) / bytesPerMs);
+      sharedTicks(this.#services).schedule(this.#applyUpdates);
+      if (pauseMs > restMs) {
+        await createSleep(this.#services)(pauseMs, signal).catch(() => undefined);
+      }
+    }
+    this.#isReading = false;
+    this.#publish();
+  }
+
+  /** @returns the bytes that were read */
+  async #read(leaves: readonly Leaf[]): Promise<number> {
+    const entries = this.#entries;
+    const fail = ({ key, modRevision }: Leaf, reason: string) =>
+      this.#store(entries, key, { revision: modRevision, line: { kind: 'unread', reason } });
+    let bytes = 0;
+    try {
+      const kvs = await this.#readAt(leaves, () => this.#moment ?? 0);
+      const previous = await this.#readPrevious(leaves.filter((_, at) => kvs[at] && !isLarge(kvs[at].value)));
+      for (const [at, leaf] of leaves.entries()) {
+        const kv = kvs[at];
+        const prevKv = kv?.modRevision === leaf.modRevision ? previous.get(leaf.key) : undefined;
+        if (kv === undefined || kv.modRevision < leaf.modRevision) {
+          fail(leaf, 'the member does not have this version');
+          continue;
+        }
+        bytes += kv.value.length + (prevKv?.value.length ?? 0);
+        this.#store(entries, leaf.key, this.#createEntry(leaf.key, { kv, prevKv }));
+        await nextTurn();
+      }
+    } catch (error) {
+      for (const leaf of leaves) {
+        fail(leaf, explainError(error));
+      }
+    }
+    return bytes;
+  }
+
+  /** The values before the changes that the tree saw while their rows were not on the screen. They may be compacted. */
+  async #readPrevious(leaves: readonly Leaf[]): Promise<ReadonlyMap<ByteString, KeyValue>> {
+    const sinceMs = this.#services.nowMs() - markedMs;
+    const changed = leaves.filter(({ changedMs, version }) => changedMs > sinceMs && version > 1);
+    const kvs = await this.#readAt(changed, ({ modRevision }) => modRevision - 1).catch(() => []);
+    return new Map(kvs.flatMap((kv) => (kv === undefined ? [] : [[fromBytes(kv.key), kv]])));
+  }
+
+  async #readAt(leaves: readonly Leaf[], revisionOf: (leaf: Leaf) => number) {
+    const responses = await this.#batch.readRanges(
+      leaves.map((leaf) => ({ key: toBytes(leaf.key), revision: revisionOf(leaf), serializable: true })),
+      { signal: this.#services.signal },
+    );
+    return responses.map(({ kvs }) => kvs[0]);
+  }
+}

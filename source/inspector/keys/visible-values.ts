@@ -1,0 +1,73 @@
+// The values of the keys that are on the screen, in the tree and in the preview of a directory.
+
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { ValueSummary } from '../../keyspace/values/summary.js';
+import { step } from '../state/step.js';
+import type { Leaf } from './children.js';
+import { type KeysStep, shownTree } from './cursor.js';
+import { findPreviewedDirectory, listPreviewedChildren } from './preview.js';
+import { rowAt } from './rows.js';
+import type { KeysEvent, KeysState } from './state.js';
+
+/** A change is marked for this time, in milliseconds. */
+export const markedMs = 60_000;
+
+export interface LeaseEnd {
+  /** When the lease ends unless it is renewed, in wall milliseconds. */
+  readonly atMs: number;
+  readonly ttlMs: number;
+}
+
+export type ValueLine =
+  | { readonly kind: 'reading' }
+  | { readonly kind: 'unread'; readonly reason: string }
+  | {
+      readonly kind: 'read';
+      readonly summary: ValueSummary;
+      /** The previous value, if a change was seen and the value may be shown. */
+      readonly was?: string | undefined;
+      readonly lease?: LeaseEnd | undefined;
+    };
+
+export type ValueLines = ReadonlyMap<ByteString, ValueLine>;
+
+/** Leaves out the rows of an earlier listing, because their revisions may belong to another history. */
+function listVisibleLeaves(state: KeysState): readonly Leaf[] {
+  if (!state.isVisible || state.isPreview || state.earlyKeys !== undefined) {
+    return [];
+  }
+  const previewed = findPreviewedDirectory(state).isOutdated ? [] : listPreviewedChildren(state, state.rows);
+  const leaves = previewed.flatMap(({ leaf }) => leaf ?? []);
+  const rows = state.search === undefined && state.tree.sortedBy === 'name' ? state.rows : 0;
+  for (let index = state.top; index < state.top + rows; index += 1) {
+    const row = rowAt(shownTree(state), index);
+    const leaf = row?.kind === 'child' && !row.parent.isOutdated ? row.child.leaf : undefined;
+    if (leaf !== undefined) {
+      leaves.push(leaf);
+    }
+  }
+  return leaves;
+}
+
+/** Ends every step: asks for the values if other keys or revisions are on the screen. */
+export function followVisibleValues(before: KeysState, { type }: KeysEvent, next: KeysStep): KeysStep {
+  const { state, effects, intents } = next;
+  if (state === before) {
+    return next;
+  }
+  const leaves = listVisibleLeaves(state);
+  const isSame =
+    state.moment === before.moment &&
+    leaves.length === state.visibleLeaves.length &&
+    state.visibleLeaves.every(
+      ({ key, modRevision }, at) => key === leaves[at]?.key && modRevision === leaves[at].modRevision,
+    );
+  if (isSame) {
+    return next;
+  }
+  return step(
+    { ...state, visibleLeaves: leaves },
+    [...effects, { type: 'show-values', leaves, moment: state.moment, isScrolling: type === 'cursor-moved' }],
+    intents,
+  );
+}

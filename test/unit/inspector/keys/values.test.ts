@@ -1,0 +1,110 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { RangeResponse } from '../../../../proto/generated/etcdserverpb.js';
+import { demoCluster } from '../../../support/inspector/demo-cluster.js';
+import { FakeClient } from '../../../support/inspector/fake-client.js';
+import type { FakeValue } from '../../../support/inspector/fake-cluster.js';
+import { type Screen, withScreen } from '../../../support/inspector/harness.js';
+
+/** Records the keys whose values are read alone. Keys that end with `leader` have a lease with 40 s of 60 s left. */
+function createClient(keys: Record<string, FakeValue>) {
+  const client = new FakeClient({ ...demoCluster, keys: { ...keys, '/other/a': '1' } }).up();
+  const reads: string[] = [];
+  const range = client.store.range.bind(client.store);
+  client.store.range = (request): RangeResponse => {
+    if (!request.keysOnly && !request.countOnly && !request.rangeEnd?.length) {
+      reads.push(String(request.key && Buffer.from(request.key)));
+    }
+    const response = range(request);
+    const addLease = (key: Uint8Array) => (Buffer.from(key).toString().endsWith('leader') ? 7n : 0n);
+    return { ...response, kvs: response.kvs.map((kv) => ({ ...kv, lease: addLease(kv.key) })) };
+  };
+  return { client, listReads: () => reads.filter((key) => key.startsWith('/config/')) };
+}
+
+async function rest(screen: Screen): Promise<void> {
+  for (let turn = 0; turn < 6; turn += 1) {
+    await screen.advance(250);
+  }
+}
+
+const settings = {
+  '/config/db/a': '1',
+  '/config/host': 'db.internal',
+  '/config/leader': 'm1',
+  '/config/pool': '10',
+};
+
+test('a directory shows its values, and follows them without a further read', async () => {
+  const { client, listReads } = createClient(settings);
+  await withScreen({ client, columns: 120, rows: 40 }, async (screen) => {
+    await rest(screen);
+    assert.match(screen.frame, /db\/ +1 key.*host +db\.internal.*leader +m1 +expires in 3\ds.*pool +10 /su);
+    const reads = listReads();
+    client.write('/config/pool', '20', screen.clock.nowMs());
+    await rest(screen);
+    assert.match(screen.frame, /pool +20 +was 10, \ds ago/u);
+    await screen.advance(61_000);
+    await screen.press('up');
+    assert.match(screen.frame, /leader +m1 +lease of 60s.*pool +20 +│/su);
+    assert.deepEqual(listReads(), reads);
+  });
+});
+
+test('a narrow screen has the values in the tree, and never an old value of a row that comes back', async () => {
+  const { client } = createClient(settings);
+  await withScreen({ client, columns: 80, rows: 24 }, async (screen) => {
+    await screen.press('right');
+    await rest(screen);
+    assert.match(screen.frame, /host +db\.internal/u);
+    await screen.press('left');
+    client.write('/config/host', 'db.new', screen.clock.nowMs());
+    await rest(screen);
+    await screen.press('right');
+    assert.doesNotMatch(screen.frame, /db\.internal/u);
+    await rest(screen);
+    assert.match(screen.frame, /host +db\.new/u);
+  });
+});
+
+const createKeys = (count: number, value: FakeValue) =>
+  Object.fromEntries(Array.from({ length: count }, (_, at) => [`/config/${1_000 + at}`, value]));
+
+test('only the rows at which the cursor rests are read', async () => {
+  const { client, listReads } = createClient(createKeys(500, 'small'));
+  await withScreen({ client, columns: 80, rows: 24 }, async (screen) => {
+    await screen.press('right', 'pagedown', 'pagedown', 'pagedown');
+    const selected = listReads().length;
+    await rest(screen);
+    const shown = [...screen.frame.matchAll(/ (\d{4}) +small/gu)].map(([, name]) => `/config/${name}`);
+    assert.ok(shown.length > 15, screen.frame);
+    assert.deepEqual([...new Set(listReads().slice(selected))].sort(), shown);
+  });
+});
+
+test('a directory of large values is read up to a limit, and says so', async () => {
+  const { client, listReads } = createClient(createKeys(30, Buffer.alloc(1_000_000, 'x')));
+  await withScreen({ client, columns: 120, rows: 40 }, async (screen) => {
+    await rest(screen);
+    await rest(screen);
+    assert.match(screen.frame, /1003 +text +1\.0 MB.*1004 +not read/su);
+    assert.equal(listReads().length, 4);
+  });
+});
+
+test('another history with the same revisions replaces the values', async () => {
+  const { client } = createClient(settings);
+  await withScreen({ client, columns: 120, rows: 40 }, async (screen) => {
+    await rest(screen);
+    const twin = createClient({ ...settings, '/config/host': 'db.twin' }).client.store;
+    client.store.range = twin.range;
+    client.reset({
+      kind: 'unknown',
+      reason: 'permissions',
+      seenRevision: twin.revision,
+      revision: twin.revision,
+    });
+    await rest(screen);
+    assert.match(screen.frame, /host +db\.twin/u);
+  });
+});
