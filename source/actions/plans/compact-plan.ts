@@ -5,6 +5,7 @@ import {
   describeMissingMembers,
   findRespondingLeader,
   findRespondingMembers,
+  listStatuses,
   memberLabel,
 } from '../../triage/etcd/responding-members.js';
 import { describeBackupAge, findNewestBackup, saveCommand } from '../../triage/etcd/rules/backups.js';
@@ -13,6 +14,7 @@ import { confirmationFor } from './confirmation.js';
 import { checkDiskSpace } from './disk-checks.js';
 import { type MaintenancePlan, type PlanMember, type PlanResult, refusePlan } from './plan.js';
 import { checkCompact } from './plan-checks.js';
+import { describeDropped, describeShrinking, estimateSpace, type SizeRange } from './space-estimate.js';
 
 export interface CompactFacts {
   readonly evidence: ClusterEvidence;
@@ -20,6 +22,8 @@ export interface CompactFacts {
   readonly oldestRevision: ProbeResult<number>;
   /** The operator's name for the cluster. */
   readonly contextName: string;
+  /** The size of what the compaction keeps. Undefined if it was not measured. */
+  readonly kept?: SizeRange | undefined;
 }
 
 export function planCompact(facts: CompactFacts, target: DatedTarget): PlanResult {
@@ -54,7 +58,7 @@ export function planCompact(facts: CompactFacts, target: DatedTarget): PlanResul
             ]
           : []),
         `Watches and lists that read older revisions fail with "required revision has been compacted", and must start over.`,
-        'The database file then has free pages for new data, but shrinks only when it is defragmented.',
+        describeGain(facts),
       ],
       sameAs: [
         {
@@ -72,6 +76,13 @@ export function planCompact(facts: CompactFacts, target: DatedTarget): PlanResul
       steps,
     },
   };
+}
+
+function describeGain({ evidence, kept }: CompactFacts): string {
+  const files = listStatuses(evidence);
+  return kept === undefined
+    ? 'The size of this history is unknown. The database file shrinks only when it is defragmented.'
+    : `This history takes ${describeDropped(files, kept)}. The database file shrinks only when it is defragmented: ${describeShrinking(estimateSpace(files, kept))}.`;
 }
 
 function offerBackup({ backups = [], probedAtMs }: ClusterEvidence): MaintenancePlan['backup'] {

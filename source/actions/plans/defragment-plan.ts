@@ -2,7 +2,7 @@ import { formatList } from '../../base/text/format-list.js';
 import { byteSize, duration, formatCount, hexId } from '../../base/text/quantities.js';
 import type { Limits } from '../../etcd/client/errors.js';
 import type { TypedCommand } from '../../messages/typed-command.js';
-import type { ClusterEvidence, MemberStatus } from '../../triage/etcd/evidence.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import {
   describeMissingMembers,
   describeRefusal,
@@ -17,6 +17,7 @@ import { confirmationFor } from './confirmation.js';
 import { checkDiskSpace } from './disk-checks.js';
 import { type PlanMember, type PlanResult, type PlanStep, refusePlan } from './plan.js';
 import { checkDefragment, checkReclaimableSpace } from './plan-checks.js';
+import { defragmentPauseMs, estimateSpace } from './space-estimate.js';
 
 type DefragmentStep = Extract<PlanStep, { kind: 'defragment' | 'move-leader' }>;
 
@@ -29,18 +30,6 @@ export interface DefragmentFacts {
    * refuse others only after the confirmation.
    */
   readonly limits?: Limits | undefined;
-}
-
-/** The number of bytes that a member rewrites in a second, on a slow SSD. */
-const rewriteBytesPerSecond = 100 * 1000 ** 2;
-const pauseMinMs = 1_000;
-
-/**
- * Estimates how long a member serves no requests while it is defragmented, in milliseconds. It copies the
- * data in use into a new file.
- */
-export function defragmentPauseMs({ dbSize, dbSizeInUse }: MemberStatus): number {
-  return Math.max(pauseMinMs, ((dbSizeInUse ?? dbSize) * 1000) / rewriteBytesPerSecond);
 }
 
 /**
@@ -82,6 +71,7 @@ export function planDefragment(facts: DefragmentFacts, members: 'all' | Readonly
       action: 'defragment',
       title: titleOf(chosen),
       happens: describeEffects(chosen, steps),
+      space: estimateSpace(chosen.map(({ status }) => status)),
       sameAs: steps.map(etcdctlCommand),
       checks: [
         ...checkDefragment(evidence),

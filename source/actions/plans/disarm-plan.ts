@@ -14,7 +14,6 @@ import { alarmsOf } from '../../triage/etcd/rules/alarms.js';
 import { fullRatio, measureQuotaUse } from '../../triage/etcd/rules/storage.js';
 import { listPlanMembers } from './compact-plan.js';
 import { confirmationFor } from './confirmation.js';
-import { defragmentPauseMs } from './defragment-plan.js';
 import { type PlanCheck, type PlanMember, type PlanResult, type PlanStep, refusePlan } from './plan.js';
 import {
   cautionCheck,
@@ -24,6 +23,7 @@ import {
   failCheck,
   passCheck,
 } from './plan-checks.js';
+import { defragmentPauseMs } from './space-estimate.js';
 
 /** Alarms that etcd raises by itself and never clears. */
 export const alarmKinds = ['NOSPACE', 'CORRUPT'] as const;

@@ -11,6 +11,7 @@ import type { AccessAction, AccessStep, LeasesStep } from './access-step.js';
 import type { CheckBatch, Effects, KeysEffect, PromisedSnapshot } from './effects/effect.js';
 import type { PlanHost } from './effects/host/context.js';
 import type { FileEdit } from './file-edit.js';
+import type { SpaceEstimate } from './space-estimate.js';
 import type { StepReport } from './step-report.js';
 
 /**
@@ -65,6 +66,8 @@ export interface MaintenancePlan {
   readonly noDamage?: string;
   /** The effects, one sentence each: the order, the pause, the cost. */
   readonly happens: readonly Text[];
+  /** Set for a plan that defragments. */
+  readonly space?: SpaceEstimate | undefined;
   /** Commands that do the same by hand. Empty when there are none. */
   readonly sameAs: readonly TypedCommand[];
   /** The checks of this action alone. `checkPlan` adds the checks that follow from the effects of the steps. */

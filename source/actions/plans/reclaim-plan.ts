@@ -13,6 +13,7 @@ import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js
 import {
   describeMissingMembers,
   findRespondingMembers,
+  listStatuses,
   memberLabel,
   type RespondingMember,
 } from '../../triage/etcd/responding-members.js';
@@ -41,6 +42,7 @@ import {
   planSnapshot,
   type SnapshotChoice,
 } from './snapshot-first.js';
+import { describeShrinking, estimateSpace, keepsMostHistory, type SizeRange } from './space-estimate.js';
 
 export interface ReclaimFacts extends DefragmentFacts {
   /** The oldest revision that can still be read. */
@@ -49,6 +51,8 @@ export interface ReclaimFacts extends DefragmentFacts {
   readonly usage: readonly Text[];
   /** The estimated size of the current values. */
   readonly liveBytes?: number | undefined;
+  /** The size of what the compaction keeps. Undefined if it was not measured. */
+  readonly kept?: SizeRange | undefined;
   readonly snapshot: SnapshotChoice;
 }
 
@@ -92,6 +96,7 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget | undefined
   if (steps.length === 0) {
     return { kind: 'needless', reason: explainNeedless(evidence, oldestRevision.value) };
   }
+  const space = defragment.length === 0 ? undefined : estimateSpace(listStatuses(evidence), facts.kept);
   return {
     kind: 'plan',
     plan: {
@@ -99,7 +104,9 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget | undefined
       title: 'Free space',
       found: [...found, ...describeProgress(evidence, compaction === undefined, defragment, isFull)],
       background: found,
+      space,
       happens: [
+        ...(space === undefined ? [] : [`Size of the database: ${describeShrinking(space)}.`]),
         ...describeSnapshot(snapshot, save),
         ...(compaction?.happens ?? []),
         ...describeDefragment(evidence, defragment),
@@ -116,6 +123,7 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget | undefined
         ),
         ...(changes.length === 0 ? [] : checkSnapshot(snapshot)),
         ...(isFull ? checkLiveValues(facts) : []),
+        ...checkKeptHistory(facts),
       ],
       undo:
         compaction === undefined
@@ -159,7 +167,7 @@ function planCompaction(
     revision,
     steps: [{ kind: 'compact', revision, members: listPlanMembers(evidence) }],
     happens: [
-      `Drops the history before revision ${formatNumber(revision)}: ${formatCount(dropped, 'revision')}. Every key keeps its value, and ${formatCount(kept, 'newer revision stays', 'newer revisions stay')} readable.`,
+      `Drops ${formatCount(dropped, 'revision')} before ${formatNumber(revision)}, and keeps ${formatNumber(kept)}. Every key keeps its value.`,
     ],
   };
 }
@@ -210,6 +218,11 @@ function checkLiveValues({ evidence, liveBytes = 0 }: ReclaimFacts): readonly Pl
   const share = Math.max(...shares);
   const text = message`current values alone take about ${percent(share)} of the quota, so this may not end the alarm: first delete what is not needed. ${onExamined('del', 'PREFIX', '--prefix')} works during the alarm; it takes --bypass-kubernetes for objects that kubectl cannot delete`;
   return share < mostlyLivePart ? [] : [cautionCheck(text)];
+}
+
+function checkKeptHistory({ evidence, kept, liveBytes }: ReclaimFacts): readonly PlanCheck[] {
+  const text = message`the history that is kept takes most of the file, as after a mass deletion. To drop all history, and every undo with it: ${onExamined('reclaim', '--keep', '0', '--snapshot', 'FILE')}`;
+  return keepsMostHistory(listStatuses(evidence), kept, liveBytes) ? [cautionCheck(text)] : [];
 }
 
 function describeDefragment(evidence: ClusterEvidence, steps: readonly PlanStep[]): readonly string[] {

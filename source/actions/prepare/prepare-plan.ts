@@ -5,7 +5,7 @@ import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
 import { findMoment, type MomentPorts } from '../../keyspace/history/find-moment.js';
 import type { RevisionClock } from '../../keyspace/history/revision-clock.js';
 import { describeLargestKinds } from '../../keyspace/largest-kinds.js';
-import { describeLeaseSpace, isMostlyUnused } from '../../keyspace/leases/pile.js';
+import { describeLeaseSpace, isMostlyUnused, type LeaseCount } from '../../keyspace/leases/pile.js';
 import { readFillingLeases } from '../../keyspace/leases/survey.js';
 import { message, type Text } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
@@ -19,7 +19,7 @@ import {
   findRespondingMembers,
   findVoters,
 } from '../../triage/etcd/responding-members.js';
-import { planCompact } from '../plans/compact-plan.js';
+import { type CompactFacts, planCompact } from '../plans/compact-plan.js';
 import type { CompactTarget, DatedTarget } from '../plans/compact-target.js';
 import { planDefragment } from '../plans/defragment-plan.js';
 import { type AlarmKind, planDisarm } from '../plans/disarm-plan.js';
@@ -28,6 +28,8 @@ import { findRememberedMembers } from '../plans/new-member-log.js';
 import { type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js';
 import { planReclaim } from '../plans/reclaim-plan.js';
 import type { SnapshotChoice } from '../plans/snapshot-first.js';
+import type { SizeRange } from '../plans/space-estimate.js';
+import { describeCompaction, measureKept } from './measure-kept.js';
 
 /** The I/O for a plan that drops history. The clock and the reads find the revision of a time. */
 export interface HistoryPorts extends ObservePorts, Pick<MomentPorts, 'registryRoots' | 'reads'> {
@@ -47,7 +49,27 @@ export async function prepareCompact(
   const evidence = (await ports.addBackups?.(probe)) ?? probe;
   const oldestRevision = await findOldestRevision(ports, evidence);
   const dated = await dateTarget(ports, target);
-  return 'reason' in dated ? dated : planCompact({ evidence, oldestRevision, contextName }, dated);
+  if ('reason' in dated) {
+    return dated;
+  }
+  const facts = { evidence, oldestRevision, contextName, leases: await countLeases(ports, evidence) };
+  return planWithKeptSize(ports, facts, (kept) => planCompact({ ...facts, kept }, dated));
+}
+
+/** Plans twice, because the first plan chooses the revision that is measured. */
+async function planWithKeptSize(
+  ports: HistoryPorts,
+  { evidence, oldestRevision, leases }: CompactFacts & { readonly leases?: LeaseCount | undefined },
+  plan: (kept: SizeRange | undefined) => PlanResult,
+): Promise<PlanResult> {
+  const planned = plan(undefined);
+  const step =
+    planned.kind === 'plan' ? planned.plan.steps.find((each) => each.kind === 'compact') : undefined;
+  return step === undefined || !oldestRevision.known
+    ? planned
+    : plan(
+        await measureKept(ports, describeCompaction(evidence, oldestRevision.value, step.revision, leases)),
+      );
 }
 
 /** The revision of a time is an estimate. */
@@ -101,7 +123,8 @@ export async function prepareReclaim(
   if (snapshot.kind === 'refused') {
     return snapshot;
   }
-  const usage = [...largest.usage, ...(await describeLeases(ports, evidence, largest.liveBytes))];
+  const leases = await countLeases(ports, evidence, largest.liveBytes);
+  const usage = [...largest.usage, ...describeLeases(leases, evidence)];
   const facts = {
     evidence,
     contextName,
@@ -109,26 +132,32 @@ export async function prepareReclaim(
     oldestRevision,
     ...largest,
     usage,
+    leases,
     snapshot,
   };
   // Nothing older than that time is left, so all history is kept.
-  return planReclaim(facts, dated?.kind === 'needless' ? { kind: 'revision', revision: 0 } : dated);
+  const wanted = dated?.kind === 'needless' ? ({ kind: 'revision', revision: 0 } as const) : dated;
+  return planWithKeptSize(ports, facts, (kept) => planReclaim({ ...facts, kept }, wanted));
 }
 
-async function describeLeases(
+/** Undefined unless leases may fill the database. */
+async function countLeases(
   { client, signal }: HistoryPorts,
   evidence: ClusterEvidence,
   keyBytes = 0,
-): Promise<readonly Text[]> {
-  const usedBytes = measureUsedBytes(evidence);
-  const leases = await readFillingLeases(client, { usedBytes, keyBytes }, signal);
-  if (leases === undefined || leases instanceof Error) {
+): Promise<LeaseCount | undefined> {
+  const leases = await readFillingLeases(client, { usedBytes: measureUsedBytes(evidence), keyBytes }, signal);
+  return leases instanceof Error ? undefined : leases;
+}
+
+function describeLeases(leases: LeaseCount | undefined, evidence: ClusterEvidence): readonly Text[] {
+  if (leases === undefined) {
     return [];
   }
   const advice = isMostlyUnused(leases)
     ? message`: ${onExamined('lease', 'revoke', '--without-keys')} does`
     : '';
-  return [message`${describeLeaseSpace(leases, usedBytes)}${advice}.`];
+  return [message`${describeLeaseSpace(leases, measureUsedBytes(evidence))}${advice}.`];
 }
 
 export async function chooseSnapshot(
@@ -209,7 +238,7 @@ export const collectPlanEvidence = (ports: ObservePorts): Promise<ClusterEvidenc
   collectHostEvidence({ client: ports.client, signal: ports.signal, nowMs: () => ports.nowMs() });
 
 /** Searches up to a revision that every member has, because any of them may respond. */
-async function findOldestRevision(
+export async function findOldestRevision(
   { client, signal }: ObservePorts,
   evidence: ClusterEvidence,
 ): Promise<ProbeResult<number>> {

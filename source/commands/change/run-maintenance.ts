@@ -305,6 +305,11 @@ function planJson(plan: MaintenancePlan, flags: CommandFlags): Json {
     salvage: plan.salvage?.json,
     noDamage: plan.noDamage,
     happens: happens.map(render),
+    space: plan.space && {
+      dbSizeBytesBefore: plan.space.before,
+      dbSizeBytesAfterMin: plan.space.after?.low,
+      dbSizeBytesAfterMax: plan.space.after?.high,
+    },
     diff: plan.edits?.flatMap(formatPatch),
     sameAs: sameAs.map((command) => commandText(command, flags)),
     checks: checks.map(({ result, text, doubt }) => ({ result, text: render(text), doubt })),

@@ -1,0 +1,116 @@
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { test } from 'node:test';
+import type { EtcdClient } from '../../../source/etcd/client/api.js';
+import { emptyFolder } from '../../support/empty-folder.js';
+import { connect } from '../../support/etcd/connect.js';
+import { chooseVersions, etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { startEtcd } from '../../support/etcd/start-etcd.js';
+import { runProgram } from '../../support/program/run-program.js';
+
+const writers = 50;
+
+async function write(
+  { kv }: EtcdClient,
+  count: number,
+  describe: (index: number) => readonly [key: string, bytes: number],
+): Promise<void> {
+  for (let first = 0; first < count; first += writers) {
+    const puts = Array.from({ length: Math.min(writers, count - first) }, (_, each) =>
+      describe(first + each),
+    );
+    await Promise.all(
+      puts.map(([key, bytes]) => kv.put({ key: Buffer.from(key), value: randomBytes(bytes) })),
+    );
+  }
+}
+
+async function deleteMany(client: EtcdClient): Promise<void> {
+  await write(client, 300, (index) => [`/config/${index}`, 3_000]);
+  await write(client, 3_000, (index) => [`/jobs/${index}`, 5_000 + (index % 7) * 1_000]);
+  await client.kv.deleteRange({ key: Buffer.from('/jobs/'), rangeEnd: Buffer.from('/jobs0') });
+}
+
+/** Of ten writes, five renew a lease, three update a pod, one updates a node, and one creates an event. */
+function describeChurn(index: number): readonly [string, number] {
+  const [kind, round] = [index % 10, Math.floor(index / 10)];
+  if (kind < 5) {
+    return [`/registry/leases/kube-node-lease/node-${round % 40}`, 480];
+  }
+  if (kind < 8) {
+    const pod = (round * 3 + kind) % 500;
+    return [`/registry/pods/team-${pod % 8}/web-${pod}`, 2_500 + ((pod * 37) % 5_000)];
+  }
+  return kind === 8
+    ? [`/registry/minions/node-${round % 40}`, 9_000]
+    : [`/registry/events/team-${round % 8}/web.${round}`, 500 + (round % 300)];
+}
+
+const cases: readonly {
+  readonly name: string;
+  readonly flags?: readonly string[];
+  readonly fill: (client: EtcdClient) => Promise<void>;
+  readonly keepsMost?: true;
+}[] = [
+  { name: 'one busy key', fill: (client) => write(client, 2_000, () => ['/state', 15_000]) },
+  { name: 'a mass deletion in the kept history', fill: deleteMany, keepsMost: true },
+  { name: 'a mass deletion, with --keep 0', fill: deleteMany, flags: ['--keep', '0'] },
+  {
+    name: 'a mass deletion before many small writes',
+    fill: async (client) => {
+      await deleteMany(client);
+      await write(client, 1_000, () => ['/leader', 40]);
+    },
+  },
+  {
+    name: 'the churn of Kubernetes',
+    fill: async (client) => {
+      await write(client, 12_000, describeChurn);
+      await client.kv.compact({ revision: 4_000, physical: true });
+      await write(client, 2_000, (index) => describeChurn(12_000 + index));
+    },
+  },
+];
+
+interface Plan {
+  readonly space: { readonly dbSizeBytesAfterMin: number; readonly dbSizeBytesAfterMax: number };
+  readonly checks: readonly { readonly text: string }[];
+}
+
+for (const version of chooseVersions(etcdVersions)) {
+  for (const { name, fill, flags = [], keepsMost = false } of cases) {
+    test(`etcd ${version}: reclaim estimates the size after ${name} within 25 %`, async (t) => {
+      if (!haveEtcd(t, version)) {
+        return;
+      }
+      const etcd = await startEtcd({ version, members: 1 });
+      t.after(etcd.stop);
+      const client = connect(t, { endpoints: etcd.endpoints });
+      await fill(client);
+      const env = { XDG_STATE_HOME: await emptyFolder(t) };
+      const words = [
+        'reclaim',
+        '--no-snapshot',
+        ...flags,
+        '-w',
+        'json',
+        '--endpoints',
+        etcd.endpoints.join(),
+      ];
+      const dry = await runProgram([...words, '--dry-run'], { env });
+      assert.equal(dry.code, 0, dry.stderr);
+      const { space, checks } = JSON.parse(dry.stdout) as Plan;
+      const done = await runProgram([...words, '--yes'], { env });
+      assert.equal(done.code, 0, done.stderr);
+      const { dbSize } = await client.maintenance.status();
+      const figures = `${JSON.stringify(space)}, result ${dbSize}`;
+      t.diagnostic(figures);
+      const middle = (space.dbSizeBytesAfterMin + space.dbSizeBytesAfterMax) / 2;
+      assert.ok(Math.abs(middle - dbSize) <= dbSize * 0.25, figures);
+      assert.equal(
+        checks.some(({ text }) => text.includes('--keep 0')),
+        keepsMost,
+      );
+    });
+  }
+}
