@@ -116,6 +116,10 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
       checks: [...checkKey(request, facts), ...checkLaterWrites(request, current)],
       undo: undoText(facts),
       undoCommands: [onExamined('undo', String(facts.revision), ...words)],
+      undoable:
+        value === undefined
+          ? { revision: facts.revision, change: 'delete', selection: selectKey(fromBytes(key)) }
+          : { revision: facts.revision, change: 'put', key: fromBytes(key) },
       confirmation: confirmationFor(contextName, evidence),
       isBypass: request.bypasses,
       clusterId: evidence.clusterId,

@@ -202,6 +202,7 @@ export async function planDeletion(
       sameAs: [],
       checks,
       ...addSnapshotUndo(undo, counted, evidence, snapshot),
+      undoable: { revision, change: 'delete', selection },
       confirmation: confirmationFor(contextName, evidence),
       isBypass: counted.isBypass,
       clusterId: evidence.clusterId,

@@ -100,6 +100,7 @@ export async function prepareImport(
       checks: [...checks, ...tally.checkChangedLeases(), ...checkFile(file, verdict.isKubernetes)],
       undo: message`${undo} It needs the same ${operand === '-' ? 'input' : 'file'} again.`,
       undoCommands,
+      undoable: { revision, change: 'import', path: request.name },
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
       evidence,

@@ -91,6 +91,7 @@ export async function prepareTransfer(
         ...(isKubernetes ? [cautionCheck(bypassCaution)] : []),
       ],
       ...(await describeUndo(ports, evidence.clusterId, work, command)),
+      undoable: { revision: transfer.revision, change, source, target },
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
       evidence,

@@ -22,7 +22,7 @@ export const checkSigns: Readonly<Record<PlanCheck['result'], string>> = {
 };
 
 export const listUndoCommands = (
-  { undoCommands = [] }: MaintenancePlan,
+  { undoCommands = [] }: Pick<MaintenancePlan, 'undoCommands'>,
   flags: CommandFlags,
 ): readonly string[] => undoCommands.map((command) => commandText(command, pinCluster(flags)));
 

@@ -13,6 +13,7 @@ import type { PlanHost } from './effects/host/context.js';
 import type { FileEdit } from './file-edit.js';
 import type { SpaceEstimate } from './space-estimate.js';
 import type { StepReport } from './step-report.js';
+import type { UndoableChange } from './undoable.js';
 
 /**
  * An action that changes a cluster: its effects, checks and steps. The operator confirms it before anything
@@ -75,6 +76,8 @@ export interface MaintenancePlan {
   /** Says whether the action can be undone, or what is lost. It names no shortcut. */
   readonly undo: Text;
   readonly undoCommands?: readonly TypedCommand[];
+  /** Set if the undo planner can revert the change. */
+  readonly undoable?: UndoableChange | undefined;
   /**
    * The age of the last backup, and the command that saves a new backup first. Missing when no directory of
    * backups is known.

@@ -42,7 +42,13 @@ import {
   planSnapshot,
   type SnapshotChoice,
 } from './snapshot-first.js';
-import { describeShrinking, estimateSpace, keepsMostHistory, type SizeRange } from './space-estimate.js';
+import {
+  describeShrinking,
+  estimateSpace,
+  hasFreePages,
+  keepsMostHistory,
+  type SizeRange,
+} from './space-estimate.js';
 
 export interface ReclaimFacts extends DefragmentFacts {
   /** The oldest revision that can still be read. */
@@ -96,7 +102,7 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget | undefined
   if (steps.length === 0) {
     return { kind: 'needless', reason: explainNeedless(evidence, oldestRevision.value) };
   }
-  const space = defragment.length === 0 ? undefined : estimateSpace(listStatuses(evidence), facts.kept);
+  const space = estimateResult(facts, defragment);
   return {
     kind: 'plan',
     plan: {
@@ -136,6 +142,9 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget | undefined
     },
   };
 }
+
+const estimateResult = ({ evidence, kept }: ReclaimFacts, defragment: readonly PlanStep[]) =>
+  defragment.length === 0 ? undefined : estimateSpace(listStatuses(evidence), kept);
 
 function explainNeedless(evidence: ClusterEvidence, oldest: number): string {
   const silent = evidence.members.filter(({ status }) => !status.known).map(memberLabel);
@@ -189,8 +198,6 @@ function planDefragmentation(facts: ReclaimFacts, isCompacted: boolean): Defragm
   return planned.kind === 'plan' ? { kind: 'steps', steps: planned.plan.steps } : refusePlan(planned.reason);
 }
 
-const fragmentedMinBytes = 1000 ** 2;
-const fragmentedMinPart = 0.1;
 const sameSizePart = 0.9;
 
 /**
@@ -206,8 +213,7 @@ function isFragmented(responding: RespondingMember, largestBytes: number): boole
       ? status.dbSize >= largestBytes * sameSizePart
       : use.ratio >= nearlyFullPart;
   }
-  const free = reclaimableBytes(responding) ?? status.dbSize;
-  return free >= fragmentedMinBytes && free >= status.dbSize * fragmentedMinPart;
+  return hasFreePages(status);
 }
 
 /** Only a caution, because the size is an estimate. */

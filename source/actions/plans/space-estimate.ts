@@ -37,6 +37,14 @@ export function estimateSpace(files: readonly FileStatus[], kept?: SizeRange): S
 const findUsedBytes = (files: readonly FileStatus[]): number =>
   Math.max(...files.map(({ dbSize, dbSizeInUse = dbSize }) => dbSizeInUse));
 
+const fragmentedMinBytes = 1000 ** 2;
+const fragmentedMinPart = 0.1;
+
+/** True if the free pages are worth a defragmentation, or are not known. */
+export function hasFreePages({ dbSize, dbSizeInUse = 0 }: FileStatus): boolean {
+  return dbSize - dbSizeInUse >= Math.max(fragmentedMinBytes, dbSize * fragmentedMinPart);
+}
+
 /** The middle of such a range is within a fifth of both ends. */
 const narrowRatio = 1.5;
 

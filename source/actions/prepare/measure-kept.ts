@@ -1,5 +1,6 @@
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { scaleTimeout } from '../../host/probe-budget.js';
 import { replayRecent, sizeOf } from '../../keyspace/history/replay-recent.js';
 import type { MeasuringPorts } from '../../keyspace/largest-kinds.js';
 import type { LeaseCount } from '../../keyspace/leases/pile.js';
@@ -43,7 +44,10 @@ export async function measureKept(
   if (reads === undefined) {
     return undefined;
   }
-  const limited = AbortSignal.any([AbortSignal.timeout(timeMaxMs), ...(signal ? [signal] : [])]);
+  const limited = AbortSignal.any([
+    AbortSignal.timeout(scaleTimeout(timeMaxMs)),
+    ...(signal ? [signal] : []),
+  ]);
   const [keys, changes] = await Promise.all([
     sampleKeys({ ...reads, signal: limited }, compaction.revision).catch(() => undefined),
     replayChanges(client, compaction, limited).catch(() => undefined),

@@ -12,19 +12,20 @@ import { step } from '../state/step.js';
 import type { ActionsDialog } from './dialog.js';
 import { type ActionId, actionItems } from './list.js';
 import { planRepair } from './repair.js';
+import { findCompaction } from './space-state.js';
 import type { ActionsEffect, ActionsState, ActionsStep } from './state.js';
 
 const keptByDefault = 10_000;
 
-/** Suggests as many revisions as triage does, so that there is something to drop from a short history, too. */
-export function suggestRevisionsToKeep(evidence: ClusterEvidence | undefined): number {
+/** Suggests as many revisions as Free space or else triage keeps, so that there is something to drop from a short history, too. */
+export function suggestRevisionsToKeep({ evidence, space }: ActionsState): number {
   const kept = evidence === undefined ? 0 : revisionsToKeep(evidence);
-  return kept === 0 ? keptByDefault : kept;
+  return findCompaction(space)?.keptRevisions ?? (kept === 0 ? keptByDefault : kept);
 }
 
-const suggestTarget = (evidence: ClusterEvidence | undefined): ActionsDialog => ({
+const suggestTarget = (state: ActionsState): ActionsDialog => ({
   kind: 'target',
-  text: `keep ${formatNumber(suggestRevisionsToKeep(evidence))}`,
+  text: `keep ${formatNumber(suggestRevisionsToKeep(state))}`,
   problem: undefined,
 });
 
@@ -91,7 +92,7 @@ export function chooseAction(state: ActionsState): ActionsStep {
     case 'reclaim':
       return step({ ...state, dialog: suggestReclaimFile(state) });
     case 'compact':
-      return step({ ...state, dialog: suggestTarget(state.evidence) });
+      return step({ ...state, dialog: suggestTarget(state) });
     case 'check-perf':
       return step({ ...state, dialog: { kind: 'load', text: usualLoad, problem: undefined } });
     case 'rescue':

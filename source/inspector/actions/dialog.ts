@@ -7,7 +7,7 @@ import type { RepairOutcome } from '../../actions/repair/screen.js';
 import type { RepairWay } from '../../actions/repair/ways.js';
 import type { Text } from '../../messages/message.js';
 import type { KeysForm, KeysRequest } from './keys-form.js';
-import type { ActionId } from './list.js';
+import type { ActionId, PlannedId } from './list.js';
 
 /** The dialog of an action that is being prepared, confirmed or run, or that has ended. It is plain data. */
 export type ActionsDialog =
@@ -40,14 +40,14 @@ export type ActionsDialog =
   /** Evidence for the plan is being collected. */
   | {
       readonly kind: 'planning';
-      readonly action: ActionId;
+      readonly action: PlannedId;
       /** The typed file name, which the operator can correct if the plan refuses it. */
       readonly text?: string;
       readonly note?: string;
     }
   | {
       readonly kind: 'refused';
-      readonly action: ActionId;
+      readonly action: PlannedId;
       readonly reason: Text;
       /** True when the cluster is in the wanted state already. */
       readonly isNeedless?: boolean;
@@ -132,6 +132,10 @@ export interface RunningDialog {
   readonly steps: readonly StepProgress[];
   /** True after the operator pressed esc: the run ends after the current step. */
   readonly isStopping: boolean;
+  /** Wall time at which the first step began, in milliseconds. */
+  readonly startedAtMs?: number;
+  /** True if the history was reset during the run. */
+  readonly isOfLostHistory?: boolean;
   /** The latest line of a repair's progress. */
   readonly note?: string | undefined;
   readonly request?: KeysRequest | undefined;

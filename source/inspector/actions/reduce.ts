@@ -13,9 +13,11 @@ import type { SessionFacts } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';
 import { askForNewFile, beginMemberChange, chooseAction, showRecovery } from './choose.js';
 import { type ActionsDialog, createConfirmation, type RunningDialog, type StepProgress } from './dialog.js';
-import { type ActionId, actionItems } from './list.js';
+import { dropForecast, measureIfDue, noteForecast, showSpace } from './forecast.js';
+import { actionItems, findActionIndex, type PlannedId } from './list.js';
 import { beginKeysAction, reduceKeysForm, undoDeletion } from './reduce-keys.js';
 import { isOfRepair, planRepair, reduceRepair } from './repair.js';
+import { dropUndos, logRun, undoSelectedChange } from './session-log.js';
 import {
   type ActionsEffect,
   type ActionsEvent,
@@ -26,8 +28,6 @@ import {
 import { setDialogText, submitText } from './submit.js';
 import { moveAmongWays, planTypedRepair, returnToWays } from './ways.js';
 
-const pastMax = 20;
-
 export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = (state, event) => {
   switch (event.type) {
     case 'session-started':
@@ -35,7 +35,13 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
     case 'moment-chosen':
       return step({ ...state, isPast: event.moment !== undefined });
     case 'cluster-judged':
-      return step({ ...state, evidence: event.evidence, findings: event.findings });
+      return measureIfDue({ ...state, evidence: event.evidence, findings: event.findings });
+    case 'space-shown':
+      return showSpace(state, event);
+    case 'space-measured':
+      return noteForecast(state, event.forecast);
+    case 'change-undo-wanted':
+      return undoSelectedChange(state);
     case 'repair-advised':
       return step(noteAdvice(state, event.advice));
     case 'repair-wanted':
@@ -47,12 +53,13 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
     case 'ways-listed':
     case 'repair-planned':
     case 'repair-noted':
-    case 'repair-ended':
       return reduceRepair(state, event);
+    case 'repair-ended':
+      return reduceRepair(logRun(dropForecast(state), event.outcome.result), event);
     case 'cursor-moved':
       return step({
         ...state,
-        cursor: clampIndex(state.cursor + event.by, actionItems.length),
+        cursor: clampIndex(state.cursor + event.by, actionItems.length + state.past.length),
       });
     case 'action-chosen':
       return chooseAction(state);
@@ -105,7 +112,7 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
         findLeaderMove(state.dialog, event.event),
       );
     case 'run-ended':
-      return endRun(state, event.result, event.load);
+      return endRun(logRun(dropForecast(state), event.result), event.result, event.load);
     case 'report-written':
       return step({ ...state, dialog: { kind: 'report-written', texts: event.texts } });
     case 'report-failed':
@@ -117,9 +124,10 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
         ? stopRun(state, state.dialog, { isHangup: true })
         : step(state);
     case 'history-reset':
-      return event.discontinuity.kind === 'broken'
-        ? dropPlan(state, event.discontinuity)
-        : dropWaitingPlan(state, event.discontinuity);
+      return (event.discontinuity.kind === 'broken' ? dropPlan : dropWaitingPlan)(
+        dropUndos(dropForecast(state)),
+        event.discontinuity,
+      );
     case 'connection-changed':
     case 'file-changed':
     case 'second-passed':
@@ -163,7 +171,11 @@ const hasRemedy = (advice: ActionsState['advice']): boolean => advice !== undefi
 
 function noteAdvice(state: ActionsState, advice: ActionsState['advice']): ActionsState {
   const isNew = hasRemedy(advice) && !hasRemedy(state.advice);
-  return { ...state, advice, cursor: isNew && state.cursor === initialActions.cursor ? 0 : state.cursor };
+  return {
+    ...state,
+    advice,
+    cursor: isNew && state.cursor === initialActions.cursor ? findActionIndex('repair') : state.cursor,
+  };
 }
 
 function openAction(state: ActionsState, command: string): ActionsStep {
@@ -275,7 +287,7 @@ function toggleDetails(dialog: ActionsDialog | undefined): ActionsDialog | undef
 const isWrite = ({ action }: MaintenancePlan): boolean => action === 'put' || action === 'delete';
 
 /** Shows a finished plan, unless the operator left the dialog or chose another action meanwhile. */
-function showPlan(state: ActionsState, action: ActionId, planned: PlanResult): ActionsStep {
+function showPlan(state: ActionsState, action: PlannedId, planned: PlanResult): ActionsStep {
   if (state.dialog?.kind !== 'planning' || state.dialog.action !== action) {
     return step(state);
   }
@@ -293,7 +305,7 @@ function applyPlanning(
     case 'needless':
       return { kind: 'refused', action, reason: planned.reason, isNeedless: true };
     case 'refused':
-      return planned.needsOtherFile === true && text !== undefined
+      return planned.needsOtherFile === true && action !== 'undo' && text !== undefined
         ? { kind: 'snapshot', action, text, problem: renderText(planned.reason, flags) }
         : { kind: 'refused', action, reason: planned.reason };
   }
@@ -304,6 +316,9 @@ function applyProgress(dialog: ActionsDialog | undefined, event: RunEvent): Acti
     return dialog;
   }
   const steps = dialog.steps.map((each, index) => (index === event.step ? progressOf(each, event) : each));
+  if (event.type === 'step-started') {
+    return { startedAtMs: event.atMs, ...dialog, steps };
+  }
   return event.type === 'step-ended' && dialog.note !== undefined
     ? { ...dialog, steps, note: undefined }
     : { ...dialog, steps };
@@ -334,17 +349,16 @@ function progressOf(before: StepProgress, event: RunEvent): StepProgress {
 }
 
 function endRun(state: ActionsState, result: RunResult, load: JudgedLoad | undefined): ActionsStep {
-  const past = [...state.past, result].slice(-pastMax);
   const { dialog: before } = state;
   if (before?.kind !== 'running') {
-    return step({ ...state, past }, [], [{ type: 'refresh-members' }]);
+    return step(state, [], [{ type: 'refresh-members' }]);
   }
   if (!isWrite(before.plan)) {
     const changesKeys = before.plan.steps.some(({ kind }) => kind === 'change-keys');
     const endsMarks =
       before.request?.action === 'delete' && before.request.marks && result.outcome === 'done';
     return step(
-      { ...state, past, dialog: { kind: 'ended', plan: before.plan, request: before.request, result, load } },
+      { ...state, dialog: { kind: 'ended', plan: before.plan, request: before.request, result, load } },
       [],
       [
         { type: 'refresh-members' },
@@ -359,7 +373,7 @@ function endRun(state: ActionsState, result: RunResult, load: JudgedLoad | undef
   const dialog: ActionsDialog | undefined = isConflict
     ? undefined
     : { kind: 'ended', plan: before.plan, result };
-  return step({ ...state, past, dialog }, [], [{ type: 'write-ended', result }]);
+  return step({ ...state, dialog }, [], [{ type: 'write-ended', result }]);
 }
 
 /** Shows why there is no report, next to the name of the file, so that the operator can type another name. */
@@ -381,6 +395,8 @@ function leaveDialog(state: ActionsState): ActionsStep {
     case 'keys-form':
     case 'report-writing':
       return step(left, [{ type: 'stop-reading' }]);
+    case 'planning':
+      return step(left, state.dialog.action === 'undo' ? [{ type: 'stop-reading' }] : []);
     case 'confirm':
       return step(left, [], isWrite(state.dialog.plan) ? [{ type: 'write-left' }] : []);
     default:

@@ -47,12 +47,7 @@ export function reduceRepair(state: ActionsState, event: RepairEvent): ActionsSt
     case 'repair-ended': {
       const { outcome } = event;
       const steps = dialog?.kind === 'running' ? dialog.plan.steps : [];
-      const past = [...state.past, ...(outcome.result === undefined ? [] : [outcome.result])];
-      return step(
-        { ...state, past, dialog: { kind: 'repaired', outcome, steps } },
-        [],
-        [{ type: 'check-again' }],
-      );
+      return step({ ...state, dialog: { kind: 'repaired', outcome, steps } }, [], [{ type: 'check-again' }]);
     }
   }
 }

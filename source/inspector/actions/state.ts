@@ -4,6 +4,7 @@ import type { LoadOptions } from '../../actions/plans/load/load-options.js';
 import type { MemberChange } from '../../actions/plans/member-change.js';
 import type { MaintenancePlan, PlanResult } from '../../actions/plans/plan.js';
 import type { RunEvent, RunResult } from '../../actions/plans/run.js';
+import type { UndoableChange } from '../../actions/plans/undoable.js';
 import type { JudgedLoad } from '../../actions/prepare/measure-load.js';
 import type { RecoveryGuide } from '../../actions/recovery/outline.js';
 import type { RepairOutcome } from '../../actions/repair/screen.js';
@@ -13,12 +14,21 @@ import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { Finding } from '../../triage/finding.js';
 import type { RepairAdvice } from '../../triage/repair-advice.js';
+import type { CurrentKeys } from '../overview/current-keys.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, SessionFacts } from '../state/session.js';
 import type { Step } from '../state/step.js';
-import type { KeysField, KeysForm } from './keys-form.js';
 import type { ActionsDialog, WaysDialog } from './dialog.js';
-import type { ActionId } from './list.js';
+import type { KeysField, KeysForm } from './keys-form.js';
+import type { PlannedId } from './list.js';
+import { type Forecast, initialSpace, type SpaceState } from './space-state.js';
+
+export interface LoggedChange
+  extends Pick<MaintenancePlan, 'title' | 'undo' | 'undoCommands' | 'undoable'>,
+    Pick<RunResult, 'outcome' | 'message' | 'auditPath'> {
+  /** Wall time at which its first step began, in milliseconds. */
+  readonly atMs: number;
+}
 
 export interface ActionsState {
   /** The name of the cluster, which the operator types to confirm an action. */
@@ -38,12 +48,14 @@ export interface ActionsState {
   readonly findings: readonly Finding[];
   readonly advice: RepairAdvice | undefined;
   readonly connection: Pick<SessionFacts, 'source' | 'endpoints'>;
+  readonly space: SpaceState;
+  /** An index into the actions, followed by `past`. */
   readonly cursor: number;
   readonly dialog: ActionsDialog | undefined;
   /** The operator's choice for the latest run of `repair`, and the list that it was made in. */
   readonly repairChoice?: { readonly flags: readonly string[]; readonly list?: WaysDialog } | undefined;
-  /** Finished runs of this session, oldest first. */
-  readonly past: readonly RunResult[];
+  /** Finished runs of this session, newest first. */
+  readonly past: readonly LoggedChange[];
 }
 
 export type RepairEvent =
@@ -92,10 +104,13 @@ export type ActionsEvent =
   | { readonly type: 'secrets-toggled' }
   | { readonly type: 'details-toggled' }
   | { readonly type: 'undo-wanted' }
+  | { readonly type: 'change-undo-wanted' }
+  | { readonly type: 'space-shown'; readonly isShown: boolean; readonly currentKeys: CurrentKeys }
+  | { readonly type: 'space-measured'; readonly forecast: Forecast }
   /** Copy the commands of the dialog. */
   | { readonly type: 'commands-copied' }
   | { readonly type: 'recovery-described'; readonly guide: RecoveryGuide }
-  | { readonly type: 'planned'; readonly action: ActionId; readonly planned: PlanResult }
+  | { readonly type: 'planned'; readonly action: PlannedId; readonly planned: PlanResult }
   | { readonly type: 'planned-again'; readonly planned: PlanResult }
   | { readonly type: 'keys-progressed'; readonly text: string }
   /** The reading has raised another question. `text` is the suggested answer. */
@@ -145,6 +160,13 @@ export type ActionsEffect =
   | { readonly type: 'stop-reading' }
   | { readonly type: 'plan-defragment'; readonly contextName: string }
   | { readonly type: 'plan-rescue' }
+  | {
+      readonly type: 'plan-undo';
+      readonly change: UndoableChange;
+      readonly title: string;
+      readonly contextName: string;
+    }
+  | { readonly type: 'measure-space'; readonly evidence: ClusterEvidence; readonly currentKeys: CurrentKeys }
   | { readonly type: 'plan-disarm'; readonly alarm: AlarmKind; readonly contextName: string }
   | {
       readonly type: 'plan-member-change';
@@ -182,8 +204,9 @@ export const initialActions: ActionsState = {
   findings: [],
   advice: undefined,
   connection: { source: '', endpoints: [] },
+  space: initialSpace,
   // On Free space, until there is something to repair.
-  cursor: 1,
+  cursor: 0,
   dialog: undefined,
   past: [],
 };

@@ -58,6 +58,8 @@ export const reduceOverview: Reduce<OverviewState, OverviewEvent, OverviewEffect
       return step(state.usage.kind === 'waiting' ? state : { ...state, usage: event.usage });
     case 'usage-outdated':
       return measureIfDue({ ...state, usage: waiting });
+    case 'usage-needed':
+      return measureIfDue({ ...state, isUsageNeeded: true });
     case 'overview-resized':
       return measureIfDue({ ...state, room: event.room });
     case 'item-selected':
@@ -91,14 +93,19 @@ function dropOutdatedUsage(state: OverviewState): OverviewState {
   return hasNewRoot || differsMuch(before, now) ? { ...state, usage: waiting } : state;
 }
 
-/** Measures only after the pane was shown, and only after the verdicts, which it must not delay. */
+/** Measures only after a pane has shown the figures, and only after the verdicts, which it must not delay. */
 function measureIfDue(state: OverviewState): OverviewStep {
   const { usage, room, kubernetes } = state;
   const isJudging =
     kubernetes.kind === 'judged'
       ? kubernetes.pods === undefined
       : ['searching', 'reading'].includes(kubernetes.kind);
-  if (usage.kind !== 'waiting' || room === undefined || isJudging || isCutOff(state)) {
+  if (
+    usage.kind !== 'waiting' ||
+    (room === undefined && !state.isUsageNeeded) ||
+    isJudging ||
+    isCutOff(state)
+  ) {
     return step(state);
   }
   const root = findRoot(state);

@@ -110,6 +110,8 @@ export interface OverviewState {
     | undefined;
   /** Undefined until the pane was shown. */
   readonly room: OverviewRoom | undefined;
+  /** True once another pane has shown the size of the keys. */
+  readonly isUsageNeeded?: boolean;
 }
 
 export type OverviewEvent =
@@ -118,6 +120,7 @@ export type OverviewEvent =
   | ({ readonly type: 'log-changed'; readonly rates?: ChangeRates | undefined } & WatchedLog)
   | { readonly type: 'usage-changed'; readonly usage: Usage }
   | { readonly type: 'usage-outdated' }
+  | { readonly type: 'usage-needed' }
   | { readonly type: 'overview-resized'; readonly room: OverviewRoom }
   | {
       readonly type: 'item-selected';

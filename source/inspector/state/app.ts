@@ -34,6 +34,7 @@ import {
   type ObjectsEvent,
   type ObjectsState,
 } from '../objects/state.js';
+import { sumCurrentKeys } from '../overview/current-keys.js';
 import { reduceOverview } from '../overview/reduce.js';
 import {
   initialOverview,
@@ -351,6 +352,18 @@ function reportKeysVisibility({ ui, keys }: AppState): readonly AppEvent[] {
     : [{ to: 'keys', event: { type: 'visibility-changed', ...shown } }];
 }
 
+/** Actions draws the overview's size of the keys, and measures the rest only while it is shown. */
+function reportSpace({ ui, overview, actions: { space } }: AppState): readonly AppEvent[] {
+  const isShown = ui.focus === 'actions';
+  if (isShown && !overview.isUsageNeeded) {
+    return [{ to: 'overview', event: { type: 'usage-needed' } }];
+  }
+  const currentKeys = isShown ? sumCurrentKeys(overview.usage) : space.currentKeys;
+  return isShown === space.isShown && currentKeys === space.currentKeys
+    ? []
+    : [{ to: 'actions', event: { type: 'space-shown', isShown, currentKeys } }];
+}
+
 function reduceDomain<Id extends DomainId>(state: AppState, id: Id, event: DomainEvents[Id]): AppStep {
   const reduce: Reducers[Id] = reducers[id];
   const next = reduce(state[id], event);
@@ -448,6 +461,7 @@ export const reduceApp: Reduce<AppState, AppEvent, AppEffect> = (state, event) =
       ...followFocus(next, before),
       ...reportMembersFocus(current),
       ...reportKeysVisibility(current),
+      ...(waiting.length === 0 ? reportSpace(current) : []),
     );
   }
 };

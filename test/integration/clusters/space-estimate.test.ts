@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { test } from 'node:test';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { emptyFolder } from '../../support/empty-folder.js';
 import { connect } from '../../support/etcd/connect.js';
 import { chooseVersions, etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { runProgram } from '../../support/program/run-program.js';
+import { test } from '../../support/untimed-test.js';
 
 const writers = 50;
 

@@ -38,7 +38,9 @@ test('etcd 3.6: the inspector follows changes of permissions', async (t) => {
     await stranger.unsee('User:');
     await stranger.see('○ not live');
     stranger.type('6');
-    const screen = await stranger.see(/the cluster\s+│\n│\s+requires a login, give --user NAME/u);
+    const screen = await stranger.see(
+      /cluster[\s│]+requires[\s│]+a[\s│]+login,[\s│]+give[\s│]+--user[\s│]+NAME/u,
+    );
     assert.doesNotMatch(screen, /no member responds/u);
     stranger.type('1');
   });

@@ -102,7 +102,7 @@ for (const version of oldestAndNewest) {
     const name = (etcd.endpoints[0] ?? '').replace('https://127.0.0.1', 'm1');
     await shell.see(/● healthy .* RW /u);
     shell.type('6');
-    await shell.see('newest revision 41');
+    await shell.see('keeps the last 4 revisions');
     shell.type('j\r');
     await shell.see('Compact: keep 4▏');
     shell.type('\x15');
@@ -130,7 +130,7 @@ for (const version of oldestAndNewest) {
     const sizeAfter = await dbSize(etcd);
     assert.ok(sizeAfter < sizeBefore / 4, `${sizeBefore} bytes became ${sizeAfter}`);
     const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`;
-    assert.match(done, new RegExp(`m1: file ${megabytes(sizeBefore)} → `, 'u'));
+    assert.match(done, new RegExp(`m1 .* ${megabytes(sizeBefore)} → `, 'u'));
     assert.match(done, /m1 freed [\d.]+ MB/u);
     shell.type('\x1b');
     await shell.unsee('─ done');
@@ -148,7 +148,7 @@ test('without --write an action shows its plan, and says how to run it', async (
   const shell = await openShell(t, flags);
   await shell.see(/● healthy .* RO /u);
   shell.type('6');
-  await shell.see('This session is read-only');
+  await shell.see('read-only: plans only');
   shell.type(':defrag\r');
   assert.match(await shell.see('checks passed'), /─ plan only[\s\S]*:write/u);
   assert.doesNotMatch(shell.screen(), /to confirm/u);

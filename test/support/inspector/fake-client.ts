@@ -64,6 +64,7 @@ export class FakeClient implements EtcdClient {
   readonly #cluster: FakeCluster;
   readonly #listeners = new Set<(state: ConnectionState) => void>();
   readonly #historyListeners = new Set<(found: Discontinuity) => void>();
+  #refusesReplays = false;
   readonly #watchers = new Set<Watcher>();
 
   constructor(cluster: FakeCluster) {
@@ -113,6 +114,12 @@ export class FakeClient implements EtcdClient {
     this.tell({ kind: 'created', revision: discontinuity.revision, endpoint: this.endpoints[0] ?? '' });
   }
 
+  /** The script has no past changes. After this, a replay learns that at once, and waits for no real timer. */
+  refuseReplays(): this {
+    this.#refusesReplays = true;
+    return this;
+  }
+
   watch(options: WatchOptions, listener: (message: WatchMessage) => void): WatchSubscription {
     const watcher = { options, listener };
     this.#watchers.add(watcher);
@@ -120,6 +127,13 @@ export class FakeClient implements EtcdClient {
     setImmediate(() => {
       if (this.#watchers.has(watcher)) {
         listener({ kind: 'created', revision: this.store.revision, endpoint });
+        if (this.#refusesReplays && options.isReplay === true) {
+          listener({
+            kind: 'hole',
+            fromRevision: options.startRevision ?? 1,
+            toRevision: this.store.revision,
+          });
+        }
       }
     });
     return { cancel: () => void this.#watchers.delete(watcher) };

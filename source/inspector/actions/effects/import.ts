@@ -2,7 +2,7 @@ import { readBoundedFile } from '../../../../node-core/shared/bounded-read.js';
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { chooseByLease } from '../../../actions/keys/former-leases.js';
 import { prepareImport } from '../../../actions/keys/import-plan.js';
-import { keyFileBytesMax, parseKeyFile } from '../../../actions/keys/key-file.js';
+import { type KeyFile, keyFileBytesMax, parseKeyFile } from '../../../actions/keys/key-file.js';
 import type { KeysPorts } from '../../../actions/keys/read-keys.js';
 import type { PlanCheck, PlanResult } from '../../../actions/plans/plan.js';
 import { cautionCheck } from '../../../actions/plans/plan-checks.js';
@@ -12,6 +12,13 @@ import { renderForCaller } from '../../../messages/caller.js';
 import type { KeysForm } from '../keys-form.js';
 import type { ActionsEvent } from '../state.js';
 
+export const readKeyFile = (path: string, signal: AbortSignal | undefined): Promise<KeyFile> =>
+  readBoundedFile(path, keyFileBytesMax, signal)
+    .then(parseKeyFile)
+    .catch((error: unknown) => {
+      throw new ExpectedError(`${path}: ${reasonOf(error)}`);
+    });
+
 /** Asks first about keys that cannot get their lease back, so that the plan is all that the operator wants. */
 export async function planImport(
   ports: KeysPorts,
@@ -19,11 +26,7 @@ export async function planImport(
   { answers }: KeysForm,
   contextName: string,
 ): Promise<PlanResult | ActionsEvent> {
-  const file = await readBoundedFile(path, keyFileBytesMax, ports.signal)
-    .then(parseKeyFile)
-    .catch((error: unknown) => {
-      throw new ExpectedError(`${path}: ${reasonOf(error)}`);
-    });
+  const file = await readKeyFile(path, ports.signal);
   const prepare = (puts: typeof file.puts) =>
     prepareImport(
       ports,

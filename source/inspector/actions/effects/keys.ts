@@ -24,7 +24,6 @@ import { byteSize, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { writeUserFile } from '../../../etcd/files/user-file.js';
 import { GapTally } from '../../../keyspace/history/log/gap-tally.js';
-import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { describeValue } from '../../../kubernetes/codec/describe.js';
 import { objectYaml } from '../../../kubernetes/codec/object-text.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
@@ -33,12 +32,12 @@ import { checkPlanned } from '../../effects/check-planned.js';
 import { getSessionPast } from '../../effects/past.js';
 import type { Services } from '../../effects/services.js';
 import { resolveSnapshotPath, resolveUserPath } from '../../effects/user-path.js';
-import { getListingPorts } from '../../keys/effects/run.js';
 import { noSnapshot } from '../choose.js';
 import { canSaveYaml, type KeysRequest, readKeyAnswer } from '../keys-form.js';
 import type { ActionsEffect, ActionsEvent } from '../state.js';
 import { findAuditLog } from './find-audit-log.js';
 import { planImport } from './import.js';
+import { getStoredReads } from './stored-reads.js';
 
 type PlanKeys = Extract<ActionsEffect, { type: 'plan-keys' }>;
 
@@ -73,18 +72,13 @@ export async function planKeys(
   }
 }
 
-/** The reads share the budget of the tree, but they deliver the stored bytes of the present. */
 function createPorts(services: Services, client = services.client): KeysPorts {
   const { readHost, registryRoot } = services;
   return {
     client,
     readHost,
     registryRoots: likelyRoots(registryRoot),
-    reads: {
-      ...getListingPorts(services),
-      range: (request, options) => client.kv.range(request, options),
-      batch: new RangeBatch(client.kv),
-    },
+    reads: getStoredReads(services, client),
     nowMs: () => services.nowMs(),
     pause: (ms) => new Promise((done) => services.after(ms, done)),
     readAuditLog: () => readAuditLog(findAuditLog(services)),
@@ -166,6 +160,13 @@ function selectRequested({ key, isPrefix, marks }: KeysRequest): KeySet {
     : selectMarked(marks.map(({ path, isDirectory }) => (isDirectory ? selectPrefix : selectKey)(path)));
 }
 
+/** The reads continue in the WAL where etcd has compacted a revision. */
+export function createUndoPorts(services: Services) {
+  const gaps = new GapTally();
+  const client = getSessionPast(services).createClient({ onGaps: (found) => gaps.add(found) });
+  return { ...createPorts(services, client), past: client.past, gaps };
+}
+
 /** Plans what the printed `undo` command plans, because Undelete would also offer keys between the marked rows. */
 function planUndo(
   { form, contextName }: PlanKeys,
@@ -173,10 +174,8 @@ function planUndo(
   services: Services,
 ): Promise<PlanResult> {
   const { revision = 0, bypasses = false } = form.request;
-  const gaps = new GapTally();
-  const client = getSessionPast(services).createClient({ onGaps: (found) => gaps.add(found) });
   return prepareUndo(
-    { ...ports, ...createPorts(services, client), past: client.past, gaps },
+    { ...ports, ...createUndoPorts(services) },
     { ...recallDeletion(selectRequested(form.request), revision), revision, bypasses },
     contextName,
   );

@@ -25,14 +25,15 @@ import { LocalEvidence } from '../../../triage/host-probes/backups/local-evidenc
 import { checkPlanned, planAgain } from '../../effects/check-planned.js';
 import type { Services } from '../../effects/services.js';
 import { resolveSnapshotPath } from '../../effects/user-path.js';
-import { getListingPorts } from '../../keys/effects/run.js';
 import { getProbing } from '../../members/effects/run.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';
-import type { ActionId } from '../list.js';
+import type { PlannedId } from '../list.js';
 import type { ActionsEffect, ActionsEvent } from '../state.js';
 import { findAuditLog } from './find-audit-log.js';
+import { measureForecast } from './forecast.js';
 import { chooseOwnMember, describeOwnStart, runWithOwnMembers } from './own-members.js';
 import { runRepairEffect } from './repair.js';
+import { getStoredReads } from './stored-reads.js';
 
 /** Stops the run of a plan. Each run has an entry while it continues. */
 const stops = new WeakMap<MaintenancePlan, AbortController>();
@@ -61,6 +62,8 @@ export const actionsSlots: EffectSlots<ActionsEffect> = {
   'plan-keys': 'plan',
   'plan-repair': 'plan',
   'plan-again': 'plan',
+  'plan-undo': 'plan',
+  'measure-space': 'space',
 };
 
 export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> = (
@@ -68,7 +71,7 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
   services,
   dispatch,
 ) => {
-  const reportPlan = async (action: ActionId, prepare: () => Promise<PlanResult>): Promise<void> =>
+  const reportPlan = async (action: PlannedId, prepare: () => Promise<PlanResult>): Promise<void> =>
     dispatch({ type: 'planned', action, planned: await checkPlanned(prepare, services) });
   switch (effect.type) {
     case 'plan-compact':
@@ -113,6 +116,16 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
       void import('./keys.js').then(({ planKeys }) => planKeys(effect, services, signal, dispatch));
       return;
     }
+    case 'plan-undo': {
+      const signal = beginReading(services);
+      void reportPlan('undo', async () => (await import('./undo.js')).planUndo(effect, services, signal));
+      return;
+    }
+    case 'measure-space':
+      void measureForecast(effect, services).then((forecast) =>
+        dispatch({ type: 'space-measured', forecast }),
+      );
+      return;
     case 'plan-again':
       void planAgain(effect.plan).then((planned) => dispatch({ type: 'planned-again', planned }));
       return;
@@ -157,7 +170,7 @@ function createHistoryPorts(services: Services, clock: RevisionClock): HistoryPo
     clock,
     addBackups: (evidence) => new LocalEvidence({ environment, endpoints: client.endpoints }).add(evidence),
     registryRoots: likelyRoots(registryRoot),
-    reads: getListingPorts(services),
+    reads: getStoredReads(services),
   };
 }
 

@@ -8,7 +8,7 @@ import type { DialogModel, PaneSize, ViewContext } from '../../components/pane-m
 import { messageRows, paragraph } from '../../components/plan-rows.js';
 import { allowChangesBinding, readOnlyRows } from '../../components/read-only.js';
 import type { ActionsDialog } from '../dialog.js';
-import { type ActionId, actionItems } from '../list.js';
+import { actionItems, type PlannedId } from '../list.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 import { asksForName } from '../submit.js';
 import { cancel, close, copy, createEnterBinding, openDetails, reveal } from './bindings.js';
@@ -68,7 +68,7 @@ export function dialogView(
     case 'running':
       return dialog.plan.action === 'repair'
         ? repairingView(dialog, { columns, rows }, nowMs)
-        : runningView(dialog, state.commandFlags, columns, nowMs);
+        : runningView(dialog, state, columns, nowMs);
     case 'ways':
       return waysView(dialog, state.commandFlags, { columns, rows }, nowMs);
     case 'way-field':
@@ -76,12 +76,12 @@ export function dialogView(
     case 'repaired':
       return repairedView(dialog, state.commandFlags, columns);
     case 'ended':
-      return endedView(dialog, state.commandFlags, columns);
+      return endedView(dialog, state, columns);
   }
 }
 
-function nameOf(action: ActionId): string {
-  return actionItems.find(({ id }) => id === action)?.name ?? action;
+function nameOf(action: PlannedId): string {
+  return actionItems.find(({ id }) => id === action)?.name ?? 'Undo';
 }
 
 function planningView(

@@ -47,9 +47,10 @@ function exampleText(newest: number | undefined, kept: number): string {
 
 export function targetView(
   dialog: Extract<ActionsDialog, { kind: 'target' }>,
-  { evidence }: ActionsState,
+  state: ActionsState,
   width: number,
 ): FieldView {
+  const { evidence } = state;
   const revisions =
     evidence === undefined ? [] : findRespondingMembers(evidence).map(({ status }) => status.revision);
   const newest = revisions.length === 0 ? undefined : Math.max(...revisions);
@@ -60,7 +61,7 @@ export function targetView(
     ),
     [],
     ...labelledRows('Newest revision', [newest === undefined ? 'not known' : formatNumber(newest)], width),
-    ...labelledRows('For example', [exampleText(newest, suggestRevisionsToKeep(evidence))], width, 'dim'),
+    ...labelledRows('For example', [exampleText(newest, suggestRevisionsToKeep(state))], width, 'dim'),
   ];
   return fieldView('Compact', 'Compact:', dialog, lines, width);
 }

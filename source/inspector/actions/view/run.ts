@@ -10,7 +10,6 @@ import { byteSize, duration } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { CommandFlags } from '../../../messages/command-flags.js';
 import type { DialogModel } from '../../components/pane-model.js';
 import {
   labelledMessages,
@@ -21,12 +20,14 @@ import {
 } from '../../components/plan-rows.js';
 import { columnWidth } from '../../components/table.js';
 import type { ActionsDialog, RunningDialog, StepProgress } from '../dialog.js';
+import type { SpaceState } from '../space-state.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 import { close, copy, createLeaveBinding, openDetails, undoDeletion } from './bindings.js';
 import { commandRows, nextRows } from './command-rows.js';
 import { detailsView } from './details.js';
 import { loadRows } from './load.js';
 import { describeUndo, undoCommandRows } from './plan.js';
+import { spaceBarRows } from './space-bars.js';
 
 type RunView = DialogModel<ActionsState, ActionsEvent>;
 
@@ -37,7 +38,7 @@ const barWidth = 24;
 
 export function runningView(
   { plan, steps, isStopping }: RunningDialog,
-  flags: CommandFlags,
+  { commandFlags: flags, space }: ActionsState,
   width: number,
   nowMs: number,
 ): RunView {
@@ -56,6 +57,12 @@ export function runningView(
     title: [span(plan.title, 'plain', true), span(isStopping ? ' ─ stopping' : ' ─ running', 'dim')],
     tone: 'plain',
     lines: [
+      ...barRows(
+        plan,
+        steps.flatMap((each) => (each.kind === 'over' ? [each.result] : [])),
+        space,
+        width,
+      ),
       ...rows,
       [],
       ...waits.flatMap((text) => paragraph(text, width, 'warning')),
@@ -63,6 +70,18 @@ export function runningView(
     ],
     bindings: isStopping ? [] : [...(start.length === 0 ? [] : [copy]), endsAtOnce ? stopNow : stopAfterStep],
   };
+}
+
+/** The dialog covers the pane, so it has the bars too. Each step reports the sizes that it has changed. */
+function barRows(
+  { space: estimate, evidence }: MaintenancePlan,
+  results: RunResult['steps'],
+  { currentKeys }: SpaceState,
+  width: number,
+): readonly Row[] {
+  return estimate === undefined || evidence === undefined
+    ? []
+    : [...spaceBarRows(evidence, currentKeys, width, joinSizes(results)), []];
 }
 
 /** The reason why a step waits is shown below the steps, because it may be long. */
@@ -175,13 +194,14 @@ function resumeRows({ action }: MaintenancePlan, result: RunResult, width: numbe
 
 export function endedView(
   dialog: Extract<ActionsDialog, { kind: 'ended' }>,
-  flags: CommandFlags,
+  { commandFlags: flags, space }: ActionsState,
   width: number,
 ): RunView {
   const { plan, result, load, request } = dialog;
   const { title, tone, text } =
     outcomes[result.steps.at(-1)?.keys?.isPartial === true ? 'partial' : result.outcome];
-  const sizes = joinSizes(result.steps).map(sizeText);
+  const bars = barRows(plan, result.steps, space, width);
+  const sizes = bars.length > 0 ? [] : joinSizes(result.steps).map(sizeText);
   const next = result.outcome === 'done' ? nextRows(plan, flags, width) : [];
   const hasChangedKeys = result.steps.some(
     ({ write, keys }) => write?.kind === 'written' || (keys?.changed ?? 0) > 0,
@@ -196,6 +216,7 @@ export function endedView(
     tone,
     lines: [
       ...(load === undefined ? [] : [...loadRows(load, flags, width), []]),
+      ...bars,
       ...resultRows(result, width),
       [],
       ...next,

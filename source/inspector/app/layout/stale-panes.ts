@@ -19,6 +19,7 @@ export function selectPaneAges({ staleness, ui, triage: { kubernetes } }: AppSta
       // The past does not change.
       return { ageMs: ui.moment === undefined ? findAge(staleness, ['watch']) : undefined };
     case 'members':
+    case 'actions':
       return { ageMs: findAge(staleness, ['probe']) };
     case 'triage': {
       const hasObjects = kubernetes.kind === 'judged' && kubernetes.root !== undefined;

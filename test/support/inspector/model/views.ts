@@ -188,11 +188,11 @@ const findTriageFault: FindFault = (frame) => {
     : rows.find((row) => /^.[✖▲] .*(no member responds|quorum is lost)/u.test(row));
 };
 
-const findActionsFault: FindFault = (frame, { revision }) => {
+const findActionsFault: FindFault = (frame) => {
   const { title, rows } = readBox(frame, 'Actions');
   const facts = rows.join('\n');
   return (
-    compare('the revision in Actions', readNumber(/newest revision (\d+)/u, facts), revision) ??
+    /m\d +unknown: no status/u.exec(facts)?.[0] ??
     compare('no alarm in Actions', facts.includes('no alarm is raised'), true) ??
     /m\d do(es)? not respond$/mu.exec(facts)?.[0] ??
     (title.includes('changes allowed') === readHeader(frame).includes(' RW ')

@@ -164,6 +164,8 @@ test('every action and shortcut that changes the cluster is tried above, or name
       ...['disarm', 'members.promote', 'rescue'],
       // The editor does not open in a read-only session.
       ...['selected.edit', 'value.edit'],
+      // It needs an earlier change, and its plan opens the same dialog as the others.
+      'actions.undo-change',
       // repair.test.ts tries them.
       ...['repair', 'triage.repair'],
     ].toSorted(),

@@ -78,7 +78,7 @@ async function openRepair(
   await screen.press('5');
   await see(/Triage ─ \d+ checks/u);
   showHost(screen, { ...hostOf(), etcd: undefined, isSource });
-  await screen.press(...(isSource ? ['R'] : ['6', 'home', 'return']));
+  await screen.press(...(isSource ? ['R'] : ['6', 'down', 'down', 'down', 'down', 'return']));
   const confirm = async () => {
     await see(/Type m1 to confirm/u);
     await screen.press('m1', 'return');

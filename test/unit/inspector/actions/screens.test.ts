@@ -36,7 +36,7 @@ for (const size of sizes) {
   const name = `${size.columns}x${size.rows}`;
 
   test(`actions at ${name}: a read-only session shows a plan, and says how to run it`, async () => {
-    const client = new FakeClient(demoCluster).up();
+    const client = new FakeClient(demoCluster).refuseReplays().up();
     await withScreen({ client, ...size }, async (screen) => {
       await screen.press('6');
       await screen.press('down', 'down', 'return');
@@ -62,7 +62,7 @@ for (const size of sizes) {
   });
 
   test(`actions at ${name}: the plan of a compaction, from its target to its confirmation`, async () => {
-    const client = new FakeClient(demoCluster).up();
+    const client = new FakeClient(demoCluster).refuseReplays().up();
     await withScreen({ client, ...size, writable: true }, async (screen) => {
       await screen.press('6');
       await screen.advance(1_000);
@@ -74,6 +74,7 @@ for (const size of sizes) {
       await screen.press('escape', 'return');
       assertGolden(screen, `actions-target-${name}`);
       await screen.press('return');
+      await settleUntil(screen, 'Type prod-a to confirm');
       assertGolden(screen, `actions-compact-plan-${name}`);
     });
   });
@@ -83,7 +84,7 @@ for (const size of sizes) {
     const [single] = demoCluster.members;
     assert.ok(single);
     const cluster = { ...demoCluster, members: [single], leaderId: single.id };
-    const client = new FakeClient(cluster).up();
+    const client = new FakeClient(cluster).refuseReplays().up();
     const environment = { XDG_STATE_HOME: directory };
     await withScreen({ client, ...size, writable: true, environment }, async (screen) => {
       await screen.press('6');
@@ -95,14 +96,15 @@ for (const size of sizes) {
       await settleUntil(screen, '─ done');
       const lines = (await readFile(join(directory, 'etcdscope', 'audit.log'), 'utf8')).trimEnd().split('\n');
       assert.equal(lines.length, 2);
-      await screen.press('escape');
+      await screen.press('escape', 'end');
+      assert.match(screen.frame, /❯\d\d:\d\d:\d\d ✔ Defragment m1/u);
       assert.ok(screen.frame.includes('m1 freed 0 B'), screen.frame);
     });
   });
 
   test(`actions at ${name}: freeing space asks for the snapshot first, and shows what is left to do`, async (t) => {
     const directory = await stateDirectory(t);
-    const client = new FakeClient(demoCluster).up();
+    const client = new FakeClient(demoCluster).refuseReplays().up();
     await withScreen({ client, ...size, writable: true }, async (screen) => {
       await screen.press('6');
       await screen.advance(1_000);
@@ -117,7 +119,7 @@ for (const size of sizes) {
   });
 
   test(`actions at ${name}: a plan with a failed check says so and has nothing to type`, async () => {
-    const client = new FakeClient(demoCluster).up();
+    const client = new FakeClient(demoCluster).refuseReplays().up();
     silence(client, 'm3');
     await withScreen({ client, ...size, writable: true }, async (screen) => {
       await screen.press('6');
@@ -127,7 +129,7 @@ for (const size of sizes) {
   });
 
   test(`actions at ${name}: a load test asks for its load, and says what limits the cluster`, async () => {
-    const client = new FakeClient(demoCluster).up();
+    const client = new FakeClient(demoCluster).refuseReplays().up();
     await withScreen({ client, ...size, writable: true }, async (screen) => {
       await screen.press('6');
       await screen.advance(1_000);
@@ -161,7 +163,7 @@ for (const size of sizes) {
 
   test(`actions at ${name}: a report is written without --write, and never replaces a file`, async (t) => {
     const directory = await stateDirectory(t);
-    const client = new FakeClient(demoCluster).up();
+    const client = new FakeClient(demoCluster).refuseReplays().up();
     await withScreen({ client, ...size, environment: { HOME: directory } }, async (screen) => {
       await screen.press('6');
       await screen.advance(1_000);

@@ -149,7 +149,10 @@ test('a run tells its steps; escape stops it once, and the dialog stays until it
   assert.ok(stopping.dialog?.kind === 'running' && stopping.dialog.isStopping);
   const ended = reduceActions(stopping, { type: 'run-ended', result: runDone });
   assert.equal(ended.state.dialog?.kind, 'ended');
-  assert.deepEqual(ended.state.past, [runDone]);
+  assert.deepEqual(
+    ended.state.past.map(({ title, atMs }) => [title, atMs]),
+    [[plan.title, 3_000]],
+  );
   assert.deepEqual(ended.intents, [{ type: 'refresh-members' }]);
 });
 

@@ -26,7 +26,7 @@ async function atEachSize(
   use: (screen: Screen, client: FakeClient) => Promise<void>,
 ): Promise<void> {
   for (const size of sizes) {
-    const client = new FakeClient(demoCluster).up();
+    const client = new FakeClient(demoCluster).refuseReplays().up();
     await withScreen({ client, ...options, ...size }, async (screen) => {
       await use(screen, client);
       assertGolden(screen, `${name}-${size.columns}x${size.rows}`);

@@ -70,7 +70,9 @@ async function withRun(
   const directory = await emptyFolder(t);
   const [single] = demoCluster.members;
   assert.ok(single);
-  const client = new FakeClient({ ...demoCluster, members: [single], leaderId: single.id }).up();
+  const client = new FakeClient({ ...demoCluster, members: [single], leaderId: single.id })
+    .refuseReplays()
+    .up();
   const { promise, resolve } = Promise.withResolvers<etcd.DefragmentResponse>();
   let isAsked = false;
   const defragment = () => {

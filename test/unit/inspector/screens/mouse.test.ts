@@ -53,13 +53,13 @@ describe('the mouse', () => {
     });
   });
 
-  test('goes to an entry of several lines by any of them', async () => {
+  test('goes to an action across the headings of the groups', async () => {
     await withScreen({ ...open(80, 24), writable: true }, async (screen) => {
       await screen.advance(1_000);
       await screen.press('6');
-      await screen.click(...cellOf(screen, 'would free at least'));
-      assert.match(screen.frame, /❯Defragment/);
-      await screen.click(...cellOf(screen, 'newest revision'));
+      await screen.click(...cellOf(screen, 'back up all data'));
+      assert.match(screen.frame, /❯Save a snapshot/);
+      await screen.click(...cellOf(screen, 'Compact'));
       assert.match(screen.frame, /❯Compact/);
     });
   });

@@ -2,7 +2,7 @@
 
 import { parseKeyText } from '../../../../base/text/parse-key-text.js';
 import { offeredSeparators, parseSeparator } from '../../../../keyspace/tree/separator.js';
-import { type ActionId, actionItems } from '../../../actions/list.js';
+import { type ActionId, actionItems, findActionIndex } from '../../../actions/list.js';
 import { explainNoPermission } from '../../../contexts/permission.js';
 import type { Binding, ShortcutRefusal } from '../../../keymap/binding.js';
 import { keyLabels } from '../../../keymap/labels.js';
@@ -109,10 +109,9 @@ const showUsage = (argument: string): readonly AppEvent[] => [
 
 /** Chooses an action, as return does in the Actions pane. */
 function chooseAction({ actions }: AppState, id: ActionId): readonly AppEvent[] {
-  const index = actionItems.findIndex((item) => item.id === id);
   return [
     focusPane('actions'),
-    { to: 'actions', event: { type: 'cursor-moved', by: index - actions.cursor } },
+    { to: 'actions', event: { type: 'cursor-moved', by: findActionIndex(id) - actions.cursor } },
     { to: 'actions', event: { type: 'action-chosen' } },
   ];
 }
@@ -493,6 +492,18 @@ export const argumentCommands: readonly Command[] = [
     keys: '',
     disabled: ({ actions }) => (actions.isFile ? planBinding?.disabled?.(actions) : undefined),
     run: (state, file) => chooseWithText(state, 'report', file),
+  },
+  {
+    name: 'session',
+    aliases: ['audit', 'undo', 'my-changes'],
+    description: 'list your changes in this session; u undoes the selected change',
+    keys: '',
+    disabled: ({ actions }) =>
+      actions.past.length === 0 ? 'You have changed nothing in this session.' : undefined,
+    run: ({ actions }) => [
+      focusPane('actions'),
+      { to: 'actions', event: { type: 'cursor-moved', by: actionItems.length - actions.cursor } },
+    ],
   },
   {
     name: 'undelete',

@@ -1,4 +1,3 @@
-import { sumOf } from '../../../../base/collections.js';
 import { fitRight } from '../../../../base/text/cells.js';
 import { byteSize, percent } from '../../../../base/text/quantities.js';
 import type { Row, Tone } from '../../../../base/text/row.js';
@@ -10,6 +9,7 @@ import { fullRatio, measureQuotaUse, quotaWarning } from '../../../../triage/etc
 import { describeSqlSize } from '../../../../triage/etcd/sql-store/size.js';
 import { findSign } from '../../../../triage/finding.js';
 import type { ScreenRoom } from '../../../components/screen-room.js';
+import { sumCurrentKeys } from '../../current-keys.js';
 import { type Fullness, findFullest, notableBytes, readFullness } from '../../fullness.js';
 import type { OverviewState } from '../../state.js';
 import { gaugeRow } from '../graph.js';
@@ -107,12 +107,8 @@ function listParts(fullness: Fullness, state: OverviewState): readonly Part[] {
 
 /** Returns the bytes in use that no key explains; 0 unless the current sizes of all keys are known. */
 function estimateOldBytes(inUse: number, { usage }: OverviewState): number {
-  const isKnown =
-    usage.kind === 'measured' &&
-    !usage.isRestricted &&
-    usage.staleSinceMs === undefined &&
-    usage.fillers.every(({ bytes }) => bytes !== undefined);
-  return isKnown ? inUse - sumOf(usage.fillers, ({ bytes = 0 }) => bytes) : 0;
+  const current = sumCurrentKeys(usage);
+  return current.kind === 'measured' ? inUse - current.bytes : 0;
 }
 
 function backupItems(state: OverviewState, room: ScreenRoom): readonly Item[] {
@@ -136,7 +132,11 @@ function backupItems(state: OverviewState, room: ScreenRoom): readonly Item[] {
 /** `ratio` is the used share of the quota. */
 type Size = Statement & { readonly ratio?: number };
 
-function describeSize({ evidence, file, findings }: OverviewState): Size {
+export function describeSize({
+  evidence,
+  file,
+  findings,
+}: Pick<OverviewState, 'evidence' | 'file' | 'findings'>): Size {
   const fullest = evidence && findFullest(evidence);
   if (evidence === undefined || fullest === undefined) {
     const text =

@@ -1,0 +1,18 @@
+import type { ByteString } from '../../base/bytes/byte-string.js';
+
+interface Selection {
+  readonly kind: 'key' | 'prefix' | 'range';
+  readonly from: ByteString;
+  readonly to: ByteString;
+}
+
+/** The operands of a command `undo`, for a caller that plans the undo itself. `revision` is that of the plan. */
+export type UndoableChange = { readonly revision: number } & (
+  | { readonly change: 'put'; readonly key: ByteString }
+  | {
+      readonly change: 'delete';
+      readonly selection: Selection | { readonly kind: 'marked'; readonly parts: readonly Selection[] };
+    }
+  | { readonly change: 'copy' | 'move'; readonly source: Selection; readonly target: ByteString }
+  | { readonly change: 'import'; readonly path: string }
+);

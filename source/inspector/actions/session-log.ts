@@ -1,0 +1,51 @@
+/** The runs of this session. The cursor of the pane reaches them after the actions, the newest first. */
+
+import type { RunResult } from '../../actions/plans/run.js';
+import { step } from '../state/step.js';
+import { actionItems } from './list.js';
+import type { ActionsState, ActionsStep, LoggedChange } from './state.js';
+
+export const findSelectedChange = ({ past, cursor }: ActionsState): LoggedChange | undefined =>
+  past[cursor - actionItems.length];
+
+/** Adds the run of the open dialog, unless no step has begun. The cursor stays on its row. */
+export function logRun(state: ActionsState, result: RunResult | undefined): ActionsState {
+  const { dialog, cursor, past } = state;
+  if (result === undefined || dialog?.kind !== 'running' || dialog.startedAtMs === undefined) {
+    return state;
+  }
+  const { title, undo, undoCommands = [], undoable } = dialog.plan;
+  const { outcome, auditPath, steps } = result;
+  const message = (steps.length === 1 ? steps[0]?.message : undefined) ?? result.message;
+  const isUnchanged = steps.every(
+    ({ outcome: ofStep, mayBeApplied, keys }) => ofStep === 'failed' && !mayBeApplied && !keys?.changed,
+  );
+  const wayBack = isUnchanged
+    ? { undo: 'Nothing was changed.' }
+    : dialog.isOfLostHistory
+      ? { undo: lostHistoryText }
+      : { undo, undoCommands, undoable };
+  const change = { title, outcome, message, auditPath, atMs: dialog.startedAtMs, ...wayBack };
+  return { ...state, past: [change, ...past], cursor: cursor + Number(cursor >= actionItems.length) };
+}
+
+const lostHistoryText = 'No undo: the cluster may have another history since this change.';
+
+/** An undo names a revision, which means something else in another history. */
+export function dropUndos(state: ActionsState): ActionsState {
+  const { dialog } = state;
+  const past = state.past.map((change) =>
+    change.undoable ? { ...change, undoable: undefined, undoCommands: [], undo: lostHistoryText } : change,
+  );
+  const isAffected = dialog?.kind === 'running' && dialog.plan.undoable !== undefined;
+  return { ...state, past, dialog: isAffected ? { ...dialog, isOfLostHistory: true } : dialog };
+}
+
+export function undoSelectedChange(state: ActionsState): ActionsStep {
+  const { title = '', undoable: change } = findSelectedChange(state) ?? {};
+  return change === undefined || state.dialog !== undefined || state.isPast
+    ? step(state)
+    : step({ ...state, dialog: { kind: 'planning', action: 'undo' } }, [
+        { type: 'plan-undo', change, title, contextName: state.contextName },
+      ]);
+}

@@ -1,0 +1,34 @@
+import type { SizeRange } from '../../actions/plans/space-estimate.js';
+import type { CurrentKeys } from '../overview/current-keys.js';
+
+/** The compaction that Free space would make. */
+interface Compaction {
+  readonly keptRevisions: number;
+  /** Undefined if it was not measured. */
+  readonly kept: SizeRange | undefined;
+}
+
+export type Forecast =
+  | { readonly kind: 'compaction'; readonly compaction: Compaction }
+  | { readonly kind: 'little-history' }
+  /** `reason` is safe text. */
+  | { readonly kind: 'unknown'; readonly reason: string };
+
+export interface SpaceState {
+  readonly isShown: boolean;
+  readonly currentKeys: CurrentKeys;
+  /** Undefined until it is measured, and after a change that it may not hold for. */
+  readonly forecast: Forecast | undefined;
+  /** The cluster when the last measurement began. Undefined if a measurement is due. */
+  readonly measured: { readonly usedBytes: number; readonly revision: number } | undefined;
+}
+
+export const initialSpace: SpaceState = {
+  isShown: false,
+  currentKeys: { kind: 'measuring' },
+  forecast: undefined,
+  measured: undefined,
+};
+
+export const findCompaction = ({ forecast }: SpaceState): Compaction | undefined =>
+  forecast?.kind === 'compaction' ? forecast.compaction : undefined;

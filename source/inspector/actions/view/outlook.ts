@@ -1,0 +1,109 @@
+/** Says for each action what it would gain and cost now, or that it has nothing to do. */
+
+import {
+  defragmentPauseMs,
+  describeDropped,
+  describeShrinking,
+  estimateSpace,
+  hasFreePages,
+} from '../../../actions/plans/space-estimate.js';
+import { formatList } from '../../../base/text/format-list.js';
+import { duration, formatCount } from '../../../base/text/quantities.js';
+import type { Tone } from '../../../base/text/row.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
+import { labelOf, listStatuses, mayBeHealthy, memberLabel } from '../../../triage/etcd/responding-members.js';
+import { alarmsOf, hasAlarm } from '../../../triage/etcd/rules/alarms.js';
+import type { ActionItem } from '../list.js';
+import { findCompaction, type SpaceState } from '../space-state.js';
+import type { ActionsState } from '../state.js';
+
+/** All text is safe. The tone `dim` means that the action has nothing to do. */
+export interface Outlook {
+  readonly gain: string;
+  readonly cost?: string;
+  readonly tone?: Tone;
+}
+
+const idle = (gain: string): Outlook => ({ gain, tone: 'dim' });
+
+export function describeOutlook({ id, group, purpose }: ActionItem, state: ActionsState): Outlook {
+  const { evidence, advice, findings } = state;
+  if (evidence === undefined) {
+    return { gain: purpose };
+  }
+  if (
+    listStatuses(evidence).length === 0 &&
+    (group === 'Space' || id === 'check-perf' || id === 'snapshot')
+  ) {
+    return idle(purpose);
+  }
+  switch (id) {
+    case 'reclaim':
+    case 'compact':
+    case 'defragment':
+      return describeGain(id, evidence, state.space);
+    case 'disarm':
+      return describeAlarms(evidence);
+    case 'repair':
+      if (advice !== undefined && 'title' in advice) {
+        return { gain: advice.title, tone: 'warning' };
+      }
+      return findings.some(({ severity }) => severity === 'critical') ? { gain: purpose } : idle(purpose);
+    case 'members':
+      return describeLostMembers(evidence) ?? { gain: purpose };
+    case 'recover':
+    case 'rescue':
+      return evidence.quorumRead.known ? idle(purpose) : { gain: purpose };
+    default:
+      return { gain: purpose };
+  }
+}
+
+function describeGain(
+  action: 'reclaim' | 'compact' | 'defragment',
+  evidence: ClusterEvidence,
+  space: SpaceState,
+): Outlook {
+  const files = listStatuses(evidence);
+  const pause = duration(Math.max(...files.map(defragmentPauseMs)));
+  const cost = `${files.length > 1 ? 'each member pauses' : 'pauses'} about ${pause}`;
+  const isFull = hasAlarm(evidence, 'NOSPACE');
+  // Under NOSPACE, the members do not count the pages that a compaction has freed.
+  const loose = files.filter((file) => isFull || hasFreePages(file));
+  const defragmented =
+    loose.length === 0 ? undefined : { gain: describeShrinking(estimateSpace(loose)), cost };
+  const { forecast } = space;
+  if (action === 'defragment') {
+    return defragmented ?? idle('few free pages in the file');
+  }
+  if (forecast?.kind === 'little-history') {
+    return action === 'compact' ? idle('little history to drop') : (defragmented ?? idle('little to free'));
+  }
+  const compaction = findCompaction(space);
+  if (compaction?.kept === undefined) {
+    const why = forecast?.kind === 'unknown' ? forecast.reason : 'the plan measures it';
+    return { gain: forecast === undefined ? 'measuring…' : `gain unknown: ${why}` };
+  }
+  const { kept, keptRevisions } = compaction;
+  return action === 'compact'
+    ? {
+        gain: `drops ${describeDropped(files, kept)}`,
+        cost: `keeps the last ${formatCount(keptRevisions, 'revision')}`,
+      }
+    : { gain: describeShrinking(estimateSpace(files, kept)), cost, ...(isFull && { tone: 'warning' }) };
+}
+
+function describeAlarms(evidence: ClusterEvidence): Outlook {
+  const alarms = alarmsOf(evidence).map(
+    ({ alarm, memberId }) =>
+      `${safeText(alarm)} of ${memberId === 0n ? 'the cluster' : labelOf(evidence, memberId)}`,
+  );
+  return alarms.length === 0 ? idle('no alarm is raised') : { gain: alarms.join(', '), tone: 'warning' };
+}
+
+function describeLostMembers({ members }: ClusterEvidence): Outlook | undefined {
+  const lost = members.filter(({ status }) => !status.known && !mayBeHealthy(status.why)).map(memberLabel);
+  const gain = `${formatList(lost)} ${lost.length === 1 ? 'does' : 'do'} not respond`;
+  return lost.length === 0 ? undefined : { gain, tone: 'warning' };
+}
