@@ -1,5 +1,5 @@
 import type { SizeRange } from '../../actions/plans/space-estimate.js';
-import type { CurrentKeys } from '../overview/current-keys.js';
+import type { CurrentKeys } from '../state/current-keys.js';
 
 /** The compaction that Free space would make. */
 interface Compaction {

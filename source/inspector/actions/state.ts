@@ -14,7 +14,7 @@ import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { Finding } from '../../triage/finding.js';
 import type { RepairAdvice } from '../../triage/repair-advice.js';
-import type { CurrentKeys } from '../overview/current-keys.js';
+import type { CurrentKeys } from '../state/current-keys.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, SessionFacts } from '../state/session.js';
 import type { Step } from '../state/step.js';

@@ -1,11 +1,6 @@
 import { sumOf } from '../../base/collections.js';
+import type { CurrentKeys } from '../state/current-keys.js';
 import type { Usage } from './state.js';
-
-/** The bytes of all current keys and values. `reason` is safe text. */
-export type CurrentKeys =
-  | { readonly kind: 'measuring' }
-  | { readonly kind: 'measured'; readonly bytes: number }
-  | { readonly kind: 'unknown'; readonly reason: string };
 
 const sums = new WeakMap<Usage, CurrentKeys>();
 

@@ -1,7 +1,6 @@
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { findRespondingMembers, type RespondingMember } from '../../triage/etcd/responding-members.js';
 import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
-import { measureQuotaUse } from '../../triage/etcd/rules/storage.js';
+import { findFullest } from '../components/database-size.js';
 
 /** The file of the fullest member, in bytes. */
 export interface Fullness {
@@ -9,14 +8,6 @@ export interface Fullness {
   /** Undefined if the member does not report it. */
   readonly dbSizeInUse: number | undefined;
   readonly hasNoSpace: boolean;
-}
-
-/** The member that reaches its quota first stops the writes of all. */
-export function findFullest(evidence: ClusterEvidence): RespondingMember | undefined {
-  const ratioOf = (member: RespondingMember): number => measureQuotaUse(member)?.ratio ?? 0;
-  return findRespondingMembers(evidence).toSorted(
-    (a, b) => ratioOf(b) - ratioOf(a) || b.status.dbSize - a.status.dbSize,
-  )[0];
 }
 
 export function readFullness(evidence: ClusterEvidence | undefined): Fullness | undefined {

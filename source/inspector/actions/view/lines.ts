@@ -8,9 +8,9 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
 import { wrapCommand } from '../../../base/text/wrap-command.js';
 import { describeMissingMembers, listStatuses } from '../../../triage/etcd/responding-members.js';
+import { describeSize } from '../../components/database-size.js';
 import type { PaneLine } from '../../components/pane-model.js';
 import { labelledMessages, labelledRows, paragraph } from '../../components/plan-rows.js';
-import { describeSize } from '../../overview/view/tiles/space.js';
 import { type ActionGroup, actionItems } from '../list.js';
 import { findSelectedChange } from '../session-log.js';
 import { findCompaction } from '../space-state.js';
@@ -48,7 +48,7 @@ function headingRow(name: string, summary: Row, width: number): Row {
 }
 
 function spaceRows({ evidence, findings, space }: ActionsState, width: number): readonly Row[] {
-  const { severity = 'unknown', text } = describeSize({ evidence, findings, file: undefined });
+  const { severity, text } = describeSize({ evidence, findings, file: undefined });
   const heading = headingRow('Space', [severitySign(severity), span(` ${text} `)], width);
   return [heading, ...(evidence === undefined ? [] : spaceBarRows(evidence, space.currentKeys, width))];
 }

@@ -7,7 +7,7 @@ import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import { findRespondingMembers, memberLabel } from '../../../triage/etcd/responding-members.js';
 import { measureQuotaUse } from '../../../triage/etcd/rules/storage.js';
 import { columnWidth } from '../../components/table.js';
-import type { CurrentKeys } from '../../overview/current-keys.js';
+import type { CurrentKeys } from '../../state/current-keys.js';
 
 /** The file of a member. `sizes` is undefined if the member did not report them. */
 interface Bar {

@@ -53,7 +53,7 @@ const stepsOf = (planned: PlanResult) =>
 test('the dialog for three full members fits 80×24, with the pause and the loss', () => {
   assert.match(
     assertPlanFits(planIn(plan(three(full)))),
-    /Drops the history.*no requests.*Cannot be undone/su,
+    /Drops 29,243,466 revisions.*no requests.*Cannot be undone/su,
   );
 });
 

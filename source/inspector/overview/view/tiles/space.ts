@@ -1,20 +1,17 @@
 import { fitRight } from '../../../../base/text/cells.js';
-import { byteSize, percent } from '../../../../base/text/quantities.js';
+import { byteSize } from '../../../../base/text/quantities.js';
 import type { Row, Tone } from '../../../../base/text/row.js';
 import { span, spreadRow } from '../../../../base/text/rows.js';
 import { findBytesInUse } from '../../../../etcd/client/capabilities.js';
-import type { RespondingMember } from '../../../../triage/etcd/responding-members.js';
-import { hasAlarm } from '../../../../triage/etcd/rules/alarms.js';
-import { fullRatio, measureQuotaUse, quotaWarning } from '../../../../triage/etcd/rules/storage.js';
-import { describeSqlSize } from '../../../../triage/etcd/sql-store/size.js';
 import { findSign } from '../../../../triage/finding.js';
+import { describeSize, type Size } from '../../../components/database-size.js';
 import type { ScreenRoom } from '../../../components/screen-room.js';
 import { sumCurrentKeys } from '../../current-keys.js';
-import { type Fullness, findFullest, notableBytes, readFullness } from '../../fullness.js';
+import { type Fullness, notableBytes, readFullness } from '../../fullness.js';
 import type { OverviewState } from '../../state.js';
 import { gaugeRow } from '../graph.js';
 import { type Link, linkToTriage, linkToUsage, snapshotLink } from '../links.js';
-import { type Item, type Statement, statementRows, type Tile } from '../tile.js';
+import { type Item, statementRows, type Tile } from '../tile.js';
 import { judgeBackups } from '../verdicts.js';
 
 export function spaceTile(state: OverviewState, room: ScreenRoom): Tile {
@@ -127,51 +124,4 @@ function backupItems(state: OverviewState, room: ScreenRoom): readonly Item[] {
       };
     },
   );
-}
-
-/** `ratio` is the used share of the quota. */
-type Size = Statement & { readonly ratio?: number };
-
-export function describeSize({
-  evidence,
-  file,
-  findings,
-}: Pick<OverviewState, 'evidence' | 'file' | 'findings'>): Size {
-  const fullest = evidence && findFullest(evidence);
-  if (evidence === undefined || fullest === undefined) {
-    const text =
-      evidence === undefined
-        ? 'checking'
-        : evidence.sqlStore === undefined
-          ? 'unknown: no member returned its status'
-          : `unknown: ${evidence.sqlStore.name} does not respond`;
-    return { severity: 'unknown', text };
-  }
-  if (file !== undefined) {
-    return { severity: 'ok', text: byteSize(fullest.status.dbSize) };
-  }
-  return evidence.sqlStore === undefined
-    ? compareWithQuota(fullest, hasAlarm(evidence, 'NOSPACE'))
-    : {
-        severity: findings.find(({ rule }) => rule === 'sql-size')?.severity ?? 'ok',
-        text: describeSqlSize(evidence) ?? '',
-      };
-}
-
-function compareWithQuota(member: RespondingMember, hasNoSpace: boolean): Size {
-  const { dbSize, quota } = member.status;
-  const use = measureQuotaUse(member);
-  const alarm = hasNoSpace ? 'NOSPACE: ' : '';
-  if (use === undefined) {
-    const isOff = quota.kind === 'none';
-    const text = `${alarm}${byteSize(dbSize)}, ${isOff ? 'no quota' : 'quota unknown'}`;
-    return { severity: hasNoSpace ? 'critical' : isOff ? 'ok' : 'unknown', text };
-  }
-  const { bytes, ratio, assumed } = use;
-  const severity = hasNoSpace || ratio >= fullRatio ? 'critical' : ratio >= quotaWarning ? 'warning' : 'ok';
-  return {
-    severity,
-    text: `${alarm}${percent(ratio)} of ${byteSize(bytes)}${assumed ? ' (assumed)' : hasNoSpace ? '' : ' quota'}`,
-    ratio,
-  };
 }

@@ -1,0 +1,5 @@
+/** The bytes of all current keys and values. `reason` is safe text. */
+export type CurrentKeys =
+  | { readonly kind: 'measuring' }
+  | { readonly kind: 'measured'; readonly bytes: number }
+  | { readonly kind: 'unknown'; readonly reason: string };
