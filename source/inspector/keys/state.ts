@@ -16,7 +16,7 @@ import type { KeysSearch, SearchMatch, SearchProgress, WideSearch } from './sear
 import type { SortOrder } from './sort.js';
 import type { DirectoryRead, KeyChange, KeyTree } from './tree.js';
 import type { KeysUsage } from './usage.js';
-import type { ValueLines } from './visible-values.js';
+import type { ValueLines } from './value-line.js';
 
 /** The live feed of all changes of the cluster, as far as the tree has them. */
 export type Feed =

@@ -1,35 +1,11 @@
 // The values of the keys that are on the screen, in the tree and in the preview of a directory.
 
-import type { ByteString } from '../../base/bytes/byte-string.js';
-import type { ValueSummary } from '../../keyspace/values/summary.js';
 import { step } from '../state/step.js';
 import type { Leaf } from './children.js';
 import { type KeysStep, shownTree } from './cursor.js';
 import { findPreviewedDirectory, listPreviewedChildren } from './preview.js';
 import { rowAt } from './rows.js';
 import type { KeysEvent, KeysState } from './state.js';
-
-/** A change is marked for this time, in milliseconds. */
-export const markedMs = 60_000;
-
-export interface LeaseEnd {
-  /** When the lease ends unless it is renewed, in wall milliseconds. */
-  readonly atMs: number;
-  readonly ttlMs: number;
-}
-
-export type ValueLine =
-  | { readonly kind: 'reading' }
-  | { readonly kind: 'unread'; readonly reason: string }
-  | {
-      readonly kind: 'read';
-      readonly summary: ValueSummary;
-      /** The previous value, if a change was seen and the value may be shown. */
-      readonly was?: string | undefined;
-      readonly lease?: LeaseEnd | undefined;
-    };
-
-export type ValueLines = ReadonlyMap<ByteString, ValueLine>;
 
 /** Leaves out the rows of an earlier listing, because their revisions may belong to another history. */
 function listVisibleLeaves(state: KeysState): readonly Leaf[] {

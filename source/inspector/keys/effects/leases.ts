@@ -1,7 +1,7 @@
 import { secondMs } from '../../../base/text/quantities.js';
 import type { Services } from '../../effects/services.js';
 import { sharedTicks } from '../../effects/shared-ticks.js';
-import type { LeaseEnd } from '../visible-values.js';
+import type { LeaseEnd } from '../value-line.js';
 
 /** Reads the time left of each lease once, when its first key comes onto the screen. */
 export class VisibleLeases {

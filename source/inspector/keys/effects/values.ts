@@ -16,7 +16,7 @@ import { sharedTicks } from '../../effects/shared-ticks.js';
 import { createSleep } from '../../effects/sleep.js';
 import type { Leaf } from '../children.js';
 import type { KeysEffect, KeysEvent } from '../reduce.js';
-import { markedMs, type ValueLine } from '../visible-values.js';
+import { markedMs, type ValueLine } from '../value-line.js';
 import { VisibleLeases } from './leases.js';
 
 /** Rows that scroll by faster than this are not read. */

@@ -13,7 +13,7 @@ import type { TreeRow } from '../rows.js';
 import type { SearchMatch } from '../search.js';
 import type { SortOrder } from '../sort.js';
 import type { Directory } from '../tree.js';
-import { markedMs, type ValueLines } from '../visible-values.js';
+import { markedMs, type ValueLines } from '../value-line.js';
 import { fitValue } from './value-text.js';
 
 export const bytesText = (key: ByteString): string => keyText(toBytes(key));

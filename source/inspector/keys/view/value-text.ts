@@ -5,7 +5,7 @@ import { byteSize, formatAge } from '../../../base/text/quantities.js';
 import type { Row, Span } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import type { Leaf } from '../children.js';
-import { markedMs, type ValueLine } from '../visible-values.js';
+import { markedMs, type ValueLine } from '../value-line.js';
 
 type ReadLine = Extract<ValueLine, { kind: 'read' }>;
 
