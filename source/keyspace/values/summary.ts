@@ -8,12 +8,11 @@ import { safeText } from '../../base/text/safe-text.js';
 import { findStoredForm, storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { describeValue, type KubeObject } from '../../kubernetes/codec/describe.js';
 import { isEncrypted } from '../../kubernetes/codec/envelope.js';
-import { isGzip } from '../../kubernetes/codec/formats/recognize.js';
+import { isGzip, recognizeValue } from '../../kubernetes/codec/formats/recognize.js';
 import { isRegistryKey } from '../../kubernetes/codec/registry-key.js';
 import { holdsPrivateKey, isKubernetesSecret, isSecretValue } from '../../kubernetes/codec/secret-value.js';
 import { storedType } from '../../kubernetes/codec/stored-type.js';
 import { describeStatus } from '../../kubernetes/objects/tables/status-line.js';
-import { previewText } from '../watch/preview.js';
 import { isLarge } from './document.js';
 
 export interface ValueSummary {
@@ -87,7 +86,7 @@ function describe(key: ByteString, value: Uint8Array, nowMs: number): Words {
   if (findStoredForm(value) !== undefined) {
     return label('encrypted, masked');
   }
-  return text === undefined ? label(previewText(key, value, value.length)) : describeText(text);
+  return text === undefined ? label(recognizeValue(value)?.format ?? 'binary') : describeText(text);
 }
 
 export const summariseValue = (key: ByteString, value: Uint8Array, nowMs: number): ValueSummary => ({

@@ -33,7 +33,7 @@ export interface TreeRow {
   readonly text: string;
   readonly path: string;
   readonly isOpen: boolean;
-  /** The value of a key after its note, or the number of keys in a directory. */
+  /** The value of a key with its note, or the number of keys in a directory. */
   readonly detail: string;
 }
 

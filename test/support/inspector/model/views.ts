@@ -46,7 +46,7 @@ const findTreeFault: FindFault = (frame, read) => {
     }
     return path.endsWith('/')
       ? compare(path, /\d+/u.exec(detail)?.[0], `${below.length}`)
-      : compare(path, detail.split(/ {2,}/u).at(-1), below[0] && text(below[0].value));
+      : compare(path, detail.split(/ {2,}/u)[0], below[0] && text(below[0].value));
   });
   const missing = read.entries.find(
     ({ key }) => !rows.some(({ path, isOpen }) => !isOpen && covers(path, key)),
