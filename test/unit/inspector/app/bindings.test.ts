@@ -20,7 +20,7 @@ const synonyms: Readonly<Record<string, readonly string[]>> = {
   wide: ['value.wrap', 'objects.columns'],
   reload: ['overview.refresh', 'members.refresh', 'triage.refresh'],
   filter: ['keys.search', 'value.search'],
-  undelete: ['value.undo'],
+  undelete: ['value.undo', 'actions.undo-change'],
   delete: ['members.remove', 'keys.delete-marked'],
   edit: ['members.update'],
   tree: ['watch.reveal'],

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { type AppState, initialApp, reduceApp } from '../../../../source/inspector/state/app.js';
+import { initialApp, reduceApp } from '../../../../source/inspector/state/app.js';
 import type { SessionFacts } from '../../../../source/inspector/state/session.js';
 
 const facts: SessionFacts = { contextName: 'prod-a', source: 'flags', writable: false, endpoints: [] };
@@ -29,7 +29,7 @@ describe('the store', () => {
   });
 
   test('is the same object when nothing changed, so that nothing is drawn again', () => {
-    const state: AppState = initialApp;
+    const { state } = reduceApp(initialApp, { to: 'ui', event: { type: 'focus', pane: 'watch' } });
     const scrolled = reduceApp(state, { to: 'ui', event: { type: 'reader-scrolled', by: 1 } });
     assert.equal(scrolled.state, state);
     assert.deepEqual(scrolled.effects, []);
