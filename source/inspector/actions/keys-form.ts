@@ -31,13 +31,15 @@ export const keysFields: Readonly<Record<KeysRequest['action'], readonly KeysFie
   copy: ['target'],
   rename: ['target'],
   delete: [],
-  undelete: [],
   export: ['file'],
   import: ['file'],
   save: ['file'],
 };
 
 export const writesOnlyFile = ({ action }: KeysRequest): boolean => action === 'export' || action === 'save';
+
+export const deletesOneRow = (request?: KeysRequest): request is KeysRequest & { action: 'delete' } =>
+  request?.action === 'delete' && request.marks === undefined;
 
 /** An encrypted object has no such envelope, so its plaintext is never saved. */
 export const canSaveYaml = ({ value }: KeysRequest): boolean =>

@@ -5,11 +5,13 @@ import { createConfirmation } from './dialog.js';
 import {
   checkAnswer,
   createKeysForm,
+  deletesOneRow,
   type KeysForm,
   type KeysRequest,
   keysFields,
   writesOnlyFile,
 } from './keys-form.js';
+import { undoChange } from './session-log.js';
 import type { ActionsEvent, ActionsState, ActionsStep } from './state.js';
 
 export function beginKeysAction(state: ActionsState, request: KeysRequest): ActionsStep {
@@ -81,23 +83,21 @@ export function reduceKeysForm(
   }
 }
 
-/** Closes the result of a deletion, and offers to restore its keys with the values that they had before it. */
-export function undoDeletion(state: ActionsState): ActionsStep {
+/** Closes a result, and plans its undo. The deletion of one row opens Undelete, in which the operator can choose keys. */
+export function undoResult(state: ActionsState): ActionsStep {
   const { dialog } = state;
-  if (dialog?.kind !== 'ended' || dialog.request === undefined) {
+  if (dialog?.kind !== 'ended') {
     return step(state);
+  }
+  const closed = { ...state, dialog: undefined };
+  if (!deletesOneRow(dialog.request)) {
+    return undoChange(closed, state.past[0]);
   }
   const { key, isPrefix: isDirectory } = dialog.request;
   const wayBack = dialog.plan.steps.find((each) => each.kind === 'change-keys')?.effect.wayBack;
   const revision = wayBack === 'none' ? undefined : wayBack?.revision;
-  if (dialog.request.marks !== undefined) {
-    return beginKeysAction(
-      { ...state, dialog: undefined },
-      { ...dialog.request, action: 'undelete', revision },
-    );
-  }
   return step(
-    { ...state, dialog: undefined },
+    closed,
     [],
     [{ type: 'undelete-wanted', key, isDirectory, revision, deletedAt: undefined, value: undefined }],
   );

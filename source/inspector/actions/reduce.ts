@@ -15,9 +15,9 @@ import { askForNewFile, beginMemberChange, chooseAction, showRecovery } from './
 import { type ActionsDialog, createConfirmation, type RunningDialog, type StepProgress } from './dialog.js';
 import { dropForecast, measureIfDue, noteForecast, showSpace } from './forecast.js';
 import { actionItems, findActionIndex, type PlannedId } from './list.js';
-import { beginKeysAction, reduceKeysForm, undoDeletion } from './reduce-keys.js';
+import { beginKeysAction, reduceKeysForm, undoResult } from './reduce-keys.js';
 import { isOfRepair, planRepair, reduceRepair } from './repair.js';
-import { dropUndos, logRun, undoSelectedChange } from './session-log.js';
+import { dropUndos, findSelectedChange, logRun, undoChange } from './session-log.js';
 import {
   type ActionsEffect,
   type ActionsEvent,
@@ -41,7 +41,7 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
     case 'space-measured':
       return noteForecast(state, event.forecast);
     case 'change-undo-wanted':
-      return undoSelectedChange(state);
+      return undoChange(state, findSelectedChange(state));
     case 'repair-advised':
       return step(noteAdvice(state, event.advice));
     case 'repair-wanted':
@@ -84,7 +84,7 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
     case 'snapshot-wanted':
       return askForNewFile(state, 'snapshot');
     case 'undo-wanted':
-      return undoDeletion(state);
+      return undoResult(state);
     case 'recovery-described':
       return step({ ...state, dialog: state.dialog ?? { kind: 'recovery', guide: event.guide, copied: 0 } });
     case 'suggest-action':

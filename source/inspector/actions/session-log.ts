@@ -1,6 +1,8 @@
 /** The runs of this session. The cursor of the pane reaches them after the actions, the newest first. */
 
+import type { MaintenancePlan } from '../../actions/plans/plan.js';
 import type { RunResult } from '../../actions/plans/run.js';
+import type { UndoableChange } from '../../actions/plans/undoable.js';
 import { step } from '../state/step.js';
 import { actionItems } from './list.js';
 import type { ActionsState, ActionsStep, LoggedChange } from './state.js';
@@ -8,13 +10,18 @@ import type { ActionsState, ActionsStep, LoggedChange } from './state.js';
 export const findSelectedChange = ({ past, cursor }: ActionsState): LoggedChange | undefined =>
   past[cursor - actionItems.length];
 
+/** The undo of a bypass is a bypass too, which no shortcut makes. */
+export const findUndoable = ({ undoable, isBypass }: MaintenancePlan): UndoableChange | undefined =>
+  isBypass === true ? undefined : undoable;
+
 /** Adds the run of the open dialog, unless no step has begun. The cursor stays on its row. */
 export function logRun(state: ActionsState, result: RunResult | undefined): ActionsState {
   const { dialog, cursor, past } = state;
   if (result === undefined || dialog?.kind !== 'running' || dialog.startedAtMs === undefined) {
     return state;
   }
-  const { title, undo, undoCommands = [], undoable } = dialog.plan;
+  const { title, undo, undoCommands = [] } = dialog.plan;
+  const undoable = findUndoable(dialog.plan);
   const { outcome, auditPath, steps } = result;
   const message = (steps.length === 1 ? steps[0]?.message : undefined) ?? result.message;
   const isUnchanged = steps.every(
@@ -41,8 +48,8 @@ export function dropUndos(state: ActionsState): ActionsState {
   return { ...state, past, dialog: isAffected ? { ...dialog, isOfLostHistory: true } : dialog };
 }
 
-export function undoSelectedChange(state: ActionsState): ActionsStep {
-  const { title = '', undoable: change } = findSelectedChange(state) ?? {};
+export function undoChange(state: ActionsState, logged: LoggedChange | undefined): ActionsStep {
+  const { title = '', undoable: change } = logged ?? {};
   return change === undefined || state.dialog !== undefined || state.isPast
     ? step(state)
     : step({ ...state, dialog: { kind: 'planning', action: 'undo' } }, [

@@ -157,12 +157,12 @@ export type Intent =
   /** Begin an action on a key or a prefix. A new key gets `key` as its beginning. */
   | {
       readonly type: 'change-keys';
-      readonly action: 'new' | 'copy' | 'rename' | 'delete' | 'export' | 'import' | 'save' | 'undelete';
+      readonly action: 'new' | 'copy' | 'rename' | 'delete' | 'export' | 'import' | 'save';
       /** The bytes that `save` writes to a file. */
       readonly value?: Uint8Array;
       readonly key: ByteString;
       readonly isPrefix: boolean;
-      /** The past revision that is shown; undefined for the present. For `undelete`, the revision of the deletion's plan. */
+      /** The past revision that is shown; undefined for the present. */
       readonly revision?: number | undefined;
       /** The rows to delete or export. `key` and `isPrefix` then repeat the first of them. */
       readonly marks?: readonly Mark[];

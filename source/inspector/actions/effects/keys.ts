@@ -11,11 +11,10 @@ import {
   selectMarked,
   selectPrefix,
 } from '../../../actions/edit/selection.js';
-import { countDeletion, manyKeys, planDeletion, recallDeletion } from '../../../actions/keys/delete-plan.js';
+import { countDeletion, manyKeys, planDeletion } from '../../../actions/keys/delete-plan.js';
 import { exportKeys } from '../../../actions/keys/export-keys.js';
 import type { KeysPorts } from '../../../actions/keys/read-keys.js';
 import { prepareTransfer } from '../../../actions/keys/transfer-plan.js';
-import { prepareUndo } from '../../../actions/keys/undo-plan.js';
 import { readAuditLog } from '../../../actions/plans/audit-file.js';
 import { type PlanResult, refusePlan } from '../../../actions/plans/plan.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
@@ -132,8 +131,6 @@ async function perform(
     }
     case 'delete':
       return planDelete(effect, ports, environment);
-    case 'undelete':
-      return planUndo(effect, ports, services);
     case 'export': {
       const { message } = await exportKeys(ports, {
         selection: selectRequested(form.request),
@@ -165,20 +162,6 @@ export function createUndoPorts(services: Services) {
   const gaps = new GapTally();
   const client = getSessionPast(services).createClient({ onGaps: (found) => gaps.add(found) });
   return { ...createPorts(services, client), past: client.past, gaps };
-}
-
-/** Plans what the printed `undo` command plans, because Undelete would also offer keys between the marked rows. */
-function planUndo(
-  { form, contextName }: PlanKeys,
-  ports: KeysPorts,
-  services: Services,
-): Promise<PlanResult> {
-  const { revision = 0, bypasses = false } = form.request;
-  return prepareUndo(
-    { ...ports, ...createUndoPorts(services) },
-    { ...recallDeletion(selectRequested(form.request), revision), revision, bypasses },
-    contextName,
-  );
 }
 
 function convertToYaml(stored: Uint8Array): Uint8Array {

@@ -41,7 +41,7 @@ export const closeDetails = {
   ...createBinding('escape', 'close-details', { type: 'details-toggled' }, 'back'),
   keys: ['escape', detailsKey],
 };
-export const undoDeletion = createBinding('u', 'undo', { type: 'undo-wanted' }, 'undo');
+export const undoResult = createBinding('u', 'undo', { type: 'undo-wanted' }, 'undo');
 export const repairAgain = createBinding(
   'R',
   'repair',

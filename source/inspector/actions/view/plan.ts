@@ -13,7 +13,8 @@ import { commandText } from '../../../messages/command-text.js';
 import { message, type Text } from '../../../messages/message.js';
 import { doubtSign } from '../../../triage/repair-advice.js';
 import { diffRows, findDiffTone, messageRows, paragraph } from '../../components/plan-rows.js';
-import type { KeysRequest } from '../keys-form.js';
+import { deletesOneRow, type KeysRequest } from '../keys-form.js';
+import { findUndoable } from '../session-log.js';
 import { detailsKey } from './bindings.js';
 
 /** A plan, with the request of the form that it comes from. */
@@ -78,19 +79,17 @@ function previewRows(
 const commandsHint = (count: number): string => `${detailsKey} shows the command${count === 1 ? '' : 's'}.`;
 
 /** Says whether the plan can be undone, and with which shortcut. */
-export function describeUndo(
-  { plan: { undo, undoCommands = [], steps }, request }: RequestedPlan,
-  when: 'now' | 'in the result',
-): Text {
-  if (request?.action === 'delete' && request.marks !== undefined) {
-    return message`Press u ${when}. ${undo} ${commandsHint(undoCommands.length)}`;
-  }
-  if (request?.action === 'delete') {
+export function describeUndo({ plan, request }: RequestedPlan, when: 'now' | 'in the result'): Text {
+  const { undo, undoCommands = [], steps } = plan;
+  if (deletesOneRow(request)) {
     const more = undoCommands.length > 1 ? ` ${commandsHint(undoCommands.length)}` : '';
     return message`Press u ${when}, or later in Keys. ${undo}${more}`;
   }
   if (steps.some((step) => step.kind === 'write' && step.before !== undefined)) {
     return message`${undo} u in Value undoes the key's last change, by any client.`;
+  }
+  if (findUndoable(plan) !== undefined) {
+    return message`Press u ${when}, or later in Actions. ${undo}`;
   }
   return undoCommands.length === 0 ? undo : message`${undo} ${commandsHint(undoCommands.length)}`;
 }

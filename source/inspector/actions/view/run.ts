@@ -20,9 +20,11 @@ import {
 } from '../../components/plan-rows.js';
 import { columnWidth } from '../../components/table.js';
 import type { ActionsDialog, RunningDialog, StepProgress } from '../dialog.js';
+import { deletesOneRow } from '../keys-form.js';
+import { findUndoable } from '../session-log.js';
 import type { SpaceState } from '../space-state.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
-import { close, copy, createLeaveBinding, openDetails, undoDeletion } from './bindings.js';
+import { close, copy, createLeaveBinding, openDetails, undoResult } from './bindings.js';
 import { commandRows, nextRows } from './command-rows.js';
 import { detailsView } from './details.js';
 import { loadRows } from './load.js';
@@ -227,7 +229,7 @@ export function endedView(
       ...labelledRows('Audit log', [safeText(result.auditPath)], width),
     ],
     bindings: [
-      ...(hasChangedKeys && request?.action === 'delete' ? [undoDeletion] : []),
+      ...(hasChangedKeys && (deletesOneRow(request) || findUndoable(plan)) ? [undoResult] : []),
       ...(next.length === 0 ? [] : [copy]),
       ...(details.length === 0 ? [] : [openDetails]),
       { ...close, keys: ['escape', 'return'] },

@@ -59,7 +59,7 @@ export function searchTitle(search: KeysSearch): Row {
 
 export function searchField({ text, isInValues }: KeysSearch): TextField {
   const field = filterField(text, false);
-  return { ...field, syntax: isInValues ? 'exact text  tab names' : `${field.syntax}  tab values` };
+  return { ...field, syntax: isInValues ? 'text or JSON  tab names' : `${field.syntax}  tab values` };
 }
 
 /** The number of matches, and how many of the keys were searched. */
