@@ -24,6 +24,7 @@ const changes: Readonly<Record<string, readonly string[]>> = {
   'keys.copy': ['/copy'],
   'keys.rename': ['/renamed'],
   'keys.delete': [],
+  'keys.delete-marked': [],
   'keys.import': ['~/keys.json'],
   'value.delete': [],
   'value.undo': [],
@@ -81,6 +82,8 @@ async function waitFor(screen: Screen, kind: string): Promise<void> {
     const isWorking = isReading || isStale || dialog?.kind === 'planning' || dialog?.kind === 'running';
     return !isWorking && screen.inspector.runtime.getState().value.edit.stage?.kind !== 'planning';
   });
+  // A planner is loaded from the disk, so its result can arrive after the last frame.
+  await screen.advance(100);
   assert.equal(dialogOf(screen)?.kind, kind, screen.frame);
 }
 
@@ -108,6 +111,9 @@ for (const [command, answers] of Object.entries(changes)) {
       await screen.type(':key /config/a\r');
       await screen.advance(500);
       await screen.press(command.startsWith('members.') ? '4' : '1');
+      if (command === 'keys.delete-marked') {
+        await screen.press('space');
+      }
       await screen.type(`:${command}\r`);
       for (const answer of answers) {
         await screen.press('ctrl+u');
