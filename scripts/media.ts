@@ -92,16 +92,16 @@ async function followChanges(terminal: Terminal): Promise<void> {
 }
 
 async function browse(terminal: Terminal): Promise<void> {
-  await resize(terminal, 120, 40);
+  await resize(terminal, 120, 30);
   terminal.type('1');
   // The cursor may jump back to the first row until the whole root is listed.
   await terminal.see(/─ [\d,]+ keys ─╯/);
-  for (const directory of ['/registry/', 'pods/', 'monitoring/']) {
+  for (const directory of ['/config/', 'gateway/', '/registry/', 'pods/']) {
     await select(terminal, directory);
     terminal.type(right);
   }
-  await select(terminal, /prometheus-\S+/u.exec(await terminal.see('prometheus-'))?.[0] ?? '');
-  await terminal.see(/"kind": "Pod"/);
+  await select(terminal, 'shop/');
+  await terminal.see(/Directory ─ \S*shop\/[\s\S]*Running/u);
 }
 
 /** Presses the key of a pane, and waits until that pane is the only one. */
@@ -110,18 +110,23 @@ async function showPane(terminal: Terminal, key: string, title: string): Promise
   await terminal.see(new RegExp(`^╭ ${title} [^╭\\n]*╮$`, 'mu'));
 }
 
-async function planDefragmentation(terminal: Terminal): Promise<void> {
+async function showActions(terminal: Terminal): Promise<void> {
   // This size has room for one pane.
-  await resize(terminal, 100, 25);
+  await resize(terminal, 100, 27);
   await showPane(terminal, '6', 'Actions');
+  await terminal.see(/█ keys \d/u);
+  await terminal.unsee('measuring');
+}
+
+async function planDefragmentation(terminal: Terminal): Promise<void> {
   await select(terminal, 'Defragment');
   terminal.type('\r');
-  await terminal.see(/etcdctl .* defrag[\s\S]*✔/u);
+  await terminal.see('to confirm');
 }
 
 async function loseMember(terminal: Terminal): Promise<void> {
   terminal.type(escapeKey);
-  await terminal.unsee('etcdctl');
+  await terminal.unsee('to confirm');
   await resize(terminal, 110, 24);
   await showPane(terminal, '4', 'Members');
   // A lost leader would add findings about the election.
@@ -185,12 +190,17 @@ const tour: readonly Picture[] = [
   { file: 'tail.svg', title: 'The Watch pane: each change of the cluster, in words', prepare: followChanges },
   {
     file: 'dashboard.svg',
-    title: 'etcdscope on its demo cluster: keys, and the selected value',
+    title: 'etcdscope on its demo cluster: keys with their values, and the pods of the selected directory',
     prepare: browse,
   },
   {
+    file: 'actions.svg',
+    title: 'The Actions pane: the space of each member, and what each action gains',
+    prepare: showActions,
+  },
+  {
     file: 'plan.svg',
-    title: 'The plan of a defragmentation: steps, etcdctl commands, checks and the confirmation',
+    title: 'The plan of a defragmentation: steps, cost and the confirmation',
     prepare: planDefragmentation,
   },
   {

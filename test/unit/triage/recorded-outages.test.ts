@@ -229,6 +229,7 @@ for (const [name, recording] of recordings) {
       assert.equal(findFirstCode(state), headline?.code);
       assert.ok(pane.includes(formatChain(late.chain, size.columns).map(rowText).join('\n')), pane);
       assert.ok(gaps.length === 0 || !pane.includes('host ✔'), pane);
+      const ways = name === 'damaged-database' ? 'R lists the ways' : '$&';
       // A path that the finding has named is abbreviated in its steps.
       const steps = (advice === undefined ? [] : listRepairItems(advice, true)).flatMap(
         ({ text, remedy, commands }) => [
@@ -236,7 +237,7 @@ for (const [name, recording] of recordings) {
             .slice(1)
             .split(/\/\S+/u),
           ...(remedy === undefined
-            ? commands.map((each) => commandText(each, noCommandFlags))
+            ? commands.map((each) => commandText(each, noCommandFlags).replace(/^etcdscope recover$/u, ways))
             : ['R shows the plan']),
         ],
       );
