@@ -10,9 +10,16 @@ export interface MergeResult {
 
 const marks = { mine: '<<<<<<< mine', base: '||||||| before', middle: '=======', theirs: '>>>>>>> theirs' };
 
-/** True when a text still has a conflict between marks. */
-export function hasMarks(text: string): boolean {
-  return text.split('\n').some((line) => line === marks.mine || line === marks.theirs);
+const hasLine = (text: string, wanted: readonly string[]): boolean =>
+  text.split('\n').some((line) => wanted.includes(line.trim()));
+
+/**
+ * True when a text still has a conflict mark. The middle mark is also a heading's underline, so it counts only if the
+ * merged `sides` are given and do not have it.
+ */
+export function hasMarks(text: string, sides?: readonly string[]): boolean {
+  const isMiddleMark = sides?.every((side) => !hasLine(side, [marks.middle])) === true;
+  return hasLine(text, [marks.mine, marks.base, marks.theirs, ...(isMiddleMark ? [marks.middle] : [])]);
 }
 
 interface Region {

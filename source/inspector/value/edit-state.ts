@@ -26,8 +26,8 @@ export interface Conflict {
   /** The key as it is now; undefined if it was deleted. */
   readonly theirs: KeyValue | undefined;
   readonly showsSecrets: boolean;
-  /** Why the last attempt to resolve the conflict failed. */
-  readonly problem: string | undefined;
+  /** The last attempt to resolve the conflict, if it still has marks. Only the editor gets it, and never a plan. */
+  readonly unresolved: Uint8Array | undefined;
 }
 
 /** The stage of a change to the key. */

@@ -5,6 +5,7 @@ import { hasMarks, mergeTexts } from '../../actions/edit/merge.js';
 import { type Change, findRefusal, type Refusal } from '../../actions/edit/refusal.js';
 import type { WriteRequest } from '../../actions/edit/write-plan.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
+import { layOutJson } from '../../base/text/one-line-json.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { StoredValue, ValueContent } from '../../keyspace/values/content.js';
@@ -141,8 +142,10 @@ function refuseChange(state: ValueState, change: Change, refusal: Refusal): Valu
 const encoder = new TextEncoder();
 
 function openEditor(state: ValueState, start: EditorStart): ValueStep {
+  // If the other writer deleted the key, the text keeps the format of the value that was edited.
+  const base = start.base ?? start.conflict?.draft.base ?? new Uint8Array();
   return step(setStage(state, { kind: 'editor', start }), [
-    { type: 'open-editor', key: start.key, text: start.text, base: start.base ?? new Uint8Array() },
+    { type: 'open-editor', key: start.key, text: start.text, base },
   ]);
 }
 
@@ -274,6 +277,8 @@ function applyEditorResult(state: ValueState, result: Edited, problem: string | 
   }
 }
 
+const decodeText = (value: Uint8Array | undefined): string => Buffer.from(value ?? []).toString();
+
 function planEditedText(
   state: ValueState,
   start: EditorStart,
@@ -289,14 +294,18 @@ function planEditedText(
     bypasses: start.bypasses,
   };
   const draft: Draft = { request, base: start.base };
-  if (start.conflict !== undefined && start.revision !== lostRevision && hasMarks(plainText(text) ?? '')) {
-    const problem = 'Your text still has conflict marks. Press e to open it again.';
-    const conflict = { ...start.conflict, draft: { ...draft, base: start.conflict.draft.base }, problem };
-    return step(setStage(state, { kind: 'conflict', conflict }));
+  const { conflict } = start;
+  const sides = conflict && [conflict.draft.request.value, conflict.theirs?.value].map(decodeText);
+  const isMarked = hasMarks(decodeText(text), sides);
+  if (isMarked && conflict !== undefined && start.revision !== lostRevision) {
+    return step(setStage(state, { kind: 'conflict', conflict: { ...conflict, unresolved: text } }));
   }
-  return syntaxProblem === undefined
+  // After a discontinuity, a marked text outlives its conflict.
+  const problem =
+    isMarked && !hasMarks(decodeText(start.base)) ? 'Your text still has conflict marks.' : syntaxProblem;
+  return problem === undefined
     ? planWrite(state, draft)
-    : step(setStage(state, { kind: 'malformed', start: { ...start, text }, draft, problem: syntaxProblem }));
+    : step(setStage(state, { kind: 'malformed', start: { ...start, text }, draft, problem }));
 }
 
 function resolveMalformed(state: ValueState, isAccepted: boolean): ValueStep {
@@ -339,7 +348,7 @@ function showWritePlan(
 }
 
 function showConflict(state: ValueState, draft: Draft, theirs: KeyValue | undefined): ValueStep {
-  const conflict: Conflict = { draft, theirs, showsSecrets: false, problem: undefined };
+  const conflict: Conflict = { draft, theirs, showsSecrets: false, unresolved: undefined };
   return step(setStage(state, { kind: 'conflict', conflict }));
 }
 
@@ -386,8 +395,10 @@ export function mergeConflict({ draft, theirs }: Conflict) {
   if (draft.request.change !== 'edit' || base === undefined || mine === undefined || their === undefined) {
     return undefined;
   }
-  // A text with conflict marks is not merged again.
-  return hasMarks(mine) ? { text: mine, conflicts: 1 } : mergeTexts(base, mine, their);
+  // JSON in one line is merged by the lines that the editor shows, and then returns to one line.
+  const [ofBase, ofMine, ofTheirs] = [base, mine, their].map(layOutJson);
+  const merged = mergeTexts(ofBase?.text ?? base, ofMine?.text ?? mine, ofTheirs?.text ?? their);
+  return { ...merged, text: ofTheirs?.restore(merged.text) ?? merged.text };
 }
 
 function editMergedText(state: ValueState, conflict: Conflict): ValueStep {
@@ -402,7 +413,7 @@ function editMergedText(state: ValueState, conflict: Conflict): ValueStep {
     base: theirs?.value,
     revision: theirs?.modRevision ?? 0,
     bypasses,
-    text: encoder.encode(result.text),
+    text: conflict.unresolved ?? encoder.encode(result.text),
     conflict,
   });
 }

@@ -180,8 +180,11 @@ function explainConflict({ draft, theirs }: Conflict): string {
     : `Someone wrote rev ${formatNumber(theirs.modRevision)}.`;
 }
 
+const unresolvedText =
+  'Your text still has conflict marks. Press e to open it again, or o to write only "Mine" below.';
+
 function conflictView(conflict: Conflict, width: number): ValueDialog {
-  const { draft, theirs, showsSecrets, problem } = conflict;
+  const { draft, theirs, showsSecrets, unresolved } = conflict;
   const facts = findConflictFacts(conflict);
   const isHidden = facts.isSecret && !showsSecrets;
   const { base, request } = draft;
@@ -191,7 +194,7 @@ function conflictView(conflict: Conflict, width: number): ValueDialog {
     tone: 'warning',
     lines: [
       ...paragraph([now, mergeText(facts)].filter((text) => text !== '').join(' '), width, 'warning'),
-      ...(problem === undefined ? [] : paragraph(problem, width, 'critical')),
+      ...(unresolved === undefined ? [] : paragraph(unresolvedText, width, 'critical')),
       [],
       ...sideRows('Theirs', sizesText(base, theirs?.value), facts.theirs, isHidden, width),
       ...sideRows('Mine', sizesText(base, request.value), facts.mine, isHidden, width),

@@ -75,3 +75,10 @@ describe('merging mine on top of theirs', () => {
     }
   });
 });
+
+test('a mark that is left over counts, but not an underline that a side has', () => {
+  assert.ok(hasMarks('a\n||||||| before\nb'));
+  assert.ok(hasMarks('<<<<<<< mine\r\na\r\n'));
+  assert.ok(hasMarks('a\n=======\nb', ['a', 'b']));
+  assert.ok(!hasMarks('Heading\n=======\nb', ['Heading\n=======\na', 'b']));
+});

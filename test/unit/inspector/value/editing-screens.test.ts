@@ -403,3 +403,47 @@ test('a new key gets a pasted value whole, with its line ends and tabs', async (
     assert.equal(storedText(client, '/new'), value);
   });
 });
+
+const patroni = (ttl: number, connections: number) =>
+  `{"ttl":${ttl},"loop_wait":10,"postgresql":{"parameters":{"max_connections":${connections}}}}`;
+
+for (const [name, theirs, resolve, key, expected] of [
+  ['other fields are merged', patroni(60, 100), '', undefined, patroni(60, 200)],
+  [
+    'a resolved field is written',
+    patroni(60, 150),
+    "-e '/^|||/,/^>>>/d' -e '/^<<</d'",
+    undefined,
+    patroni(60, 200),
+  ],
+  ['o writes the own edit, and no marks', patroni(60, 150), '', 'o', patroni(30, 200)],
+] as const) {
+  test(`a conflict in compact JSON stays compact: ${name}`, async (t) => {
+    const place = await placeWith(t, `sed -i ${resolve} -e s/100/200/ "$1"`);
+    await withKey(place, sizes[1], ['/config/pg', patroni(30, 100)], async (screen, client) => {
+      await untilConflict(screen, client, '/config/pg', theirs);
+      assert.match(screen.frame, theirs.includes('150') ? /1 place changed/u : /do not overlap/u);
+      await screen.press('e');
+      if (key !== undefined) {
+        await settleUntil(screen, 'still has conflict marks');
+        await screen.press(key);
+      }
+      await confirmWrite(screen);
+      assert.equal(storedText(client, '/config/pg'), expected);
+    });
+  });
+}
+
+test('conflict marks stop a write also after a break has ended their conflict', async (t) => {
+  const wait = 'until [ -e "$0.go" ]; do sleep 0.01; done';
+  const place = await placeWith(t, `if grep -q mine "$1"; then ${wait}; else echo two > "$1"; fi`);
+  await withKey(place, sizes[1], ['/config/word', 'one'], async (screen, client) => {
+    await untilConflict(screen, client, '/config/word', 'three');
+    await screen.press('e');
+    const { revision } = client.store;
+    client.reset({ kind: 'broken', seenRevision: revision, revision });
+    await writeFile(path.join(place.directory, 'editor.go'), '');
+    await settleUntil(screen, 'still has conflict marks');
+    assert.match(screen.frame, /w write anyway/u);
+  });
+});
