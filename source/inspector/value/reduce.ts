@@ -211,7 +211,6 @@ const reduceParts: Reduce<ValueState, ValueEvent, ValueEffect> = (state, event) 
     case 'malformed-edited':
     case 'malformed-accepted':
     case 'write-planned':
-    case 'write-ended':
     case 'write-left':
     case 'write-allowed':
     case 'write-revoked':
@@ -220,6 +219,8 @@ const reduceParts: Reduce<ValueState, ValueEvent, ValueEffect> = (state, event) 
     case 'conflict-revealed':
     case 'edit-left':
       return reduceEdit(state, event);
+    case 'write-ended':
+      return finishChange(state, event);
     case 'show-key':
       return showKey(state, event);
     case 'value-scrolled':
@@ -249,6 +250,16 @@ const reduceParts: Reduce<ValueState, ValueEvent, ValueEffect> = (state, event) 
       return reduceOwners(state, event);
   }
 };
+
+/** Returns to the current value after a revision was restored, because the history that was read lacks the write. */
+function finishChange(state: ValueState, event: EventOf<'write-ended'>): ValueStep {
+  const ended = reduceEdit(state, event);
+  if (state.edit.stage?.kind !== 'confirming' || ended.state.edit.stage !== undefined) {
+    return ended;
+  }
+  const closed = reduceHistory(ended.state, { type: 'history-closed' });
+  return step(closed.state, [...ended.effects, ...closed.effects], ended.intents);
+}
 
 /** Shows a revision of the history. A diff starts at its first line. */
 function showPast(state: ValueState, past: PastState): ValueState {

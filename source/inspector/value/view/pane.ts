@@ -247,6 +247,7 @@ export const valuePane: PaneModel<ValueState, ValueEvent> = {
   bindings: valueBindings,
   subject: ({ key }) => ({ key }),
   footer: ['x', '/', 'c', 'e', 'h', 'l', 'f', 'u', 'd', 'return'],
+  listUrgentHints: ({ past }) => (past === undefined ? [] : ['x', 'h', 'l', 'u', 'd']),
   close: ({ past }) => past && { type: 'history-closed' },
   view,
   dialog: valueDialog,

@@ -447,3 +447,19 @@ test('conflict marks stop a write also after a break has ended their conflict', 
     assert.match(screen.frame, /w write anyway/u);
   });
 });
+
+test('the history offers u, and shows the current value once a revision is restored', async (t) => {
+  await withKey(await placeWith(t, 'true'), sizes[0], ['/config/word', 'one'], async (screen, client) => {
+    await screen.press('h');
+    await screen.advance(1_000);
+    client.write('/config/word', 'two', screen.clock.nowMs());
+    await screen.advance(200);
+    assert.match(screen.frame, /as of rev.*❯one.*u undo/su);
+    await screen.press('u');
+    await confirmWrite(screen);
+    await screen.press('escape');
+    await screen.advance(200);
+    assert.equal(storedText(client, '/config/word'), 'one');
+    assert.match(screen.frame, /Value ─ \/config\/word.*❯one/su);
+  });
+});
