@@ -291,6 +291,7 @@ export type KeysEffect =
   /** Reports the values of these keys, in place of the previous keys. While the user scrolls, none is read. */
   | {
       readonly type: 'show-values';
+      readonly separator: ByteString;
       readonly leaves: readonly Leaf[];
       readonly moment: number | undefined;
       readonly isScrolling: boolean;

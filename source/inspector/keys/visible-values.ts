@@ -43,7 +43,16 @@ export function followVisibleValues(before: KeysState, { type }: KeysEvent, next
   }
   return step(
     { ...state, visibleLeaves: leaves },
-    [...effects, { type: 'show-values', leaves, moment: state.moment, isScrolling: type === 'cursor-moved' }],
+    [
+      ...effects,
+      {
+        type: 'show-values',
+        leaves,
+        separator: state.tree.separator,
+        moment: state.moment,
+        isScrolling: type === 'cursor-moved',
+      },
+    ],
     intents,
   );
 }

@@ -21,8 +21,12 @@ import { VisibleLeases } from './leases.js';
 
 /** Rows that scroll by faster than this are not read. */
 const restMs = 80;
-/** No further row is read once the values on the screen have this size. */
+/** Once the values on the screen have this size, only rows that are probably small are read, one at a time. */
 const screenBytesMax = 4_000_000;
+/** A value, or the visible values of a directory together, are small up to this size. */
+const smallBytesMax = 200_000;
+/** It costs one large value to learn that a directory is not small. Reading stops at this many such directories. */
+const largeDirectoriesMax = 5;
 /** etcd tells the size of a value only with the value. So requests begin with one key, and grow to this many. */
 const batchMax = 8;
 /** A pause after each response keeps scrolling through large values below 4 MB a second. */
@@ -47,6 +51,7 @@ export class VisibleValuesRun {
   readonly #batch: RangeBatch;
   readonly #leases: VisibleLeases;
   #leaves: ReadonlyMap<ByteString, Leaf> = new Map();
+  #separator = '/';
   #moment: number | undefined;
   /** Replaced when the history or the moment changes, so that late responses end in the old map. */
   #entries = new Map<ByteString, Entry>();
@@ -65,8 +70,9 @@ export class VisibleValuesRun {
     changeFeed(services).listen((message) => this.#take(message));
   }
 
-  show({ leaves, moment, isScrolling }: Extract<KeysEffect, { type: 'show-values' }>): void {
+  show({ leaves, separator, moment, isScrolling }: Extract<KeysEffect, { type: 'show-values' }>): void {
     this.#leaves = new Map(leaves.map((leaf) => [leaf.key, leaf]));
+    this.#separator = separator;
     if (moment !== this.#moment) {
       this.#moment = moment;
       this.forget();
@@ -168,6 +174,30 @@ export class VisibleValuesRun {
     return this.#listSizes().reduce((left, bytes) => left - bytes, screenBytesMax);
   }
 
+  /** The rows without a current line that may be read. */
+  #listReadable(): readonly Leaf[] {
+    const leaves = [...this.#leaves.values()];
+    const missing = leaves.filter((leaf) => this.#findCurrent(leaf) === undefined);
+    if (this.#bytesLeft > 0) {
+      return missing;
+    }
+    const findLastSize = (key: ByteString): number | undefined => {
+      const line = this.#entries.get(key)?.line;
+      return line?.kind === 'read' ? line.summary.bytes : undefined;
+    };
+    const findDirectory = (key: ByteString) => key.slice(0, key.lastIndexOf(this.#separator) + 1);
+    const sizes = new Map<ByteString, number>();
+    for (const { key } of leaves) {
+      sizes.set(findDirectory(key), (sizes.get(findDirectory(key)) ?? 0) + (findLastSize(key) ?? 0));
+    }
+    const largeCount = [...sizes.values()].filter((bytes) => bytes > smallBytesMax).length;
+    return largeCount >= largeDirectoriesMax
+      ? []
+      : missing.filter(
+          ({ key }) => (findLastSize(key) ?? sizes.get(findDirectory(key)) ?? 0) <= smallBytesMax,
+        );
+  }
+
   #refresh(): void {
     this.#publish();
     if (this.#leaves.size === 0) {
@@ -188,10 +218,11 @@ export class VisibleValuesRun {
     if (this.#services.signal.aborted) {
       return;
     }
-    const isFull = this.#bytesLeft <= 0;
+    const readable = new Set(this.#listReadable());
     const lines = new Map<ByteString, ValueLine>();
     for (const [key, leaf] of this.#leaves) {
-      const missing = isFull && !this.#updates.has(key) ? overLimit : (this.#lines.get(key) ?? reading);
+      const missing =
+        readable.has(leaf) || this.#updates.has(key) ? (this.#lines.get(key) ?? reading) : overLimit;
       const line = this.#findCurrent(leaf) ?? missing;
       lines.set(key, line.kind === 'read' ? { ...line, lease: this.#leases.find(leaf.lease) } : line);
     }
@@ -203,9 +234,9 @@ export class VisibleValuesRun {
 
   #chooseBatch(countMax: number): readonly Leaf[] {
     const fitting = Math.ceil(this.#bytesLeft / Math.max(1, ...this.#listSizes()));
-    return [...this.#leaves.values()]
-      .filter((leaf) => this.#findCurrent(leaf) === undefined && !this.#updates.has(leaf.key))
-      .slice(0, Math.max(0, Math.min(countMax, fitting)));
+    return this.#listReadable()
+      .filter(({ key }) => !this.#updates.has(key))
+      .slice(0, Math.max(1, Math.min(countMax, fitting)));
   }
 
   async #readMissing(): Promise<void> {

@@ -73,12 +73,15 @@ export function findValueColumn(rows: readonly TreeRow[], width: number): number
   return Math.min(width >> 1, 8 * Math.ceil((Math.max(0, ...ends) + 2 * signCells) / 8));
 }
 
-/** The value of a key that is no directory. Undefined if the row shows other details, or the value was not read. */
+/** The value of a key that is no directory. Undefined if the row shows other details. */
 function findValueText({ leaf, directory }: Child, nameEnd: number, style: TreeStyle): Row | undefined {
   const { width, sortedBy, values, valueColumn, clock } = style;
   const line = leaf && directory === undefined && sortedBy === 'name' ? values.get(leaf.key) : undefined;
-  if (leaf === undefined || line?.kind !== 'read') {
-    return line?.kind === 'reading' ? [] : undefined;
+  if (leaf === undefined || line === undefined) {
+    return undefined;
+  }
+  if (line.kind !== 'read') {
+    return line.kind === 'reading' ? [] : [span('○ not read', 'dim')];
   }
   const room = Math.max(valueCellsMin, width - Math.max(valueColumn, nameEnd + signCells) - signCells);
   const { value, note } = fitValue(leaf, line, room, clock.nowMs);

@@ -108,3 +108,27 @@ test('another history with the same revisions replaces the values', async () => 
     assert.match(screen.frame, /host +db\.twin/u);
   });
 });
+
+test('large values do not hide the small values of another directory, or their changes', async () => {
+  const large = Buffer.alloc(1_200_000, 'x');
+  const keys = Object.fromEntries([1, 2, 3, 4, 5].map((at) => [`/config/big/${at}`, large]));
+  const { client, listReads } = createClient({ ...keys, '/config/log': 'off' });
+  await withScreen({ client, columns: 80, rows: 24 }, async (screen) => {
+    await screen.press('right', 'down', 'right');
+    await rest(screen);
+    await rest(screen);
+    assert.match(screen.frame, /4 +text +1\.2 MB.*5 +○ not read.*log +off/su);
+    const reads = listReads();
+    client.write('/config/log', 'warn', screen.clock.nowMs());
+    await rest(screen);
+    assert.match(screen.frame, /log +warn/u);
+    assert.deepEqual(listReads(), reads);
+    await screen.press('4');
+    client.write('/config/log', 'debug', screen.clock.nowMs());
+    await rest(screen);
+    await screen.press('1');
+    await rest(screen);
+    assert.match(screen.frame, /log +debug/u);
+    assert.equal(listReads().filter((key) => key.includes('big')).length, 4);
+  });
+});
