@@ -98,12 +98,16 @@ export const summariseValue = (key: ByteString, value: Uint8Array, nowMs: number
 const wholeMax = 20;
 
 /**
- * Returns the previous value, or the fields or words in which a long one differs. Undefined if the lines are equal, or
+ * Returns the previous value, or the fields or words in which a long one differs. Undefined if no difference is seen, or
  * if one of them does not show its value: a value that was replaced by a secret may be a secret, too.
  */
 export function describePrevious(before: ValueSummary, after: ValueSummary): string | undefined {
-  if (before.kind === 'label' || after.kind === 'label' || before.text === after.text) {
+  if (before.kind === 'label' || after.kind === 'label') {
     return undefined;
+  }
+  if (before.text === after.text) {
+    const isWhole = before.kind === 'content' && before.text.length < charactersMax;
+    return isWhole && before.bytes !== after.bytes ? '(other white space)' : undefined;
   }
   if (before.kind === 'status') {
     const parts = after.text.split(', ');

@@ -123,9 +123,18 @@ function describeDifference(change: KeyChange, [first, second]: Comparison['side
   return { name, sign: '~', lines: condense(previewLines(before, after, diffWithoutManagers)), isSecret };
 }
 
-/** Turns the diff of two short values into one line, such as `10 → 20`. */
+/** Turns the diff of two short values into one line, such as `10 → 20`. White space that would not be seen is pointed out. */
 function condense(lines: readonly string[]): readonly string[] {
   const [head, removed = '', added = ''] = lines;
   const isShort = head === '@@ -1,1 +1,1 @@' && lines.length === 3 && removed.length + added.length <= 50;
-  return isShort ? [`~ ${removed.slice(1)} → ${added.slice(1)}`] : lines;
+  if (isShort) {
+    const sides = [removed.slice(1), added.slice(1)];
+    const needsQuotes = sides.some((side) => /^$|^\s|\s$|\s\s/u.test(side));
+    return [`~ ${sides.map((side) => (needsQuotes ? `"${side}"` : side)).join(' → ')}`];
+  }
+  const isPadding = (line: string, at: number): boolean =>
+    line.startsWith('+') && lines[at - 1]?.trimEnd() === `-${line.slice(1)}`.trimEnd();
+  return lines.flatMap((line, at) =>
+    isPadding(line, at) ? [line, ' (white space differs at the end of the line)'] : line,
+  );
 }

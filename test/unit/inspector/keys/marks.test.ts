@@ -71,3 +71,15 @@ test('the undo command names each mark once, also for keys that cannot be typed'
     assert.equal(parseMarkedOperands(operands, String), undefined);
   }
 });
+
+test('a comparison shows white space at the end of a value', async () => {
+  const long = 'x'.repeat(30);
+  const sides = { '/a/log': 'info', '/a/url': long, '/b/log': 'info ', '/b/url': `${long} ` };
+  await withScreen({ client: new FakeClient({ ...demoCluster, keys: sides }).up() }, async (screen) => {
+    await screen.press('space', 'space', 'd');
+    for (let turn = 0; turn < 6; turn += 1) {
+      await screen.advance(250);
+    }
+    assert.match(screen.frame, /~ log +"info" → "info ".*~ url.*white space differs at the end/su);
+  });
+});

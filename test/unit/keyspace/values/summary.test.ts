@@ -58,3 +58,9 @@ test('the previous value of a long line is the part that differs', () => {
   assert.equal(was(route, route), undefined);
   assert.equal(was(route, { upstream: 'shop', added: 1, status: 1, tags: [] }), undefined);
 });
+
+test('a change of white space is named, unless the line is only the beginning of the value', () => {
+  assert.equal(describePrevious(summarise('info '), summarise('info')), '(other white space)');
+  const long = 'x'.repeat(500);
+  assert.equal(describePrevious(summarise(long), summarise(`${long}y`)), undefined);
+});
