@@ -125,6 +125,6 @@ test('etcd 3.7: elections, leases, users and a restricted tree on the screen', a
     const ann = openInspector(t, etcd, '--user=ann:hunter2');
     await ann.see('1:Keys');
     ann.type('1');
-    await ann.see(/test1\.1 +a .*\n.*this user may not read the rest/u);
+    await ann.see(/test1\.1 +a .*\n.*only what this user may read/u);
   });
 });

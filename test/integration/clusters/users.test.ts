@@ -46,7 +46,7 @@ test('etcd 3.6: the inspector follows changes of permissions', async (t) => {
   });
 
   await t.test('who may not write is told before an editor opens, and in place of a plan', async () => {
-    await ann.see(/ a +one[\s\S]*this user may not read the rest/u);
+    await ann.see(/ a +one[\s\S]*only what this user may read/u);
     ann.type('j');
     await ann.see(/❯ +a +one/u);
     ann.type('v');
@@ -95,7 +95,7 @@ test('etcd 3.6: the inspector follows changes of permissions', async (t) => {
 
   await t.test('Watch and the search cover the readable ranges, and say so', async (sub) => {
     const second = inspector(sub, endpoint, 'ann');
-    await second.see('this user may not read the rest');
+    await second.see('only what this user may read');
     second.type('/');
     await second.see('search in key names');
     second.type('b');

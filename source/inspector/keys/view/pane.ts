@@ -17,7 +17,7 @@ import { keysBindings } from './bindings.js';
 import { comparisonDialog } from './comparison-dialog.js';
 import { largestKeysDialog } from './largest-keys-dialog.js';
 import { drawWithMarks, listPlaces, type MarkableLine, marksFooter } from './marks.js';
-import { findValueColumn, goneRow, type ReadingToEnd, treeRow } from './rows.js';
+import { findValueColumn, goneRow, isPartlyDenied, type ReadingToEnd, treeRow } from './rows.js';
 import { matchLines, searchDialog, searchField, searchNote, searchTitle } from './search-view.js';
 import { findKeysSubject } from './subject.js';
 import { keysTitle } from './title.js';
@@ -34,8 +34,14 @@ const totalText = (state: KeysState): string => {
 function countText(state: KeysState): string {
   const keys = totalKeys(state.tree);
   if (keys === undefined) {
-    const hasFailed = state.tree.directories.get('')?.reading.kind === 'failed';
-    return hasFailed ? `${formatNumber(loadedKeys(state.tree))} loaded, total unknown` : 'counting';
+    const root = state.tree.directories.get('');
+    if (root?.reading.kind !== 'failed') {
+      return 'counting';
+    }
+    const loaded = loadedKeys(state.tree);
+    return isPartlyDenied(root)
+      ? `${formatCount(loaded, 'key')} loaded`
+      : `${formatNumber(loaded)} loaded, total unknown`;
   }
   return isLargeRead({ keys })
     ? `${formatNumber(loadedKeys(state.tree))} of ${formatNumber(keys)} loaded`

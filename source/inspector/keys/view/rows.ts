@@ -135,6 +135,9 @@ function toEndText({ leaves, children }: Directory, { total }: ReadingToEnd): st
   return `to the end: ${read}, esc stops …`;
 }
 
+export const isPartlyDenied = ({ reading, children }: Directory): boolean =>
+  reading.kind === 'failed' && reading.isDenied === true && children.length > 0;
+
 function tailText(
   directory: Directory,
   toEnd: ReadingToEnd | undefined,
@@ -156,8 +159,8 @@ function tailText(
     case 'paused':
       return ['more …', 'dim'];
     case 'failed':
-      if (reading.isDenied === true && children.length > 0) {
-        return ['✖ this user may not read the rest, ⏎ tries again', 'critical'];
+      if (isPartlyDenied(directory)) {
+        return [`○ ${directory.path === '' ? 'top level: ' : ''}only what this user may read`, 'dim'];
       }
       return [`✖ not read, ⏎ tries again: ${safeText(reading.reason)}`, 'critical'];
     case 'done':
@@ -170,7 +173,10 @@ export function treeRow(row: TreeRow, style: TreeStyle): Row {
   if (row.kind === 'child') {
     return childRow(row, style);
   }
-  return tailRow(row.parent, `${indentation(row.depth, style.width)}  `, style.toEnd);
+  const { parent, depth } = row;
+  // Indented, the note about the root would seem to belong to the open directory above it.
+  const indent = parent.path === '' && isPartlyDenied(parent) ? '' : `${indentation(depth, style.width)}  `;
+  return tailRow(parent, indent, style.toEnd);
 }
 
 /** Highlights the characters of a searched word, in order. A word that occurs without gaps is preferred. */

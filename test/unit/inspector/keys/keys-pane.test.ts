@@ -126,7 +126,7 @@ describe('the tree', () => {
       '❯▾ /app/',
       '   ▸ a/',
       '     b',
-      '   ✖ this user may not read the rest, ⏎ tries again',
+      ' ○ top level: only what this user may read',
     ]);
     session.send({ type: 'reveal-key', key: Buffer.from('/app/a/') });
     await session.settle();
