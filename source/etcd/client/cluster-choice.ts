@@ -10,6 +10,7 @@ import type { ClientEnvironment } from './environment.js';
 import { EtcdError, type EtcdErrorKind } from './errors.js';
 import type { Identities, Identity } from './identities.js';
 import type { Link, ReadyEndpoint } from './link.js';
+import { replacedDetail } from './read-failure.js';
 
 export interface ClusterChoiceParts {
   readonly endpoints: readonly Endpoint[];
@@ -526,5 +527,5 @@ export function strayError(
 
 function replacedError(before: bigint, now: bigint): EtcdError {
   const message = `The members run another cluster now (${idText(now)} instead of ${idText(before)}): start etcdscope again to inspect it.`;
-  return new EtcdError('other-cluster', message, 'cluster replaced');
+  return new EtcdError('other-cluster', message, replacedDetail);
 }

@@ -399,6 +399,8 @@ function leaveDialog(state: ActionsState): ActionsStep {
       return step(left, state.dialog.action === 'undo' ? [{ type: 'stop-reading' }] : []);
     case 'confirm':
       return step(left, [], isWrite(state.dialog.plan) ? [{ type: 'write-left' }] : []);
+    case 'repaired':
+      return step(left, [], state.dialog.steps.length > 0 ? [{ type: 'repair-closed' }] : []);
     default:
       return step(left);
   }

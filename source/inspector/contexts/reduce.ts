@@ -2,6 +2,7 @@
 
 import { confirmationFor, findHostAlias } from '../../actions/plans/confirmation.js';
 import { clampIndex } from '../../base/text/list-window.js';
+import { replacedDetail } from '../../etcd/client/read-failure.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionFacts } from '../state/session.js';
@@ -25,6 +26,16 @@ function beginListing(state: ContextsState, wanted: string): ContextsStep {
 
 function beginConnecting(state: ContextsState, choice: ClusterChoice): ContextsStep {
   return step({ ...state, dialog: { kind: 'connecting', choice } }, [{ type: 'connect', id: choice.id }]);
+}
+
+/** A repair can give the cluster a new id, which the session's client refuses. */
+function followRepair(state: ContextsState): ContextsStep {
+  const choice = describeCurrent(state);
+  return state.isReplaced === true
+    ? step({ ...state, dialog: { kind: 'connecting', choice } }, [
+        { type: 'connect', id: choice.id, login: 'current' },
+      ])
+    : step(state);
 }
 
 function parseUrlChoice(text: string): ClusterChoice | undefined {
@@ -155,7 +166,12 @@ export const reduceContexts: Reduce<ContextsState, ContextsEvent, ContextsEffect
       return askOtherUser(state);
     case 'history-reset':
       return revokePermission(state, event.discontinuity);
-    case 'connection-changed':
+    case 'connection-changed': {
+      const isReplaced = event.state.kind === 'down' && event.state.error.detail === replacedDetail;
+      return step(isReplaced === (state.isReplaced ?? false) ? state : { ...state, isReplaced });
+    }
+    case 'repair-closed':
+      return followRepair(state);
     case 'file-changed':
     case 'second-passed':
     case 'moment-chosen':

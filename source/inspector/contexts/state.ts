@@ -61,13 +61,15 @@ export interface ContextsState {
   readonly alias?: string | undefined;
   /** The last response to the probes' read. */
   readonly access: 'unknown' | 'granted' | 'refused';
+  /** True while the members run another cluster than the one of this session. */
+  readonly isReplaced?: boolean;
   /** Names of the known clusters, for completion. */
   readonly names: readonly string[];
 }
 
 export type ContextsEvent =
   | SessionEvent
-  | Extract<Intent, { type: 'write-wanted' | 'cluster-judged' }>
+  | Extract<Intent, { type: 'write-wanted' | 'cluster-judged' | 'repair-closed' }>
   | { readonly type: 'login-wanted' }
   /** The connection attempt has no valid login. */
   | { readonly type: 'login-refused' }
@@ -90,7 +92,7 @@ export type ContextsEffect =
   | { readonly type: 'list-clusters' }
   | { readonly type: 'list-names' }
   /** Connects to a cluster. Success ends the session, and with it this state. */
-  | { readonly type: 'connect'; readonly id: string; readonly login?: UserCredentials }
+  | { readonly type: 'connect'; readonly id: string; readonly login?: UserCredentials | 'current' }
   | { readonly type: 'allow-changes' | 'revoke-changes' }
   | { readonly type: 'give-password'; readonly password: string }
   | { readonly type: 'stop-connecting' };

@@ -90,7 +90,8 @@ async function connectToCluster(
       dispatch({ type: 'password-wanted', user });
     });
   try {
-    const opened = await switching.clusters.open(id, askPassword, signal, login);
+    const user = login === 'current' ? services.user : login;
+    const opened = await switching.clusters.open(id, askPassword, signal, user);
     if (signal.aborted) {
       opened.client.close();
     } else {

@@ -13,7 +13,10 @@ import { ScreenRepairs } from '../../../../source/commands/change/repair/on-scre
 import { printOutcome } from '../../../../source/commands/change/repair/outcome.js';
 import { confirmAndRunPlan } from '../../../../source/commands/change/run-maintenance.js';
 import type { CommandIo } from '../../../../source/commands/shared/command.js';
+import { EtcdError } from '../../../../source/etcd/client/errors.js';
+import { replacedDetail } from '../../../../source/etcd/client/read-failure.js';
 import { finishStep } from '../../../../source/inspector/app/finish-step.js';
+import type { Clusters } from '../../../../source/inspector/contexts/effects/clusters.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { onExamined } from '../../../../source/messages/typed-command.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
@@ -27,7 +30,12 @@ import { createPlan } from './repair-plan.js';
 
 async function openRepair(
   t: TestContext,
-  { writable = true, isSource = true, checks = [] as readonly PlanCheck[] } = {},
+  {
+    writable = true,
+    isSource = true,
+    checks = [] as readonly PlanCheck[],
+    clusters = undefined as Clusters | undefined,
+  } = {},
 ) {
   const env = { XDG_STATE_HOME: await emptyFolder(t) };
   const client = new FakeClient(demoCluster).up();
@@ -71,7 +79,12 @@ async function openRepair(
     });
   };
   const repairs = new ScreenRepairs({ io: terminal, runInstead });
-  const screen = await Screen.open({ client, writable, runRepair: repairs.run });
+  const screen = await Screen.open({
+    client,
+    writable,
+    runRepair: repairs.run,
+    ...(clusters && { clusters }),
+  });
   t.after(() => screen.close());
   const see = (pattern: RegExp) =>
     eventually(`the screen has ${pattern}`, () => screen.settle().then(() => pattern.test(screen.frame)));
@@ -90,6 +103,7 @@ async function openRepair(
       (line) => JSON.parse(line).outcome,
     );
   return {
+    client,
     screen,
     see,
     confirm,
@@ -211,5 +225,35 @@ for (const [columns, rows] of [
       runtime.getState().ui.copied?.text,
       '# To go back to the backup\netcdscope repair --from /backup.db\n',
     );
+  });
+}
+
+for (const [detail, expected] of [
+  [replacedDetail, ['started']],
+  ['another cluster', []],
+] as const) {
+  test(`closing the result of a repair with the error "${detail}" opens ${expected.length} new connections`, async (t) => {
+    const opened: string[] = [];
+    const clusters: Clusters = {
+      list: async () => ({ choices: [], problems: [] }),
+      open: async (id) => {
+        opened.push(id);
+        const client = new FakeClient(demoCluster).up();
+        return { client, contextName: 'renewed', source: '', notes: [], commandFlags: noCommandFlags };
+      },
+    };
+    const { client, screen, see, confirm, endStep } = await openRepair(t, { clusters });
+    await confirm();
+    client.connect({
+      kind: 'down',
+      error: new EtcdError('other-cluster', 'Not usable.', detail),
+      sinceMs: 0,
+    });
+    endStep();
+    await see(/Repair ─ done/u);
+    assert.equal(opened.length, 0);
+    await screen.press('return');
+    await see(expected.length > 0 ? /Switched to renewed/u : /^(?!.*Repair ─ done)/su);
+    assert.deepEqual(opened, expected);
   });
 }
