@@ -134,7 +134,7 @@ export async function prepareUndo(
   const shortfall = undo.describeShortfall();
   if (count === 0) {
     return shortfall === undefined
-      ? { kind: 'needless', reason: `no key is as the ${nouns[identity.change]} of ${rev} has changed it` }
+      ? { kind: 'needless', reason: explainNeedless(request, run) }
       : refusePlan(shortfall);
   }
   const verdict = await guard.judge(ports, request.bypasses);
@@ -178,6 +178,17 @@ export async function prepareUndo(
       preview: puts.preview(),
     },
   };
+}
+
+/** The revision of a request is the revision before its change, so the audit log has to name the change's own. */
+export function explainNeedless(
+  { identity, revision }: Pick<UndoRequest, 'identity' | 'revision'>,
+  run: Pick<LoggedRun, 'applied' | 'lastRevision'> | undefined,
+): string {
+  const written = run?.applied ? run.lastRevision : undefined;
+  const when =
+    written === undefined ? `after rev ${formatNumber(revision)}` : `at rev ${formatNumber(written)}`;
+  return `the ${nouns[identity.change]} ${when} has left no change to undo`;
 }
 
 /**
