@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { before, describe, test } from 'node:test';
+import { keySections } from '../../../../source/inspector/app/input/help.js';
 import { commands } from '../../../../source/inspector/app/input/palette/commands.js';
 import { paletteContent } from '../../../../source/inspector/app/input/palette/palette.js';
 import { findCommand, parseLine } from '../../../../source/inspector/app/input/palette/suggestions.js';
+import { createTextTest } from '../../../../source/inspector/app/input/reader.js';
 import { listTabbedPanes } from '../../../../source/inspector/app/layout/tabs.js';
 import { formatRefusal } from '../../../../source/inspector/keymap/refusal.js';
 import { type AppState, reduceApp } from '../../../../source/inspector/state/app.js';
@@ -52,6 +54,14 @@ describe('the palette', () => {
         assert.ok(changes.includes(name), name);
       }
     }
+  });
+
+  test('finds the changes of the session, and says where drills are', () => {
+    const findFirst = (text: string) => paletteContent(typeLine(plain, text))?.lines[0];
+    assert.equal(findFirst('changes')?.line, 'session');
+    assert.match(findFirst('drill')?.reason ?? '', /etcdscope local/u);
+    const has = createTextTest('my changes');
+    assert.ok(keySections(plain).some(({ lines }) => lines.some(({ description }) => has(description))));
   });
 
   test('runs no change for a part of a name or a typo', () => {

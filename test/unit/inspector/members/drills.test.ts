@@ -137,7 +137,7 @@ test('on a cluster that somebody else has started there is nothing to stop membe
     assert.doesNotMatch(screen.frame, /drill-|members\./u);
     await screen.type('-lose-leader');
     await screen.press('return');
-    assert.match(screen.frame, /There is no command drill-lose-leader/u);
+    assert.match(screen.frame, /Drills need their own cluster: run etcdscope local/u);
     await screen.press('escape', '?');
     for (let page = 0; page < 20; page += 1) {
       assert.doesNotMatch(screen.frame, /local clusters only/u);

@@ -495,7 +495,7 @@ export const argumentCommands: readonly Command[] = [
   },
   {
     name: 'session',
-    aliases: ['audit', 'undo', 'my-changes'],
+    aliases: ['audit', 'undo', 'changes', 'my-changes'],
     description: 'list your changes in this session; u undoes the selected change',
     keys: '',
     disabled: ({ actions }) =>

@@ -146,6 +146,18 @@ const drillCommands: readonly Command[] = drills.map((drill) => ({
   run: () => [{ to: 'members', event: { type: 'drill-wanted', id: drill.id } }],
 }));
 
+/** Takes the place of the drills on any other cluster, for an operator who asks for them. */
+const noDrillCommand: Command = {
+  name: 'drill',
+  aliases: ['drills', ...drillCommands.map(({ name }) => name)],
+  description: 'practise an outage',
+  keys: '',
+  isOffered: ({ members }) => members.own === undefined,
+  isListed: ({ ui }) => ui.palette?.text.trimStart().startsWith('dri') === true,
+  disabled: () => 'Drills need their own cluster: run etcdscope local.',
+  run: () => [],
+};
+
 /** In Value, Watch and Triage, these words abbreviate commands of that pane. */
 const hasNoOwnComparison = ({ ui }: AppState): boolean => !['value', 'watch', 'triage'].includes(ui.focus);
 
@@ -184,6 +196,7 @@ const isOffered = ({ name }: Command): boolean => !argumentCommandNames.has(name
 const namedCommands: readonly Command[] = [
   ...argumentCommands,
   ...drillCommands,
+  noDrillCommand,
   ...marksCommands,
   ...[...globalCommands, ...paneIds.flatMap(paneCommands), ...subjectCommands].filter(isOffered),
   certsCommand,
