@@ -164,7 +164,7 @@ export type PlanStep =
       readonly member: PlanMember | undefined;
     }
   /** Writes a new key and removes it again, which shows that the cluster accepts writes. */
-  | { readonly kind: 'test-write' }
+  | { readonly kind: 'test-write'; readonly members: readonly PlanMember[] }
   /** Each member hashes all its data up to the revision. The run ends if the hashes differ. */
   | {
       readonly kind: 'compare-data';

@@ -95,7 +95,10 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget | undefined
     ...save,
     ...changes,
     ...(isFull
-      ? ([{ kind: 'disarm', alarm: 'NOSPACE', member: undefined }, { kind: 'test-write' }] as const)
+      ? ([
+          { kind: 'disarm', alarm: 'NOSPACE', member: undefined },
+          { kind: 'test-write', members: listPlanMembers(evidence) },
+        ] as const)
       : []),
   ];
   const found = [...describeFiles(evidence), ...facts.usage];

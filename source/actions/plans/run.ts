@@ -144,6 +144,15 @@ export async function runPlan(
   return endRun('done', doneText(plan, steps));
 }
 
+/** Returns the paths of the snapshots that a run has saved, also if a later step has failed. */
+export const listSavedSnapshots = (
+  plan: Pick<MaintenancePlan, 'steps'>,
+  result: Pick<RunResult, 'steps'>,
+): readonly string[] =>
+  plan.steps.flatMap((step, index) =>
+    step.kind === 'save-snapshot' && result.steps[index]?.outcome === 'done' ? [step.path] : [],
+  );
+
 function explainNoRun(plan: MaintenancePlan, { isReadOnly }: MaintenancePorts): string | undefined {
   if (isReadOnly === true && changesCluster(plan)) {
     return 'this session is read-only, so nothing was done: type :write to allow changes';

@@ -122,7 +122,7 @@ const stepKinds: { readonly [Kind in PlanStep['kind']]: StepKind<StepOf<Kind>> }
     ...oneRequest,
     name: () => 'test write',
     effects: () => [createKeys(noWrites)],
-    perform: async (_, { ports }) => (await loadClusterSteps()).writeTestKey(ports.client),
+    perform: async (step, { ports }) => (await loadSteps()).testWrite(step, ports),
     auditDetails: () => ({}),
   },
   'compare-data': {

@@ -7,6 +7,7 @@ import { saveSnapshot } from '../../etcd/snapshots/save-snapshot.js';
 import type { Text } from '../../messages/message.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { AccessResponse } from './access-step.js';
+import { writeTestKey } from './cluster-steps.js';
 import { defragmentTimeoutMs } from './defragment-plan.js';
 import type { CheckBatch } from './effects/effect.js';
 import type { LoadFigures } from './load/load-figures.js';
@@ -133,6 +134,19 @@ function defragmentedText(member: PlanMember, change: SizeChange | undefined): s
   }
   const freed = Math.max(0, change.before.dbSize - change.after.dbSize);
   return `${member.name} freed ${byteSize(freed)}`;
+}
+
+/** The first write after a defragmentation copies the last leaf, so large values can grow a file by megabytes. */
+export async function testWrite({ members }: StepOf<'test-write'>, ports: StepPorts): Promise<StepOutcome> {
+  const { client } = ports;
+  const before = await Promise.all(members.map((member) => readSizes(client, member)));
+  const startedMs = ports.nowMs();
+  const written = await writeTestKey(client);
+  const durationMs = ports.nowMs() - startedMs;
+  await ports.pause(commitPauseMs);
+  const after = await Promise.all(members.map((member) => readSizes(client, member)));
+  const sizes = members.flatMap((member, index) => sizeChange(member, before[index], after[index]));
+  return { ...written, sizes, durationMs };
 }
 
 export async function moveLeader(

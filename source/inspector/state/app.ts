@@ -354,12 +354,13 @@ function reportKeysVisibility({ ui, keys }: AppState): readonly AppEvent[] {
 }
 
 /** Actions draws the overview's size of the keys, and measures the rest only while it is shown. */
-function reportSpace({ ui, overview, actions: { space } }: AppState): readonly AppEvent[] {
+function reportSpace({ ui, overview, actions: { space, dialog } }: AppState): readonly AppEvent[] {
   const isShown = ui.focus === 'actions';
   if (isShown && !overview.isUsageNeeded) {
     return [{ to: 'overview', event: { type: 'usage-needed' } }];
   }
-  const currentKeys = isShown ? sumCurrentKeys(overview.usage) : space.currentKeys;
+  // The dialog of a run has the bars too, above any pane.
+  const currentKeys = isShown || dialog !== undefined ? sumCurrentKeys(overview.usage) : space.currentKeys;
   return isShown === space.isShown && currentKeys === space.currentKeys
     ? []
     : [{ to: 'actions', event: { type: 'space-shown', isShown, currentKeys } }];

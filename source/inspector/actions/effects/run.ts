@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { machineActor, machineFiles, openAuditLog, readAuditLog } from '../../../actions/plans/audit-file.js';
 import { type MemberChange, planMemberChange } from '../../../actions/plans/member-change.js';
 import type { MaintenancePlan, PlanResult } from '../../../actions/plans/plan.js';
-import { type MaintenancePorts, runPlan } from '../../../actions/plans/run.js';
+import { listSavedSnapshots, type MaintenancePorts, runPlan } from '../../../actions/plans/run.js';
 import { PlanDroppedError } from '../../../actions/plans/same-cluster.js';
 import { LoadMeter } from '../../../actions/prepare/measure-load.js';
 import { prepareLoad } from '../../../actions/prepare/prepare-load.js';
@@ -221,8 +221,8 @@ async function executePlan(plan: MaintenancePlan, services: Services, dispatch: 
   const figures = result.outcome === 'done' ? result.steps[0]?.load : undefined;
   const load =
     figures === undefined || step?.kind !== 'load-test' ? undefined : await meter?.judge(step, figures);
-  if (result.outcome === 'done' && step?.kind === 'save-snapshot' && plan.action === 'snapshot') {
-    getProbing(services).local.addBackupDirectory(dirname(step.path));
+  for (const path of listSavedSnapshots(plan, result)) {
+    getProbing(services).local.addBackupDirectory(dirname(path));
   }
   dispatch({ type: 'run-ended', result, load });
 }

@@ -97,7 +97,10 @@ test('a restore previews its rescue and not the removals before it, and nothing 
 
 test('the journal learns the place of the old data from the preview, and keeps it when it resumes', () => {
   const kept = { data: '/d', wal: undefined, name: 'before', canReturn: true };
-  const steps = [{ kind: 'test-write' }, { kind: 'replace-data', kept }] as MaintenancePlan['steps'];
+  const steps = [
+    { kind: 'test-write', members: [] },
+    { kind: 'replace-data', kept },
+  ] as unknown as MaintenancePlan['steps'];
   const journal = addKeptData(restore, previewOf({ steps }));
   assert.equal(journal.keptData, kept);
   assert.equal(addKeptData(journal, undefined).keptData, kept);
