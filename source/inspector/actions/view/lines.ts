@@ -24,9 +24,13 @@ export const toPaneLines = (name: string, rows: readonly Row[]): readonly PaneLi
 const nameWidth = 17;
 const gainWidth = 27;
 
-/** @param isSpaced true for a blank line between the groups */
-export function listLines(state: ActionsState, width: number, isSpaced: boolean): readonly PaneLine[] {
-  const gap: readonly Row[] = isSpaced ? [[]] : [];
+/** @param layout `spaced` has a blank line between the groups, and `dense` gives their headings' rows to the changes */
+export function listLines(
+  state: ActionsState,
+  width: number,
+  layout: 'spaced' | 'headed' | 'dense',
+): readonly PaneLine[] {
+  const gap: readonly Row[] = layout === 'spaced' ? [[]] : [];
   const heading = (name: string, summary: Row = []) =>
     toPaneLines(name, [...gap, headingRow(name, summary, width)]);
   return [
@@ -34,7 +38,7 @@ export function listLines(state: ActionsState, width: number, isSpaced: boolean)
     ...itemLines(state, 'Space', width),
     ...toPaneLines('remark', remarkRows(state, width)),
     ...(['Recover', 'Save and test'] as const).flatMap((group) => [
-      ...heading(group),
+      ...(layout === 'dense' ? [] : heading(group)),
       ...itemLines(state, group, width),
     ]),
     ...heading('This session', [span(`${formatCount(state.past.length, 'change')} `, 'dim')]),

@@ -8,10 +8,10 @@ import {
   hasFreePages,
 } from '../../../actions/plans/space-estimate.js';
 import { formatList } from '../../../base/text/format-list.js';
-import { duration, formatCount } from '../../../base/text/quantities.js';
+import { byteSize, duration, formatCount } from '../../../base/text/quantities.js';
 import type { Tone } from '../../../base/text/row.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
+import type { ClusterEvidence, MemberStatus } from '../../../triage/etcd/evidence.js';
 import { labelOf, listStatuses, mayBeHealthy, memberLabel } from '../../../triage/etcd/responding-members.js';
 import { alarmsOf, hasAlarm } from '../../../triage/etcd/rules/alarms.js';
 import type { ActionItem } from '../list.js';
@@ -78,7 +78,15 @@ function describeGain(
     return defragmented ?? idle('few free pages in the file');
   }
   if (forecast?.kind === 'little-history') {
-    return action === 'compact' ? idle('little history to drop') : (defragmented ?? idle('little to free'));
+    const rest = findLargeRest(files, space);
+    if (action === 'compact') {
+      return rest === undefined
+        ? idle('little history to drop')
+        : { gain: `drops at most ${byteSize(rest)}`, cost: 'with keep 0, which ends all undo' };
+    }
+    const kept =
+      rest === undefined ? 'little to free' : `would keep ${byteSize(rest)} of history and overhead`;
+    return defragmented ?? idle(kept);
   }
   const compaction = findCompaction(space);
   if (compaction?.kept === undefined) {
@@ -92,6 +100,16 @@ function describeGain(
         cost: `keeps the last ${formatCount(keptRevisions, 'revision')}`,
       }
     : { gain: describeShrinking(estimateSpace(files, kept)), cost, ...(isFull && { tone: 'warning' }) };
+}
+
+const largeRestBytes = 2 * 1000 ** 2;
+const largeRestPart = 1 / 3;
+
+/** Returns the history and overhead that the bars show, unless they are little. A few revisions can be large. */
+function findLargeRest(files: readonly MemberStatus[], { currentKeys }: SpaceState): number | undefined {
+  const used = files.toSorted((a, b) => b.dbSize - a.dbSize)[0]?.dbSizeInUse ?? 0;
+  const rest = currentKeys.kind === 'measured' ? used - currentKeys.bytes : 0;
+  return rest >= Math.max(largeRestBytes, used * largeRestPart) ? rest : undefined;
 }
 
 function describeAlarms(evidence: ClusterEvidence): Outlook {

@@ -62,7 +62,7 @@ const bindings: readonly Binding<ActionsState, ActionsEvent>[] = [
     keys: ['u'],
     action: 'actions.undo-change',
     changes: 'cluster',
-    description: 'plan to undo the selected change of this session',
+    description: 'plan to undo the selected change of this session; :my-changes lists them',
     hint: 'undo',
     disabled: explainNoUndo,
     run: () => [{ type: 'change-undo-wanted' }],
@@ -91,8 +91,10 @@ function actionsContent(state: ActionsState, { columns, rows }: PaneSize): PaneC
     const reason = explainSqlStore(state.evidence.sqlStore);
     return { title: [span('none', 'dim')], lines: toPaneLines('store', toRows(reason)) };
   }
-  const spaced = listLines(state, columns, true);
-  const lines = spaced.length <= rows ? spaced : listLines(state, columns, false);
+  const spaced = listLines(state, columns, 'spaced');
+  const headed = spaced.length <= rows ? spaced : listLines(state, columns, 'headed');
+  const lines =
+    headed.length <= rows || state.past.length === 0 ? headed : listLines(state, columns, 'dense');
   const selected = lines.findIndex((line) => line.selected);
   const lastDetail = lines.findLastIndex(({ key }) => key.startsWith('details'));
   const last = lastDetail < 0 ? selected : Math.min(lines.length - 1, lastDetail + olderChangesShown);

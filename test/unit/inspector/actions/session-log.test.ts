@@ -10,7 +10,10 @@ import {
   type ActionsState,
   initialActions,
 } from '../../../../source/inspector/actions/state.js';
-import { clusterOf, membersOf } from '../../../support/triage/cluster-evidence.js';
+import { actionsPane } from '../../../../source/inspector/actions/view/pane.js';
+import { reduceApp } from '../../../../source/inspector/state/app.js';
+import { clusterOf, membersOf, withStatus } from '../../../support/triage/cluster-evidence.js';
+import { captureState } from '../app/sessions.js';
 
 const evidence = clusterOf(membersOf(3));
 const apply = (state: ActionsState, ...events: readonly ActionsEvent[]): ActionsState =>
@@ -81,4 +84,46 @@ test('the space is measured when the pane is shown and after a reset, but not at
   assert.equal(countMeasurements(judged, judged), 0);
   assert.equal(countMeasurements(judged, shown, judged, judged, shown), 1);
   assert.equal(countMeasurements(judged, shown, reset, judged, judged), 2);
+});
+
+const drawRows = (state: ActionsState): readonly string[] =>
+  actionsPane
+    .view(state, { columns: 76, rows: 19 }, { nowMs: 0 })
+    .lines.map(({ row }) => row.map(({ text }) => text).join(''));
+
+test('the newest changes are in sight at 80x24 with three members', () => {
+  const rows = drawRows(runPut(runPut({ ...initialActions, evidence }, '/a'), '/b'));
+  assert.match(rows.slice(-3).join('\n'), /^This session.*\n.* \/b *\n.* \/a *$/u);
+});
+
+test('a few large revisions are not called little', () => {
+  const draw = (bytes: number) =>
+    drawRows({
+      ...initialActions,
+      evidence: clusterOf([withStatus(1, { dbSize: 20.4e6, dbSizeInUse: 20.4e6 })]),
+      space: {
+        ...initialActions.space,
+        currentKeys: { kind: 'measured', bytes },
+        forecast: { kind: 'little-history' },
+      },
+    }).join('\n');
+  assert.match(draw(7.2e6), /overhead 13\.2 MB.*would keep 13\.2 MB.*drops at most 13\.2 MB/su);
+  assert.match(draw(19e6), /little to free.*little history to drop/su);
+});
+
+test('the bars of a dialog above another pane have the current size of the keys', async () => {
+  const old = { ...initialActions.space, currentKeys: { kind: 'measured', bytes: 6e6 } } as const;
+  const fillers = [{ name: '/', path: '/', keys: 6, bytes: 7.2e6, isEstimate: false }];
+  const usage = { kind: 'measured', fillers, isRestricted: false, staleSinceMs: undefined } as const;
+  const app = await captureState({ '/a': '1' });
+  const { state } = reduceApp(
+    {
+      ...app,
+      ui: { ...app.ui, focus: 'overview' },
+      actions: { ...app.actions, space: old, dialog: { kind: 'planning', action: 'reclaim' } },
+      overview: { ...app.overview, usage: { kind: 'measuring' } },
+    },
+    { to: 'overview', event: { type: 'usage-changed', usage } },
+  );
+  assert.deepEqual(state.actions.space.currentKeys, { kind: 'measured', bytes: 7.2e6 });
 });
