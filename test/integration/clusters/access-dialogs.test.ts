@@ -121,7 +121,11 @@ test('etcd 3.7: elections, leases, users and a restricted tree on the screen', a
     await etcd.etcdctl('user', 'add', 'root:x');
     screen.type('A');
     await answer(screen, 'Password of root', 'x');
-    await confirmPlan(screen, 'the password matches');
+    await screen.see('ctrl+o details');
+    screen.type('\x0f');
+    await screen.see('the password matches');
+    screen.type('\x0f');
+    await confirmPlan(screen, 'Turn authentication on');
     const ann = openInspector(t, etcd, '--user=ann:hunter2');
     await ann.see('1:Keys');
     ann.type('1');

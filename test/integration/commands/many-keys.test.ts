@@ -373,7 +373,8 @@ const cases: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
         }
       };
       const confirm = async (keys: Keys) => {
-        await see(/Type c to confirm/u);
+        // The name also confirms the change of one key, for which the prompt asks only for y.
+        await see(/Type [cy] to confirm/u);
         await screen.type('c');
         await screen.press('return');
         await see(/─ done/u);

@@ -4,6 +4,7 @@ import type { Event, KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes, toBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import type { WatchMessage } from '../../../etcd/client/api.js';
+import { isCompacted, isDenied } from '../../../etcd/client/read-failure.js';
 import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { isLarge } from '../../../keyspace/values/document.js';
 import { describePrevious, summariseValue } from '../../../keyspace/values/summary.js';
@@ -32,6 +33,7 @@ const batchMax = 8;
 /** A pause after each response keeps scrolling through large values below 4 MB a second. */
 const bytesPerMs = 4_000;
 const cachedMax = 1_000;
+const retryMs = 3_000;
 
 const reading: ValueLine = { kind: 'reading' };
 const overLimit: ValueLine = { kind: 'unread', reason: 'too much data for one screen' };
@@ -59,6 +61,7 @@ export class VisibleValuesRun {
   #updates = new Map<ByteString, Update>();
   #lines: ReadonlyMap<ByteString, ValueLine> = new Map();
   #cancelWait: (() => void) | undefined;
+  #cancelRetry: (() => void) | undefined;
   #isScrolling = false;
   #isReading = false;
 
@@ -108,10 +111,9 @@ export class VisibleValuesRun {
     if (message.kind === 'reset') {
       this.forget();
     } else if (message.kind === 'created') {
-      this.#dropEntries((_, { line }) => line.kind === 'unread');
       // A restart or an election renews every lease.
       this.#leases.show([]);
-      this.#refresh();
+      this.#retryUnread();
     } else if (message.kind === 'events' && this.#leaves.size > 0 && this.#moment === undefined) {
       for (const event of message.events) {
         const { kv, prevKv } = event;
@@ -121,6 +123,18 @@ export class VisibleValuesRun {
         }
       }
     }
+  }
+
+  #retryUnread(): void {
+    this.#cancelRetry?.();
+    this.#cancelRetry = undefined;
+    this.#dropEntries((_, { line }) => line.kind === 'unread');
+    this.#refresh();
+  }
+
+  /** A read can fail after the watch has resumed, and then no other event would repeat it. */
+  #scheduleRetry(): void {
+    this.#cancelRetry ??= this.#services.after(retryMs, () => this.#retryUnread());
   }
 
   readonly #applyUpdates = (): void => {
@@ -274,6 +288,7 @@ export class VisibleValuesRun {
         const prevKv = kv?.modRevision === leaf.modRevision ? previous.get(leaf.key) : undefined;
         if (kv === undefined || kv.modRevision < leaf.modRevision) {
           fail(leaf, 'the member does not have this version');
+          this.#scheduleRetry();
           continue;
         }
         bytes += kv.value.length + (prevKv?.value.length ?? 0);
@@ -283,6 +298,9 @@ export class VisibleValuesRun {
     } catch (error) {
       for (const leaf of leaves) {
         fail(leaf, explainError(error));
+      }
+      if (!isDenied(error) && !isCompacted(error) && !this.#services.signal.aborted) {
+        this.#scheduleRetry();
       }
     }
     return bytes;

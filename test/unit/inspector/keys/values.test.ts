@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { RangeResponse } from '../../../../proto/generated/etcdserverpb.js';
+import { EtcdError } from '../../../../source/etcd/client/errors.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import type { FakeValue } from '../../../support/inspector/fake-cluster.js';
@@ -64,6 +65,27 @@ test('a narrow screen has the values in the tree, and never an old value of a ro
     assert.doesNotMatch(screen.frame, /db\.internal/u);
     await rest(screen);
     assert.match(screen.frame, /host +db\.new/u);
+  });
+});
+
+test('a value whose read has failed is read again, although the watch reports nothing', async () => {
+  const { client } = createClient(settings);
+  const { range } = client.store;
+  let isFailing = true;
+  client.store.range = (request) => {
+    if (isFailing && !request.keysOnly && !request.countOnly) {
+      throw new EtcdError('timeout', 'no response', 'timeout');
+    }
+    return range(request);
+  };
+  await withScreen({ client, columns: 80, rows: 24 }, async (screen) => {
+    await screen.press('right');
+    await rest(screen);
+    assert.match(screen.frame, /host .*not read/u);
+    isFailing = false;
+    await screen.advance(3_000);
+    await rest(screen);
+    assert.match(screen.frame, /host +db\.internal/u);
   });
 });
 
