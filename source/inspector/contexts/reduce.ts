@@ -213,6 +213,6 @@ export function switchedNotice({
 }: SessionFacts): Extract<Intent, { type: 'notify' }> {
   const user = commandFlags?.etcdctl['user'];
   const name = user ? `${contextName} as ${user}` : contextName;
-  const actions = writable ? ' Changes are allowed here, after you type this name.' : '';
+  const actions = writable ? ' Changes are allowed here.' : '';
   return { type: 'notify', tone: writable ? 'warning' : 'ok', text: `Switched to ${name}.${actions}` };
 }

@@ -145,7 +145,7 @@ describe('another cluster', () => {
         assert.match(screen.frame, /prod-b {2}●/);
         assert.doesNotMatch(screen.frame, /prod-a/);
         assert.match(screen.frame, /RW/);
-        assert.match(screen.frame, /Switched to prod-b\. Changes are allowed/);
+        assert.match(screen.frame, /Switched to prod-b\. Changes are allowed here\./);
         assert.match(screen.frame, /▾ \/other\//);
         second.write('/other/three', '3', 0);
         await screen.advance(200);
