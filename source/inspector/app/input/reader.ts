@@ -81,7 +81,11 @@ function drawPage(state: AppState, reader: Reader, has: TextTest, columns: numbe
     case 'certificates': {
       const { evidence, kubernetes } = state.triage;
       const host = kubernetes.kind === 'judged' ? kubernetes.evidence.host : undefined;
-      const listed = listCertificates(evidence?.members ?? [], host);
+      const isChecking =
+        kubernetes.kind === 'judged'
+          ? kubernetes.isReading && !host?.certificates.length
+          : kubernetes.kind === 'searching' || kubernetes.kind === 'reading';
+      const listed = listCertificates(evidence, isChecking ? 'checking' : host);
       return { name: 'Certificates', rows: certificateRows(listed, has, columns, state.ui.nowMs) };
     }
   }

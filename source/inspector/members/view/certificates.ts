@@ -1,11 +1,11 @@
-/** The certificates that the probes have read: from the members' connections, and from this host's files of Kubernetes. */
+/** The certificates that the probes have read: from the members' connections, and from this host's files. */
 
 import { cellWidth, fit, wrap } from '../../../base/text/cells.js';
 import { calendarDay, formatAge } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { CertificateEvidence, MemberEvidence } from '../../../triage/etcd/evidence.js';
+import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../../../triage/etcd/evidence.js';
 import { findFailure } from '../../../triage/etcd/probe-result.js';
 import { memberLabel } from '../../../triage/etcd/responding-members.js';
 import type { HostEvidence } from '../../../triage/kubernetes/evidence.js';
@@ -27,19 +27,39 @@ function describeMember(member: MemberEvidence): Section['lines'][number] {
   return { name: `${memberLabel(member)}  ${text}`, dates };
 }
 
-export function listCertificates(
-  members: readonly MemberEvidence[],
-  host: Pick<HostEvidence, 'certificates' | 'forbidden'> | undefined,
-): readonly Section[] {
-  const files = (host?.certificates ?? [])
+const listFiles = (
+  files: readonly (Dates & { readonly path: string; readonly isUnused?: boolean | undefined })[] = [],
+): Section['lines'] =>
+  files
     .toSorted((one, other) => one.validToMs - other.validToMs)
     .map((dates) => ({ name: `${safeText(dates.path)}${dates.isUnused ? ' (not in use)' : ''}`, dates }));
-  const unread = (host?.forbidden ?? []).map((path) => ({
-    name: `${safeText(path)}  unknown: permission denied`,
-  }));
+
+/** @param host is `checking` until the first check of Kubernetes has ended */
+export function listCertificates(
+  etcd: Pick<ClusterEvidence, 'members' | 'certificateFiles'> | undefined,
+  host: Pick<HostEvidence, 'certificates' | 'forbidden'> | 'checking' | undefined,
+): readonly Section[] {
+  const own = etcd?.certificateFiles;
+  const { certificates = [], forbidden = [] } = typeof host === 'object' ? host : {};
+  // Both probes read the API server's certificate for etcd.
+  const files = own?.certificates.filter(({ path }) => !certificates.some((each) => each.path === path));
   return [
-    { title: 'Served by the members of etcd', lines: members.map(describeMember) },
-    { title: 'Kubernetes on this host', lines: [...files, ...unread] },
+    { title: 'Served by the members of etcd', lines: (etcd?.members ?? []).map(describeMember) },
+    {
+      title: 'etcd on this host',
+      lines: [
+        ...listFiles(files),
+        ...(own?.problems ?? []).map(({ sentence }) => ({ name: safeText(sentence) })),
+      ],
+    },
+    {
+      title: 'Kubernetes on this host',
+      lines: [
+        ...(host === 'checking' && own !== undefined ? [{ name: 'checking…' }] : []),
+        ...listFiles(certificates),
+        ...forbidden.map((path) => ({ name: `${safeText(path)}  unknown: permission denied` })),
+      ],
+    },
   ];
 }
 
