@@ -6,7 +6,7 @@ interface Selection {
   readonly to: ByteString;
 }
 
-/** The operands of a command `undo`, for a caller that plans the undo itself. `revision` is that of the plan. */
+/** The operands of `undo`, for a caller that plans the undo itself. `revision` is the revision of the plan. */
 export type UndoableChange = { readonly revision: number } & (
   | { readonly change: 'put'; readonly key: ByteString }
   | {

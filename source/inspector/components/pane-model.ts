@@ -64,7 +64,7 @@ export interface PaneModel<State, Event> {
   subject?(state: State): Subject | undefined;
   /** The keys whose hints come first. About five fit into 80 columns. */
   readonly footer?: readonly string[];
-  /** Returns the keys whose hints precede even those of `footer` in this state. */
+  /** Returns the keys whose hints precede even the hints of `footer` in this state. */
   listUrgentHints?(state: State): readonly string[];
   /** Returns the event with which `q` closes a view inside the pane, if one is open. */
   close?(state: State): Event | undefined;

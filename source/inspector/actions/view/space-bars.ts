@@ -99,7 +99,7 @@ interface Part {
   readonly bytes: number;
 }
 
-/** The tones are those of the overview's tile. */
+/** Uses the same tones as the overview's Space tile. */
 function splitFile({ dbSize, inUse }: FileSizes, keyBytes: number | undefined): readonly Part[] {
   const used = { sign: '█', tone: 'accent' } as const;
   if (inUse === undefined) {
