@@ -7,41 +7,27 @@ import type { PlanStep } from './plan.js';
 interface WaitingPorts {
   /** Probes the cluster again. */
   collect(): Promise<ClusterEvidence>;
-  nowMs(): number;
   pause(ms: number): Promise<void>;
 }
 
 const pollMs = 1_000;
 /** The peer connection of a member that has just started takes some seconds to show. */
 const unreachedPollsMax = 15;
-/** Somebody may have to set up the member's host first. A cluster that stays unread is likely behind a dead tunnel. */
-const waitMinutesMax = { withoutProgress: 24 * 60, unread: 10 };
 
-function createDeadline(nowMs: () => number): (evidence: ClusterEvidence, ratio?: number) => boolean {
-  let [bestRatio, readMs, progressedMs] = [0, nowMs(), nowMs()];
-  return ({ membership }, ratio = 0) => {
-    readMs = membership.known ? nowMs() : readMs;
-    if (ratio > bestRatio) {
-      [bestRatio, progressedMs] = [ratio, nowMs()];
-    }
-    const { unread, withoutProgress } = waitMinutesMax;
-    return nowMs() - readMs > unread * 60_000 || nowMs() - progressedMs > withoutProgress * 60_000;
-  };
-}
-
-/** Waits until a new member runs and has caught up. `stop` ends the wait at any time, and nothing is half done then. */
+/**
+ * Waits until a new member runs and has caught up. It waits without a limit, because somebody may have to set
+ * up the host first. `stop` ends the wait at any time, and nothing is half done then.
+ */
 export async function awaitMember(
   { member, isAdded }: Extract<PlanStep, { readonly kind: 'await-member' }>,
-  { collect, nowMs, pause }: WaitingPorts,
+  { collect, pause }: WaitingPorts,
   stop: AbortSignal,
   onProgress: (progress: { readonly waitsFor: string; readonly ratio: number | undefined }) => void,
 ): Promise<{ readonly outcome: 'done' | 'failed'; readonly message: string }> {
   let hasLackedData = false;
   let unreachedPolls = 0;
-  const isOverdue = createDeadline(nowMs);
   for (;;) {
-    const evidence = await collect();
-    const state = judgeJoining(evidence, member, isAdded);
+    const state = judgeJoining(await collect(), member, isAdded);
     switch (state.kind) {
       case 'ready':
         return { outcome: 'done', message: state.text };
@@ -60,7 +46,7 @@ export async function awaitMember(
         }
         break;
       case 'waiting':
-        if (stop.aborted || isOverdue(evidence, state.ratio)) {
+        if (stop.aborted) {
           return { outcome: 'failed', message: `stopped waiting: ${state.text}` };
         }
         onProgress({ waitsFor: state.text, ratio: state.ratio });

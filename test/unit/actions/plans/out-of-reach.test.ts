@@ -11,7 +11,6 @@ import {
   clusterOf,
   memberId,
   memberOf,
-  notRead,
   silentMember,
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
@@ -55,7 +54,7 @@ test('the wait for a learner behind a tunnel ends, without a promotion', async (
   const member = { name: 'm3', peerUrls: memberOf(3).peerUrls };
   const join = async (first: MemberEvidence, second: MemberEvidence, learner: MemberEvidence) => {
     const evidence = clusterOf([first, second, { ...learner, isLearner: true }]);
-    const ports = { collect: async () => evidence, nowMs: () => 0, pause: async () => {} };
+    const ports = { collect: async () => evidence, pause: async () => {} };
     const { outcome } = await awaitMember(
       { kind: 'await-member', member, isAdded: true },
       ports,
@@ -67,23 +66,4 @@ test('the wait for a learner behind a tunnel ends, without a promotion', async (
   assert.deepEqual(await join(memberOf(1), memberOf(2), connected(3)), ['failed', 'failed']);
   assert.deepEqual(await join(connected(1), memberOf(2), memberOf(3)), ['failed', 'failed']);
   assert.deepEqual(await join(memberOf(1), memberOf(2), unseen(3)), ['failed', 'failed']);
-});
-
-test('the wait for a new member ends after a dead tunnel, and leaves a person a day to start it', async (t) => {
-  const member = { name: 'm3', peerUrls: memberOf(3).peerUrls };
-  const measureWait = async (evidence: ClusterEvidence) => {
-    let minutes = 0;
-    const pause = async () => void minutes++;
-    const ports = { collect: async () => evidence, nowMs: () => minutes * 60_000, pause };
-    const step = { kind: 'await-member', member, isAdded: false } as const;
-    assert.equal((await awaitMember(step, ports, t.signal, () => {})).outcome, 'failed');
-    return minutes;
-  };
-  const waiting = clusterOf([memberOf(1), memberOf(2)]);
-  assert.ok((await measureWait(waiting)) >= 24 * 60);
-  const unread = await measureWait({
-    ...waiting,
-    membership: notRead('no response'),
-  });
-  assert.ok(unread >= 10 && unread < 15, String(unread));
 });
