@@ -13,14 +13,14 @@ export interface SilentEndpoints {
   readonly title: string;
   /** True if this host has a member, and its files name none of the endpoints. False if no member is known here. */
   readonly isForeign: boolean;
-  /** True if all endpoints are loopback addresses, as a tunnel has. */
-  readonly isLocal: boolean;
+  /** True if all endpoints are loopback addresses with another port than the default, as most tunnels have. */
+  readonly isLikelyTunnel: boolean;
 }
 
 export const reopenTunnel =
   'a tunnel or a port forward to the cluster may have ended: if you use one, open it again. A forward of kubectl ends with its pod, so choose a pod that is ready';
 
-/** Undefined if anything is known about the cluster of the endpoints, or if they may belong to this host's member. */
+/** Undefined if the endpoints' cluster is known, or if they may lead to this host's known member or a remote host. */
 export function findSilentEndpoints(evidence: ClusterEvidence): SilentEndpoints | undefined {
   const { host, members, quorumRead } = evidence;
   if (
@@ -36,9 +36,11 @@ export function findSilentEndpoints(evidence: ClusterEvidence): SilentEndpoints 
   }
   const urls = members.flatMap(({ clientUrls }) => clientUrls);
   const [isForeign, isLocal] = [host?.etcd !== undefined, urls.every(isLoopbackUrl)];
-  return urls.some((url) => mayBeOwnUrl(url, host?.etcd)) || !(isForeign || isLocal)
+  const mayBeOwn = urls.some((url) => mayBeOwnUrl(url, host?.etcd));
+  const title = `nothing responds at ${namesOf(members)}`;
+  return (isForeign ? mayBeOwn : !isLocal)
     ? undefined
-    : { title: `nothing responds at ${namesOf(members)}`, isForeign, isLocal };
+    : { title, isForeign, isLikelyTunnel: isLocal && !mayBeOwn };
 }
 
 const isSilentEndpoint = ({ id, peerUrls, status }: MemberEvidence): boolean =>

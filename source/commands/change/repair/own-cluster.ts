@@ -39,7 +39,7 @@ export async function requireOwnCluster(invocation: ConnectionRequest): Promise<
       );
     }
     const silent = findSilentEndpoints(probe);
-    if (silent?.isLocal) {
+    if (silent?.isLikelyTunnel) {
       throw new ExpectedError(
         `${silent.title}, so nothing was done: ${reopenTunnel}. repair works only on this host’s own member, and never through a tunnel`,
       );

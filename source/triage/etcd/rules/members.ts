@@ -141,7 +141,7 @@ function reportNoResponses(evidence: ClusterEvidence): readonly ResponseVerdict[
 
 function adviseFromOutside(evidence: ClusterEvidence, check: Text): Pick<Verdict, 'next'> {
   const silent = findSilentEndpoints(evidence);
-  if (silent?.isLocal !== true) {
+  if (silent?.isLikelyTunnel !== true) {
     return { next: message`${check}${describeListenerCheck(evidence.members)}` };
   }
   const otherwise = silent.isForeign

@@ -53,12 +53,17 @@ test('without a known member, the steps for hosts follow the advice to open the 
   assert.match(recover, /port forward.*node’s own etcd.*rescue BACKUP/su);
 });
 
+test('the default port may be a forward too, so the rescue gets its warning', () => {
+  const { triage, recover } = advise('http://127.0.0.1:2379', undefined);
+  assert.doesNotMatch(triage, /port forward|rescue|rejoin/u);
+  assert.match(recover, /port forward.*node’s own etcd.*rescue BACKUP/su);
+});
+
 test("an endpoint that may be this host's member, or a plain remote host, is no tunnel", () => {
   for (const [endpoint, host] of [
     ['https://127.0.0.1:2379', master],
     ['https://localhost:2379', master],
     ['https://10.0.0.241:2379', master],
-    ['http://127.0.0.1:2379', undefined],
     ['https://10.0.0.242:2379', undefined],
   ] as const) {
     const { triage, recover } = advise(endpoint, host);
