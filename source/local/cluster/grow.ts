@@ -61,7 +61,8 @@ async function addVoter(cluster: LocalCluster, client: EtcdClient): Promise<void
   try {
     await cluster.add(name, peerPort);
   } catch (error) {
-    await client.cluster.memberRemove(id);
+    // A learner that stays is harmless, and the next drill names it. The operator needs the reason for the failed start.
+    await client.cluster.memberRemove(id).catch(() => undefined);
     throw error;
   }
   await retryUntilAccepted(async () => {
