@@ -4,7 +4,7 @@ import { isPlainText, keyText, safeText } from '../../base/text/safe-text.js';
 import type { Grant } from '../../etcd/client/errors.js';
 import { describeSpan, spanOf, toGrant } from '../../etcd/client/granted-keys.js';
 import { createAccessStep } from '../plans/access-step.js';
-import { refusePlan } from '../plans/plan.js';
+import { type PlanCheck, refusePlan } from '../plans/plan.js';
 import { cautionCheck, failCheck } from '../plans/plan-checks.js';
 import { checkApiServerUsers } from './api-server-login.js';
 import type { RoleChange } from './change.js';
@@ -118,16 +118,7 @@ async function draftGrant(role: Role, permission: Permission, context: AccountCo
         : `This replaces ${describeGrant(replaced)}.`,
       holders.text,
     ],
-    checks: [
-      ...(isNarrowed ? checkApiServerUsers(holders.names, context) : []),
-      ...(fromBytes(grant.key).endsWith('*')
-        ? [
-            cautionCheck(
-              '* is part of the key, not a wildcard: for all keys that begin alike, give their beginning and --prefix',
-            ),
-          ]
-        : []),
-    ],
+    checks: [...(isNarrowed ? checkApiServerUsers(holders.names, context) : []), ...checkReach(grant)],
     ...describeUndo(
       "Restore the role's permissions",
       replaced === undefined ? revocationWords(role, grant) : grantWords(role, replaced),
@@ -138,6 +129,20 @@ async function draftGrant(role: Role, permission: Permission, context: AccountCo
       createAccessStep('grant-permission', details, `role ${details.role} has ${details.permission}`, send),
     ],
   };
+}
+
+/** Warns if a permission looks wider than it is. */
+function checkReach({ key, rangeEnd }: Range): readonly PlanCheck[] {
+  if (fromBytes(key).endsWith('*')) {
+    return [
+      cautionCheck(
+        '* is part of the key, not a wildcard: for all keys that begin alike, give their beginning and --prefix',
+      ),
+    ];
+  }
+  const text =
+    'this is one key, not a directory: for the keys below it, add --prefix, or end it with * in the inspector';
+  return fromBytes(key).endsWith('/') && rangeEnd.length === 0 ? [cautionCheck(text)] : [];
 }
 
 async function draftRevocation(role: Role, range: Range, context: AccountContext): Promise<Drafted> {

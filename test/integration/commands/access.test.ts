@@ -174,6 +174,8 @@ async function testRoles(t: TestContext, { etcd, run, json }: Shell): Promise<vo
     );
     await assert.rejects(run('du --user ann:hunter3'), /Give du a PREFIX .* such as \/$/u);
     assert.match(await asRoot('role grant-permission app read /pub/* --dry-run'), /▲ \* is part of the key/u);
+    assert.match(await asRoot('role grant-permission app read /pub/ --dry-run'), /▲ this is one key/u);
+    assert.doesNotMatch(await asRoot('role grant-permission app read /pub/ --prefix --dry-run'), /▲/u);
     await assert.rejects(putAsAnn('/d'), /permission denied/u);
     await assert.rejects(
       asRoot('role revoke-permission app /b'),
