@@ -131,7 +131,7 @@ export const identifyWorkload = ({ namespace, name }: ObjectName): string =>
 function omitOldRestarts(pod: PodEvidence): PodEvidence {
   const { unreadySinceMs = 0, restartedAtMs = Infinity } = pod;
   return isWaiting(pod) && unreadySinceMs - restartedAtMs > hourMs
-    ? { ...pod, restarts: 0, lastEnd: '' }
+    ? { ...pod, restarts: 0, lastEnd: '', oomKill: undefined }
     : pod;
 }
 
@@ -140,7 +140,8 @@ function reportPods(group: Group<PodEvidence>, evidence: KubernetesEvidence): Ve
   const { namespace, name, status, restarts, container, message, lastEnd } = first;
   const names = group.map((pod) => safeText(pod.name));
   const state = safeText(nameOomKill(group) ?? status);
-  const kill = findOomKill(first);
+  // Between two crashes, the container runs and is not ready.
+  const kill = status === 'Running' ? first.oomKill : findOomKill(first);
   const details = [
     message,
     lastEnd === '' ? '' : `container ${container} terminated: ${lastEnd}`,

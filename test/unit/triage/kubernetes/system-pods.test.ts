@@ -49,20 +49,22 @@ test('a workload that loses most of its replicas is reported at once', async () 
   assert.deepEqual(await listCodes(...unready, daemon({}, 2), daemon({}, 3)), []);
 });
 
+const limitTo = (memory: string) => ({ resources: { limits: { memory } } });
+const limitAgent = (memory: string) => ({ containers: [{ name: 'agent', ...limitTo(memory) }] });
+
 test('a restart is evidence only if it is close to the fault', async () => {
   const describe = async (ageMs: number) => {
     const lastState = { terminated: { exitCode: 137, reason: 'OOMKilled', finishedAt: timeBefore(ageMs) } };
     const containerStatuses = [{ name: 'agent', restartCount: 12, state: { running: {} }, lastState }];
-    const [finding = assert.fail()] = await findProblems(
-      daemon({ ...unreadyFor(5 * minuteMs), containerStatuses }),
-    );
+    const [finding = assert.fail()] = await findProblems({
+      ...daemon({ ...unreadyFor(5 * minuteMs), containerStatuses }),
+      spec: { nodeName: 'worker-1', ...limitAgent('1Gi') },
+    });
     return finding.evidence;
   };
-  assert.match(await describe(5 * minuteMs), /OOMKilled.*12 restarts/u);
-  assert.doesNotMatch(await describe(200 * dayMs), /OOMKilled|restarts/u);
+  assert.match(await describe(5 * minuteMs), /OOMKilled.*limit is 1Gi.*12 restarts/u);
+  assert.doesNotMatch(await describe(200 * dayMs), /OOMKilled|limit|restarts/u);
 });
-
-const limitTo = (memory: string) => ({ resources: { limits: { memory } } });
 
 function oomKilled(spec: object, status: object = {}, number = 0): FakeObject {
   const state = { waiting: { reason: 'CrashLoopBackOff' } };
@@ -70,8 +72,6 @@ function oomKilled(spec: object, status: object = {}, number = 0): FakeObject {
   const containerStatuses = [{ name: 'agent', restartCount: 3, state, lastState, ...status }];
   return { ...daemon({ containerStatuses }, number), spec: { nodeName: 'worker-1', ...spec } };
 }
-
-const limitAgent = (memory: string) => ({ containers: [{ name: 'agent', ...limitTo(memory) }] });
 
 test('an OOM kill names the memory limit that applies to the killed container', async () => {
   const describe = async (...pods: readonly FakeObject[]) => {
