@@ -71,11 +71,13 @@ function spokenDialog<Id extends DialogHostId>(state: AppState, id: Id): readonl
 function spokenPane(state: AppState): readonly string[] {
   const { focus } = state.ui;
   const content = contentOf(state, focus, spokenRoom);
+  const hasGutter = focus === 'keys' && state.keys.marks.length > 0;
   const lines = content.lines
     .slice(0, spokenRoom.rows)
     // A value is read out as it is, because each character counts.
     .map(({ row, selected }) => {
-      const text = focus === 'value' ? rowText(row) : formatSpoken(rowText(row));
+      const drawn = hasGutter ? rowText(row).replace(/^✔/u, 'marked ') : rowText(row);
+      const text = focus === 'value' ? drawn : formatSpoken(drawn);
       return selected ? `Selected: ${text}` : text;
     });
   return [

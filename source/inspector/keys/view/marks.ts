@@ -114,7 +114,10 @@ export const marksBindings: readonly Binding<KeysState, KeysEvent>[] = [
     description: 'delete the marked rows; shows one plan first',
     hint: 'delete marked',
     isOffered: hasMarks,
-    disabled: ({ isFile, moment }) => explainNoPlan({ isFile, isPast: moment !== undefined }),
+    // Escape would clear the marks.
+    disabled: ({ isFile, moment }) =>
+      explainNoPlan({ isFile, isPast: false }) ??
+      (moment === undefined ? undefined : 'The screen shows the past: return to now first, with :at now.'),
     run: () => [{ type: 'marks-used', action: 'delete' }],
   },
   {

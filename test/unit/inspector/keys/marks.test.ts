@@ -30,6 +30,19 @@ test('space marks and moves on, a search keeps the marks, and esc clears them', 
   });
 });
 
+test('in the past, Del advises a way back that keeps the marks', async () => {
+  await withScreen({ client: createClient() }, async (screen) => {
+    await screen.type(':key /svc/a\r');
+    await screen.press('space');
+    await screen.type(`:at ${demoCluster.revision}\r`);
+    await screen.advance(1_000);
+    await screen.press('delete');
+    assert.match(screen.frame, /return to now first, with :at now/u);
+    await screen.type(':at now\r');
+    assert.deepEqual(listMarks(screen), ['/svc/a']);
+  });
+});
+
 test('a directory replaces the marks inside it, and none of its keys can be left out', async () => {
   await withScreen({ client: createClient() }, async (screen) => {
     await screen.type(':key /svc/dir/x\r');

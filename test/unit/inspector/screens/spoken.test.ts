@@ -31,6 +31,8 @@ describe('with a screen reader', () => {
       }
       await screen.press('1');
       assert.match(screen.frame, /^Selected: closed \/config\/, 3$/m);
+      await screen.press('space');
+      assert.match(screen.frame, /^marked, closed \/config\/, 3$/m);
     });
   });
 
