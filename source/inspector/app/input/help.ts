@@ -78,6 +78,9 @@ interface HelpLook {
 
 const findWidest = (texts: readonly string[]): number => Math.max(0, ...texts.map(cellWidth));
 
+const measureKeys = (lines: readonly KeyHelp[]): number =>
+  2 + Math.max(6, findWidest(lines.map(({ keys }) => keys)));
+
 /**
  * Draws the help. Descriptions are wrapped, never cut. A line of the menu has a name, and shows only the first
  * clause of its description until the cursor is on it.
@@ -90,14 +93,16 @@ export function helpRows(
   const rows: Row[] = [];
   let selected: HelpRows['selected'];
   let index = 0;
+  // The sections of the menu share their columns.
+  const menu = sections.flatMap(({ lines }) => lines).filter(({ name }) => name !== undefined);
+  const [menuKeysWidth, namesWidth] = [measureKeys(menu), 2 + findWidest(menu.map(({ name = '' }) => name))];
   for (const { title, lines } of sections) {
-    const keysWidth = 2 + Math.max(6, findWidest(lines.map(({ keys }) => keys)));
-    const namesWidth = 2 + findWidest(lines.map(({ name = '' }) => name));
+    const ownKeysWidth = measureKeys(lines);
     rows.push(...(rows.length === 0 ? [] : [[]]), [span(cutMiddle(title, columns), 'plain', true)]);
     for (const line of lines) {
       const { keys, name, description } = line;
       const tone = isRefused?.(line) === true ? 'dim' : 'plain';
-      const nameWidth = name === undefined ? 0 : namesWidth;
+      const [keysWidth, nameWidth] = name === undefined ? [ownKeysWidth, 0] : [menuKeysWidth, namesWidth];
       const text =
         name === undefined || index === cursor ? description : description.replace(/(?:[;:]|, or) .*/u, '');
       const from = rows.length;

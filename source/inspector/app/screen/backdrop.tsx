@@ -4,11 +4,12 @@ import { useAppState } from '../../components/use-app-state.js';
 import type { AppState } from '../../state/app.js';
 import type { Skin } from '../../theme/skin.js';
 
-const hasDialog = ({ ui }: AppState): boolean => ui.dialog.title !== undefined || ui.leaving === 'asked';
+const isCovered = ({ ui }: AppState): boolean =>
+  ui.dialog.title !== undefined || ui.leaving === 'asked' || ui.reader !== undefined;
 
-/** Dims its children while a dialog is open. They are painted again only when the dialog opens and closes. */
+/** Dims its children while a dialog or a page is open. They are painted again only when it opens and closes. */
 export function Backdrop({ children }: { readonly children: ReactNode }): ReactNode {
   const skin = use(SkinContext);
   const dimmed = useMemo((): Skin => ({ ...skin, isDimmed: true }), [skin]);
-  return <SkinContext value={useAppState(hasDialog) ? dimmed : skin}>{children}</SkinContext>;
+  return <SkinContext value={useAppState(isCovered) ? dimmed : skin}>{children}</SkinContext>;
 }

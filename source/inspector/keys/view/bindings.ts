@@ -96,7 +96,8 @@ export const keysBindings: readonly KeysBinding[] = [
   {
     keys: ['V'],
     action: 'keys.search-switch',
-    description: 'search values, or names again; tab while you type',
+    name: 'search-values',
+    description: 'find keys by their values, or by their names again; tab while you type',
     hint: ({ search }) => search && (search.isInValues ? 'names' : 'values'),
     run: () => [{ type: 'search-switched' }],
   },

@@ -119,4 +119,7 @@ test('the panes are dimmed behind a dialog, and the state of the cluster is not'
   ]);
   await screen.press('escape');
   assert.deepEqual(readLooks(), [tab, name]);
+  await screen.resize(120, 40);
+  await screen.press('?');
+  assert.equal(screen.look(2, 2).dim, true, 'the title of the pane next to the help');
 });
