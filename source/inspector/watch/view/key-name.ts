@@ -2,6 +2,7 @@ import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { cellWidth, cutMiddle, fitMiddle } from '../../../base/text/cells.js';
 import type { Span } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
+import { builtInKinds } from '../../../kubernetes/objects/built-in-kinds.js';
 import { type KeyName, keyName } from '../../components/key-name.js';
 
 /** Draws the name of a key in a given width. */
@@ -16,6 +17,10 @@ function endsOf(key: ByteString): ByteString {
 /** `value` is as in `keyName`. */
 export const shortKeyName = (key: ByteString, value?: Uint8Array): KeyName => keyName(endsOf(key), value);
 
+/** Returns kubectl's short name, such as `rs`, if the resource has one. */
+const abbreviate = (resource: string): string =>
+  builtInKinds.find(({ plural }) => plural === resource)?.shortNames[0] ?? resource;
+
 /** Draws a name in exactly `width` cells: `pods default/web-1` for objects of Kubernetes, else the key itself. */
 export function nameSpans({ resource, name }: KeyName, width: number): readonly Span[] {
   if (resource === undefined) {
@@ -23,7 +28,10 @@ export function nameSpans({ resource, name }: KeyName, width: number): readonly 
   }
   // The kind gets half of the room, and what a short name leaves of the other half.
   const kindRoom = Math.max(Math.floor(width / 2) - 1, width - cellWidth(name) - 1);
-  const kind = cutMiddle(resource, Math.max(0, kindRoom));
+  const kind = cutMiddle(
+    cellWidth(resource) > kindRoom ? abbreviate(resource) : resource,
+    Math.max(0, kindRoom),
+  );
   return [span(`${kind} `, 'dim'), span(fitMiddle(name, width - cellWidth(kind) - 1), 'key')];
 }
 

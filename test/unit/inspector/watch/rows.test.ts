@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { rowText, rowWidth } from '../../../../source/base/text/rows.js';
 import { entryRows, type WordsOf } from '../../../../source/inspector/watch/view/entry-rows.js';
+import { nameSpans } from '../../../../source/inspector/watch/view/key-name.js';
 import type { LogEntry, LoggedChange } from '../../../../source/keyspace/watch/log-entry.js';
 import { previewText } from '../../../../source/keyspace/watch/preview.js';
 import { change } from '../../../support/inspector/changes.js';
@@ -23,6 +24,12 @@ describe('a line of the log', () => {
     return () => ({ parts, writer });
   };
   const words = saying('kubelet', 'phase Pending→Running', 'ready 0/1→1/1');
+
+  test('abbreviates a kind as kubectl does, if it has no room', () => {
+    const name = { resource: 'replicasets', name: 'web-66f59b6cb' };
+    assert.match(rowText(nameSpans(name, 20)), /^rs web-66f59b6cb/u);
+    assert.match(rowText(nameSpans(name, 30)), /^replicasets web-66f59b6cb/u);
+  });
 
   test('says what happened, and who did it', () => {
     assert.equal(
