@@ -282,7 +282,7 @@ function describeProgress(
     ...(defragmented.length === 0
       ? []
       : [`${formatList(defragmented)} ${defragmented.length === 1 ? 'is' : 'are'} defragmented`]),
-    ...(isFull ? [] : ['no NOSPACE alarm']),
   ];
-  return done.length === 0 ? [] : [`Already done: ${done.join(', ')}.`];
+  // A missing alarm alone is no sign of an earlier run.
+  return done.length === 0 ? [] : [`Already done: ${done.join(', ')}${isFull ? '' : ', no NOSPACE alarm'}.`];
 }

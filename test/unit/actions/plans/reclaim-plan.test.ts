@@ -83,6 +83,12 @@ test('after an interruption only the steps are planned that are left', () => {
   assert.deepEqual(stepsOf(plan(three(defragmented), { oldest })), ['disarm', 'test-write']);
   const well = { ...defragmented, alarms: [] };
   assert.equal(plan(three(well), { oldest }).kind, 'needless');
+  assert.deepEqual(
+    planIn(plan(three({ ...full, alarms: [] })))
+      .found?.map(renderPlain)
+      .filter((text) => text.includes('Already')),
+    [],
+  );
 });
 
 test('an earlier snapshot is used only if it has all history that is dropped', () => {
