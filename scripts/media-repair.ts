@@ -28,7 +28,7 @@ async function enter(terminal: Terminal, line: string): Promise<void> {
 
 async function playRepair(terminal: Terminal): Promise<void> {
   await enter(terminal, 'kubectl get nodes --request-timeout 1s');
-  await terminal.see(/(?:refused|Unable to connect)[\s\S]*\$ $/mu);
+  await terminal.see(/(?:refused|Unable to connect|deadline exceeded)[\s\S]*\$ $/mu);
   await enter(terminal, 'clear; sudo etcdscope triage');
   await terminal.see(/was changed[\s\S]*\$ $/mu);
   await pause(4_000);

@@ -84,6 +84,8 @@ function animate(frames: readonly Frame[], rows: number): readonly string[] {
   ];
 }
 
+const partMs = 20_000;
+
 /**
  * Records each complete frame until `ended` resolves.
  * @param skipped matches the screens to leave out, such as a wait that counts its seconds
@@ -96,12 +98,19 @@ export async function recordScreen(
 ): Promise<string> {
   const recorded: Frame[] = [];
   let hasEnded = false;
-  const recording = terminal.until('for the end of the recording', () => {
-    if (skipped?.test(terminal.screen()) !== true) {
-      recorded.push({ atMs: performance.now(), rows: drawRows(terminal.emulator) });
+  // A single wait has a time limit, which a recording may exceed.
+  const record = async (): Promise<void> => {
+    while (!hasEnded) {
+      const endMs = performance.now() + partMs;
+      await terminal.until('for the next frame', () => {
+        if (skipped?.test(terminal.screen()) !== true) {
+          recorded.push({ atMs: performance.now(), rows: drawRows(terminal.emulator) });
+        }
+        return hasEnded || performance.now() > endMs;
+      });
     }
-    return hasEnded;
-  });
+  };
+  const recording = record();
   await ended;
   hasEnded = true;
   await recording;
