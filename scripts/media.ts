@@ -101,7 +101,8 @@ async function browse(terminal: Terminal): Promise<void> {
     terminal.type(right);
   }
   await select(terminal, 'shop/');
-  await terminal.see(/Directory ─ \S*shop\/[\s\S]*Running/u);
+  // The size is shown once all values are read.
+  await terminal.see(/Directory ─ \S*shop\/[\s\S]*─ \d+ keys, [\d.]+ kB ─╯/u);
 }
 
 /** Presses the key of a pane, and waits until that pane is the only one. */
@@ -118,9 +119,11 @@ async function showActions(terminal: Terminal): Promise<void> {
   await terminal.unsee('measuring');
 }
 
-async function planDefragmentation(terminal: Terminal): Promise<void> {
-  await select(terminal, 'Defragment');
+async function planFreeSpace(terminal: Terminal): Promise<void> {
+  await select(terminal, 'Free');
   terminal.type('\r');
+  await terminal.see('Snapshot:');
+  terminal.type('\x15/tmp/before.db\r');
   await terminal.see('to confirm');
 }
 
@@ -200,8 +203,8 @@ const tour: readonly Picture[] = [
   },
   {
     file: 'plan.svg',
-    title: 'The plan of a defragmentation: steps, cost and the confirmation',
-    prepare: planDefragmentation,
+    title: 'The plan that frees space: its gain, steps and cost, and the confirmation',
+    prepare: planFreeSpace,
   },
   {
     file: 'triage.svg',
