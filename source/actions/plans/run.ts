@@ -258,7 +258,7 @@ function explainDrop(performed: PerformedStep, step: PlanStep, stop: AbortSignal
     return performed;
   }
   const progress = performed.keys === undefined ? '' : ` after ${formatCount(performed.keys.changed, 'key')}`;
-  return { ...performed, outcome: 'failed', message: `stopped${progress}: ${reason}` };
+  return { ...performed, outcome: 'failed', message: `stopped${progress}: ${reason.text}` };
 }
 
 async function attemptStep(step: PlanStep, run: StepRun): Promise<PerformedStep> {

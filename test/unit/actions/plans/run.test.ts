@@ -335,6 +335,18 @@ test('a plan that is dropped between two steps fails with both revisions', async
   assert.equal(ports.calls.filter((call) => call.startsWith('defragment')).length, 1);
 });
 
+test('a step that fails because its plan was dropped says why', async () => {
+  const stop = new AbortController();
+  const onDefragment = () => {
+    stop.abort(new PlanDroppedError({ kind: 'broken', seenRevision: 90, revision: 80 }));
+    throw stop.signal.reason;
+  };
+  const ports = fakePorts({ probes: [three(1)], onDefragment });
+  const result = await runPlan(defragmentPlan(three(1)), ports, stop.signal, () => {});
+  assert.equal(result.outcome, 'failed');
+  assert.match(result.message, /^stopped: .*from 90 to 80/u);
+});
+
 test('the freed space counts what the test write has added to the files', async () => {
   const base = defragmentPlan(three(1));
   const [first] = base.steps;
