@@ -61,7 +61,7 @@ async function addVoter(cluster: LocalCluster, client: EtcdClient): Promise<void
   try {
     await cluster.add(name, peerPort);
   } catch (error) {
-    // A learner that stays is harmless, and the next drill names it. The operator needs the reason for the failed start.
+    // The operator needs the reason for the failed start. A learner that stays makes the next attempt refuse.
     await client.cluster.memberRemove(id).catch(() => undefined);
     throw error;
   }
