@@ -72,6 +72,8 @@ function listWays(evidence: ClusterEvidence, restore: RecoveryProcedure): readon
   if (peers.length === 0) {
     return [restore];
   }
+  // Earlier peers are remembered without their scheme, which all members of a cluster share.
+  const scheme = evidence.members[0]?.peerUrls[0]?.startsWith('https:') ? 'https' : 'http';
   const check = (condition: string) => ({
     text: `On the host of each other earlier member, at ${formatList(peers.map(safeText))}: see whether the earlier cluster still runs, or can be started. Continue only ${condition}`,
     lines: [onOtherHost('triage')],
@@ -81,7 +83,7 @@ function listWays(evidence: ClusterEvidence, restore: RecoveryProcedure): readon
       title: 'If the earlier cluster still exists, join it and restore nothing',
       steps: [
         check('once it has a quorum. If it still lists the emptied member, follow the advice there instead'),
-        describeJoin(evidence),
+        describeJoin(evidence, `${scheme}://${peers[0]}`),
       ],
     },
     {

@@ -185,6 +185,15 @@ for (const [installation, join] of [
   });
 }
 
+test('the join of a silent earlier cluster names a peer URL, in the scheme of the members', () => {
+  const seenBefore = { ...seen, absentPeers: ['10.0.0.242:2380'] };
+  for (const scheme of ['http', 'https']) {
+    const members = emptied.members.map((each) => ({ ...each, peerUrls: [`${scheme}://10.0.0.241:2380`] }));
+    const guide = guideOn({ kind: 'service', unit: 'etcd' }, { seenBefore, members });
+    assert.deepEqual(guide.ways[0]?.steps.at(-1)?.lines, [`etcdscope rejoin ${scheme}://10.0.0.242:2380`]);
+  }
+});
+
 test('before the join, the earlier cluster gets its quorum back and drops the old entry of this host', () => {
   const absent = [{ id: 0xabn, name: 'm1', peerUrls: emptied.members[0]?.peerUrls ?? [], isSilent: false }];
   const more = { seenBefore: seen, split: splitOf({ wiped: 'own', hasQuorum: false, absent }) };
