@@ -102,7 +102,7 @@ export function planRejoin(facts: RejoinFacts, step: DataStep): MaintenancePlan 
     ],
     sameAs: [],
     checks,
-    undo: message`Stop etcd here, and remove the learner with ${onExamined('member', 'remove', 'MEMBER')}`,
+    undo: message`Stop etcd here, and remove the learner with ${onExamined('member', 'remove', member.peerUrls[0] ?? 'MEMBER')}`,
     confirmation: own.label,
     clusterId: evidence.clusterId ?? 0n,
     evidence,

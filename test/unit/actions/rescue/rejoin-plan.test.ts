@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createRescuedClusterId } from '../../../../node-core/formats/membership/rescued-cluster.js';
 import { planRejoin, type RejoinFacts } from '../../../../source/actions/rescue/rejoin-plan.js';
+import { renderPlain } from '../../../../source/messages/render.js';
 import {
   clusterOf,
   hostOf,
@@ -37,6 +38,11 @@ test('a listed member with intact data is not rejoined, unless the operator insi
   assertRefusals(check({ evidence, damage: 'the WAL is cut' }));
   assertRefusals(check({ evidence, allowsIntactData: true }));
   assertRefusals(check({ evidence, acceptsLoss: true }));
+});
+
+test('the undo names the learner by its peer URL, because it has no id yet', () => {
+  const [peerUrl] = facts.situation.member.peerUrls;
+  assert.ok(renderPlain(plan({}).undo).endsWith(`etcdscope member remove ${peerUrl}`));
 });
 
 test('data that was not read is not called intact', () => {
