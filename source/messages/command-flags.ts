@@ -1,14 +1,15 @@
 import type { Sudo } from '../base/sudo/add-sudo.js';
 
 /**
- * The flags with which a command reaches the cluster of this session, from the shell that started etcdscope.
+ * The flags with which a command reaches the cluster of this session. A program cannot know whether its variables are
+ * exported, so the command must work in a shell with them, and in a shell without them.
  */
 export interface CommandFlags {
   /** Flags for etcdscope. Empty when it finds the cluster by itself. */
   readonly etcdscope: readonly string[];
   /** The same flags without `--endpoints`, for a command that has endpoints of its own. */
   readonly withoutEndpoints: readonly string[];
-  /** Further flags that name the cluster, if it comes from the current context, a variable or this host's files. */
+  /** Further flags that name the cluster, if it comes from the current context or this host's files. */
   readonly implied?: readonly string[];
   /** The flags that say who the user is, without a password. Commands for other hosts get only these. */
   readonly login?: readonly string[];
@@ -16,11 +17,11 @@ export interface CommandFlags {
   readonly keyring?: readonly string[];
   /** Flags for etcdctl by name. They are complete, because etcdctl finds no cluster by itself. */
   readonly etcdctl: Readonly<Record<string, string>>;
-  /**
-   * ETCDCTL_* variables that the shell exports. etcdctl refuses to run when a flag repeats such a variable.
-   */
-  readonly exported: Readonly<Record<string, string>>;
-  /** The exported variables that belong to another cluster, and may hold its password. */
+  /** The names of the ETCDCTL_* variables that are set. etcdctl refuses a flag that repeats one, even if it is empty. */
+  readonly variables: readonly string[];
+  /** Set if ETCDCTL_USER holds the login with its password, so that commands leave the user to that variable. */
+  readonly isLoginInVariable?: boolean;
+  /** The variables that belong to another cluster, and may hold its password. */
   readonly unset?: readonly string[];
   /** Set if that shell belongs to a user who called through sudo. */
   readonly sudo?: Sudo | undefined;
@@ -34,7 +35,7 @@ export const noCommandFlags: CommandFlags = {
   etcdscope: [],
   withoutEndpoints: [],
   etcdctl: {},
-  exported: {},
+  variables: [],
 };
 
 /** For a command that is typed later, such as an undo: by then, the same shell may lead to another cluster. */

@@ -11,22 +11,15 @@ export function commandText(command: TypedCommand, flags: CommandFlags): string 
   if (flags.programAsRoot !== undefined && isRepairHere(command)) {
     return flags.programAsRoot + formatForRoot(command, { ...flags, unset: [] }).slice('etcdscope'.length);
   }
-  return addSudo(
-    formatForRoot(command, flags),
-    flags.sudo ?? (worksOnHost(command) ? flags.hostSudo : undefined),
-  );
+  const sudo = flags.sudo ?? (worksOnHost(command) ? flags.hostSudo : undefined);
+  return addSudo(formatForRoot(command, { ...flags, sudo }), sudo);
 }
 
 /** The command for a root shell, such as a line of a script that gets its `sudo` as a whole. Safe text. */
 export function formatForRoot(command: TypedCommand, flags = noCommandFlags): string {
   switch (command.program) {
     case 'etcdscope':
-      return formatCommandLine([
-        ...unsetVariables(flags),
-        'etcdscope',
-        ...command.words,
-        ...listTargetFlags(command, flags),
-      ]);
+      return etcdscopeText(command, flags);
     case 'host':
       return formatCommandLine(command.words);
     case 'shell':
@@ -36,9 +29,15 @@ export function formatForRoot(command: TypedCommand, flags = noCommandFlags): st
   }
 }
 
-/** sudo drops the variables by itself. */
-const unsetVariables = ({ unset = [], sudo }: CommandFlags): readonly string[] =>
-  unset.length === 0 || sudo !== undefined ? [] : ['env', ...unset.flatMap((name) => ['-u', name])];
+function etcdscopeText(command: EtcdscopeCommand, flags: CommandFlags): string {
+  const connection = listTargetFlags(command, flags);
+  // sudo drops the variables by itself.
+  const unset = command.target === 'examined' && flags.sudo === undefined ? (flags.unset ?? []) : [];
+  const isNamed = connection.some((word) => /^--(?:endpoints|context|discovery-srv)=/u.test(word));
+  const names = unset.filter((name) => !(isNamed && /_(?:ENDPOINTS|DISCOVERY_SRV)$/u.test(name)));
+  const start = names.length === 0 ? [] : ['env', ...names.flatMap((name) => ['-u', name])];
+  return formatCommandLine([...start, 'etcdscope', ...command.words, ...connection]);
+}
 
 /** The commands that read or replace the files of a member. */
 const memberCommands = ['recover', 'rescue', 'rejoin'];
@@ -126,16 +125,15 @@ const formatCommandLine = (words: readonly string[]): string =>
 
 function etcdctlText(
   { words, settings, input }: Extract<TypedCommand, { program: 'etcdctl' }>,
-  { etcdctl, exported, sudo }: CommandFlags,
+  { etcdctl, variables, isLoginInVariable }: CommandFlags,
 ): string {
   const assignments: string[] = [];
   const given: string[] = [];
   for (const [name, value] of Object.entries({ ...etcdctl, ...settings })) {
     const variable = variableName(name);
-    const now = exported[variable];
-    if (now === undefined) {
+    if (!variables.includes(variable)) {
       given.push(`--${name}=${value}`);
-    } else if (now !== value || sudo !== undefined) {
+    } else if (name !== 'user' || !isLoginInVariable) {
       assignments.push(`${variable}=${shellWord(safeText(value))}`);
     }
   }
@@ -145,4 +143,4 @@ function etcdctlText(
     : `${formatCommandLine(['printf', String.raw`%s\n`, ...input])} | ${line}`;
 }
 
-const variableName = (flag: string): string => `ETCDCTL_${flag.toUpperCase().replaceAll('-', '_')}`;
+export const variableName = (flag: string): string => `ETCDCTL_${flag.toUpperCase().replaceAll('-', '_')}`;

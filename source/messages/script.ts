@@ -49,8 +49,11 @@ function renderLine(line: ScriptLine, flags: CommandFlags): string {
     return renderText(line, flags);
   }
   // A chain gets its sudo as a whole, because its commands may share a variable.
-  const parts = listParts(line).map((part) => (isCommand(part) ? formatForRoot(part, flags) : part));
-  return addSudo(renderText(joinTexts(parts), flags), flags.sudo ?? flags.hostSudo);
+  const sudo = flags.sudo ?? flags.hostSudo;
+  const parts = listParts(line).map((part) =>
+    isCommand(part) ? formatForRoot(part, { ...flags, sudo }) : part,
+  );
+  return addSudo(renderText(joinTexts(parts), flags), sudo);
 }
 
 const hasField = <Name extends string>(line: unknown, name: Name): line is Record<Name, unknown> =>

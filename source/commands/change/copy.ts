@@ -147,7 +147,9 @@ async function runCopy(invocation: Invocation): Promise<number> {
     return await withClient(invocation, (sourceClient, source) =>
       withClient(toTarget, async (targetClient, target) => {
         await explainWrongPath(sourceClient, source, { key: prefix }, invocation);
-        const commandFlags = { ...target.commandFlags, unset: Object.keys(source.commandFlags.exported) };
+        // A context without a password file would take the source's password.
+        const password = io.env['ETCDCTL_PASSWORD'] ? ['ETCDCTL_PASSWORD'] : [];
+        const commandFlags = { unset: password, ...target.commandFlags };
         // From here on, the checks and the failed writes are about the target.
         setCallerFlags(commandFlags);
         const sides = {

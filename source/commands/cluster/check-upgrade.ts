@@ -5,7 +5,7 @@ import { formatCount } from '../../base/text/quantities.js';
 import { refuseSqlStore } from '../../etcd/client/capabilities.js';
 import { ConnectionError } from '../../etcd/connect/connection-error.js';
 import { openHost } from '../../host/host-files.js';
-import { renderForCaller } from '../../messages/caller.js';
+import { readCallerFlags, renderForCaller } from '../../messages/caller.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
 import { onExamined } from '../../messages/typed-command.js';
 import { probeCluster } from '../../triage/collect/probe-cluster.js';
@@ -17,7 +17,6 @@ import { collectUpgradeEvidence, unread } from '../../triage/upgrade/collect.js'
 import { parseTarget, targetVersions } from '../../triage/upgrade/evidence.js';
 import { findUpgradeVerdict, judgeUpgrade } from '../../triage/upgrade/judge.js';
 import { type Invocation, UsageError } from '../shared/command.js';
-import { unconnectedFlags } from '../shared/command-flags.js';
 import { withClient } from '../shared/connection.js';
 import { readIgnoredNames } from '../shared/ignored-findings.js';
 import { describeFindings, findingText, formatCounts, listNotIgnored } from '../shared/output/findings.js';
@@ -91,7 +90,7 @@ async function tryCluster(
     }
     const message = error instanceof ConnectionError ? error.messageWithoutAdvice : explainError(error);
     const [reason = ''] = message.split('\n', 1);
-    return { cluster: unread(reason), commandFlags: unconnectedFlags(invocation.io.env) };
+    return { cluster: unread(reason), commandFlags: readCallerFlags() };
   }
 }
 

@@ -12,6 +12,7 @@ import { startLocalCluster } from '../../local/cluster/start.js';
 import { fillDemo, hasRoomForDemo, runDemo } from '../../local/demo/run.js';
 import { inspectCluster } from '../inspect.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
+import { commandFlagsOf } from '../shared/command-flags.js';
 import { createHistoryOpener } from '../shared/history/opener.js';
 import { createKeyringOpener } from '../shared/keyring.js';
 
@@ -107,12 +108,12 @@ async function inspectLocal(cluster: LocalCluster, invocation: Invocation): Prom
       contextName: 'local',
       source: isDemo ? 'local demo' : 'local',
       options,
-      commandFlags: {
-        etcdscope: [`--endpoints=${endpoints}`],
-        withoutEndpoints: [],
-        etcdctl: { endpoints },
-        exported: {},
-      },
+      commandFlags: commandFlagsOf({
+        flags: new Map([['endpoints', endpoints]]),
+        shell: io.env,
+        env: {},
+        defaults: undefined,
+      }),
       openKeyring: createKeyringOpener(invocation),
       openHistory: createHistoryOpener({ kind: 'own', dataDirectories: cluster.dataDirectories }, invocation),
       notes: [...(writable && cluster.members.length > 1 ? [drillNote] : []), ...(isDemo ? [demoNote] : [])],

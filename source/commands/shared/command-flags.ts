@@ -4,14 +4,15 @@ import { maskUrls } from '../../base/text/mask-secrets.js';
 import {
   type ConnectionDefaults,
   type ConnectionFlagName,
-  connectionFlags,
   type Environment,
   findSetting,
   removeOverruled,
 } from '../../etcd/connect/flags.js';
 import { findSudo } from '../../local/find-sudo.js';
 import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.js';
+import { variableName } from '../../messages/command-text.js';
 import type { FlagValues } from './command.js';
+import { findDiscovery } from './discover-endpoints.js';
 import { fileFlag, identityFlag } from './file-flag.js';
 import { formatFileFlags, formatKeyringFlags } from './keyring-flags.js';
 
@@ -42,75 +43,93 @@ const ofEtcdctl: readonly ConnectionFlagName[] = [
 ];
 const ofEtcdscope: readonly ConnectionFlagName[] = [...ofEtcdctl, 'tls-server-name', 'password-file'];
 
-/** The flags that a command needs to reach the same cluster, when it is typed in the same shell. */
+/** The flags that a command needs to reach the same cluster. They also repeat the values of variables. */
 export function commandFlagsOf(origin: ConnectionOrigin): CommandFlags {
   const { flags, shell } = origin;
   const context = flags.get('context');
   const sudo = findSudo(shell);
-  // The next sudo drops the variables that this one was given.
-  const findGiven = (name: ConnectionFlagName) =>
-    flags.get(name) ?? (sudo && findSetting(name, flags, origin.env)?.value);
-  const login = formatLogin(origin, findGiven);
+  const login = formatLogin(origin);
+  const given = [
+    ...(typeof context === 'string' ? [`--context=${context}`] : []),
+    ...formatFlags(origin, (name) => isGiven(origin, name)),
+  ];
+  const ignored = listIgnored(origin);
+  // `--context` ignores these variables again.
+  const complete = context !== undefined && ignored.length > 0 ? given : formatFlags(origin);
+  const unset = context === undefined ? ignored.map(variableName) : [];
   return {
     ...(login.length > 0 && { login }),
-    etcdscope: [
-      ...(typeof context === 'string' ? [`--context=${context}`] : []),
-      ...ofEtcdscope.flatMap((name) => formatFlag(name, findGiven(name))),
-    ],
-    implied: context === undefined ? formatImplied(origin, findGiven) : [],
-    withoutEndpoints: formatFlags(origin).filter((word) => !word.startsWith('--endpoints=')),
+    etcdscope: given,
+    implied: context === undefined ? formatImplied(origin) : [],
+    withoutEndpoints: complete.filter((word) => !word.startsWith('--endpoints=')),
     ...formatKeyringFlags(flags),
-    etcdctl: Object.fromEntries(
-      ofEtcdctl.flatMap((name) => {
-        // The empty value stops etcdctl from using an exported variable that this connection ignores.
-        const value = findFlagValue(origin, name) ?? (findSetting(name, new Map(), shell) && '');
-        return value === undefined ? [] : [[name, withoutPassword(name, value)]];
-      }),
-    ),
-    exported: exportedVariables(shell),
+    etcdctl: formatEtcdctlFlags(origin),
+    variables: Object.keys(shell).filter((name) => name.startsWith('ETCDCTL_') && shell[name] !== undefined),
+    ...(isLoginInVariable(origin) && { isLoginInVariable: true }),
+    ...(unset.length > 0 && { unset }),
     ...(sudo && { sudo }),
   };
 }
 
-function formatImplied(
-  origin: ConnectionOrigin,
-  findGiven: (name: ConnectionFlagName) => unknown,
-): readonly string[] {
-  const isExported = (name: ConnectionFlagName) => findSetting(name, new Map(), origin.env) !== undefined;
-  // Unlike the current context, `--context` ignores these variables.
-  if (origin.contextName !== undefined && !ofEtcdctl.some(isExported) && !isExported('password')) {
-    return [`--context=${origin.contextName}`];
-  }
-  // An exported login stays in its variable, which may hold the password too.
-  return ofEtcdscope
-    .filter((name) => findGiven(name) === undefined && !(name === 'user' && isExported(name)))
-    .flatMap((name) => formatFlag(name, findFlagValue(origin, name)));
+const isGiven = ({ flags, env }: ConnectionOrigin, name: ConnectionFlagName): boolean =>
+  findSetting(name, flags, env) !== undefined;
+
+/** The settings whose variable is set in the shell, but does not count for this connection. */
+const listIgnored = ({ shell, env }: ConnectionOrigin): readonly string[] =>
+  [...ofEtcdctl, 'password', 'discovery-srv'].filter(
+    (name) => shell[variableName(name)] && !env[variableName(name)],
+  );
+
+/** The name alone would hide the password of the variable. The next sudo drops that variable in any case. */
+function isLoginInVariable({ flags, env, shell }: ConnectionOrigin): boolean {
+  const user = findSetting('user', flags, env);
+  return user?.level === 'environment' && user.value.includes(':') && findSudo(shell) === undefined;
+}
+
+function formatEtcdctlFlags(origin: ConnectionOrigin): CommandFlags['etcdctl'] {
+  const values = ofEtcdctl.flatMap((name) => {
+    const value = findFlagValue(origin, name);
+    return value === undefined ? [] : [[name, withoutPassword(name, value)]];
+  });
+  // etcdctl prefers SRV records to its endpoints.
+  const overriding =
+    origin.shell['ETCDCTL_DISCOVERY_SRV'] && findFlagValue(origin, 'endpoints') ? ['discovery-srv'] : [];
+  // An empty value stops etcdctl from using the variable.
+  return Object.fromEntries([
+    ...[...listIgnored(origin), ...overriding].map((name) => [name, '']),
+    ...values,
+  ]);
+}
+
+function formatImplied(origin: ConnectionOrigin): readonly string[] {
+  // Unlike the current context, `--context` ignores the variables that hold a password.
+  const needsVariable = isLoginInVariable(origin) || Boolean(origin.env['ETCDCTL_PASSWORD']);
+  return origin.contextName === undefined || needsVariable
+    ? formatFlags(origin, (name) => !isGiven(origin, name))
+    : [`--context=${origin.contextName}`];
 }
 
 /**
  * A certificate is the login if it replaces the certificate that this host's files offer. Next to `--endpoints` it is needed
  * for TLS in any case, and another host has its own.
  */
-function formatLogin(
-  origin: ConnectionOrigin,
-  findGiven: (name: ConnectionFlagName) => string | boolean | undefined,
-): readonly string[] {
+function formatLogin(origin: ConnectionOrigin): readonly string[] {
   // Another host has neither the variables nor the contexts of this shell.
   if (findFlagValue(origin, 'user') !== undefined) {
     return (['user', 'password-file'] as const).flatMap((name) =>
       formatFlag(name, findFlagValue(origin, name)),
     );
   }
-  return findGiven('endpoints') === undefined
-    ? (['cert', 'key'] as const).flatMap((name) => formatFlag(name, findGiven(name)))
-    : [];
+  return isGiven(origin, 'endpoints')
+    ? []
+    : formatFlags(origin, (name) => (name === 'cert' || name === 'key') && isGiven(origin, name));
 }
 
 /** Takes the cluster or file from the command line and the variables, before they are checked and resolved. */
 export function givenCommandFlags(command: string, flags: FlagValues, shell: Environment): CommandFlags {
-  const given = commandFlagsOf({ flags, shell, env: flags.has('context') ? {} : shell, defaults: undefined });
-  const discovery = discoveryFlags.flatMap((name) => (flags.has(name) ? `--${name}=${flags.get(name)}` : []));
-  const namesCluster = flags.has('endpoints') || flags.has('context') || discovery.length > 0;
+  const given = commandFlagsOf({ flags, shell, env: chooseVariables(flags, shell), defaults: undefined });
+  const discovery = Object.entries(findDiscovery(flags, shell)).map(([name, value]) => `--${name}=${value}`);
+  const namesCluster = (['endpoints', 'context', 'discovery-srv'] as const).some((name) => flags.has(name));
   // These commands take only values from their file.
   const isOfFile = flags.has(fileFlag.name) && !namesCluster && command !== 'put' && command !== 'undelete';
   return {
@@ -121,7 +140,12 @@ export function givenCommandFlags(command: string, flags: FlagValues, shell: Env
   };
 }
 
-const discoveryFlags = ['discovery-srv', 'discovery-srv-name', 'insecure-discovery'] as const;
+function chooseVariables(flags: FlagValues, shell: Environment): Environment {
+  if (flags.has('context')) {
+    return {};
+  }
+  return flags.has('discovery-srv') ? { ...shell, ETCDCTL_ENDPOINTS: undefined } : shell;
+}
 
 /** For a command that has no connection. */
 export const unconnectedFlags = (shell: Environment): CommandFlags => ({
@@ -139,8 +163,14 @@ export const replaceUser = (flags: CommandFlags, user: string): CommandFlags =>
   replaceLogin(flags, user, formatFlag('user', user));
 
 /** Returns the flags with the user of another connection, which must lead to the same cluster. */
-export const adoptUser = (flags: CommandFlags, { etcdctl, login = [] }: CommandFlags): CommandFlags =>
-  etcdctl['user'] && login.length > 0 ? replaceLogin(flags, etcdctl['user'], login) : flags;
+export function adoptUser(flags: CommandFlags, { etcdctl, login = [] }: CommandFlags): CommandFlags {
+  if (!etcdctl['user'] || login.length === 0) {
+    return flags;
+  }
+  // The password of that user may be in these variables.
+  const unset = flags.unset?.filter((name) => name !== 'ETCDCTL_USER' && name !== 'ETCDCTL_PASSWORD');
+  return replaceLogin({ ...flags, ...(unset && { unset }) }, etcdctl['user'], login);
+}
 
 function replaceLogin(flags: CommandFlags, user: string, login: readonly string[]): CommandFlags {
   const dropLogin = (words: readonly string[] = []) =>
@@ -148,6 +178,7 @@ function replaceLogin(flags: CommandFlags, user: string, login: readonly string[
   return {
     ...flags,
     login,
+    isLoginInVariable: false,
     etcdscope: [...dropLogin(flags.etcdscope), ...login],
     implied: dropLogin(flags.implied),
     withoutEndpoints: [...dropLogin(flags.withoutEndpoints), ...login],
@@ -155,12 +186,17 @@ function replaceLogin(flags: CommandFlags, user: string, login: readonly string[
   };
 }
 
-function formatFlags(origin: ConnectionOrigin): readonly string[] {
-  return ofEtcdscope.flatMap((name) => formatFlag(name, findFlagValue(origin, name)));
+function formatFlags(
+  origin: ConnectionOrigin,
+  isWanted: (name: ConnectionFlagName) => boolean = () => true,
+): readonly string[] {
+  return ofEtcdscope
+    .filter((name) => isWanted(name) && !(name === 'user' && isLoginInVariable(origin)))
+    .flatMap((name) => formatFlag(name, findFlagValue(origin, name)));
 }
 
-function formatFlag(name: ConnectionFlagName, value: string | boolean | undefined): readonly string[] {
-  return value === undefined ? [] : [`--${name}=${withoutPassword(name, String(value))}`];
+function formatFlag(name: ConnectionFlagName, value: string | undefined): readonly string[] {
+  return value === undefined ? [] : [`--${name}=${withoutPassword(name, value)}`];
 }
 
 function findFlagValue(
@@ -174,15 +210,4 @@ function findFlagValue(
 /** `--user NAME:PASSWORD` may hold both. */
 function withoutPassword(name: ConnectionFlagName, value: string): string {
   return name === 'user' ? value.replace(/:.*$/su, '') : value;
-}
-
-function exportedVariables(shell: Environment): Readonly<Record<string, string>> {
-  return Object.fromEntries(
-    connectionFlags.flatMap((flag) => {
-      const value = 'environment' in flag ? shell[flag.environment] : undefined;
-      return value === undefined || value === '' || !('environment' in flag)
-        ? []
-        : [[flag.environment, value]];
-    }),
-  );
 }

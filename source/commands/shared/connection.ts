@@ -2,6 +2,7 @@ import type { FileContents } from '../../../node-core/offline/open/file-contents
 import { readBoundedFile, smallFileBytesMax } from '../../../node-core/shared/bounded-read.js';
 import { loadTls } from '../../../node-core/shared/lazy-builtins.js';
 import { shellWord } from '../../../node-core/shared/shell-word.js';
+import { readEnvironment } from '../../base/current-run.js';
 import { debugLog } from '../../base/debug/debug-log.js';
 import { userHome } from '../../base/files/user-home.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -237,7 +238,7 @@ export const fileTarget = (
     withoutEndpoints: [],
     ...formatKeyringFlags(invocation.flags),
     etcdctl: {},
-    exported: {},
+    variables: [],
     sudo: findSudo(invocation.io.env),
   },
   notes: [],
@@ -292,7 +293,8 @@ async function resolveTarget(given: ConnectionRequest): Promise<ConnectionTarget
   const commandFlags = {
     ...commandFlagsOf({
       flags,
-      shell: io.env,
+      // A command can hide variables from a connection, but the operator's shell still has them.
+      shell: { ...readEnvironment(), ...io.env },
       env,
       defaults,
       contextName: resolved.contextName,

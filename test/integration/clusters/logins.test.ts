@@ -154,11 +154,11 @@ for (const version of loginVersions) {
     const { etcd } = await startHost(t, version, 1, [], rootUser);
     const env = { ETCDCTL_ENDPOINTS: etcd.endpoints.join(), ETCDCTL_USER: `root:${rootUser.password}` };
     const { stderr } = await runProgram(['user', 'delete', 'nobody', '--dry-run'], { env });
-    // The same shell still has the endpoints and the login in its variables.
-    assert.match(stderr, /etcdscope user list shows/u);
+    // The login stays in its variable, which also holds the password.
+    assert.match(stderr, /etcdscope user list --endpoints=\S+ shows/u);
     assert.equal((await runProgram(['user', 'list'], { env })).code, 0);
     const typed = await runProgram(['user', 'delete', 'nobody', '--dry-run', '--user=root'], { env });
-    assert.match(typed.stderr, /etcdscope user list --user=root shows/u);
+    assert.match(typed.stderr, /etcdscope user list --endpoints=\S+ --user=root shows/u);
     assert.equal((await runProgram(['user', 'list', '--user=root'], { env })).code, 0);
     assert.match((await runProgram(['user', 'list', '--user=roo'], { env })).stderr, /no password/u);
     await etcd.etcdctl('put', 'k', 'run etcdscope triage');

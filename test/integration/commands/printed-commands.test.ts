@@ -164,12 +164,16 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
         key: bytes('/large/a'),
         value: bytes('x'.repeat(1_400_000)),
       });
-      const env = { ETCDCTL_ENDPOINTS: other.endpoints.join(), XDG_STATE_HOME: etcd.directory };
+      const env = {
+        ETCDCTL_ENDPOINTS: other.endpoints.join(),
+        ETCDCTL_PASSWORD: 'x',
+        XDG_STATE_HOME: etcd.directory,
+      };
       const { stdout, stderr } = await runProgram(
         ['copy', '/large/', `--to=${etcd.endpoints.join()}`, '--dry-run'],
         { env },
       );
-      const hint = `env .*-u ETCDCTL_ENDPOINTS .*etcdscope reclaim --endpoints=${etcd.endpoints.join()}`;
+      const hint = `env -u ETCDCTL_PASSWORD etcdscope reclaim --endpoints=${etcd.endpoints.join()}`;
       assert.match(stdout + stderr, new RegExp(hint, 'u'));
     });
   });

@@ -124,10 +124,16 @@ async function completeSettings(
     nowMs: io.now(),
   }).catch(refuseSettings);
   const named = new Map(tlsFlags).set('endpoints', endpoints.join());
-  if (flags.string(`${prefix}user`) !== '') {
-    named.set('user', flags.string(`${prefix}user`));
+  const env = prefix === '' ? io.env : {};
+  const user = flags.string(`${prefix}user`);
+  // A login from the variable stays there, with its password.
+  if (user !== '' && user !== env['ETCDCTL_USER']) {
+    named.set('user', user);
   }
-  const commandFlags = fullCommandFlags({ flags: named, shell: io.env, env: {}, defaults });
+  if (!flags.bool(`${prefix}insecure-transport`)) {
+    named.set('insecure-transport', 'false');
+  }
+  const commandFlags = fullCommandFlags({ flags: named, shell: io.env, env, defaults });
   setResolvedFlags(commandFlags);
   /** 0 means no limit. */
   const readMs = (name: string) => Math.min(Math.max(flags.duration(name), 0) || int32Max, int32Max);

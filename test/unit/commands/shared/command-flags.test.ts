@@ -5,6 +5,7 @@ import {
   type ConnectionOrigin,
   commandFlagsOf,
   fullCommandFlags,
+  givenCommandFlags,
 } from '../../../../source/commands/shared/command-flags.js';
 import type { ConnectionDefaults } from '../../../../source/etcd/connect/flags.js';
 import { pinCluster } from '../../../../source/messages/command-flags.js';
@@ -65,12 +66,19 @@ test('typed flags are repeated, but not a password', () => {
   assert.doesNotMatch(commandText(promote, flags), /secret/);
 });
 
-test('etcdctl gets no flag whose variable is exported: it refuses to run with both', () => {
+test('etcdctl gets no flag whose variable is set: it refuses to run with both', () => {
   const shell = { ETCDCTL_ENDPOINTS: 'https://a:2379', ETCDCTL_CERT: 'old.crt', ETCDCTL_KEY: 'old.key' };
   const flags = commandFlagsOf({ flags: new Map(), shell, env: shell, defaults: undefined });
-  assert.equal(commandText(disarm, flags), 'etcdscope disarm');
-  assert.equal(commandText(promote, flags), 'etcdctl member promote 8e9e');
-  assert.equal(commandText(ofOneMember, flags), 'ETCDCTL_ENDPOINTS=https://b:2379 etcdctl defrag');
+  const files = 'ETCDCTL_CERT=old.crt ETCDCTL_KEY=old.key';
+  assert.equal(
+    commandText(disarm, flags),
+    'etcdscope disarm --endpoints=https://a:2379 --cert=old.crt --key=old.key',
+  );
+  assert.equal(
+    commandText(promote, flags),
+    `ETCDCTL_ENDPOINTS=https://a:2379 ${files} etcdctl member promote 8e9e`,
+  );
+  assert.equal(commandText(ofOneMember, flags), `ETCDCTL_ENDPOINTS=https://b:2379 ${files} etcdctl defrag`);
 
   const context: ConnectionDefaults = {
     source: 'context prod',
@@ -83,6 +91,58 @@ test('etcdctl gets no flag whose variable is exported: it refuses to run with bo
     commandText(promote, other),
     "ETCDCTL_ENDPOINTS=http://c:2379 ETCDCTL_CERT='' ETCDCTL_KEY='' etcdctl member promote 8e9e",
   );
+});
+
+test('a login with its password stays in its variable, and a name alone is repeated', () => {
+  const format = (user: string) => {
+    const env = { ETCDCTL_USER: user };
+    const flags = commandFlagsOf({ flags: new Map(), shell: env, env, defaults: undefined });
+    return [disarm, promote].map((command) => commandText(command, flags));
+  };
+  assert.deepEqual(format('ada:secret'), ['etcdscope disarm', 'etcdctl member promote 8e9e']);
+  assert.deepEqual(format('ada'), [
+    'etcdscope disarm --user=ada',
+    'ETCDCTL_USER=ada etcdctl member promote 8e9e',
+  ]);
+});
+
+test("a command for another cluster gets none of the shell's variables", () => {
+  const shell = { ETCDCTL_ENDPOINTS: 'a:1', ETCDCTL_USER: 'ada', ETCDCTL_PASSWORD: 'secret' };
+  const defaults: ConnectionDefaults = { source: ':ctx', values: new Map([['endpoints', 'b:1']]) };
+  const origin = { flags: new Map(), shell, env: {}, defaults };
+  const login = '-u ETCDCTL_USER -u ETCDCTL_PASSWORD';
+  assert.equal(
+    commandText(disarm, fullCommandFlags(origin)),
+    `env ${login} etcdscope disarm --endpoints=b:1`,
+  );
+  assert.equal(
+    commandText(disarm, commandFlagsOf(origin)),
+    `env -u ETCDCTL_ENDPOINTS ${login} etcdscope disarm`,
+  );
+  assert.equal(
+    commandText(promote, fullCommandFlags(origin)),
+    "ETCDCTL_ENDPOINTS=b:1 ETCDCTL_USER='' ETCDCTL_PASSWORD='' etcdctl member promote 8e9e",
+  );
+  const ofContext = commandFlagsOf({ ...origin, flags: new Map([['context', 'b']]) });
+  assert.equal(
+    commandText({ ...disarm, endpoints: ['c:1'] }, ofContext),
+    'etcdscope disarm --endpoints=c:1 --context=b',
+  );
+});
+
+test('an error before the connection names the cluster that would be used, once', () => {
+  const discovery = { ETCDCTL_DISCOVERY_SRV: 'a.test', ETCDCTL_DISCOVERY_SRV_NAME: 'blue' };
+  const endpoints = { ETCDCTL_ENDPOINTS: 'https://ada:secret@b:1' };
+  for (const [given, shell, expected] of [
+    [{}, discovery, '--discovery-srv=a.test --discovery-srv-name=blue'],
+    [{}, { ...discovery, ...endpoints }, '--endpoints=https://b:1'],
+    [{ 'discovery-srv': 'c.test' }, endpoints, '--discovery-srv=c.test'],
+    [{ context: 'c' }, { ...discovery, ...endpoints }, '--context=c'],
+    [{ file: 'c.db' }, { ...discovery, ...endpoints }, '--file=c.db'],
+  ] as const) {
+    const flags = givenCommandFlags('get', new Map(Object.entries(given)), shell);
+    assert.equal(commandText(onExamined('du'), flags), `etcdscope du ${expected}`);
+  }
 });
 
 test('text from a cluster stays one word, and acts on neither shell nor terminal', () => {
