@@ -133,7 +133,7 @@ async function draftRevocation(lease: Lease, bypasses: boolean, context: DraftCo
         ? [cautionCheck('the owner loses its place in a lock or election, and may work on without noticing')]
         : []),
     ],
-    undo: `The lease cannot be restored.${keyCount === 0 ? '' : ' Until the next compaction, undelete --drop-leases brings its keys back without a lease.'}`,
+    undo: `The lease cannot be restored.${keyCount === 0 ? '' : ' Until the next compaction, undelete --drop-ended-leases brings its keys back without a lease.'}`,
     words: ['lease', 'revoke', name],
     steps: [
       {

@@ -1,6 +1,6 @@
 /** Decides which keys from a file or from the past may exist again. A key's lease says how long its owner lives. */
 
-import { toBytes } from '../../base/bytes/byte-string.js';
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount } from '../../base/text/quantities.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { parseLockKey } from '../../keyspace/leases/locks.js';
@@ -18,59 +18,81 @@ interface Ports {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** The leases that keys are written without. A key that would need an ended lease is otherwise left out. */
+export type DroppedLeases = 'none' | 'ended' | 'all';
+
+export interface LeaseChoice {
+  readonly drops: DroppedLeases;
+  /** The flag or command that writes the keys whose lease has ended. Undefined if the caller offers that itself. */
+  readonly override?: Part;
+  /** Finds the keys that have a lease in the cluster now. Only a caller that replaces existing keys needs it. */
+  readonly findLeased?: (puts: readonly KeyPut[]) => Promise<ReadonlySet<ByteString>>;
+}
+
 export interface ChosenKeys<Put> {
   readonly puts: readonly Put[];
   /** Names the keys that are left out, and the flag that writes them. Safe text. */
   readonly leftOut: Text | undefined;
+  /** Names only those that `drops: 'ended'` would write. Safe text. */
+  readonly ended: string | undefined;
   readonly checks: readonly PlanCheck[];
 }
 
 const isLock = ({ key, lease }: KeyPut): boolean => parseLockKey(key) === lease;
 
+const dropLease = <Put extends KeyPut>(put: Put): Put => ({ ...put, lease: 0n });
+
 /**
  * Leaves out keys whose lease has ended, because they would stay forever. It also leaves out released locks whose
- * client still runs, because that client would not release them again.
- * @param override the flag or command that writes such keys anyway. Undefined if the caller offers that itself
- * @param dropsLeases true to write all keys, without leases
+ * client still runs, because that client would not release them again. Only `drops: 'all'` removes a live lease.
  * @throws EtcdError
  */
 export async function chooseByLease<Put extends KeyPut>(
   ports: Ports,
   all: readonly Put[],
-  { override, dropsLeases }: { readonly override?: Part; readonly dropsLeases: boolean },
+  { drops, override, findLeased }: LeaseChoice,
 ): Promise<ChosenKeys<Put>> {
-  if (dropsLeases) {
-    const checks = all
-      .filter(isLock)
-      .slice(0, 1)
-      .map(({ key }) =>
-        cautionCheck(
-          `${nameKey(key)} looks like a lock: without its lease, it blocks all clients until it is deleted`,
-        ),
-      );
-    return { puts: all.map((put) => ({ ...put, lease: 0n })), leftOut: undefined, checks };
+  if (drops === 'all') {
+    return { puts: all.map(dropLease), leftOut: undefined, ended: undefined, checks: checkLocks(all) };
   }
-  const living = new Map([[0n, true]]);
-  const [puts, ended, released]: [Put[], Put[], Put[]] = [[], [], []];
+  const { living, lapsed, released } = await sortByLease(ports, all);
+  const leased = await findLeased?.(lapsed);
+  const renewed = lapsed.filter(({ key }) => leased?.has(key));
+  const unowned = lapsed.filter(({ key }) => !leased?.has(key));
+  const dropped = drops === 'ended' ? unowned : [];
+  const ended = describeLeftOut(drops === 'ended' ? [] : unowned, 'this cluster lacks the lease');
+  const reason = [
+    describeLeftOut(released, 'the lock was released'),
+    describeLeftOut(renewed, 'the key has another lease now'),
+    ended,
+  ]
+    .filter((text) => text !== undefined)
+    .join('; ');
+  const leftOut =
+    ended === undefined || override === undefined
+      ? reason || undefined
+      : message`${reason}; ${override} writes keys with an ended lease permanently`;
+  const [written, unleased] = [new Set([...living, ...dropped]), new Set(dropped)];
+  return {
+    puts: all.filter((put) => written.has(put)).map((put) => (unleased.has(put) ? dropLease(put) : put)),
+    leftOut,
+    ended,
+    checks: [...(leftOut === undefined ? [] : [cautionCheck(leftOut)]), ...checkDropped(dropped)],
+  };
+}
+
+async function sortByLease<Put extends KeyPut>(ports: Ports, all: readonly Put[]) {
+  const isAlive = new Map([[0n, true]]);
+  const [living, lapsed, released]: [Put[], Put[], Put[]] = [[], [], []];
   for (const put of all) {
-    living.set(put.lease, living.get(put.lease) ?? (await isLeaseAlive(ports, put.lease)));
-    if (living.get(put.lease) === false) {
-      ended.push(put);
+    isAlive.set(put.lease, isAlive.get(put.lease) ?? (await isLeaseAlive(ports, put.lease)));
+    if (isAlive.get(put.lease) === false) {
+      lapsed.push(put);
     } else {
-      (isLock(put) && !(await exists(ports, put)) ? released : puts).push(put);
+      (isLock(put) && !(await exists(ports, put)) ? released : living).push(put);
     }
   }
-  const reasons = [
-    ...describe(ended, 'this cluster lacks the lease'),
-    ...describe(released, 'the lock was released'),
-  ];
-  if (reasons.length === 0) {
-    return { puts, leftOut: undefined, checks: [] };
-  }
-  const reason = reasons.join('; ');
-  const leftOut =
-    override === undefined ? reason : message`${reason}; ${override} writes such keys permanently`;
-  return { puts, leftOut, checks: [cautionCheck(leftOut)] };
+  return { living, lapsed, released };
 }
 
 export async function isLeaseAlive({ client, reads, signal }: Ports, id: bigint): Promise<boolean> {
@@ -82,9 +104,20 @@ async function exists({ client, signal }: Ports, { key }: KeyPut): Promise<boole
   return (await client.kv.range({ key: toBytes(key), countOnly: true }, { signal })).count > 0;
 }
 
-const describe = (puts: readonly KeyPut[], reason: string): readonly string[] =>
-  puts
-    .slice(0, 1)
-    .map(
-      ({ key }) => `left out, because ${reason}: ${formatCount(puts.length, 'key')}, such as ${nameKey(key)}`,
-    );
+function nameKeys(puts: readonly KeyPut[]): string {
+  return `${formatCount(puts.length, 'key')}, such as ${nameKey(puts[0]?.key ?? '')}`;
+}
+
+const describeLeftOut = (puts: readonly KeyPut[], reason: string): string | undefined =>
+  puts.length === 0 ? undefined : `left out, because ${reason}: ${nameKeys(puts)}`;
+
+const checkDropped = (puts: readonly KeyPut[]): readonly PlanCheck[] =>
+  puts.length === 0
+    ? []
+    : [cautionCheck(`written without a lease, and so permanently: ${nameKeys(puts)}`), ...checkLocks(puts)];
+
+function checkLocks(puts: readonly KeyPut[]): readonly PlanCheck[] {
+  const lock = puts.find(isLock);
+  const harm = 'without its lease, it blocks all clients until it is deleted';
+  return lock === undefined ? [] : [cautionCheck(`${nameKey(lock.key)} looks like a lock: ${harm}`)];
+}

@@ -1,4 +1,4 @@
-import { toBytes } from '../../base/bytes/byte-string.js';
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { isEncrypted } from '../../kubernetes/codec/envelope.js';
@@ -13,7 +13,8 @@ import { cautionCheck } from '../plans/plan-checks.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { createKeysStep, describeBatches } from './apply-changes.js';
 import { describeUndo } from './describe-undo.js';
-import { chooseByLease } from './former-leases.js';
+import { chooseByLease, type DroppedLeases } from './former-leases.js';
+import type { KeyPut } from './key-change.js';
 import type { KeyFile } from './key-file.js';
 import { KeyGuard } from './key-guard.js';
 import { compareWithTargets, listNeededPuts, PutTally } from './put-tally.js';
@@ -24,8 +25,7 @@ export interface ImportRequest {
   readonly file: KeyFile;
   /** The name of the file, or `-` for standard input. Not safe text. */
   readonly name: string;
-  /** True to write every key without its lease. Otherwise a key whose lease is gone is left out. */
-  readonly dropsLeases: boolean;
+  readonly drops: DroppedLeases;
   readonly bypasses: boolean;
 }
 
@@ -35,12 +35,13 @@ export async function prepareImport(
   request: ImportRequest,
   contextName: string,
 ): Promise<PlanResult> {
-  const { file, dropsLeases, bypasses } = request;
+  const { file, drops, bypasses } = request;
   const name = nameFile(request.name);
   const operand = /^-./u.test(request.name) ? `./${request.name}` : request.name;
   const { puts, leftOut, checks } = await chooseByLease(ports, file.puts, {
-    override: onExamined('import', operand, '--drop-leases'),
-    dropsLeases,
+    override: onExamined('import', operand, '--drop-ended-leases', ...listBypassFlag(bypasses)),
+    drops,
+    findLeased: (some) => findLeasedKeys(ports, some),
   });
   const [first] = puts;
   if (first === undefined) {
@@ -108,6 +109,21 @@ export async function prepareImport(
       preview: tally.preview(),
     },
   };
+}
+
+export async function findLeasedKeys(
+  ports: KeysPorts,
+  puts: readonly KeyPut[],
+): Promise<ReadonlySet<ByteString>> {
+  const keys = new Set<ByteString>();
+  for await (const page of compareWithTargets(ports, [puts.map((put) => ({ put }))], 0)) {
+    for (const { change, found } of page) {
+      if (found !== undefined && found.lease !== 0n) {
+        keys.add(change.put.key);
+      }
+    }
+  }
+  return keys;
 }
 
 const nameFile = (name: string): string => (name === '-' ? 'standard input' : safeText(name));

@@ -5,7 +5,7 @@ import { isEncrypted } from '../../kubernetes/codec/envelope.js';
 import { isRegistryKey } from '../../kubernetes/codec/registry-key.js';
 import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { ObservePorts } from '../../triage/collect/probe-cluster.js';
-import { chooseByLease } from '../keys/former-leases.js';
+import { chooseByLease, type DroppedLeases } from '../keys/former-leases.js';
 import { type PlanResult, refusePlan } from '../plans/plan.js';
 import { planUndelete, type UndeleteFacts } from '../plans/undelete-plan.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
@@ -22,17 +22,23 @@ type KeyWritingPorts = ObservePorts & { readonly openKeyring?: OpenKeyring | und
 export async function prepareUndelete(
   ports: KeyWritingPorts,
   { found, restoration, log, target }: FoundDeletion,
-  options: RestoreOptions & { readonly dropsLeases?: boolean; readonly isFromFile?: boolean },
+  options: RestoreOptions & { readonly drops?: DroppedLeases; readonly isFromFile?: boolean },
   contextName: string,
 ): Promise<PlanResult> {
   const { client } = ports;
+  const chosen = chooseKeys(found.lost, restoration, options);
+  const flags = [
+    ...(chosen.some(({ key, content }) => isRegistryKey(key, content)) ? ['--keys'] : []),
+    ...(options.withNeedless ? ['--all'] : []),
+    '--drop-ended-leases',
+  ];
   const {
     puts: lost,
     leftOut,
     checks,
-  } = await chooseByLease(ports, chooseKeys(found.lost, restoration, options), {
-    override: options.isFromFile ? '--drop-leases' : repeatAtMoment(target, found.revision, '--drop-leases'),
-    dropsLeases: options.dropsLeases === true,
+  } = await chooseByLease(ports, chosen, {
+    override: options.isFromFile ? '--drop-ended-leases' : repeatAtMoment(target, found.revision, ...flags),
+    drops: options.drops ?? 'none',
   });
   if (lost.length === 0 && leftOut !== undefined) {
     return refusePlan(leftOut);

@@ -84,7 +84,7 @@ async function readKeyAt(
   if (isLeaseChosen || (await client.kv.range({ key, countOnly: true }, { signal })).count > 0) {
     return { value: past.value, lease, restored: past };
   }
-  const override = { override: '--lease 0', dropsLeases: false };
+  const override = { drops: 'none', override: '--lease 0' } as const;
   const { leftOut } = await chooseByLease({ client, signal }, [{ ...past, key: fromBytes(key) }], override);
   if (leftOut !== undefined) {
     throw new ExpectedError(renderForCaller(leftOut));

@@ -6,6 +6,7 @@ import { byteSize } from '../../base/text/quantities.js';
 import { inputName, readInput } from '../read/decode-input.js';
 import type { Command, CommandIo } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
+import { leaseFlags, parseLeaseFlags } from './lease-flags.js';
 import { bypassFlag, withKeysPorts } from './many-keys.js';
 import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
 
@@ -16,12 +17,7 @@ export const importCommand: Command = {
     'Reads a file from etcdscope export, or from get -w json of etcdscope or etcdctl. Shows what would change, and asks for confirmation.',
   operands: 'FILE',
   flags: [
-    {
-      name: 'drop-leases',
-      type: 'boolean',
-      description:
-        'write all keys without a lease; by default a key is skipped if its lease does not exist in the cluster',
-    },
+    ...leaseFlags,
     {
       name: 'empty-values',
       type: 'boolean',
@@ -40,7 +36,7 @@ export const importCommand: Command = {
     const request = {
       file: await readKeyFile(operand, flags.has('empty-values'), io),
       name: operand,
-      dropsLeases: flags.has('drop-leases'),
+      drops: parseLeaseFlags(flags),
       bypasses: flags.has(bypassFlag.name),
     };
     return withClient(invocation, async (client, target) => {

@@ -35,6 +35,7 @@ export type FlagName =
   | 'dir'
   | 'discovery-srv'
   | 'discovery-srv-name'
+  | 'drop-ended-leases'
   | 'drop-leases'
   | 'dry-run'
   | 'duration'

@@ -525,7 +525,7 @@ for (const version of chooseVersions(etcdVersions)) {
     await stage.client.lease.revoke(ended.id);
     for (const line of ['undelete / --prefix', 'import ~/all.json']) {
       await stage.etcd.etcdctl('del', '/', '--prefix');
-      assert.match(await stage.run(`${line} --yes`), /--drop-leases/u);
+      assert.match(await stage.run(`${line} --yes`), /--drop-ended-leases/u);
       assert.deepEqual(await stage.read(), ['/config=x 0']);
     }
     assert.match(await stage.run(`put /expired --from-revision ${revision} --yes`), /^refused: .*--lease 0/u);

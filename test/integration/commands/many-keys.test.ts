@@ -255,6 +255,29 @@ const cases: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
     assert.deepEqual(await stage.read(), { '/a/kept': '1' });
     await assert.rejects(stage.run('import ~/partly.json --yes'), /lacks the lease/u);
   },
+  '--drop-ended-leases writes the key of an ended lease, and spares every live lease': async (stage) => {
+    for (const line of ['import ~/svc.json', 'undelete /svc/ --prefix']) {
+      await stage.reset({});
+      const grant = async () => (await stage.client.lease.grant({ ttl: 600 })).id;
+      const put = (key: string, lease: bigint) => stage.client.kv.put({ key: Buffer.from(key), lease });
+      const [live, ended] = [await grant(), await grant()];
+      const lock = `/svc/lock/${live.toString(16)}`;
+      const leases = { '/svc/leader': live, [lock]: live, '/svc/gone': ended, '/svc/back': ended };
+      await Promise.all(Object.entries(leases).map(([key, lease]) => put(key, lease)));
+      if (line.startsWith('import')) {
+        await stage.run('export /svc/ ~/svc.json');
+      }
+      await stage.client.lease.revoke(ended);
+      await stage.reset({});
+      await put('/svc/back', live);
+      // The released lock is left out, so an import exits with code 1.
+      await stage
+        .run(`${line} --drop-ended-leases --yes`)
+        .catch((error) => assert.match(String(error), /released/u));
+      const found = await Promise.all(Object.keys(leases).map((key) => stage.readLease(key)));
+      assert.deepEqual(found, [live, undefined, 0n, live], line);
+    }
+  },
   'a refused line of a transaction does not show its private key': async (stage) => {
     const stdin = '\nput /k "-----BEGIN PRIVATE KEY-----\\nMIICsecretMIICsecretMIICsecret"\n\n\n';
     const { stderr } = await runProgram(['txn', '--dry-run', `--endpoints=${stage.etcd.endpoints[0]}`], {

@@ -81,7 +81,7 @@ for (const version of etcdVersions) {
       }
       const dry = await undelete('/app/a', '--drop-leases', '--dry-run');
       assert.match(dry.stdout, /Restore \/app\/a/u);
-      await assert.rejects(undelete('/app/a', '--yes'), /--drop-leases/u);
+      await assert.rejects(undelete('/app/a', '--yes'), /--drop-ended-leases/u);
       assert.equal((await client.kv.range({ key: bytes('/app/a') })).kvs.length, 0);
       await undelete('/app/a', '--drop-leases', '--yes');
       const [kv] = (await client.kv.range({ key: bytes('/app/a') })).kvs;

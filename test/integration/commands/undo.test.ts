@@ -151,7 +151,7 @@ async function importing(keys: Keys, name: string): Promise<Prepare> {
   const kvs = Array.from(keys, ([key, [value]]) => ({ key: encode(key), value: encode(value) }));
   const text = Buffer.from(JSON.stringify({ header: { revision: 1 }, kvs, count: kvs.length }));
   await writeFile(name, text);
-  const request = { file: parseKeyFile(text), name, dropsLeases: false, bypasses: false };
+  const request = { file: parseKeyFile(text), name, drops: 'none', bypasses: false } as const;
   return (ports) => prepareImport(ports, request, 'c');
 }
 

@@ -35,6 +35,7 @@ import { withProgress } from '../../shared/progress.js';
 import { confirmCost } from '../../shared/read-cost.js';
 import { parseTextFlag } from '../../shared/text-flag.js';
 import { withTimelinePorts } from '../../shared/timeline.js';
+import { leaseFlags, parseLeaseFlags } from '../lease-flags.js';
 import { confirmAndRunPlan } from '../run-maintenance.js';
 import { chooseSearchCode, unsearchedPast } from './exit-code.js';
 import { findIncident, listIncidents } from './incidents.js';
@@ -104,12 +105,7 @@ const undeleteFlags: readonly FlagSpec[] = [
     description:
       'include finished jobs, and objects that Kubernetes recreates, such as the pods of a Deployment',
   },
-  {
-    name: 'drop-leases',
-    type: 'boolean',
-    description:
-      'write all keys without leases, so that they never expire; by default, released locks and keys with an expired lease are skipped',
-  },
+  ...leaseFlags,
   {
     name: 'show-secrets',
     type: 'boolean',
@@ -267,7 +263,7 @@ async function writeKeys(
   const { flags, io } = invocation;
   const options = {
     withNeedless: flags.has('all'),
-    dropsLeases: flags.has('drop-leases'),
+    drops: parseLeaseFlags(flags),
     isFromFile: flags.has(fileFlag.name),
   };
   const planned = await prepareUndelete(

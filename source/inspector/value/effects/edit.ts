@@ -121,8 +121,8 @@ async function buildUndoRequest(
   if (expected !== 0 || prior.lease === 0n) {
     return { ...shared, value: prior.value, lease: 'keep', remarks: [was] };
   }
-  const override = { override: createKeysCommand('undelete', [key], '--drop-leases'), dropsLeases: false };
-  const { leftOut } = await chooseByLease(services, [{ ...prior, key }], override);
+  const override = createKeysCommand('undelete', [key], '--drop-ended-leases');
+  const { leftOut } = await chooseByLease(services, [{ ...prior, key }], { drops: 'none', override });
   if (leftOut !== undefined) {
     throw new ExpectedError(renderForCaller(leftOut));
   }

@@ -93,7 +93,7 @@ for (const version of etcdVersions) {
     assert.equal(await read(client), undefined);
     const planned = await undo(client, { kind: 'revision', revision: leased }, 0);
     assert.ok(planned.kind === 'refused');
-    assert.match(renderPlain(planned.reason), /undelete \S+ --drop-leases/u);
+    assert.match(renderPlain(planned.reason), /undelete \S+ --drop-ended-leases/u);
   });
 
   test(`etcd ${version}: a lease that ends between plan and write takes nothing with it`, async (t) => {
