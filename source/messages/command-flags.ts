@@ -21,6 +21,8 @@ export interface CommandFlags {
   readonly variables: readonly string[];
   /** Set if ETCDCTL_USER holds the login with its password, so that commands leave the user to that variable. */
   readonly isLoginInVariable?: boolean;
+  /** Shell words such as `ETCDSCOPE_ROOT=/host`, for variables without a flag that led to the cluster. */
+  readonly assignments?: readonly string[];
   /** The variables that belong to another cluster, and may hold its password. */
   readonly unset?: readonly string[];
   /** Set if that shell belongs to a user who called through sudo. */
@@ -42,4 +44,6 @@ export const noCommandFlags: CommandFlags = {
 export const pinCluster = ({ implied = [], ...flags }: CommandFlags): CommandFlags => ({
   ...flags,
   etcdscope: [...implied, ...flags.etcdscope],
+  // Endpoints take the place of the files that these variables led to.
+  ...(implied.some((word) => word.startsWith('--endpoints=')) && { assignments: [] }),
 });

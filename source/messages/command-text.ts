@@ -36,7 +36,14 @@ function etcdscopeText(command: EtcdscopeCommand, flags: CommandFlags): string {
   const isNamed = connection.some((word) => /^--(?:endpoints|context|discovery-srv)=/u.test(word));
   const names = unset.filter((name) => !(isNamed && /_(?:ENDPOINTS|DISCOVERY_SRV)$/u.test(name)));
   const start = names.length === 0 ? [] : ['env', ...names.flatMap((name) => ['-u', name])];
-  return formatCommandLine([...start, 'etcdscope', ...command.words, ...connection]);
+  // The commands for a mounted host's member are typed on that host.
+  const assignments =
+    command.target === 'examined' && !worksOnHost(command) && !isRepairHere(command)
+      ? (flags.assignments ?? [])
+      : [];
+  return [...assignments, formatCommandLine([...start, 'etcdscope', ...command.words, ...connection])].join(
+    ' ',
+  );
 }
 
 /** The commands that read or replace the files of a member. */

@@ -32,8 +32,9 @@ export const isComment = (line: ScriptLine) => hasField(line, 'comment');
 export const isForOtherHost = (line: ScriptLine): line is EtcdscopeCommand =>
   hasField(line, 'target') && line.target === 'other-host';
 
+/** A script is typed on the hosts, which have their own files. */
 export const renderScript = (script: Script, flags: CommandFlags): readonly string[] =>
-  script.flatMap((line) => renderLine(line, flags).split('\n'));
+  script.flatMap((line) => renderLine(line, { ...flags, assignments: [] }).split('\n'));
 
 function renderLine(line: ScriptLine, flags: CommandFlags): string {
   if (isComment(line)) {

@@ -1,6 +1,10 @@
 /** Adds the connection to the commands that findings and plans suggest. */
 
+import { shellWord } from '../../../node-core/shared/shell-word.js';
+import { userHome } from '../../base/files/user-home.js';
 import { maskUrls } from '../../base/text/mask-secrets.js';
+import { safeText } from '../../base/text/safe-text.js';
+import { contextsPath } from '../../etcd/connect/contexts/contexts-file.js';
 import {
   type ConnectionDefaults,
   type ConnectionFlagName,
@@ -8,6 +12,7 @@ import {
   findSetting,
   removeOverruled,
 } from '../../etcd/connect/flags.js';
+import type { Resolved } from '../../etcd/connect/resolve-connection.js';
 import { findSudo } from '../../local/find-sudo.js';
 import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.js';
 import { variableName } from '../../messages/command-text.js';
@@ -145,6 +150,26 @@ function chooseVariables(flags: FlagValues, shell: Environment): Environment {
     return {};
   }
   return flags.has('discovery-srv') ? { ...shell, ETCDCTL_ENDPOINTS: undefined } : shell;
+}
+
+/** Repeats the variable that led to the saved context, or to the files of a mounted host. */
+export function findAssignments(
+  { source, defaults }: Pick<Resolved, 'source' | 'defaults'>,
+  env: Environment,
+): Pick<CommandFlags, 'assignments' | 'sudo'> {
+  const assign = (name: string) => `${name}=${shellWord(safeText(env[name] ?? ''))}`;
+  const sudo = findSudo(env);
+  if (!source.startsWith('context')) {
+    const isMounted = defaults !== undefined && source !== 'loopback' && Boolean(env['ETCDSCOPE_ROOT']);
+    // The words of sudo have this variable already.
+    return isMounted && sudo === undefined ? { assignments: [assign('ETCDSCOPE_ROOT')] } : {};
+  }
+  const home = userHome();
+  if (contextsPath(env, home) === contextsPath({}, home)) {
+    return {};
+  }
+  const word = assign('XDG_CONFIG_HOME');
+  return sudo ? { sudo: { ...sudo, etcdscope: `${word} ${sudo.etcdscope}` } } : { assignments: [word] };
 }
 
 /** For a command that has no connection. */

@@ -30,7 +30,7 @@ import type { ReadHost } from '../../triage/collect/host-report.js';
 import { createPasswordPrompt } from './ask-password.js';
 import { clusterName } from './cluster-name.js';
 import { type Invocation, UsageError } from './command.js';
-import { commandFlagsOf } from './command-flags.js';
+import { commandFlagsOf, findAssignments } from './command-flags.js';
 import { discoverEndpoints } from './discover-endpoints.js';
 import { fileFlag, identityFlag } from './file-flag.js';
 import type { HistoryRequest } from './history/open.js';
@@ -299,6 +299,7 @@ async function resolveTarget(given: ConnectionRequest): Promise<ConnectionTarget
       defaults,
       contextName: resolved.contextName,
     }),
+    ...findAssignments(resolved, io.env),
     ...(missingSudo && { programAsRoot: `sudo ${missingSudo.etcdscope}`, hostSudo: resolved.hostSudo }),
   };
   setResolvedFlags(commandFlags);

@@ -106,7 +106,7 @@ test('a wait that is stopped says how to continue, and triage names the learner'
   const { findings } = await triageOnHost(hosts.environment['ETCDSCOPE_ROOT'] ?? '');
   const learner = findings.find(({ code }) => code === 'member-never-started');
   const [promote = ''] = learner?.commands ?? [];
-  assert.match(promote, /^etcdscope member promote [\da-f]+ --wait/u);
+  assert.match(promote, /^ETCDSCOPE_ROOT=\S+ etcdscope member promote [\da-f]+ --wait/u);
   const rest = hosts.type(`${promote} --yes`);
   await startNewHost(hosts, rest);
   assert.match(rest.output(), /--name=m3/u, 'the audit log remembers the name');

@@ -58,7 +58,8 @@ test("kubectl's names lead to the past of an object, and back to it, after a com
   const run = (line: string) => host.run(...line.split(' '), keys);
   /** Runs the pipeline that a command has suggested. */
   const runSuggested = async (stderr: string): Promise<void> => {
-    const [, own = '', other = ''] = /^ {2}etcdscope (.*) \| kubectl (.*)$/mu.exec(stderr) ?? [];
+    const [, own = '', other = ''] =
+      /^ {2}ETCDSCOPE_ROOT=\S+ etcdscope (.*) \| kubectl (.*)$/mu.exec(stderr) ?? [];
     const printed = await host.run(...own.split(' '));
     assert.equal(printed.code, 0, stderr + printed.stderr);
     await api.kubectl(other.split(' '), printed.stdout);
