@@ -70,7 +70,7 @@ export function findOwnId(
   }
   if (members.length !== settings.size) {
     throw new JoinError(
-      `${source} names ${settings.size} members, and the running cluster has ${members.length}: add this member with \`etcdctl member add\` first, and copy its output`,
+      `${source} names ${settings.size} members, and the running cluster has ${members.length}: first run \`etcdctl member add\` with the --endpoints of a running member, and copy its output`,
     );
   }
   const idOf = (urls: readonly string[]) =>

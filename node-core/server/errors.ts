@@ -60,7 +60,7 @@ export class MemberRemovedError extends ExpectedError {
 
   constructor(memberId: bigint, dataDirectory: string) {
     super(
-      `member ${memberId.toString(16)} was removed from its cluster: remove ${dataDirectory}, and add a new member with \`etcdctl member add\` to use this host again`,
+      `member ${memberId.toString(16)} was removed from its cluster: remove ${dataDirectory}, and run \`etcdctl member add\` with the --endpoints of another member to use this host again`,
     );
   }
 }

@@ -105,7 +105,7 @@ export class DataComparison {
       const names = differing.map(({ id }) => id.toString(16)).join(' and ');
       throw new DataDirectoryError(
         `member ${memberId.toString(16)} found data inconsistency with peers: at revision ${own.hashRevision} its keys in ${dataDirectory} differ from those of ${names}. ` +
-          'Find out which member is wrong with `etcdctl endpoint hashkv --cluster`. Replace that one: `etcdctl member remove`, `etcdctl member add`, then start it without data',
+          'Find out which member is wrong with `etcdctl endpoint hashkv --cluster`. Replace that one: `etcdctl member remove`, `etcdctl member add`, then start it without data. Give each command the --endpoints of this cluster',
       );
     }
     logger('info', 'initial corruption checking passed; no corruption', { revision: own.hashRevision });

@@ -83,7 +83,9 @@ export function* printObjects(
 }
 
 const describeFreeing = ({ freeingCommand }: RestoredObject): readonly string[] =>
-  freeingCommand === undefined ? [] : [`waits for its volume until you run: ${freeingCommand}`];
+  freeingCommand === undefined
+    ? []
+    : [`waits for its volume until you run, with the kubeconfig of this cluster: ${freeingCommand}`];
 
 /** `kubectl apply … -f`, without the file. */
 export function applyWords(objects: Objects): string {

@@ -12,6 +12,8 @@ import {
   restoreSnapshot,
 } from '../../etcd/snapshots/restore-snapshot.js';
 import { readSnapshotFacts } from '../../etcd/snapshots/snapshot-facts.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { onOtherHost } from '../../messages/typed-command.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { writeHint } from '../shared/output/hint.js';
@@ -92,7 +94,7 @@ function describeRestored(restored: Restored, { member, walDirectory }: RestoreT
     ...(alarms === 0
       ? []
       : [
-          'the snapshot has a raised alarm, which is still raised after the restore: run "etcdctl alarm list" once etcd runs',
+          `the snapshot has a raised alarm, which is still raised after the restore: once etcd runs, run ${renderForCaller(onOtherHost('triage'))} on its host`,
         ]),
     ...(others.length === 0
       ? []

@@ -81,7 +81,7 @@ export async function describeSecretSettings(host: HostFiles): Promise<string | 
     const [store] = await findHostStores(host, uploader).catch(() => []);
     if (store?.secret !== undefined) {
       return safeText(
-        `${uploader} has its key in a Secret, with the server for AWS_ENDPOINT_URL; this prints them in base64: kubectl -n kube-system get secret ${shellWord(store.secret)} -o yaml`,
+        `${uploader} has its key in a Secret, with the server for AWS_ENDPOINT_URL; with the kubeconfig of this cluster, this prints them in base64: kubectl -n kube-system get secret ${shellWord(store.secret)} -o yaml`,
       );
     }
   }

@@ -182,7 +182,7 @@ export function internalError(error: unknown, policy: CallPolicy, endpoint: stri
 /** A compaction frees nothing if live keys fill the quota. */
 const refusedDeletionRule = noRetryRule(
   'no-space',
-  'found the database full (NOSPACE): use etcdctl del, because a full etcd before 3.4.20 and 3.5.7 fails this transaction.',
+  'found the database full (NOSPACE): use etcdctl del on this cluster, because a full etcd before 3.4.20 and 3.5.7 fails this transaction.',
 );
 
 /** Classifies an error that grpc-js reports for a call to `endpoint`. */

@@ -307,7 +307,11 @@ function reportCopy(text: string | undefined, bytes: number): readonly Intent[] 
       ]
     : [
         { type: 'copy', text },
-        { type: 'notify', tone: 'ok', text: `Copied ${byteSize(bytes)} of YAML for kubectl apply -f -.` },
+        {
+          type: 'notify',
+          tone: 'ok',
+          text: `Copied ${byteSize(bytes)} of YAML for kubectl apply -f - on this cluster.`,
+        },
       ];
 }
 

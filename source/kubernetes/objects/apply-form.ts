@@ -206,7 +206,9 @@ function cleanClaim(
     return removeAt(tree, 'spec', 'volumeName');
   }
   if (isDeletedWithClaim(volume)) {
-    remarks.push(`loses its data with its volume, unless you run now: ${formatRetainCommand(name)}`);
+    remarks.push(
+      `loses its data with its volume, unless you run now, with the kubeconfig of this cluster: ${formatRetainCommand(name)}`,
+    );
   }
   return tree;
 }
@@ -247,7 +249,7 @@ const isConditionTaint = (taint: KubeTree): boolean =>
 /** The running pods of a Node have addresses of its pod CIDR, so it keeps the CIDR while that is free. */
 function cleanNode(tree: KubeMap, { addresses }: PresentObjects, remarks: string[]): KubeMap {
   if (valueAt(tree, 'spec', 'unschedulable') === true) {
-    remarks.push('was cordoned, and gets no new pods until you run kubectl uncordon');
+    remarks.push('was cordoned, and gets no new pods until you run kubectl uncordon on this cluster');
   }
   const taints = listAt(tree, 'spec', 'taints').filter((taint) => !isConditionTaint(taint));
   const cleaned = changeAt(tree, ['spec', 'taints'], () => (taints.length === 0 ? undefined : taints));

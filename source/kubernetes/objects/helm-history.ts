@@ -1,5 +1,7 @@
 import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { readCallerFlags } from '../../messages/caller.js';
+import { describeKubectlTarget } from '../../messages/kubectl.js';
 import { textAt } from '../codec/tree.js';
 import type { DescribedPart } from './describe-object.js';
 import type { ObjectSource, StoredObject } from './object-source.js';
@@ -56,6 +58,7 @@ function adviseOnRelease({ namespace, name }: Release, all: readonly Revision[])
     latest.status === 'failed'
       ? 'Repair the cause, and run helm upgrade again. Or give up this revision.'
       : 'If it was interrupted, Helm refuses every upgrade of this release.',
+    describeKubectlTarget(readCallerFlags(), 'helm'),
   ];
   const deployed = revisions.findLast(({ status }) => status === 'deployed');
   if (deployed !== undefined) {

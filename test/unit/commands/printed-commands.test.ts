@@ -37,7 +37,7 @@ function readLiteral(node: ts.Node): string | undefined {
 interface SourceText {
   readonly text: string;
   /** Prose is every string outside help fields and typed commands. */
-  readonly kind: 'prose' | 'help' | 'argument';
+  readonly kind: 'prose' | 'help' | 'argument' | 'client';
   readonly command?: EtcdscopeCommand;
 }
 
@@ -62,7 +62,7 @@ function listTexts(
   texts: SourceText[] = [],
 ): SourceText[] {
   const text = readLiteral(node);
-  texts.push(...(text === undefined ? readCall(node) : [{ text, kind }]));
+  texts.push(...(text === undefined ? [...readCall(node), ...readClientCall(node)] : [{ text, kind }]));
   const field = readFieldName(node);
   const isCommand = field === 'command' || /^(?:host|shell)Command$/u.test(readCallee(node));
   const inner = hasHelp && helpField.test(field) ? 'help' : isCommand ? 'argument' : kind;
@@ -96,16 +96,44 @@ function readCall(node: ts.Node): readonly SourceText[] {
   return [{ text: `run etcdscope ${command.words.join(' ')}`, kind: 'argument', command }];
 }
 
+/** The functions that begin a command with its program. */
+const clientBuilders: Readonly<Record<string, string>> = {
+  helm: 'helm',
+  kubectlFor: 'kubectl',
+  kubectlLine: 'kubectl',
+};
+
+/** Turns the arguments of another program's command into its line. A variable stands for itself. */
+function readClientCall(node: ts.Node): readonly SourceText[] {
+  const name = readCallee(node);
+  const program = /^(?:host|shell)Command$/u.test(name) ? '' : clientBuilders[name];
+  if (!ts.isCallExpression(node) || typeof program !== 'string') {
+    return [];
+  }
+  const words = node.arguments.map(
+    (each) => readLiteral(each) ?? (ts.isIdentifier(each) ? `--${each.text}` : 'X'),
+  );
+  const text = [program, ...words].join(' ').trim();
+  return clientProgram.test(text.split(' ')[0] ?? '') ? [{ text, kind: 'client' }] : [];
+}
+
+const clientProgram = /\b(?:kubectl|helm|oc|etcdctl)\b/u;
+
 /** The usual commands that need root, by their program and first argument. */
 const rootCommand =
   /(?<![\w.-])(?:(?:systemctl|journalctl|crictl|swapoff|ss|pgrep|pkill|chown) -|systemctl (?:status|start|stop|restart|enable|disable|reset-failed|daemon-reload)|(?:crictl|docker|podman|nerdctl) (?:ps|pods|logs|stop|restart)\b|kubeadm (?:certs|kubeconfig user|init phase)|(?:k3s|rke2) certificate )/u;
 
 const sources = globSync('{source,node-core}/**/*.{ts,tsx}', { cwd: root });
 const commandOrFlag = new RegExp(
-  [`etcdscope[ ']|--[a-z]|formatOwnCommand`, ...builders.keys(), rootCommand.source].join('|'),
+  [
+    `etcdscope[ ']|--[a-z]|formatOwnCommand`,
+    ...builders.keys(),
+    rootCommand.source,
+    clientProgram.source,
+  ].join('|'),
   'u',
 );
-const messages = sources.flatMap((file) => {
+const allTexts = sources.flatMap((file) => {
   const source = readFileSync(join(root, file), 'utf8');
   // Parsing takes most of the time, so it skips imports, comments, and files without a command or flag.
   const code = source.replaceAll(/^import [^;]*;|^ *(?:\/\*\*[\s\S]*?\*\/|\/\/.*)/gmu, '');
@@ -121,6 +149,8 @@ const messages = sources.flatMap((file) => {
     .filter(({ text }) => text.includes(' '))
     .map((each) => ({ file, ...each }));
 });
+
+const messages = allTexts.filter(({ kind }) => kind !== 'client');
 
 const listTableFlags = ({ flags = [], commands = [] }: CommandTable): readonly { name: string }[] => [
   ...flags,
@@ -195,6 +225,56 @@ test('no plain string has a command, because it would lack its cluster and sudo'
       (kind !== 'help' && command === undefined && ownCommand.test(text.replaceAll(helpPointer, ''))) ||
       (kind === 'prose' && rootCommand.test(text) && !isShellCode(file, text)),
   );
+  assert.deepEqual(
+    wrong.map(({ file, text }) => `${file}: ${text}`),
+    [],
+  );
+});
+
+const changingVerbs = [
+  'apply|replace|patch|delete|edit|create|scale|rollout|label|annotate|taint|cordon|uncordon|drain|certificate',
+  'install|upgrade|rollback|uninstall',
+  'put|del|rm|txn|member|alarm|compact|defrag|lease|user|role|auth|snapshot|move-leader|downgrade',
+].join('|');
+
+/** The words before a program's name that make it a noun, as in "a file for kubectl apply". */
+const mention = /(?:\b(?:for|as|before|of|if|next|which)|is deleted again;) $/u;
+const namedCluster = /--(?:kubeconfig|kube-context|endpoints)\b|this cluster/u;
+
+/** Files whose commands get their cluster from a sentence of their own, and the files that write that sentence. */
+const namedElsewhere: Readonly<Record<string, readonly string[]>> = {
+  'actions/undelete/apply-file.ts': [
+    'commands/change/undelete/print.ts',
+    'inspector/undelete/view/dialog.ts',
+  ],
+  'commands/kube/past/object-command.ts': [
+    'commands/kube/get.ts',
+    'commands/kube/past/history.ts',
+    'commands/kube/past/rollback.ts',
+  ],
+};
+
+test('each change by kubectl, helm or etcdctl names its cluster, because they act on a default', () => {
+  const change = new RegExp(
+    String.raw`(?<![\w/.-])(?:kubectl|helm|oc|etcdctl)(?: (?:-n \S+|-\S+|X))* (?:${changingVerbs})\b`,
+    'gu',
+  );
+  const changes = allTexts.filter(
+    ({ file, text, kind }) =>
+      kind !== 'help' &&
+      // That file names the managers of fields.
+      !file.endsWith('tail/workload-words.ts') &&
+      [...text.matchAll(change)].some(({ index }) => !mention.test(text.slice(0, index))),
+  );
+  const hasSentence = (file: string): boolean =>
+    /\b(?:describeKubectlTarget|nameKubectlCluster|nameSetCluster)\(|(?:kubeconfig of|logged in to) this cluster/u.test(
+      readFileSync(join(root, file), 'utf8'),
+    );
+  const wrong = changes.filter(({ file, text }) => {
+    const printers = namedElsewhere[file.replace('source/', '')]?.map((each) => `source/${each}`) ?? [file];
+    return !namedCluster.test(text) && !printers.every(hasSentence);
+  });
+  assert.ok(changes.length > 20, 'the search finds the commands');
   assert.deepEqual(
     wrong.map(({ file, text }) => `${file}: ${text}`),
     [],

@@ -49,14 +49,12 @@ async function prepareTest(context: Context): Promise<Test> {
     'half-minute',
   );
   if (kvs.length > 0) {
-    const removal =
+    // The drop-in keeps etcdctl's line, whose command goes to the default address.
+    const advice =
       context.connection === undefined
-        ? `'etcdctl del --prefix ${prefix}'`
-        : `"${renderForCaller(onExamined('del', '--prefix', prefix))}"`;
-    throw new ExitError(
-      exitCodes.invalidInput,
-      `prefix ${quote(prefix)} has keys. Delete with ${removal} first`,
-    );
+        ? `'etcdctl del --prefix ${prefix}' first\nFor this cluster, that is: ${renderForCaller({ program: 'etcdctl', words: ['del', '--prefix', prefix] })}`
+        : `"${renderForCaller(onExamined('del', '--prefix', prefix))}" first`;
+    throw new ExitError(exitCodes.invalidInput, `prefix ${quote(prefix)} has keys. Delete with ${advice}`);
   }
   await confirmWrites(cluster, [range], context.io);
   await cluster.record('confirmed', { load, prefix }, header?.clusterId ?? 0n);

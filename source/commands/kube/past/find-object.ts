@@ -49,7 +49,7 @@ export async function findObject(
   }
   if (!isOneObject(object)) {
     throw new ExpectedError(
-      `a Helm release is not one object: use helm history and helm rollback, or ${renderForCaller(onExamined('undelete'))} after an uninstall`,
+      `a Helm release is not one object: use helm history and helm rollback on this cluster, or ${renderForCaller(onExamined('undelete'))} after an uninstall`,
     );
   }
   return { object, root, key: keysOf(root, object).from, past };

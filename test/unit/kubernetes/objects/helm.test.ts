@@ -95,7 +95,7 @@ async function advise(statuses: readonly string[], kind: 'Secret' | 'ConfigMap' 
 test('a stuck release goes back to its last deployed revision', async () => {
   assert.match(
     await advise(['superseded', 'deployed', 'failed', 'pending-upgrade']),
-    /^Helm may still be running.* helm rollback web 2 -n apps$/su,
+    /^Helm may still be running.*helm must point to the cluster.* helm rollback web 2 -n apps$/su,
   );
   assert.match(
     await advise(['deployed', 'failed'], 'ConfigMap', 'a;b'),
