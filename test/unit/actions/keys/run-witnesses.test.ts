@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { RangeResponse } from '../../../../proto/generated/etcdserverpb.js';
+import { KeyValue } from '../../../../proto/generated/mvccpb.js';
+import { RunWitnesses } from '../../../../source/actions/keys/run-witnesses.js';
+import { fromBytes } from '../../../../source/base/bytes/byte-string.js';
+
+const planned = [
+  { key: '/a', modRevision: 7 },
+  { key: '/b', modRevision: 9 },
+];
+
+/** Continues a deletion that was planned at revision 10, on a cluster whose keys have these revisions. */
+function continueOn(revisions: Readonly<Record<string, number>>): Promise<void> {
+  const range = async ({ key = new Uint8Array() }: { readonly key?: Uint8Array }) =>
+    RangeResponse.create({ kvs: [KeyValue.create({ key, modRevision: revisions[fromBytes(key)] ?? 0 })] });
+  return new RunWitnesses({ range }, 10, planned).check(
+    { kind: 'unknown', reason: 'compacted', seenRevision: 11, revision: 20 },
+    [{ remove: '/a' }, { remove: '/b' }],
+  );
+}
+
+test('after a reconnection, one key at another revision stops a deletion, although another key agrees', async () => {
+  await continueOn({ '/a': 7, '/b': 9 });
+  await assert.rejects(continueOn({ '/a': 7, '/b': 8 }), { kind: 'other-cluster' });
+});
