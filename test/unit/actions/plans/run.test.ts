@@ -7,7 +7,7 @@ import type { MaintenancePlan, PlanResult, PlanStep } from '../../../../source/a
 import { planReplacement } from '../../../../source/actions/plans/replacement-plan.js';
 import { listSavedSnapshots, type RunEvent, runPlan } from '../../../../source/actions/plans/run.js';
 import { PlanDroppedError } from '../../../../source/actions/plans/same-cluster.js';
-import { EtcdError } from '../../../../source/etcd/client/errors.js';
+import { EtcdError, UnknownOutcomeError } from '../../../../source/etcd/client/errors.js';
 import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/etcd/evidence.js';
 import {
   clusterId,
@@ -211,6 +211,18 @@ test('a step that fails ends the run, and the failure is audited', async () => {
   assert.ok(typeof last === 'object' && last !== null && 'outcome' in last && last.outcome === 'failed');
 });
 
+test('a request that may have been applied is audited as unknown, and not as failed', async () => {
+  const onDefragment = () => {
+    throw new UnknownOutcomeError('timeout', 'no response', '');
+  };
+  const ports = fakePorts({ probes: [three(1)], onDefragment });
+  await runPlan(defragmentPlan(three(1)), ports, never, ignore);
+  assert.deepEqual(
+    ports.auditLines.map((line) => JSON.parse(line).outcome),
+    ['confirmed', 'unknown'],
+  );
+});
+
 test('nothing is done when the audit log cannot be written', async () => {
   const auditError = new AuditError('the audit log /state/etcdscope/audit.log cannot be written');
   const ports = fakePorts({ probes: [three(1)], auditError });
@@ -251,6 +263,12 @@ test('nothing is done to another cluster, nor to a member that has become leader
   const result = await runPlan(plan, moved, never, ignore);
   assert.match(result.message, /m2 is the leader now: plan again/);
   assert.ok(!moved.calls.some((call) => call.startsWith('defragment')));
+});
+
+test('a run takes no further step once another cluster responds', async () => {
+  const ports = fakePorts({ probes: [three(1), { ...three(1), clusterId: clusterId + 1n }] });
+  const { outcome, steps } = await runPlan(defragmentPlan(three(1)), ports, never, ignore);
+  assert.deepEqual([outcome, steps.map((step) => step.outcome)], ['failed', ['done']]);
 });
 
 test('nothing is done when the endpoint of a member now reaches another one', async () => {
