@@ -96,3 +96,26 @@ test('the first member with the highest known revision has the newest data', () 
     2,
   );
 });
+
+test('of two rescues, the rescue of the newer data is kept, whatever the other has written since', () => {
+  const older = { clusterId: createRescuedClusterId(40, 1), revision: 900, writtenAtMs: 2 };
+  const newer = { clusterId: createRescuedClusterId(41, 1), revision: 50, writtenAtMs: 1 };
+  assert.deepEqual(chooseSide(older, newer), { keep: 'other', basis: 'rescue' });
+});
+
+test('of two rescues of the same data, the serving rescue is kept, or else the rescue that wrote last', () => {
+  const first = { clusterId: createRescuedClusterId(40, 1), writtenAtMs: 1 };
+  const second = { clusterId: createRescuedClusterId(40, 2), writtenAtMs: 2 };
+  assert.equal(chooseSide(first, second).keep, 'other');
+  assert.equal(chooseSide({ ...first, isServing: true }, second).keep, 'own');
+  assert.equal(chooseSide({ ...first, isServing: true }, { ...second, isServing: true }).keep, 'undecided');
+});
+
+test('a later write with a higher revision wins, but not against a serving quorum', () => {
+  const [earlier, later] = [
+    { revision: 50, writtenAtMs: 1 },
+    { revision: 60, writtenAtMs: 2 },
+  ];
+  assert.equal(chooseSide(later, earlier).keep, 'own');
+  assert.equal(chooseSide(later, { ...earlier, isServing: true }).keep, 'undecided');
+});

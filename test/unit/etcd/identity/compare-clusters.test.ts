@@ -253,3 +253,55 @@ test("a clone on other hosts is another cluster, and the cluster's own discarded
   const staging = await readAsSnapshot(lineages.replaceMembers(branch));
   assert.match(explainOtherCluster(staging, production, []) ?? '', /another cluster/u);
 });
+
+test('an equal creation revision supports equal ids only if no other host derives those ids', async () => {
+  const compareAfterUpdate = async (cluster: ModelCluster) => {
+    write(cluster, ['/config'], 'old');
+    const backup = await readAsSnapshot(cluster);
+    write(cluster, ['/config'], 'new');
+    compact(cluster, cluster.revision);
+    return compareClusters(backup, await readAsLive(cluster, backup), []).relation;
+  };
+  assert.equal(await compareAfterUpdate(new Lineages(1).replaceMembers(createDefaultCluster())), 'same');
+  assert.equal(await compareAfterUpdate(createDefaultCluster()), 'unknown');
+});
+
+/** Compares cluster 1 at `revision` with its successor after rescues at the revisions `rescuedAt`. */
+function compareAcrossRescues(revision: number, ...rescuedAt: readonly number[]): Comparison['relation'] {
+  const rescues = rescuedAt.map((at, index) => ({
+    clusterId: BigInt(index + 2),
+    revision: at,
+    previous: { clusterId: BigInt(index + 1), members: [] },
+    atMs: index,
+  }));
+  return compareClusters({ clusterId: 1n, revision }, { clusterId: BigInt(rescues.length + 1) }, rescues)
+    .relation;
+}
+
+test('one write after the rescued revision makes the old cluster diverge', () => {
+  assert.deepEqual([compareAcrossRescues(40, 40), compareAcrossRescues(41, 40)], ['ancestor', 'diverged']);
+});
+
+test('a write that either of two rescues has left behind is not in the last cluster', () => {
+  for (const rescuedAt of [
+    [40, 90],
+    [90, 40],
+  ]) {
+    assert.equal(compareAcrossRescues(40, ...rescuedAt), 'ancestor');
+    assert.equal(compareAcrossRescues(50, ...rescuedAt), 'diverged');
+  }
+});
+
+test('a comparison of all keys finds the one value in which a compacted twin differs', async () => {
+  const save = async (value: string) => {
+    const cluster = createDefaultCluster();
+    write(cluster, ['/shared'], 'equal');
+    write(cluster, ['/name'], value);
+    compact(cluster, cluster.revision);
+    return { database: readFromMemory(await encodeSnapshot(cluster)), revision: cluster.revision, keys: 2 };
+  };
+  const compareWith = async (value: string) =>
+    compareKeys(await save('production'), await save(value), new AbortController().signal);
+  assert.deepEqual(await compareWith('production'), { shared: 2, conflicting: 0 });
+  assert.deepEqual(await compareWith('staging'), { shared: 1, conflicting: 1 });
+});
