@@ -5,8 +5,17 @@ import { bundle } from '../../support/program/bundle.js';
 import { controlPlaneFaults } from './control-plane/faults/fault-list.js';
 import { choosePlan, describePlan } from './control-plane/plan.js';
 import { faults } from './faults/fault-list.js';
-import { defaultJobs, findObstacle, formatResult, type Game, hasFailed, runSeeds } from './run-seeds.js';
+import {
+  defaultJobs,
+  findObstacle,
+  formatResult,
+  formatSituations,
+  type Game,
+  hasFailed,
+  runSeeds,
+} from './run-seeds.js';
 import { chooseScenario, describeScenario } from './scenario.js';
+import type { Situation } from './transcript.js';
 
 const etcdGame: Game = {
   entry: new URL('play.ts', import.meta.url),
@@ -66,13 +75,18 @@ const campaign = {
   isVerbose: options.has('verbose'),
 };
 const failures: string[] = [];
+const situations: Situation[] = [];
 await runSeeds(seeds, campaign, (seed, result) => {
   process.stdout.write(`${formatResult(seed, result, campaign)}\n`);
+  situations.push(...result.situations);
   if (hasFailed(result)) {
     const reasons = result.violations.map(({ invariant }) => invariant).join(', ');
     failures.push(`  seed ${seed}: ${reasons || 'the game itself failed'}\n`);
   }
 });
+for (const line of formatSituations(situations)) {
+  process.stdout.write(`${line}\n`);
+}
 process.stdout.write(
   `${seeds.length - failures.length} of ${seeds.length} seeds are clean\n${failures.join('')}`,
 );

@@ -12,7 +12,10 @@ import { Shell } from './operator/shell.js';
 import { Typist } from './operator/typist.js';
 import { setUpLaptop } from './places/laptop.js';
 import { addUser } from './places/user.js';
-import { chooseScenario, type Scenario } from './scenario.js';
+import { KeyErrand } from './prompts/errand.js';
+import { listReturnable, moveLeader, returnMembers } from './prompts/members.js';
+import { Prompts } from './prompts/prompts.js';
+import { chooseScenario, places, type Scenario } from './scenario.js';
 import { readSeedArguments, reportSeed } from './seed-process.js';
 import { Transcript } from './transcript.js';
 
@@ -47,16 +50,17 @@ async function causeFaults(scenario: Scenario, writer: Writer, keptWrites: KeptW
   return act;
 }
 
-/** The operator begins at the seed's place. The rounds on the hosts then do what is left. */
+/** The operator begins at the seed's place. The rounds on the hosts then do what is left. Returns the laptop, if any. */
 async function playOpening(
   operator: Operator,
   shell: Shell,
   own: Machine,
   scenario: Scenario,
-): Promise<void> {
+): Promise<Machine | undefined> {
   const { place } = scenario;
   const { errand, causes, criticalRule } = diagnoses.trouble ?? {};
-  const isAway = place === 'laptop' || place === 'tunnel';
+  const isAway = place !== 'member' && place !== 'user';
+  transcript.count('the operator begins', places[place]);
   const laptop = isAway ? await setUpLaptop(scenario, program, allMachines, own) : undefined;
   if (laptop !== undefined) {
     await shell.addLaptop(laptop);
@@ -70,6 +74,7 @@ async function playOpening(
       await operator.playOpening(laptop ?? own, words);
     }
   }
+  return laptop;
 }
 
 /** After the first round, the operator goes where a member does not work, as an alert would tell. */
@@ -78,6 +83,7 @@ async function playRounds(
   referee: Referee,
   machines: readonly Machine[],
   act: Sabotage,
+  prompts: Prompts,
   { carelessRounds, hasFailingStart }: Scenario,
 ): Promise<void> {
   const visits: Machine[] = [];
@@ -86,6 +92,8 @@ async function playRounds(
   const countAllowed = ({ supervisor }: Machine): number =>
     visitsPerHost +
     (diagnoses.trouble?.hasTwoStages ? 1 : 0) +
+    // A plan that is dropped at its prompt costs a visit.
+    (prompts.hasChanged ? 1 : 0) +
     (hasFailingStart && !supervisor.willFailOnce ? 1 : 0);
   let machine: Machine | undefined = act.operatorMachine;
   for (let round = 0; machine !== undefined && transcript.violations.length === 0; round++) {
@@ -129,7 +137,17 @@ async function play(scenario: Scenario): Promise<readonly string[]> {
   const act = await causeFaults(scenario, writer, keptWrites);
   const machines = allMachines.filter(({ host }) => host.link !== 'gone');
   const referee = new Referee(machines, writer, keptWrites, diagnoses, transcript);
-  const typist = new Typist(referee, transcript);
+  const world = { machines, act, writer, referee, transcript };
+  const prompts = new Prompts(world);
+  const { returning, movesLeader, slowPrompt, usesYes, prefersBackup } = scenario.prompts;
+  prompts.schedule(
+    [
+      ...(returning === 'none' ? [] : [returnMembers(world, scenario)]),
+      ...(movesLeader ? [moveLeader(world)] : []),
+    ],
+    slowPrompt,
+  );
+  const typist = new Typist(transcript, (machine, line) => prompts.visit(machine, line));
   const shell = new Shell(scenario, typist, transcript);
   // No operator is there before the election that follows a fault.
   await referee.findWorking();
@@ -141,15 +159,39 @@ async function play(scenario: Scenario): Promise<readonly string[]> {
     transcript,
     dice: scenario.dice,
     usesRepair: scenario.usesRepair,
+    usesYes,
+    // Only a plan that must not run may go back to the backup, because a survivor has later writes.
+    prefersBackup: () => prefersBackup && scenario.hasBackups && listReturnable(world).length > 0,
     letTimePass: () => act.letTimePass(),
   });
-  await playOpening(operator, shell, act.operatorMachine, scenario);
-  await playRounds(operator, referee, machines, act, scenario);
+  const laptop = await playOpening(operator, shell, act.operatorMachine, scenario);
+  await playRounds(operator, referee, machines, act, prompts, scenario);
   // A violation ends the rounds early, so the state that is left would only repeat it.
   if (transcript.violations.length > 0) {
     return [];
   }
-  return (await referee.checkEnd(() => typist.killServers())).map(({ host }) => host.name);
+  const leftDown = await referee.checkEnd(() => typist.killServers());
+  const working = machines.filter((machine) => !leftDown.includes(machine));
+  const [member] = working;
+  if (member !== undefined && transcript.violations.length === 0) {
+    // The laptop may name a member that is gone, or that is left in another cluster.
+    const machine = laptop !== undefined && working.length === allMachines.length ? laptop : member;
+    const game = {
+      gateway: member.gateway,
+      machine,
+      shell,
+      prompts,
+      moveLeader: moveLeader(world),
+      transcript,
+    };
+    const errand = new KeyErrand(game, scenario.prompts.errand);
+    await errand.play();
+    // The printed transaction comes through a pipe, from which etcdctl would also read the password.
+    if (machine === laptop && place === 'variables' && login === 'none') {
+      await errand.writeWithEtcdctl();
+    }
+  }
+  return leftDown.map(({ host }) => host.name);
 }
 
 function quoteLogs(): void {

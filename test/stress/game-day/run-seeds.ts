@@ -10,7 +10,7 @@ import { kubernetesBinary } from '../../support/kubernetes/api-server.js';
 import { sourceFlags } from '../../support/program/source-flags.js';
 import { unitPath } from './hosts/unit-file.js';
 import { versions } from './scenario.js';
-import type { Violation } from './transcript.js';
+import type { Situation, Violation } from './transcript.js';
 
 export interface SeedResult {
   readonly violations: readonly Violation[];
@@ -18,6 +18,7 @@ export interface SeedResult {
   readonly error?: string;
   /** The hosts that exist, but for whose member the program offered nothing. */
   readonly leftDown: readonly string[];
+  readonly situations: readonly Situation[];
   readonly transcript: readonly string[];
 }
 
@@ -97,6 +98,7 @@ export async function playSeed(
     return {
       violations: [],
       leftDown: [],
+      situations: [],
       transcript: [],
       error: `the game ended without a result: ${stderr}`,
     };
@@ -136,4 +138,16 @@ export function formatResult(seed: number, result: SeedResult, { game, fault, is
         ]
       : []),
   ].join('\n');
+}
+
+/** One line for each kind of situation, with the number of times that the seeds have met it. */
+export function formatSituations(situations: readonly Situation[]): readonly string[] {
+  const kinds = [...new Set(situations.map(({ kind }) => kind))].toSorted();
+  return kinds.map((kind) => {
+    const details = situations.filter((each) => each.kind === kind).map(({ detail }) => detail);
+    const counts = [...new Set(details)]
+      .toSorted()
+      .map((detail) => `${detail}: ${details.filter((each) => each === detail).length}`);
+    return `${String(details.length).padStart(4)} × ${kind} (${counts.join('; ')})`;
+  });
 }

@@ -5,6 +5,7 @@ import { faults } from './faults/fault-list.js';
 import { hostFaults } from './faults/host.js';
 import { membershipFaults } from './faults/membership.js';
 import { outageFaults } from './faults/outages.js';
+import { spaceFaults } from './faults/space.js';
 import { chooseScenario, layouts, versions } from './scenario.js';
 
 const seeds = Array.from({ length: 12 }, (_, index) => index + 1);
@@ -41,9 +42,42 @@ test('seeds in a row give each fault each layout and version that it fits', () =
   }
 });
 
-test('a campaign has each of the four places with and without TLS, and with and without a login', () => {
+test('a campaign has each of the five places with and without TLS, and with and without a login', () => {
   const kinds = Array.from({ length: 150 }, (_, index) => chooseScenario(index + 1)).map(
     ({ place, layout, login }) => `${place} ${layout.scheme} ${login === 'none'}`,
   );
-  assert.equal(new Set(kinds).size, 4 * 2 * 2);
+  assert.equal(new Set(kinds).size, 5 * 2 * 2);
+});
+
+const firstHundred = Array.from({ length: 100 }, (_, index) => chooseScenario(index + 1));
+
+test('the first 100 seeds confirm a new cluster with and without a returning member, quickly and slowly', () => {
+  const kinds = firstHundred
+    .filter(({ fault }) => /^majority-gone|survivor/u.test(fault.name))
+    .map(({ usesRepair, hasBackups, prompts: { returning, prefersBackup, usesYes, slowPrompt } }) => {
+      const choice = prefersBackup && hasBackups ? '--from' : '--new-cluster';
+      const command = usesRepair ? `${choice}${usesYes ? ' --yes' : ''}` : 'rescue';
+      return `${command}, ${returning === 'none' ? 'outage' : 'return'}, ${slowPrompt === 0 ? 'slow' : 'quick'}`;
+    });
+  for (const wanted of ['--new-cluster, return, quick', '--new-cluster, outage, slow', '--from, return']) {
+    assert.ok(
+      kinds.some((kind) => kind.startsWith(wanted)),
+      wanted,
+    );
+  }
+  assert.ok(kinds.filter((kind) => kind.startsWith('rescue, return')).length >= 3);
+  assert.ok(kinds.filter((kind) => kind.startsWith('rescue, outage')).length >= 3);
+});
+
+test('the first 100 seeds play each change at each prompt of each errand', () => {
+  const errands = firstHundred.map(({ prompts: { errand } }) => errand);
+  const turns = new Set(errands.map(({ prompt, change }) => `${prompt} ${change}`));
+  const pairs = new Set(errands.map(({ command, prompt, change }) => `${command} ${prompt} ${change}`));
+  assert.equal(pairs.size, turns.size * new Set(errands.map(({ command }) => command)).size);
+});
+
+test('the first 100 seeds use inline variables, also where the advice needs no host', () => {
+  const faultNames = firstHundred.filter(({ place }) => place === 'variables').map(({ fault }) => fault.name);
+  assert.ok(faultNames.length >= 8);
+  assert.ok(spaceFaults.some(({ name }) => faultNames.includes(name)));
 });

@@ -8,6 +8,7 @@ import { addTls, configFileLayout, unitLayout, walDirLayout } from './layouts/de
 import { externalLayout, stackedLayout } from './layouts/kubeadm.js';
 import type { Layout } from './layouts/layout.js';
 import type { Login } from './places/login.js';
+import { choosePrompts, describePrompts, type PromptChoices } from './prompts/choices.js';
 
 export const layouts: readonly Layout[] = [
   stackedLayout,
@@ -18,11 +19,12 @@ export const layouts: readonly Layout[] = [
 ];
 export const versions: readonly EtcdVersion[] = ['3.4', '3.5', '3.6', '3.7'];
 
-const places = {
+export const places = {
   member: "as root on a member's host",
   user: 'as a user without root',
   laptop: 'from a laptop with a context',
   tunnel: 'through one tunnel',
+  variables: 'from a laptop with inline variables',
 };
 
 export interface Scenario {
@@ -46,6 +48,7 @@ export interface Scenario {
   readonly login: Login;
   /** The place where the operator begins. */
   readonly place: keyof typeof places;
+  readonly prompts: PromptChoices;
   /** For the choices that follow. */
   readonly dice: Dice;
 }
@@ -59,7 +62,9 @@ const pairs = Array.from({ length: layouts.length * versions.length }, (_, turn)
 /** These choices have their own dice, so that they change no other choice of a seed. */
 function chooseAccess(seed: number, layout: Layout): Pick<Scenario, 'layout' | 'login' | 'place'> {
   const dice = new Dice(seed + 2 ** 30);
-  const place = dice.pick(['member', 'member', 'user', 'laptop', 'tunnel'] as const);
+  const drawn = dice.pick(['member', 'member', 'user', 'laptop', 'tunnel'] as const);
+  // The rounds on the hosts follow each opening, so such a seed still plays all that it would play as root.
+  const place = drawn === 'member' && new Dice(seed + 2 ** 28 + 3_000).isOneIn(3) ? 'variables' : drawn;
   // kubeadm always sets up TLS, and an API server cannot log in with a password.
   return layout.scheme === 'https'
     ? { place, layout, login: 'none' }
@@ -94,6 +99,7 @@ export function chooseScenario(seed: number, faultName?: string): Scenario {
     takesSnapshots: dice.isOneIn(2),
     usesRepair: ((turn % choices.length) + lap) % 3 === 0 && pair.layout.hasIdleApiServer !== true,
     hasBackups: new Dice(-seed).isOneIn(2),
+    prompts: choosePrompts(seed),
     dice,
     ...fault.needs,
   };
@@ -115,5 +121,6 @@ export function describeScenario(scenario: Scenario): string {
     ...(scenario.hasBackups ? ['backups'] : []),
     ...(scenario.usesRepair ? ['with repair'] : []),
     `careless rounds: ${scenario.carelessRounds}`,
+    ...describePrompts(scenario.prompts),
   ].join(', ');
 }

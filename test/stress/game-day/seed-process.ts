@@ -36,7 +36,8 @@ export async function reportSeed(
   if ('error' in outcome || transcript.violations.length > 0) {
     quoteLogs();
   }
-  const result: SeedResult = { ...outcome, violations: transcript.violations, transcript: transcript.lines };
+  const { violations, situations, lines } = transcript;
+  const result: SeedResult = { ...outcome, violations, situations, transcript: lines };
   // The exit ends the pid namespace, and with it all hosts.
   process.stdout.write(JSON.stringify(result), () => process.exit(0));
 }

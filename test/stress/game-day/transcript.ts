@@ -11,11 +11,21 @@ export type Invariant =
   | 'bystander'
   | 'typeable'
   | 'no-circle'
+  | 'still-serves'
+  | 'one-confirmation'
+  | 'no-overwrite'
+  | 'ended-lease'
   | 'no-leak';
 
 export interface Violation {
   readonly invariant: string;
   readonly text: string;
+}
+
+/** A situation that the summary of a campaign counts. */
+export interface Situation {
+  readonly kind: string;
+  readonly detail: string;
 }
 
 const logLines = 12;
@@ -24,6 +34,11 @@ export class Transcript<Name extends string = Invariant> {
   readonly lines: string[] = [];
   /** The first violation of each invariant. */
   readonly violations: Violation[] = [];
+  readonly situations: Situation[] = [];
+
+  count(kind: string, detail: string): void {
+    this.situations.push({ kind, detail });
+  }
 
   note(text: string): void {
     this.lines.push(`${(performance.now() / 1_000).toFixed(1).padStart(6)} ${text}`);

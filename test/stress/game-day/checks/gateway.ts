@@ -21,8 +21,15 @@ export interface ListedMember {
   readonly isLearner?: boolean;
 }
 
+export interface KeyValue {
+  readonly key: string;
+  readonly value?: string;
+  readonly lease?: string;
+  readonly mod_revision?: string;
+}
+
 export interface Range {
-  readonly kvs?: readonly { readonly key: string; readonly value?: string; readonly lease?: string }[];
+  readonly kvs?: readonly KeyValue[];
 }
 
 interface Responses {
@@ -32,12 +39,15 @@ interface Responses {
   'kv/deleterange': object;
   'kv/compaction': object;
   'lease/grant': { readonly ID: string };
+  'lease/revoke': object;
   'lease/leases': { readonly leases?: readonly { readonly ID: string }[] };
   'cluster/member/list': { readonly members: readonly ListedMember[] };
   'cluster/member/add': { readonly member: ListedMember };
   'cluster/member/promote': object;
   'cluster/member/remove': object;
   'maintenance/alarm': { readonly alarms?: readonly object[] };
+  'maintenance/status': { readonly leader?: string; readonly isLearner?: boolean };
+  'maintenance/transfer-leadership': object;
   'auth/user/add': object;
   'auth/user/grant': object;
   'auth/role/add': object;

@@ -11,7 +11,7 @@ import type { Writer } from './writer.js';
 
 const electionMs = 2_500;
 /** Enough for a start and several elections. */
-const settleMs = 15_000;
+export const settleMs = 15_000;
 
 /** A printed command with which the program offers to bring back the member of a host. */
 const offer =

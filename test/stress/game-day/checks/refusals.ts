@@ -9,7 +9,7 @@ const removedMember = /no member is called "[\da-f]+"/u;
 const missingLogin = /requires a login, give|no password for user|user name is empty/u;
 /** Only a program's own error counts, because a diagnosis may quote such words from etcd's log. */
 const refusal =
-  /^[\w-]+: .*(?:unknown (?:shorthand )?flag|no context|permission denied|not permitted|superuser|with sudo|as root)/iu;
+  /^[\w-]+: .*(?:unknown (?:shorthand )?flag|is shadowed by|no context|permission denied|not permitted|superuser|with sudo|as root)/iu;
 
 /** Returns the line that refuses a command. */
 export function findRefusal({ code = 0, output }: Outcome): string | undefined {

@@ -38,7 +38,7 @@ export class Referee {
   constructor(master: Master, transcript: Transcript) {
     this.#master = master;
     this.#transcript = transcript;
-    this.#typist = new Typist({ noteConfirmation: () => undefined }, transcript);
+    this.#typist = new Typist(transcript);
   }
 
   /** Returns the commands of the trouble's finding. */

@@ -6,7 +6,8 @@ import type { Diagnoses } from '../checks/diagnoses.js';
 import type { KeptWrites } from '../checks/kept-writes.js';
 import type { Writer } from '../checks/writer.js';
 import type { Machine } from '../cluster.js';
-import { cutOff, reconnect, unplug } from '../hosts/network.js';
+import { cutOff, plugBackIn, reconnect, unplug } from '../hosts/network.js';
+import type { ServerProcess } from '../hosts/server-process.js';
 import type { Layout } from '../layouts/layout.js';
 import { waitUntil } from '../limits.js';
 import { Terminal } from '../operator/terminal.js';
@@ -42,6 +43,8 @@ export class Sabotage {
   operatorMachine: Machine;
   readonly #game: Game;
   readonly #repairs: (() => Promise<void>)[] = [];
+  /** The last run of each member that was killed, or whose host is gone. */
+  readonly #lastRuns = new Map<Machine, ServerProcess | undefined>();
 
   constructor(game: Game, operatorMachine: Machine) {
     this.#game = game;
@@ -184,7 +187,7 @@ export class Sabotage {
         supervisor.boot();
       });
     }
-    return this.#apply('is killed, and stays down', machines, ({ supervisor }) => supervisor.crash());
+    return this.#apply('is killed, and stays down', machines, (machine) => this.#takeAway(machine));
   }
 
   freeze(...machines: readonly Machine[]): Promise<void> {
@@ -207,10 +210,32 @@ export class Sabotage {
   }
 
   destroy(...machines: readonly Machine[]): Promise<void> {
-    return this.#apply('is gone permanently', machines, async ({ host, supervisor }) => {
-      await unplug(host);
-      await supervisor.crash();
+    return this.#apply('is gone permanently', machines, async (machine) => {
+      await unplug(machine.host);
+      await this.#takeAway(machine);
     });
+  }
+
+  /** The voters that are still killed or gone, and have no other trouble. */
+  listAbsent(): readonly Machine[] {
+    return [...this.#lastRuns]
+      .filter(([{ supervisor, isLearner }, run]) => supervisor.process === run && !isLearner)
+      .map(([machine]) => machine)
+      .filter((machine) => machine !== this.#game.diagnoses.trouble?.machine);
+  }
+
+  /** Starts absent members on their data, also on hosts that seemed to be gone. */
+  async bringBack(machines: readonly Machine[]): Promise<void> {
+    for (const machine of machines) {
+      const { host, supervisor } = machine;
+      if (host.link === 'gone') {
+        await plugBackIn(host);
+        void this.#game.writer.writeForever(machine);
+      }
+      this.#game.transcript.note(`${host.name} returns`);
+      supervisor.willFailOnce = false;
+      supervisor.boot();
+    }
   }
 
   /** The host stays up. Its etcd stays down, or the fault itself would begin a second cluster. */
@@ -250,6 +275,11 @@ export class Sabotage {
     for (const repair of this.#repairs.splice(0)) {
       await repair();
     }
+  }
+
+  async #takeAway(machine: Machine): Promise<void> {
+    await machine.supervisor.crash();
+    this.#lastRuns.set(machine, machine.supervisor.process);
   }
 
   /** Reads each member first, to know how much data it has. */

@@ -43,3 +43,8 @@ export async function unplug(host: Host): Promise<void> {
   host.link = 'gone';
   await runIp(`link set ${host.name} down`);
 }
+
+export async function plugBackIn(host: Host): Promise<void> {
+  await runIp(`link set ${host.name} up`);
+  host.link = 'connected';
+}

@@ -29,6 +29,8 @@ export class ServerProcess {
   readonly exit: Promise<number | undefined>;
   isReady = false;
   hasExited = false;
+  /** The time of the start, and then of the exit. */
+  changedMs = performance.now();
   readonly #nsenter: ChildProcess;
 
   constructor(host: Host, { program, variables, onLine }: Launch) {
@@ -43,6 +45,7 @@ export class ServerProcess {
     this.exit = new Promise((resolve) => {
       child.once('close', (code) => {
         this.hasExited = true;
+        this.changedMs = performance.now();
         resolve(code ?? undefined);
       });
     });

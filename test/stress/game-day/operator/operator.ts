@@ -9,7 +9,7 @@ import { stretch } from '../limits.js';
 import type { Transcript } from '../transcript.js';
 import { findHosts, readPrintout, type Step } from './printout.js';
 import { RepairRound } from './repair.js';
-import { addDryRun, isCheck, type Shell } from './shell.js';
+import { addDryRun, isCheck, isTriage, type Shell } from './shell.js';
 import type { Interruption, Outcome } from './typist.js';
 
 /** Bounds a round in which printouts lead to each other without an end. */
@@ -61,6 +61,9 @@ interface Game {
   readonly transcript: Transcript;
   readonly dice: Dice;
   readonly usesRepair: boolean;
+  readonly usesYes: boolean;
+  /** True while the operator would take `--from` in place of `--new-cluster`. */
+  prefersBackup(): boolean;
   /** Ends the faults that pass by themselves. */
   letTimePass(): Promise<void>;
 }
@@ -76,7 +79,7 @@ export class Operator {
   /** Runs triage as root on a member's host, has its causes judged, and does the work by hand that it earns. */
   async examine(machine: Machine): Promise<Outcome> {
     const { shell, diagnoses, transcript } = this.#game;
-    const line = this.#composeAsRoot(machine, `triage --report ${reportPath}`);
+    const line = shell.composeAsRoot(machine, `triage --report ${reportPath}`);
     const outcome = await shell.type(machine, line);
     await this.#judgeTriage(machine, line, outcome.code);
     const handWork = diagnoses.judge(machine, outcome.code, outcome.output);
@@ -122,7 +125,7 @@ export class Operator {
 
   async #visit(round: Round, machine: Machine): Promise<void> {
     const { shell, diagnoses, transcript, usesRepair } = this.#game;
-    const label = labelCommand(machine, this.#composeAsRoot(machine, 'triage'));
+    const label = labelCommand(machine, shell.composeAsRoot(machine, 'triage'));
     round.typed.push(label);
     const { code, output } = await this.examine(machine);
     round.isIdle = code === 0 && readPrintout(output).steps.length === 0;
@@ -159,11 +162,6 @@ export class Operator {
     }
   }
 
-  #composeAsRoot(machine: Machine, words: string): string {
-    const { shell } = this.#game;
-    return shell.asRoot(shell.compose(machine, words));
-  }
-
   /** @param path the commands whose printouts are being followed. Empty for the operator's own command */
   async #type(round: Round, machine: Machine, line: string, path: readonly string[]): Promise<void> {
     const { shell, dice, transcript } = this.#game;
@@ -191,7 +189,7 @@ export class Operator {
   }
 
   async #judgeTriage(machine: Machine, line: string, code: number | undefined): Promise<void> {
-    if (code === 0 && /^(?:sudo )?etcdscope triage\b/u.test(line)) {
+    if (code === 0 && isTriage(line)) {
       await this.#game.referee.checkHealthClaim(machine);
     }
   }
@@ -271,7 +269,7 @@ export class Operator {
   /** `recover -w json` tells what the program says about the quorum, whatever its words are. */
   async #stopAtQuorum(round: Round, machine: Machine): Promise<void> {
     const { shell, transcript } = this.#game;
-    const line = this.#composeAsRoot(machine, 'recover -w json');
+    const line = shell.composeAsRoot(machine, 'recover -w json');
     const { code } = await shell.type(machine, `${line} | grep -Eq '"quorum": ?"held"'`);
     if (code === 0) {
       transcript.note(`a quorum works on ${machine.host.name}, so the operator drops the printout`);
@@ -299,7 +297,7 @@ export class Operator {
     return typed;
   }
 
-  /** `repair --yes` has no confirmation, and takes some seconds. */
+  /** `repair` may have no confirmation, and takes some seconds. */
   #drawMishap({ isCareless }: Round): Interruption | undefined {
     const { dice } = this.#game;
     return isCareless && dice.isOneIn(2)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findHosts, readPrintout } from './printout.js';
+import { findHosts, findPlanCommands, readPrintout } from './printout.js';
 
 const hosts = [1, 2, 3].map((number) => ({ name: `m${number}`, address: `10.77.0.${number}` }));
 const laptop = { name: 'laptop', address: '10.77.0.200' };
@@ -57,4 +57,22 @@ test('rejoin is typed in place of a bare etcd, which would never end', () => {
   assert.deepEqual(readPrintout(lines.join('\n')).steps, []);
   assert.deepEqual(listHints(...lines), ['m2: etcdscope rejoin']);
   assert.equal(readPrintout(lines.toSpliced(1, 1).join('\n')).steps.length, 1);
+});
+
+test('a command keeps the variables in front of it, and a line of a settings file is no command', () => {
+  const etcdctl = "ETCDCTL_ENDPOINTS=http://a:1 ETCDCTL_CACERT='/my ca.pem' etcdctl alarm disarm";
+  const script = ['# Here: disarm:', 'ETCD_NAME=m2', etcdctl].join('\n');
+  assert.deepEqual(readPrintout(script).steps, [{ place: 'Here', commands: [etcdctl] }]);
+  assert.deepEqual(listHints('Run ETCDCTL_USER=root etcdscope reclaim, and wait.'), [
+    'laptop: ETCDCTL_USER=root etcdscope reclaim',
+  ]);
+  const plan = [
+    '  Same as',
+    `    ${etcdctl}`,
+    '  Undo',
+    '    Until a compaction.',
+    '    sudo etcdscope undo 7 put k',
+  ];
+  assert.deepEqual(findPlanCommands(plan.join('\n'), 'Same as'), [etcdctl]);
+  assert.deepEqual(findPlanCommands(plan.join('\n'), 'Undo'), ['sudo etcdscope undo 7 put k']);
 });

@@ -1,6 +1,6 @@
 /** Finds the commands in the output of the program, and the hosts to type them on. */
 
-import { findPlace, findSentenceSteps } from './sentences.js';
+import { findPlace, findSentenceSteps, inlineVariables } from './sentences.js';
 
 export interface Step {
   /** The heading's words about the host, such as `On the host of m2`. Empty for the host that printed the step. */
@@ -26,8 +26,11 @@ const leadingPlace = /^ +\S+ +On (?!.*\. If )[^,:]*/u;
 
 const heading = /^# (?:\d+\. |(?=Here\b|On ))([^:]*)/u;
 
-/** A command begins with a program or a subshell. Progress lines and error messages follow a script without a gap. */
-const commandStart = /^(?!step \d)\(?[a-z[][\w./-]*(?: |$)/u;
+/**
+ * A command begins with a program or a subshell, perhaps after variables. Progress lines and error messages follow a
+ * script without a gap.
+ */
+const commandStart = new RegExp(String.raw`^(?!step \d)${inlineVariables}\(?[a-z[][\w./-]*(?: |$)`, 'u');
 
 /** These sections of a plan say what it does, and how to take it back. They are no advice. */
 const descriptions = /^ {2}(?:What happens|Steps|Undo)\b.*(?:\n {3}.*)*|^step \d.*/gmu;
@@ -64,6 +67,21 @@ export function readPrintout(output: string): Printout {
     isInScript = place !== undefined || (isInScript && line !== '');
   }
   return { steps: steps.filter(({ commands }) => commands.length > 0), hints };
+}
+
+export const hasBegun = ({ output }: { readonly output: string }): boolean => /^step 1 of /mu.test(output);
+
+/** Returns the commands of etcdscope and etcdctl in a section of a plan. */
+export function findPlanCommands(output: string, section: 'Undo' | 'Same as'): readonly string[] {
+  const body = new RegExp(String.raw`^ {2}${section}((?:\n {3}.*)*)`, 'mu').exec(output)?.[1] ?? '';
+  const command = new RegExp(
+    String.raw`^(?:printf .* \| )?(?:sudo )?${inlineVariables}(?:etcdscope|etcdctl) `,
+    'u',
+  );
+  return body
+    .split('\n')
+    .map((line) => line.trim())
+    .filter((line) => command.test(line));
 }
 
 /** Returns the hosts that a step is for. A host that is not in `hosts` does not exist any more. */

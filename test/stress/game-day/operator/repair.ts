@@ -1,9 +1,10 @@
-/** The operator who knows `etcdscope repair --yes`, and makes its choices with sense. The README lists them. */
+/** The operator who knows `etcdscope repair`, and makes its choices with sense. The README lists them. */
 
 import type { Referee } from '../checks/referee.js';
 import type { Machine } from '../cluster.js';
 import { backupPath } from '../faults/sabotage.js';
 import type { Transcript } from '../transcript.js';
+import { hasBegun } from './printout.js';
 import type { Shell } from './shell.js';
 import type { Interruption, Outcome } from './typist.js';
 
@@ -13,10 +14,12 @@ interface Game {
   readonly shell: Shell;
   readonly referee: Referee;
   readonly transcript: Transcript;
+  readonly usesYes: boolean;
+  prefersBackup(): boolean;
 }
 
-const hasBegun = ({ output }: Outcome): boolean => /^step 1 of /mu.test(output);
-const isRefused = (outcome: Outcome): boolean => !hasBegun(outcome) && outcome.code !== 0;
+const isRefused = (outcome: Outcome): boolean =>
+  !hasBegun(outcome) && !outcome.isConfirmed && outcome.code !== 0;
 const findJoin = ({ output }: Outcome): string | undefined =>
   /etcdscope repair (--join \S+)/u.exec(output)?.[1];
 const offers = (outcome: Outcome, flag: string): boolean =>
@@ -56,6 +59,9 @@ export class RepairRound {
       this.#isChanged = true;
       return;
     }
+    if (this.#game.prefersBackup() && (await this.#makeCluster(here, `--from ${backupPath}`))) {
+      return;
+    }
     // A learner may be far behind.
     const survivors = [...outcomes]
       .filter(
@@ -72,7 +78,7 @@ export class RepairRound {
     }
   }
 
-  /** Returns false if the choice was refused. */
+  /** Returns false if the choice was refused before its prompt. */
   async #makeCluster(machine: Machine, choice: string): Promise<boolean> {
     const outcome = await this.#run(machine, choice, this.#drawMishap());
     const join = outcome.code === 0 ? findJoin(outcome) : undefined;
@@ -87,11 +93,14 @@ export class RepairRound {
   }
 
   async #run(machine: Machine, choice = '', interruption?: Interruption): Promise<Outcome> {
-    const { shell } = this.#game;
-    const line = shell.asRoot(shell.compose(machine, `repair --yes ${choice}`.trim()));
+    const { shell, referee, usesYes } = this.#game;
+    const line = shell.composeAsRoot(machine, `repair${usesYes ? ' --yes' : ''} ${choice}`.trim());
     const outcome = await shell.type(machine, line, { interruption });
-    if (hasBegun(outcome)) {
-      this.#game.referee.noteConfirmation(machine, outcome.output);
+    if (usesYes && hasBegun(outcome)) {
+      referee.noteConfirmation(machine, outcome.output);
+    }
+    // A confirmed plan that does not run says that the world has changed.
+    if (hasBegun(outcome) || outcome.isConfirmed) {
       this.#isChanged = true;
     } else {
       this.refusals.push({ machine, output: outcome.output });

@@ -2,6 +2,9 @@
 
 import type { Step } from './printout.js';
 
+/** The assignments in front of a program, if there are any. */
+export const inlineVariables = String.raw`(?:[A-Z][A-Z_]*=(?:'[^']*'|[^\s'])* )*`;
+
 const names = [
   'triage|repair|recover|rescue|rejoin|status|health|members|reclaim|compact|defrag|disarm|du|tree|timeline|damaged|undelete',
   'kube triage|lease list|auth (?:enable|status)',
@@ -19,7 +22,7 @@ const programs = [
   'crictl ps',
 ].join('|');
 const command = new RegExp(
-  String.raw`(?<![\w/-])(?:sudo )?(?:${programs})(?![\w-])(?: (?:${flag}|${operand}))*`,
+  String.raw`(?<![\w/-])(?:sudo )?${inlineVariables}(?:${programs})(?![\w-])(?: (?:${flag}|${operand}))*`,
   'gu',
 );
 const placeholder = /[ =][A-Z_]{3,}(?: |$)/u;

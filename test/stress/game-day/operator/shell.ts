@@ -7,12 +7,17 @@ import type { Laptop } from '../places/laptop.js';
 import { loginFlags } from '../places/login.js';
 import type { Scenario } from '../scenario.js';
 import type { Transcript } from '../transcript.js';
+import { inlineVariables } from './sentences.js';
 import type { Outcome, Typing, Typist } from './typist.js';
 
 /** `repair` does not work with this variable, so the checks then print the steps by hand, as in a debug pod. */
 const byHand = 'ETCDSCOPE_ROOT=// ';
 
-export const isCheck = (line: string): boolean => /^(?:sudo )?etcdscope (?:triage|recover)\b/u.test(line);
+const ownCommand = new RegExp(String.raw`^(?:sudo )?${inlineVariables}etcdscope (\w+)`, 'u');
+
+export const isTriage = (line: string): boolean => ownCommand.exec(line)?.[1] === 'triage';
+
+export const isCheck = (line: string): boolean => isTriage(line) || ownCommand.exec(line)?.[1] === 'recover';
 
 export const addDryRun = (line: string): string => (line.includes('--dry-run') ? line : `${line} --dry-run`);
 
@@ -37,10 +42,15 @@ export class Shell {
     this.#checkBystander = await watchBystander(laptop, this.#transcript);
   }
 
-  /** Returns a command that the operator thinks of. No printed command gets these flags. */
+  /** Returns a command that the operator thinks of. No printed command gets these flags or variables. */
   compose(machine: Machine, words: string): string {
-    const flags = machine === this.#laptop ? this.#laptop.flags : loginFlags[this.#scenario.login];
-    return ['etcdscope', words, ...flags].join(' ');
+    const { variables, flags } =
+      machine === this.#laptop ? this.#laptop : { variables: [], flags: loginFlags[this.#scenario.login] };
+    return [...variables, 'etcdscope', words, ...flags].join(' ');
+  }
+
+  composeAsRoot(machine: Machine, words: string): string {
+    return this.asRoot(this.compose(machine, words));
   }
 
   asRoot(line: string): string {
@@ -51,7 +61,7 @@ export class Shell {
     const { usesRepair, place } = this.#scenario;
     const isByHand = isCheck(line) && !usesRepair && machine !== this.#laptop && line === this.asRoot(line);
     const typed = isByHand ? line.replace('etcdscope', `${byHand}$&`) : line;
-    const { code, output } = await this.#typist.type(machine, typed, {
+    const outcome = await this.#typist.type(machine, typed, {
       interruption,
       meanwhile,
       isUser: place === 'user',
@@ -59,7 +69,7 @@ export class Shell {
     if (machine === this.#laptop) {
       await this.#checkBystander?.(line);
     }
-    return { code, output: dropByHand(output) };
+    return { ...outcome, output: dropByHand(outcome.output) };
   }
 
   /** Also checks `typeable`. A repair is only planned if it would wait for an API server that never runs. */

@@ -23,8 +23,6 @@ interface Session {
 export class Terminal {
   /** Undefined while the command runs. */
   code: number | undefined;
-  /** The time of the last confirmation. */
-  confirmedMs: number | undefined;
   readonly #pty: IPty;
   #raw = '';
   #confirmedLength = 0;
@@ -52,7 +50,6 @@ export class Terminal {
       const confirmation = findConfirmation(unconfirmed);
       if (confirmation !== undefined) {
         this.#confirmedLength = this.#raw.length;
-        this.confirmedMs = performance.now();
         onPrompt(unconfirmed, confirmation);
       } else if (password !== undefined && /Password(?: of \w+)?: $/u.test(unconfirmed)) {
         this.#confirmedLength = this.#raw.length;

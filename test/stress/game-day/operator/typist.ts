@@ -1,6 +1,5 @@
 /** Types one command and stays with it to its end. Checks `commands-end`. */
 
-import type { Referee } from '../checks/referee.js';
 import type { Machine } from '../cluster.js';
 import { waitUntil } from '../limits.js';
 import { password } from '../places/login.js';
@@ -40,15 +39,27 @@ export interface Outcome {
   readonly code: number | undefined;
   /** The output that `meanwhile` has not got. */
   readonly output: string;
+  /** True if the operator has confirmed a prompt. */
+  readonly isConfirmed: boolean;
 }
 
+/** The game's part in one typed command. */
+export interface Visit {
+  /** The prompt stays open until this resolves. */
+  beforeConfirmation(plan: string): Promise<void>;
+  /** Is not called for a command that the operator has interrupted, or next to which the operator has typed others. */
+  afterEnd(outcome: Outcome): Promise<void>;
+}
+
+type BeginVisit = (machine: Machine, line: string) => Visit;
+
 export class Typist {
-  readonly #referee: Pick<Referee, 'noteConfirmation'>;
+  readonly #beginVisit: BeginVisit | undefined;
   readonly #transcript: Transcript;
   readonly #servers: Terminal[] = [];
 
-  constructor(referee: Pick<Referee, 'noteConfirmation'>, transcript: Transcript) {
-    this.#referee = referee;
+  constructor(transcript: Transcript, beginVisit?: BeginVisit) {
+    this.#beginVisit = beginVisit;
     this.#transcript = transcript;
   }
 
@@ -59,19 +70,23 @@ export class Typist {
   ): Promise<Outcome> {
     const { name } = machine.host;
     this.#transcript.note(`${name}${isUser ? '$' : '#'} ${line}`);
-    const confirm = (plan: string, confirmation: string): void => {
-      this.#referee.noteConfirmation(machine, plan);
-      terminal.typeLine(confirmation);
-    };
-    const terminal = new Terminal(machine.host, line, confirm, {
-      columns,
-      password,
-      launcher: isUser ? asUser : [],
-    });
+    const visit = this.#beginVisit?.(machine, line);
+    const prompts: { readonly plan: string; readonly confirmation: string }[] = [];
+    const terminal = new Terminal(
+      machine.host,
+      line,
+      (plan, confirmation) => prompts.push({ plan, confirmation }),
+      {
+        columns,
+        password,
+        launcher: isUser ? asUser : [],
+      },
+    );
     if (/^(?:sudo )?etcd\s/u.test(line)) {
       return this.#leaveRunning(terminal);
     }
     const startMs = performance.now();
+    let confirmedMs: number | undefined;
     const hasEnded = (): boolean => terminal.code !== undefined;
     const isWaiting = (): boolean =>
       mayWait.test(line) && saysItWaits.test(terminal.output.split('\n').at(-1) ?? '');
@@ -79,19 +94,29 @@ export class Typist {
       interruption !== undefined &&
       performance.now() >
         interruption.afterMs +
-          (interruption.isAfterConfirmation ? (terminal.confirmedMs ?? Number.POSITIVE_INFINITY) : startMs);
+          (interruption.isAfterConfirmation ? (confirmedMs ?? Number.POSITIVE_INFINITY) : startMs);
     let followed = '';
-    let isInTime = await waitUntil(
-      commandLimitMs,
-      () => hasEnded() || isDue() || isWaiting() || terminal.isFullScreen,
-    );
+    const awaitTurn = (): Promise<boolean> =>
+      waitUntil(
+        commandLimitMs,
+        () => hasEnded() || isDue() || isWaiting() || terminal.isFullScreen || prompts.length > 0,
+      );
+    let isInTime = await awaitTurn();
+    // The time at a prompt does not count against the command.
+    for (let prompt = prompts.shift(); prompt !== undefined; prompt = prompts.shift()) {
+      await visit?.beforeConfirmation(prompt.plan);
+      terminal.typeLine(prompt.confirmation);
+      confirmedMs = performance.now();
+      isInTime = await awaitTurn();
+    }
     if (!hasEnded() && !isDue() && isWaiting()) {
       followed = terminal.output.replace(/.*$/u, '');
       this.#transcript.quote(followed);
       const isExpected = (await meanwhile?.(followed)) === true || line.includes(' promote ');
       await waitUntil(isExpected ? memberWaitMs.expected : memberWaitMs.unexpected, hasEnded);
     }
-    if (isInTime && !hasEnded()) {
+    const isInterrupted = !hasEnded();
+    if (isInTime && isInterrupted) {
       isInTime = await this.#interrupt(terminal, isDue() ? interruption?.signal : undefined);
     }
     const output = terminal.isFullScreen ? '' : terminal.output.slice(followed.length);
@@ -105,7 +130,11 @@ export class Typist {
       );
       terminal.kill();
     }
-    return { code: terminal.code, output };
+    const outcome = { code: terminal.code, output, isConfirmed: confirmedMs !== undefined };
+    if (!isInterrupted && followed === '') {
+      await visit?.afterEnd(outcome);
+    }
+    return outcome;
   }
 
   /** Ends each etcd that was started by hand, as a reboot would. */
@@ -120,7 +149,7 @@ export class Typist {
     this.#servers.push(terminal);
     await waitUntil(memberWaitMs.unexpected, () => terminal.code !== undefined);
     this.#transcript.quote(terminal.output.split('\n').slice(-3).join('\n'));
-    return { code: terminal.code, output: '' };
+    return { code: terminal.code, output: '', isConfirmed: false };
   }
 
   /** Returns false if the command does not end. */

@@ -12,6 +12,8 @@ const hostNumber = 200;
 export interface Laptop extends Machine {
   /** The flags that lead from here to the broken cluster. */
   readonly flags: readonly string[];
+  /** The assignments that the operator types in front of each own command. They are not exported. */
+  readonly variables: readonly string[];
 }
 
 /** The bystander has a history to compact and a lease to revoke, so that a stray command finds work. */
@@ -40,19 +42,24 @@ export async function setUpLaptop(
   const machine = await startBystander(program);
   const { host } = machine;
   host.write(passwordPath, password);
-  const tlsFlags = Object.entries(layout.readCertificate?.(own.host) ?? {}).map(([name, content]) => {
+  const tlsFiles = Object.entries(layout.readCertificate?.(own.host) ?? {}).map(([name, content]) => {
     host.write(`/root/${name}.pem`, content, 0o600);
-    return `--${name === 'ca' ? 'cacert' : name}=/root/${name}.pem`;
+    return { name: name === 'ca' ? 'cacert' : name, value: `/root/${name}.pem` };
   });
   const addresses =
     place === 'tunnel'
       ? [await openTunnel(host, dice.pick(machines.filter((each) => each.host.link !== 'gone')).host)]
       : machines.filter(({ isLearner }) => !isLearner).map((each) => `${each.host.address}:2379`);
   const endpoints = addresses.map((address) => `${layout.scheme}://${address}`);
-  const flags = [`--endpoints=${endpoints.join()}`, ...tlsFlags, ...loginFlags[login]];
+  const settings = [{ name: 'endpoints', value: endpoints.join() }, ...tlsFiles];
+  if (place === 'variables') {
+    const variables = settings.map(({ name, value }) => `ETCDCTL_${name.toUpperCase()}=${value}`);
+    return { ...machine, variables, flags: loginFlags[login] };
+  }
+  const flags = [...settings.map(({ name, value }) => `--${name}=${value}`), ...loginFlags[login]];
   if (place === 'tunnel') {
-    return { ...machine, flags };
+    return { ...machine, variables: [], flags };
   }
   await host.run(`etcdscope context save prod ${flags.join(' ')}`);
-  return { ...machine, flags: ['--context=prod'] };
+  return { ...machine, variables: [], flags: ['--context=prod'] };
 }
