@@ -149,7 +149,7 @@ function findEntry({ kind }: KeySet, part: KeySelection, key: ByteString, count:
     : key.slice(0, key.indexOf('/', findSharedPrefix(part).length + 1) + 1 || undefined);
 }
 
-export interface DeletionOptions {
+export interface DeletionOptions extends Pick<MaintenancePlan, 'hasUnselectedMarks'> {
   /** Undefined to save no snapshot. */
   readonly snapshotPath: string | undefined;
   /** True to return the deleted keys with their values. */
@@ -160,7 +160,7 @@ export interface DeletionOptions {
 export async function planDeletion(
   ports: KeysPorts,
   counted: CountedDeletion,
-  { snapshotPath, keepsDeleted = false, contextName }: DeletionOptions,
+  { snapshotPath, keepsDeleted = false, hasUnselectedMarks = false, contextName }: DeletionOptions,
 ): Promise<PlanResult> {
   const evidence = await collectHostEvidence(ports);
   if (evidence.clusterId === undefined) {
@@ -205,6 +205,7 @@ export async function planDeletion(
       undoable: { revision, change: 'delete', selection },
       confirmation: confirmationFor(contextName, evidence),
       isBypass: counted.isBypass,
+      hasUnselectedMarks,
       clusterId: evidence.clusterId,
       evidence,
       steps: [...save, createKeysStep(work, ports)],

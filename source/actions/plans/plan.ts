@@ -87,6 +87,8 @@ export interface MaintenancePlan {
   readonly confirmation: string;
   /** True if the operator has insisted on the change, whether or not Kubernetes manages its keys. */
   readonly isBypass?: boolean;
+  /** True if it deletes marked rows other than the selected row, which the operator may have forgotten. */
+  readonly hasUnselectedMarks?: boolean;
   /** The cluster that the plan is for. No step runs on another cluster. */
   readonly clusterId: bigint;
   /** The probe that the plan rests on. Undefined for work on files, which needs no cluster. */

@@ -39,12 +39,14 @@ function changesOneKeyReversibly(step: PlanStep): boolean {
  * True if the inspector accepts `y` in place of the cluster's name: for a change of one key that can be undone. A plan
  * for a key of Kubernetes always has a warning, and a full cluster refuses the write that undoes a deletion.
  */
-export function acceptsShortConfirmation({ steps, checks, evidence, isBypass }: MaintenancePlan): boolean {
+export function acceptsShortConfirmation(plan: MaintenancePlan): boolean {
+  const { steps, checks, evidence, isBypass, hasUnselectedMarks } = plan;
   return (
     steps.length === 1 &&
     steps.every(changesOneKeyReversibly) &&
     checks.every(({ result }) => result === 'passed') &&
     isBypass !== true &&
+    hasUnselectedMarks !== true &&
     evidence !== undefined &&
     !hasAlarm(evidence, 'NOSPACE')
   );

@@ -49,6 +49,7 @@ export function reduceMarks(state: KeysState, event: MarksEvent): KeysStep {
   }
   const { marks, moment: revision } = state;
   const { action, bypasses = false } = event;
+  const selected = findSelectedMark(state);
   const intents = marks.slice(0, 1).map(
     ({ path, isDirectory }): Intent => ({
       type: 'change-keys',
@@ -56,6 +57,7 @@ export function reduceMarks(state: KeysState, event: MarksEvent): KeysStep {
       key: path,
       isPrefix: isDirectory,
       marks,
+      hasUnselectedMarks: selected === undefined || marks.some((mark) => !isSameMark(mark, selected)),
       revision,
       bypasses,
     }),

@@ -168,6 +168,8 @@ export type Intent =
       readonly revision?: number | undefined;
       /** The rows to delete or export. `key` and `isPrefix` then repeat the first of them. */
       readonly marks?: readonly Mark[];
+      /** True if one of the marks is not the selected row. */
+      readonly hasUnselectedMarks?: boolean;
       /** True to delete keys of Kubernetes. */
       readonly bypasses?: boolean;
     }

@@ -202,5 +202,6 @@ async function planDelete(
   }
   const snapshotPath =
     file === undefined || file === noSnapshot ? undefined : resolveSnapshotPath(file, environment);
-  return planDeletion(ports, counted, { snapshotPath, contextName });
+  const { hasUnselectedMarks = false } = form.request;
+  return planDeletion(ports, counted, { snapshotPath, contextName, hasUnselectedMarks });
 }

@@ -3,6 +3,8 @@ import { test } from 'node:test';
 import { selectKey, selectMarked, selectPrefix } from '../../../../source/actions/edit/selection.js';
 import { createMarkedCommand, parseMarkedOperands } from '../../../../source/actions/keys/marked-operands.js';
 import { reduceKeys } from '../../../../source/inspector/keys/reduce.js';
+import { emptyFolder } from '../../../support/empty-folder.js';
+import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { type Screen, withScreen } from '../../../support/inspector/harness.js';
@@ -27,6 +29,28 @@ test('space marks and moves on, a search keeps the marks, and esc clears them', 
     assert.deepEqual(listMarks(screen), ['/svc/a', '/svc/c', '/svc/dir/y']);
     await screen.press('escape');
     assert.deepEqual(listMarks(screen), []);
+  });
+});
+
+test('y confirms a deletion by marks only if the one mark is the selected row', async (t) => {
+  const environment = { XDG_STATE_HOME: await emptyFolder(t) };
+  await withScreen({ client: createClient(), writable: true, environment }, async (screen) => {
+    const readAskedText = async () => {
+      await screen.press('delete');
+      await eventually('the plan is shown', async () => {
+        await screen.advance(100);
+        return screen.frame.includes('to confirm');
+      });
+      const [, text] = /Type (\S+) to confirm/u.exec(screen.frame) ?? [];
+      await screen.press('escape');
+      return text;
+    };
+    await screen.type(':key /svc/a\r');
+    assert.equal(await readAskedText(), 'y');
+    await screen.press('space');
+    assert.equal(await readAskedText(), 'prod-a');
+    await screen.press('up');
+    assert.equal(await readAskedText(), 'y');
   });
 });
 
