@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { access, constants, stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { chooseSnapshotSource, type SnapshotSource } from '../../actions/plans/snapshot-source.js';
-import { explainAmbiguousAge, parseAge } from '../../base/text/parse-age.js';
+import { explainAmbiguousAge, findMinutesOrMonths, parseAge } from '../../base/text/parse-age.js';
 import { byteSize, formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -185,7 +185,7 @@ function parseKeep(flags: FlagValues): Keep | undefined {
     return { kind: 'count', count };
   }
   if (ageMs !== undefined && ageMs > 0) {
-    return { kind: 'age', ageMs };
+    return { kind: 'age', ageMs, minutesOrMonths: findMinutesOrMonths(text) };
   }
   const ambiguity = explainAmbiguousAge(text);
   throw new UsageError(

@@ -34,7 +34,7 @@ export const snapshotCommand: Command = {
       placeholder: 'N|AGE',
       actions: ['save'],
       description:
-        "once the new backup in --dir is verified, remove this cluster's older backups; keep the newest N, or a period such as 36h, 7d, 3mo or 1y",
+        "once the new backup in --dir is verified, remove this cluster's older backups; keep the newest N, or a period such as 30min, 36h, 7d, 3mo or 1y",
     },
     {
       name: 'encrypt-to',

@@ -4,12 +4,15 @@
  * all backups from before it.
  */
 
+import type { MinutesOrMonths } from '../../base/text/parse-age.js';
 import { dayMs, formatAge, formatCount } from '../../base/text/quantities.js';
+import { findAmbiguity } from './ambiguous-minutes.js';
 import type { Backup } from './keep-backups.js';
 
 /** How many of the newest backups to keep, or for how long. */
 export type Keep =
-  { readonly kind: 'count'; readonly count: number } | { readonly kind: 'age'; readonly ageMs: number };
+  | { readonly kind: 'count'; readonly count: number }
+  | { readonly kind: 'age'; readonly ageMs: number; readonly minutesOrMonths?: MinutesOrMonths | undefined };
 
 /** `unknown` for an encrypted backup without a label, and undefined for a damaged backup. */
 export type KeyCount = number | 'unknown' | undefined;
@@ -26,6 +29,12 @@ export interface Retention {
 interface Hold {
   readonly backups: readonly Backup[];
   readonly problem: string;
+}
+
+interface Policy {
+  /** This many of the newest backups stay. */
+  readonly newest: number;
+  keepsByAge(backup: Backup): boolean;
 }
 
 /** By age, this many stay in any case. The new backup is one of them. */
@@ -60,9 +69,18 @@ export async function planRetention(
   const candidates = sorted.filter(
     ({ revision, savedAtMs }) => revision <= saved.revision && savedAtMs < saved.savedAtMs,
   );
+  const times = [saved, ...candidates].map(({ savedAtMs }) => savedAtMs);
+  const unit = keep.kind === 'age' ? keep.minutesOrMonths : undefined;
+  const ambiguity = unit && findAmbiguity(times, unit);
+  const policy: Policy = {
+    newest: keep.kind === 'count' ? keep.count : newestKept,
+    keepsByAge: ({ savedAtMs }) =>
+      (keep.kind === 'age' && saved.savedAtMs - savedAtMs <= keep.ageMs) ||
+      (ambiguity !== undefined && savedAtMs <= ambiguity.keptUntilMs),
+  };
   const unread = { isOwn: async () => true, isDamaged: async () => false };
-  const byName = await findExpired(candidates, saved, keep, unread);
-  const { older, expired, damaged } = await findExpired(candidates, saved, keep, {
+  const byName = await findExpired(candidates, saved, policy, unread);
+  const { older, expired, damaged } = await findExpired(candidates, saved, policy, {
     isOwn: reader.isOwn,
     isDamaged: (backup, checksHash) => reader.isDamaged(backup, checksHash && byName.expired.length > 0),
   });
@@ -70,14 +88,16 @@ export async function planRetention(
   const holds = [
     holdDamaged(damaged),
     findFutureBackups(sorted, saved),
-    keep.kind === 'age' ? findTimeJump(older, expired, saved, keep.ageMs) : undefined,
+    keep.kind === 'age' && ambiguity === undefined
+      ? findTimeJump(older, expired, saved, keep.ageMs)
+      : undefined,
     ...(await findLostKeys(older, expired, saved.keys, countKeys)),
   ].filter((hold) => hold !== undefined);
   const held = new Set(holds.flatMap((hold) => hold.backups));
   return {
     expired: expired.filter((each) => !held.has(each)),
     spared: byName.expired.filter((each) => !older.includes(each) && !damaged.includes(each)),
-    problems: holds.map(({ problem }) => problem),
+    problems: [ambiguity ?? [], holds].flat().map(({ problem }) => problem),
   };
 }
 
@@ -88,17 +108,15 @@ export async function planRetention(
 async function findExpired(
   candidates: readonly Backup[],
   saved: Backup,
-  keep: Keep,
+  { newest, keepsByAge }: Policy,
   { isOwn, isDamaged }: Omit<BackupReader, 'countKeys'>,
 ) {
   const [older, expired, damaged]: [Backup[], Backup[], Backup[]] = [[], [], []];
   // Backups of one second count as one, such as a backup and its encrypted copy, or the backups of two masters.
   const keptTimes = new Set([saved.savedAtMs]);
   for (const [index, backup] of candidates.entries()) {
-    const isSurplus =
-      keptTimes.size >= (keep.kind === 'count' ? keep.count : newestKept) && !keptTimes.has(backup.savedAtMs);
-    const isYoung = keep.kind === 'age' && saved.savedAtMs - backup.savedAtMs <= keep.ageMs;
-    const isKeptByAge = isSurplus && isYoung;
+    const isSurplus = keptTimes.size >= newest && !keptTimes.has(backup.savedAtMs);
+    const isKeptByAge = isSurplus && keepsByAge(backup);
     const isOurs = isKeptByAge || (await isOwn(backup));
     if (isOurs) {
       older.push(backup);
@@ -107,7 +125,7 @@ async function findExpired(
     const checksHash = isOurs && !isSurplus && keptTimes.size < newestKept;
     // A truncated backup may not show whose it is, so the check does not depend on that.
     const isChecked = !isKeptByAge || index < youngCheckedMax;
-    if (isOurs && isSurplus && !isYoung) {
+    if (isOurs && isSurplus && !isKeptByAge) {
       expired.push(backup);
     } else if (isChecked && (await isDamaged(backup, checksHash))) {
       damaged.push(backup);
