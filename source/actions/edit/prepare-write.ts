@@ -7,6 +7,7 @@ import { isStoredObject } from '../../kubernetes/codec/registry-key.js';
 import { defaultRoot } from '../../kubernetes/codec/resources.js';
 import { type ProbeOptions, RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
 import type { ObservePorts } from '../../triage/collect/probe-cluster.js';
+import { isLeaseAlive } from '../keys/former-leases.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { findWriteLimit } from './write-limit.js';
 import { planWrite, refuseWrite, type WritePlanResult, type WriteRequest } from './write-plan.js';
@@ -32,13 +33,24 @@ export async function prepareWrite(
     ]);
     const isKept = await probeKey(ports, request, kvs[0]?.value);
     const revision = header?.revision ?? 0;
-    return planWrite(request, { evidence, current: kvs[0], revision, isKept, contextName });
+    const lease = kvs[0] === undefined ? await chooseNewKeyLease(ports, request) : request.lease;
+    return planWrite({ ...request, lease }, { evidence, current: kvs[0], revision, isKept, contextName });
   } catch (error) {
     if (!(error instanceof EtcdError)) {
       throw error;
     }
     return refuseWrite(safeText(error.message));
   }
+}
+
+/** A key that was deleted during the change comes back with its lease, if that still lives. */
+async function chooseNewKeyLease(
+  ports: ObservePorts,
+  { lease, formerLease = 0n }: WriteRequest,
+): Promise<WriteRequest['lease']> {
+  return lease === 'keep' && formerLease !== 0n && (await isLeaseAlive(ports, formerLease))
+    ? formerLease
+    : lease;
 }
 
 async function probeKey(

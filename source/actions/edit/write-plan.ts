@@ -38,6 +38,8 @@ export interface WriteRequest {
   readonly lease: 'keep' | bigint;
   /** Grants a new lease with this TTL, which the key gets in place of `lease`. */
   readonly ttlSeconds?: number | undefined;
+  /** The lease that the key had when the operator began the change. It may have lost that lease since. */
+  readonly formerLease?: bigint | undefined;
   /** The earlier state of the key that `value` comes from. */
   readonly restored?: KeyValue;
   /** True to change keys that Kubernetes manages. */
@@ -113,7 +115,11 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
       title: `${titleWord(request, current)} ${keyText(key)}`,
       happens: describeEffects(request, current),
       sameAs: equivalentCommands(step, findRespondingLeader(evidence) ?? findRespondingMembers(evidence)[0]),
-      checks: [...checkKey(request, facts), ...checkLaterWrites(request, current)],
+      checks: [
+        ...checkKey(request, facts),
+        ...checkFormerLease(request, current),
+        ...checkLaterWrites(request, current),
+      ],
       undo: undoText(facts),
       undoCommands: [onExamined('undo', String(facts.revision), ...words)],
       undoable:
@@ -229,6 +235,25 @@ function checkKey({ key, value }: WriteRequest, { current, isKept }: WriteFacts)
         },
       ]
     : [];
+}
+
+/** A registration that comes back without its lease outlives its owner. */
+function checkFormerLease(
+  { value, lease, formerLease = 0n }: WriteRequest,
+  current: KeyValue | undefined,
+): readonly PlanCheck[] {
+  const next = lease === 'keep' ? (current?.lease ?? 0n) : lease;
+  if (value === undefined || formerLease === 0n || next === formerLease) {
+    return [];
+  }
+  const had = `the key had lease ${hexLease(formerLease)} when you began`;
+  if (next !== 0n) {
+    return [
+      cautionCheck(`${had}, and is written with lease ${hexLease(next)}, which may have another owner`),
+    ];
+  }
+  const cause = current === undefined ? 'that lease has ended' : 'another client wrote it without a lease';
+  return [cautionCheck(`${had}, but ${cause}: your value never expires`)];
 }
 
 /** An undo expects one change since the restored value. A further change may be another client's. */

@@ -62,6 +62,7 @@ export interface EditorStart {
   readonly base: Uint8Array | undefined;
   /** 0 if the key does not exist. */
   readonly revision: number;
+  readonly formerLease: WriteRequest['formerLease'];
   readonly bypasses: boolean;
   readonly text: Uint8Array;
   /**
@@ -139,6 +140,7 @@ export type EditEffect =
       readonly target: UndoTarget;
       /** 0 if the key does not exist. */
       readonly expected: number;
+      readonly formerLease?: WriteRequest['formerLease'];
       readonly bypasses: boolean;
       readonly contextName: string;
     };

@@ -155,12 +155,14 @@ function resumeKeptEdit({ edit: { stage } }: ValueState, start: EditorStart): Ed
     return start;
   }
   const { request, base } = stage.draft;
-  const { expected = 0 } = request;
+  const { expected = 0, formerLease } = request;
   const isSame =
     request.change === 'edit' &&
     [start.revision, lostRevision].includes(expected) &&
     Buffer.compare(request.key, toBytes(start.key)) === 0;
-  return isSame ? { ...start, base, revision: expected, text: request.value ?? start.text } : start;
+  return isSame
+    ? { ...start, base, revision: expected, formerLease, text: request.value ?? start.text }
+    : start;
 }
 
 function startEdit(state: ValueState, bypasses: boolean): ValueStep {
@@ -183,6 +185,7 @@ function startEdit(state: ValueState, bypasses: boolean): ValueStep {
     key: state.key,
     base,
     revision,
+    formerLease: stored?.lease,
     bypasses,
     text: base ?? new Uint8Array(),
     conflict: undefined,
@@ -233,7 +236,15 @@ function startUndo(state: ValueState, bypasses: boolean): ValueStep {
   }
   const expected = stored?.modRevision ?? 0;
   return step(setStage(state, { kind: 'planning', draft: undefined }), [
-    { type: 'plan-undo', key, target, expected, bypasses, contextName: state.edit.contextName },
+    {
+      type: 'plan-undo',
+      key,
+      target,
+      expected,
+      formerLease: stored?.lease,
+      bypasses,
+      contextName: state.edit.contextName,
+    },
   ]);
 }
 
@@ -291,6 +302,7 @@ function planEditedText(
     value: text,
     expected: start.revision,
     lease: 'keep',
+    formerLease: start.formerLease,
     bypasses: start.bypasses,
   };
   const draft: Draft = { request, base: start.base };
@@ -401,6 +413,10 @@ export function mergeConflict({ draft, theirs }: Conflict) {
   return { ...merged, text: ofTheirs?.restore(merged.text) ?? merged.text };
 }
 
+/** A lease that only the other writer gave the key can end during the next attempt, too. */
+const findFormerLease = ({ draft, theirs }: Conflict): bigint | undefined =>
+  draft.request.formerLease || theirs?.lease;
+
 function editMergedText(state: ValueState, conflict: Conflict): ValueStep {
   const { draft, theirs } = conflict;
   const { bypasses, key } = draft.request;
@@ -412,6 +428,7 @@ function editMergedText(state: ValueState, conflict: Conflict): ValueStep {
     key: fromBytes(key),
     base: theirs?.value,
     revision: theirs?.modRevision ?? 0,
+    formerLease: findFormerLease(conflict),
     bypasses,
     text: conflict.unresolved ?? encoder.encode(result.text),
     conflict,
@@ -421,8 +438,13 @@ function editMergedText(state: ValueState, conflict: Conflict): ValueStep {
 /**
  * Plans to overwrite the other writer's value. If it changes again before the write, there is a new conflict.
  */
-function overwriteTheirs(state: ValueState, { draft, theirs }: Conflict): ValueStep {
-  const request: WriteRequest = { ...draft.request, expected: theirs?.modRevision ?? 0 };
+function overwriteTheirs(state: ValueState, conflict: Conflict): ValueStep {
+  const { draft, theirs } = conflict;
+  const request: WriteRequest = {
+    ...draft.request,
+    expected: theirs?.modRevision ?? 0,
+    formerLease: findFormerLease(conflict),
+  };
   return planWrite(state, { request, base: theirs?.value });
 }
 

@@ -3,6 +3,7 @@ import { chmod, readdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { emptyFolder } from '../../support/empty-folder.js';
+import { bytes, connect } from '../../support/etcd/connect.js';
 import { haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
 import { openShell, type Shell } from '../../support/program/shell.js';
@@ -119,6 +120,50 @@ for (const version of oldestAndNewest) {
     assert.ok(lines.every(({ outcome }) => outcome === 'confirmed' || outcome === 'done'));
     shell.type('\x03');
     assert.equal(await shell.backInShell(), 0);
+  });
+
+  test(`etcd ${version}: an edit keeps the lease of a deleted key, or warns that it is gone`, async (t) => {
+    if (!haveEtcd(t, version)) {
+      return;
+    }
+    const etcd = await startEtcd({ version });
+    t.after(etcd.stop);
+    const client = connect(t, { endpoints: etcd.endpoints });
+    const readLease = async () => (await client.kv.range({ key: bytes(key) })).kvs[0]?.lease;
+    const { id } = await client.lease.grant({ ttl: 600 });
+    await client.kv.put({ key: bytes(key), value: bytes('one'), lease: id });
+    const { shell } = await editing(t, etcd, (args, options) => openShell(t, args, options));
+    shell.type('v');
+    await shell.see('rev 2 · created 2');
+
+    // The key is deleted while it is in the editor, and its lease lives.
+    shell.type('e');
+    await shell.see('editing number 1: ');
+    await etcd.etcdctl('del', key);
+    shell.type('echo two > "$1"\r');
+    await shell.see(/Its lease \w+ ended, or/u);
+    shell.type('o');
+    await confirm(shell, etcd);
+    assert.equal(await readLease(), id);
+    await shell.see('rev 4 · created 4');
+
+    // The lease ends at the plan's prompt, and the operator merges.
+    shell.type('e');
+    await shell.see('editing number 2: ');
+    shell.type('echo three > "$1"\r');
+    await shell.see('Type y to confirm');
+    await client.lease.revoke(id);
+    shell.type('y');
+    await shell.see('to confirm: y');
+    shell.type('\r');
+    await shell.see(/Its lease \w+ ended, or/u);
+    shell.type('e');
+    await shell.see('editing number 3: ');
+    shell.type('echo four > "$1"\r');
+    await shell.see(/▲ the key had lease[\s\S]*Type m1:\d+ to confirm/u);
+    assert.equal(await readLease(), undefined);
+    await confirm(shell, etcd);
+    assert.deepEqual([await storedValue(etcd), await readLease()], ['four', 0n]);
   });
 
   test(`etcd ${version}: y deletes one key, but neither two keys nor a key with a lease`, async (t) => {

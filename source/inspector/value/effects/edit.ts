@@ -107,11 +107,11 @@ async function planUndo(effect: UndoEffect, services: Services, dispatch: Dispat
 }
 
 async function buildUndoRequest(
-  { key, expected, bypasses, target }: UndoEffect,
+  { key, expected, formerLease, bypasses, target }: UndoEffect,
   prior: Prior | undefined,
   services: Services,
 ): Promise<WriteRequest> {
-  const shared = { change: 'restore', key: toBytes(key), expected, bypasses } as const;
+  const shared = { change: 'restore', key: toBytes(key), expected, formerLease, bypasses } as const;
   const from = target.kind === 'value' ? target.stored.modRevision : target.revision;
   if (prior === undefined) {
     const remarks = [`The key did not exist at rev ${formatNumber(from)}.`];

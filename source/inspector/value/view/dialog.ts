@@ -2,7 +2,7 @@
 
 import { previewLines } from '../../../actions/edit/preview.js';
 import { type Change, isSecretSubject, type Refusal } from '../../../actions/edit/refusal.js';
-import { byteSize, formatCount, formatNumber } from '../../../base/text/quantities.js';
+import { byteSize, formatCount, formatNumber, hexLease } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { keyText } from '../../../base/text/safe-text.js';
@@ -175,9 +175,17 @@ function explainConflict({ draft, theirs }: Conflict): string {
   if (draft.request.expected === lostRevision) {
     return 'It is possible that etcd was restored or replaced since you began this edit.';
   }
-  return theirs === undefined
-    ? 'Someone deleted it.'
-    : `Someone wrote rev ${formatNumber(theirs.modRevision)}.`;
+  const { formerLease = 0n } = draft.request;
+  if (theirs === undefined) {
+    return formerLease === 0n
+      ? 'Someone deleted it.'
+      : `Its lease ${hexLease(formerLease)} ended, or someone deleted it.`;
+  }
+  const written = `Someone wrote rev ${formatNumber(theirs.modRevision)}`;
+  if (formerLease === 0n || formerLease === theirs.lease) {
+    return `${written}.`;
+  }
+  return `${written}, with ${theirs.lease === 0n ? 'no' : 'another'} lease.`;
 }
 
 const unresolvedText =
