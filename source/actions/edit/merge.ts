@@ -6,6 +6,8 @@ export interface MergeResult {
   readonly text: string;
   /** The number of places that both sides changed differently. Each is marked in the text. */
   readonly conflicts: number;
+  /** True if changes in different places must not stand together. They are marked too. */
+  readonly hasClash: boolean;
 }
 
 const marks = { mine: '<<<<<<< mine', base: '||||||| before', middle: '=======', theirs: '>>>>>>> theirs' };
@@ -76,35 +78,81 @@ function findRegions(sides: readonly Side[]): readonly Region[] {
 const isSame = (one: readonly string[], other: readonly string[]): boolean =>
   one.length === other.length && one.every((line, index) => line === other[index]);
 
-/**
- * Merges `mine` and `theirs` line by line. Where both changed the same lines differently, the text has both
- * versions between conflict marks.
- */
-export function mergeTexts(base: string, mine: string, theirs: string): MergeResult {
+/** Lines of the merged text. `sides` is missing if neither side has changed them. */
+interface Piece {
+  /** Undefined for a conflict. */
+  readonly lines: readonly string[] | undefined;
+  readonly sides?: Readonly<Record<'mine' | 'base' | 'theirs', readonly string[]>>;
+}
+
+function listPieces(base: string, mine: string, theirs: string): readonly Piece[] {
   const before = linesOf(base);
   const own = new Side(before, mine);
   const other = new Side(before, theirs);
-  // Parts, not `push(...lines)`: a value can have more lines than a call can have arguments.
-  const parts: (readonly string[])[] = [];
-  let conflicts = 0;
+  const pieces: Piece[] = [];
   let at = 0;
   for (const region of findRegions([own, other])) {
-    parts.push(before.slice(at, region.from));
-    const [mineLines, theirLines] = [own.linesOfRegion(region), other.linesOfRegion(region)];
-    if (!other.touches(region) || isSame(mineLines, theirLines)) {
-      parts.push(mineLines);
-    } else if (!own.touches(region)) {
-      parts.push(theirLines);
+    const sides = {
+      mine: own.linesOfRegion(region),
+      base: before.slice(region.from, region.to),
+      theirs: other.linesOfRegion(region),
+    };
+    pieces.push({ lines: before.slice(at, region.from) });
+    if (!other.touches(region) || isSame(sides.mine, sides.theirs)) {
+      pieces.push({ lines: sides.mine, sides });
     } else {
-      conflicts += 1;
-      const old = before.slice(region.from, region.to);
-      parts.push([marks.mine], mineLines, [marks.base], old, [marks.middle], theirLines, [marks.theirs]);
+      pieces.push({ lines: own.touches(region) ? undefined : sides.theirs, sides });
     }
     at = region.to;
   }
-  const lines = [...parts, before.slice(at)].flat();
+  return [...pieces, { lines: before.slice(at) }];
+}
+
+/** Returns the lines of a text, from 0, that must not stand together. */
+type FindClashes = (text: string) => readonly number[];
+
+/** Finds the changes that would clash if the operator chose this side in each conflict. */
+function findClashingPieces(
+  pieces: readonly Piece[],
+  side: 'mine' | 'theirs',
+  findClashes: FindClashes,
+): readonly Piece[] {
+  const lines = pieces.flatMap((piece) =>
+    (piece.lines ?? piece.sides?.[side] ?? []).map((text) => ({ text, piece })),
+  );
+  const clashing = findClashes(lines.map(({ text }) => text).join('\n')).flatMap(
+    (at) => lines[at]?.piece ?? [],
+  );
+  const isChanged = ({ sides }: Piece): boolean => sides !== undefined;
+  // Unchanged lines can clash too, if the changes between them join two objects.
+  return (clashing.length === 0 || clashing.some(isChanged) ? clashing : pieces).filter(isChanged);
+}
+
+const markSides = ({ sides }: Piece): readonly string[] =>
+  sides === undefined
+    ? []
+    : [marks.mine, ...sides.mine, marks.base, ...sides.base, marks.middle, ...sides.theirs, marks.theirs];
+
+/**
+ * Merges `mine` and `theirs` line by line. Where both changed the same lines differently, or where their changes
+ * clash, the text has both versions between conflict marks.
+ */
+export function mergeTexts(
+  base: string,
+  mine: string,
+  theirs: string,
+  findClashes: FindClashes = () => [],
+): MergeResult {
+  const pieces = listPieces(base, mine, theirs);
+  const conflicts = pieces.filter(({ lines }) => lines === undefined).length;
+  const choices = conflicts === 0 ? (['mine'] as const) : (['mine', 'theirs'] as const);
+  const clashing = new Set(choices.flatMap((side) => findClashingPieces(pieces, side, findClashes)));
+  const lines = pieces.flatMap(
+    (piece) => (clashing.has(piece) ? undefined : piece.lines) ?? markSides(piece),
+  );
   // The last line end is merged like a line: the side that changed it wins.
   const ending = mine.endsWith('\n') === base.endsWith('\n') ? theirs : mine;
   const ends = ending.endsWith('\n') ? '\n' : '';
-  return { text: lines.length === 0 ? '' : `${lines.join('\n')}${ends}`, conflicts };
+  const text = lines.length === 0 ? '' : `${lines.join('\n')}${ends}`;
+  return { text, conflicts, hasClash: clashing.size > 0 };
 }

@@ -21,7 +21,7 @@ function findJsonError(text: string): number | undefined {
 }
 
 /** The check for repeated keys would take quadratic time. */
-const parseDocuments = (text: string) => [
+export const parseDocuments = (text: string) => [
   ...parseAllDocuments(text, { schema: 'failsafe', uniqueKeys: false, prettyErrors: false }),
 ];
 

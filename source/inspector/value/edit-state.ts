@@ -1,6 +1,7 @@
 // The states of a change to one key: editor, plan, confirmation, conflict.
 
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
+import type { MergedValue } from '../../actions/edit/merge-values.js';
 import type { Change, Refusal } from '../../actions/edit/refusal.js';
 import type { WritePlanResult, WriteRequest } from '../../actions/edit/write-plan.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
@@ -25,6 +26,8 @@ export interface Conflict {
   readonly draft: Draft;
   /** The key as it is now; undefined if it was deleted. */
   readonly theirs: KeyValue | undefined;
+  /** Undefined if the change is no edit, or the values cannot be merged. */
+  readonly merged: MergedValue | undefined;
   readonly showsSecrets: boolean;
   /** The last attempt to resolve the conflict, if it still has marks. Only the editor gets it, and never a plan. */
   readonly unresolved: Uint8Array | undefined;
@@ -94,6 +97,7 @@ export type EditEvent =
       readonly planned: WritePlanResult;
     }
   | Extract<Intent, { type: 'write-ended' | 'write-left' | 'write-allowed' | 'write-revoked' }>
+  | { readonly type: 'values-merged'; readonly conflict: Conflict }
   | { readonly type: 'conflict-merged' }
   | { readonly type: 'conflict-overwritten' }
   | { readonly type: 'conflict-revealed' }
@@ -132,7 +136,10 @@ export type EditEffect =
       readonly key: ByteString;
       readonly text: Uint8Array;
       readonly base: Uint8Array;
+      /** Set for a merged text, which must not repeat further fields. */
+      readonly givenRepeats: MergedValue['givenRepeats'] | undefined;
     }
+  | { readonly type: 'merge-values'; readonly conflict: Conflict }
   | { readonly type: 'plan-write'; readonly request: WriteRequest; readonly contextName: string }
   | {
       readonly type: 'plan-undo';

@@ -1,12 +1,10 @@
 // Reducer for changes to the shown key: edit, delete, undo, and conflicts with other writers.
 
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
-import { hasMarks, mergeTexts } from '../../actions/edit/merge.js';
+import { hasMarks } from '../../actions/edit/merge.js';
 import { type Change, findRefusal, type Refusal } from '../../actions/edit/refusal.js';
 import type { WriteRequest } from '../../actions/edit/write-plan.js';
 import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
-import { layOutJson } from '../../base/text/one-line-json.js';
-import { plainText } from '../../base/text/plain-text.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { StoredValue, ValueContent } from '../../keyspace/values/content.js';
 import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
@@ -145,7 +143,13 @@ function openEditor(state: ValueState, start: EditorStart): ValueStep {
   // If the other writer deleted the key, the text keeps the format of the value that was edited.
   const base = start.base ?? start.conflict?.draft.base ?? new Uint8Array();
   return step(setStage(state, { kind: 'editor', start }), [
-    { type: 'open-editor', key: start.key, text: start.text, base },
+    {
+      type: 'open-editor',
+      key: start.key,
+      text: start.text,
+      base,
+      givenRepeats: start.conflict?.merged?.givenRepeats,
+    },
   ]);
 }
 
@@ -359,9 +363,18 @@ function showWritePlan(
   );
 }
 
+/** An effect merges the texts, because the YAML parser is not loaded for the first frame. */
 function showConflict(state: ValueState, draft: Draft, theirs: KeyValue | undefined): ValueStep {
-  const conflict: Conflict = { draft, theirs, showsSecrets: false, unresolved: undefined };
-  return step(setStage(state, { kind: 'conflict', conflict }));
+  const conflict: Conflict = { draft, theirs, merged: undefined, showsSecrets: false, unresolved: undefined };
+  return draft.request.change === 'edit'
+    ? step(setStage(state, { kind: 'planning', draft }), [{ type: 'merge-values', conflict }])
+    : step(setStage(state, { kind: 'conflict', conflict }));
+}
+
+function showMergedConflict(state: ValueState, conflict: Conflict): ValueStep {
+  const { stage } = state.edit;
+  const isAwaited = stage?.kind === 'planning' && stage.draft === conflict.draft;
+  return step(isAwaited ? setStage(state, { kind: 'conflict', conflict }) : state);
 }
 
 function finishWrite(state: ValueState, { result }: Extract<EditEvent, { type: 'write-ended' }>): ValueStep {
@@ -393,35 +406,14 @@ function deletionOf({ request }: Draft, revision: number): Deletion | undefined 
   return { key: fromBytes(request.key), revision, bypasses: request.bypasses };
 }
 
-/** Largest value that is merged, in bytes. A larger value would delay key presses. */
-const mergedMax = 1_000_000;
-
-/** Merges the user's text with the other writer's. Undefined if a value is not text or is too large. */
-export function mergeConflict({ draft, theirs }: Conflict) {
-  const values = [draft.base, draft.request.value, theirs?.value];
-  if (values.some((value) => value !== undefined && value.length > mergedMax)) {
-    return undefined;
-  }
-  const texts = values.map((each) => plainText(each ?? new Uint8Array()));
-  const [base, mine, their] = texts;
-  if (draft.request.change !== 'edit' || base === undefined || mine === undefined || their === undefined) {
-    return undefined;
-  }
-  // JSON in one line is merged by the lines that the editor shows, and then returns to one line.
-  const [ofBase, ofMine, ofTheirs] = [base, mine, their].map(layOutJson);
-  const merged = mergeTexts(ofBase?.text ?? base, ofMine?.text ?? mine, ofTheirs?.text ?? their);
-  return { ...merged, text: ofTheirs?.restore(merged.text) ?? merged.text };
-}
-
 /** A lease that only the other writer gave the key can end during the next attempt, too. */
 const findFormerLease = ({ draft, theirs }: Conflict): bigint | undefined =>
   draft.request.formerLease || theirs?.lease;
 
 function editMergedText(state: ValueState, conflict: Conflict): ValueStep {
-  const { draft, theirs } = conflict;
+  const { draft, theirs, merged } = conflict;
   const { bypasses, key } = draft.request;
-  const result = mergeConflict(conflict);
-  if (result === undefined) {
+  if (merged === undefined) {
     return step(state);
   }
   return openEditor(state, {
@@ -430,7 +422,7 @@ function editMergedText(state: ValueState, conflict: Conflict): ValueStep {
     revision: theirs?.modRevision ?? 0,
     formerLease: findFormerLease(conflict),
     bypasses,
-    text: conflict.unresolved ?? encoder.encode(result.text),
+    text: conflict.unresolved ?? encoder.encode(merged.text),
     conflict,
   });
 }
@@ -519,6 +511,8 @@ export function reduceEdit(state: ValueState, event: EditEvent): ValueStep {
       return resolveMalformed(state, event.type === 'malformed-accepted');
     case 'write-planned':
       return showWritePlan(state, event);
+    case 'values-merged':
+      return showMergedConflict(state, event.conflict);
     case 'write-ended':
       return finishWrite(state, event);
     case 'write-left':

@@ -217,6 +217,7 @@ const reduceParts: Reduce<ValueState, ValueEvent, ValueEffect> = (state, event) 
     case 'conflict-merged':
     case 'conflict-overwritten':
     case 'conflict-revealed':
+    case 'values-merged':
     case 'edit-left':
       return reduceEdit(state, event);
     case 'write-ended':

@@ -29,9 +29,20 @@ export async function runEditEffect(
   switch (effect.type) {
     case 'open-editor': {
       const { findBrokenSyntax } = await import('../../../actions/edit/syntax.js');
+      const { describeRepeat } = await import('../../../actions/edit/repeated-fields.js');
       const edited = await editValue(effect, services);
       const text = Buffer.from(edited.kind === 'text' ? edited.text : effect.text).toString();
-      dispatch({ type: 'edited', edited, problem: findBrokenSyntax(plainText(effect.base) ?? '', text) });
+      const problem =
+        findBrokenSyntax(plainText(effect.base) ?? '', text) ??
+        (effect.givenRepeats && describeRepeat(text, effect.givenRepeats));
+      dispatch({ type: 'edited', edited, problem });
+      return;
+    }
+    case 'merge-values': {
+      const { mergeValues } = await import('../../../actions/edit/merge-values.js');
+      const { conflict } = effect;
+      const merged = mergeValues(conflict.draft.base, conflict.draft.request.value, conflict.theirs?.value);
+      dispatch({ type: 'values-merged', conflict: { ...conflict, merged } });
       return;
     }
     case 'plan-write': {

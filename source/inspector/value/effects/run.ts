@@ -231,6 +231,7 @@ class ValueRuns {
         this.#owners?.abort();
         return;
       case 'open-editor':
+      case 'merge-values':
       case 'plan-write':
       case 'plan-undo':
         void runEditEffect(effect, this.#services, dispatch);
@@ -262,6 +263,7 @@ const valueRuns = perSession((services) => new ValueRuns(services));
 export const valueSlots: EffectSlots<ValueEffect> = {
   'read-history': 'history',
   'stop-history': 'history',
+  'merge-values': 'plan',
   'plan-write': 'plan',
   'plan-undo': 'plan',
   find: 'search',

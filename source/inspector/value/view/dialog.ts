@@ -10,7 +10,6 @@ import { readCallerFlags } from '../../../messages/caller.js';
 import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { diffRows, messageRows, paragraph } from '../../components/plan-rows.js';
 import type { Binding } from '../../keymap/binding.js';
-import { mergeConflict } from '../edit.js';
 import { type Conflict, type Draft, lostRevision } from '../edit-state.js';
 import { shownOwners } from '../owners.js';
 import type { ValueEvent, ValueState } from '../state.js';
@@ -120,7 +119,6 @@ const sizesText = (before: Uint8Array | undefined, after: Uint8Array | undefined
 /** Details of a conflict, computed once instead of for each frame. */
 interface ConflictFacts {
   readonly isSecret: boolean;
-  readonly merged: ReturnType<typeof mergeConflict>;
   /** The changes of each side to the value that both started from. */
   readonly theirs: readonly string[];
   readonly mine: readonly string[];
@@ -138,7 +136,6 @@ function findConflictFacts(conflict: Conflict): ConflictFacts {
   const values = [base, request.value, theirs?.value];
   const facts = {
     isSecret: values.some((value) => isSecretSubject({ key: request.key, value })),
-    merged: mergeConflict(conflict),
     theirs: previewLines(base, theirs?.value),
     mine: previewLines(base, request.value),
   };
@@ -160,9 +157,12 @@ function sideRows(
   return [head, ...lines, []];
 }
 
-function mergeText({ merged }: ConflictFacts): string {
+function mergeText({ merged }: Conflict): string {
   if (merged === undefined) {
     return '';
+  }
+  if (merged.hasClash) {
+    return 'Together, your changes and theirs would store a field twice; each place is marked in the text.';
   }
   return merged.conflicts === 0
     ? 'Your changes and theirs do not overlap.'
@@ -201,17 +201,17 @@ function conflictView(conflict: Conflict, width: number): ValueDialog {
     title: [span(conflictTitle(draft), 'plain', true)],
     tone: 'warning',
     lines: [
-      ...paragraph([now, mergeText(facts)].filter((text) => text !== '').join(' '), width, 'warning'),
+      ...paragraph([now, mergeText(conflict)].filter((text) => text !== '').join(' '), width, 'warning'),
       ...(unresolved === undefined ? [] : paragraph(unresolvedText, width, 'critical')),
       [],
       ...sideRows('Theirs', sizesText(base, theirs?.value), facts.theirs, isHidden, width),
       ...sideRows('Mine', sizesText(base, request.value), facts.mine, isHidden, width),
     ],
-    bindings: conflictBindings(facts),
+    bindings: conflictBindings(conflict, facts),
   };
 }
 
-function conflictBindings({ merged, isSecret }: ConflictFacts): readonly DialogBinding[] {
+function conflictBindings({ merged }: Conflict, { isSecret }: ConflictFacts): readonly DialogBinding[] {
   const merge: DialogBinding = {
     keys: ['e'],
     action: 'value.merge',

@@ -15,6 +15,7 @@ describe('merging mine on top of theirs', () => {
     assert.deepEqual(mergeTexts(base, 'a\nX\nc\nd\ne\nf\n', 'a\nX\nc\nd\ne\nf\n'), {
       text: 'a\nX\nc\nd\ne\nf\n',
       conflicts: 0,
+      hasClash: false,
     });
   });
 

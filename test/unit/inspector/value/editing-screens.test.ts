@@ -434,6 +434,18 @@ for (const [name, theirs, resolve, key, expected] of [
   });
 }
 
+test('a field that both sides add is marked, and a text that keeps both is not planned', async (t) => {
+  const add = `sed -i 's/"a"/"limit": 500, "a"/' "$1"`;
+  const keepBoth = `sed -i -e '/^[<>]/d' -e '/^|||/,/^===/d' -e '/"z": 1$/d' "$1"`;
+  const place = await placeWith(t, `if grep -q mine "$1"; then ${keepBoth}; else ${add}; fi`);
+  await withKey(place, sizes[1], ['/config/pg', '{"a":1,"m":2,"z":1}'], async (screen, client) => {
+    await untilConflict(screen, client, '/config/pg', '{"a":1,"m":2,"z":1,"limit":50}');
+    assert.match(screen.frame, /a field twice; each place/u);
+    await screen.press('e');
+    await settleUntil(screen, 'has the same field twice');
+  });
+});
+
 test('conflict marks stop a write also after a break has ended their conflict', async (t) => {
   const wait = 'until [ -e "$0.go" ]; do sleep 0.01; done';
   const place = await placeWith(t, `if grep -q mine "$1"; then ${wait}; else echo two > "$1"; fi`);
