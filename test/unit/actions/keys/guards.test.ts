@@ -94,7 +94,7 @@ class Cluster {
     return prepareImport(this.createPorts(), request, 'test');
   }
 
-  async run(planned: WritePlanResult): Promise<RunResult['outcome']> {
+  async run(planned: PlanResult | WritePlanResult): Promise<RunResult['outcome']> {
     assert.ok(planned.kind === 'plan', 'reason' in planned ? renderPlain(planned.reason) : planned.kind);
     return (await runPlan(planned.plan, this.#runPorts, new AbortController().signal, () => {})).outcome;
   }
