@@ -26,6 +26,11 @@ import type { PlanCheck } from './plan.js';
 export const passCheck = (text: Text): PlanCheck => ({ result: 'passed', text });
 export const cautionCheck = (text: Text): PlanCheck => ({ result: 'caution', text });
 export const doubtCheck = (doubt: string, text: Text): PlanCheck => ({ result: 'caution', text, doubt });
+/** A doubt because a read has failed or timed out. */
+export const unreadCheck = (doubt: string, text: Text): PlanCheck => ({
+  ...doubtCheck(doubt, text),
+  isInconclusive: true,
+});
 export const failCheck = (text: Text): PlanCheck => ({ result: 'failed', text });
 
 /**

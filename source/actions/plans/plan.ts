@@ -2,6 +2,7 @@ import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { Json } from '../../base/text/json-output.js';
 import type { HostEffect } from '../../etcd/distributions/steps/host-effect.js';
 import type { ClusterIdentity } from '../../etcd/identity/compare-clusters.js';
+import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import type { SalvageSection } from '../../local/salvage/text.js';
 import { message, type Text } from '../../messages/message.js';
 import type { Script } from '../../messages/script.js';
@@ -127,6 +128,8 @@ export interface PlanCheck {
   readonly text: Text;
   /** Names a caution that `--yes` does not pass: the operator has to type the confirmation, or give it with `--confirm`. */
   readonly doubt?: string;
+  /** True for a doubt that rests on a timeout or a failed read, and so shows no change since an earlier plan. */
+  readonly isInconclusive?: boolean;
   /** True for a failure that waiting does not fix. Only the checks between the steps of a run set it. */
   readonly isFinal?: boolean;
   /** True if it only asks to stop this host's etcd, which a repair does by itself. */
@@ -234,6 +237,8 @@ export interface DataStep {
   readonly kind: 'replace-data';
   /** Undefined if the step only finishes an earlier swap. */
   readonly kept?: KeptData | undefined;
+  /** Identifies the directory and the source of its new data, so that two plans can be compared. */
+  readonly signature: string;
   readonly effects: Effects<HostEffect>;
   /** For the audit log. Safe text. */
   readonly details: Readonly<Record<string, string | number>>;
@@ -260,6 +265,11 @@ export interface HostStep {
   /** Both are safe text. */
   readonly text: string;
   readonly command: string;
+  /**
+   * Identifies what the step does, so that two plans can be compared. It may hold a secret. Undefined for a step that
+   * only starts or restarts a program, because a plan has other such steps in each phase of a crash loop.
+   */
+  readonly signature: string | undefined;
   /** @param stop ends a wait, but not the command */
   readonly perform: (stop: AbortSignal, onWait: (text: string) => void) => ReturnType<CopyStep['perform']>;
 }
@@ -392,7 +402,12 @@ export interface PlanMember {
 
 /** A plan, or the reason why there is none, in one sentence. */
 export type PlanResult =
-  | { readonly kind: 'plan'; readonly plan: MaintenancePlan }
+  | {
+      readonly kind: 'plan';
+      readonly plan: MaintenancePlan;
+      /** Makes the plan again from the present state. A plan with host steps needs it to run after a wait. */
+      readonly planAgain?: (task: Task) => Promise<PlanResult>;
+    }
   /** The cluster is already in the wanted state. */
   | { readonly kind: 'needless'; readonly reason: Text }
   | {
@@ -404,6 +419,8 @@ export type PlanResult =
       readonly mayBypass?: boolean;
     };
 
+export type NoPlan = Exclude<PlanResult, { readonly kind: 'plan' }>;
+
 export type RefusedPlan = Extract<PlanResult, { readonly kind: 'refused' }>;
 
 export function refusePlan(reason: Text): RefusedPlan {
@@ -414,6 +431,11 @@ export function refusePlan(reason: Text): RefusedPlan {
 export function refuseFile(reason: Text): RefusedPlan {
   return { kind: 'refused', reason: message`${reason}: name a new file`, needsOtherFile: true };
 }
+
+export const addPlanAgain = (
+  planned: PlanResult,
+  planAgain: (task: Task) => Promise<PlanResult>,
+): PlanResult => (planned.kind === 'plan' ? { ...planned, planAgain } : planned);
 
 export function failedChecks(checks: readonly PlanCheck[]): readonly PlanCheck[] {
   return checks.filter(({ result }) => result === 'failed');

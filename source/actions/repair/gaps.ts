@@ -6,7 +6,7 @@ import { hostCommand, onExamined } from '../../messages/typed-command.js';
 import { listGaps } from '../../triage/gaps.js';
 import type { Examined } from '../../triage/observations.js';
 import type { PlanCheck } from '../plans/plan.js';
-import { doubtCheck } from '../plans/plan-checks.js';
+import { unreadCheck } from '../plans/plan-checks.js';
 import { hasChoice } from './choices.js';
 import { type Choices, type Refusal, type RepairContext, refuse } from './remedy.js';
 
@@ -33,7 +33,7 @@ export const explainGaps = (context: Evidence): string | undefined => explain(li
 /** @param unread the reads that failed while the steps were planned */
 export function checkGaps(context: Evidence, unread: readonly Gap[]): readonly PlanCheck[] {
   const reason = explain([...unread, ...listOpenGaps(context)]);
-  return reason === undefined ? [] : [doubtCheck('incomplete-evidence', reason)];
+  return reason === undefined ? [] : [unreadCheck('incomplete-evidence', reason)];
 }
 
 /** @param confirmation the name that confirms the plan, if there is a plan */

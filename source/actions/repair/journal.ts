@@ -14,6 +14,13 @@ import type { Finding } from '../../triage/finding.js';
 import type { KeptData } from '../plans/plan.js';
 import type { Choices, Remedy, RemedyContext } from './remedy.js';
 
+/** Programs of this host that a repair stops. */
+export interface Programs {
+  readonly hasEtcd: boolean;
+  /** The units of the control plane. */
+  readonly units: readonly string[];
+}
+
 export interface Journal {
   readonly remedy: Remedy;
   /** Undefined if a flag such as `--from` started the repair on a cluster without a problem. */
@@ -27,6 +34,8 @@ export interface Journal {
   readonly plannedAtMs?: number;
   /** The location of the old data, if a step replaces the data. */
   readonly keptData?: KeptData | undefined;
+  /** The programs that ran before the first step. Journals before 0.5.0 lack it. */
+  readonly ranBefore?: Programs | undefined;
   /** The index of the first step that is not known to be done. */
   readonly step: number;
   readonly hasFailed: boolean;

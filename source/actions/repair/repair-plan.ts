@@ -23,8 +23,8 @@ import { clusterLockName, needsClusterLock } from './cluster-lock.js';
 import type { Journal } from './journal.js';
 import type { RemedyContext, RemedyStep } from './remedy.js';
 import { replacesData } from './resume.js';
-import { describeCondition, type RepairPorts, runStep } from './run-step.js';
-import { findUndo, predictProgress } from './undo.js';
+import { describeCondition, type RepairPorts, runStep, type StepTask } from './run-step.js';
+import { findUndo, isRestart, predictProgress } from './undo.js';
 
 export interface Repair {
   readonly journal: Journal;
@@ -109,7 +109,9 @@ export function planRepair(
   const { etcd } = context;
   const nested = preview?.planned.kind === 'plan' ? preview.planned.plan : undefined;
   const usesDirectory = steps.some(({ command }) => command.words.some((word) => word.includes(directory)));
-  const planSteps = steps.map((step) => createStep(step, journal, ports));
+  const planSteps = steps.map((step) =>
+    createStep(step, journal, ports, step === preview?.step ? nested : undefined),
+  );
   return {
     action: 'repair',
     title: isResumed ? `Continue the repair: ${remedy.title}` : remedy.title,
@@ -126,6 +128,11 @@ export function planRepair(
         ...(step === preview?.step ? (nested?.happens ?? []).map((text) => message`- ${text}`) : []),
       ]),
       'Then triage runs again, and checks the result.',
+      ...(steps.some(replacesData)
+        ? [
+            'If the repair fails before the data is replaced, it starts again what it has stopped, if that is safe.',
+          ]
+        : []),
     ],
     sameAs: [
       ...(usesDirectory ? [hostCommand('mkdir', '-p', '-m', '700', directory)] : []),
@@ -231,18 +238,43 @@ function checkPreview({ journal, steps, preview }: Repair): readonly PlanCheck[]
   ];
 }
 
-function createStep(step: RemedyStep, journal: Journal, ports: RepairPorts): HostStep {
+/** The flags of `rejoin` follow from the member's log, which differs between two crashes. Its plan does not. */
+function signStep(step: RemedyStep, nested: MaintenancePlan | undefined): string | undefined {
+  if (isRestart(step)) {
+    return undefined;
+  }
+  const data = nested?.steps.find((each) => each.kind === 'replace-data');
+  return JSON.stringify(
+    replacesData(step) ? [step.text, data?.signature] : [step.command.words, step.writes?.text],
+  );
+}
+
+/** @param nested the plan of the step's command, if it could be made */
+function createStep(
+  step: RemedyStep,
+  journal: Journal,
+  ports: RepairPorts,
+  nested: MaintenancePlan | undefined,
+): HostStep {
   // A resumed repair may stop etcd again, with an earlier step. That must not move the journal back.
   const next = Math.max(journal.step, journal.remedy.steps.indexOf(step) + 1);
-  return {
-    kind: 'host-command',
-    effects: listStepEffects(step),
-    text: capitalize(step.text),
-    command: formatForRoot(step.command),
-    async perform(stop, onWait) {
-      const message = await runStep(step, ports, { stop, onWait });
-      await ports.record({ ...journal, step: next, hasFailed: false, updatedAtMs: ports.nowMs() });
-      return { outcome: 'done', message };
-    },
-  };
+  return toHostStep(step, signStep(step, nested), async (task) => {
+    const result = await runStep(step, ports, task);
+    await ports.record({ ...journal, step: next, hasFailed: false, updatedAtMs: ports.nowMs() });
+    return result;
+  });
 }
+
+/** @param run returns a sentence about the result */
+export const toHostStep = (
+  step: RemedyStep,
+  signature: HostStep['signature'],
+  run: (task: StepTask) => Promise<string>,
+): HostStep => ({
+  kind: 'host-command',
+  effects: listStepEffects(step),
+  text: capitalize(step.text),
+  command: formatForRoot(step.command),
+  signature,
+  perform: async (stop, onWait) => ({ outcome: 'done', message: await run({ stop, onWait }) }),
+});

@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { safeText } from '../../base/text/safe-text.js';
 import { toCommand } from '../../etcd/distributions/steps/remedy-step.js';
+import { listStoppedUnits } from '../../etcd/distributions/steps/units.js';
 import { hostCommand, type TypedCommand } from '../../messages/typed-command.js';
 import type { KeptData } from '../plans/plan.js';
 import type { Journal } from './journal.js';
@@ -54,9 +55,10 @@ export function findUndo(journal: Journal, progress: Progress): Undo | undefined
       (path) => journal.kept.includes(path) && progress.files.has(path),
     );
     // A program that was restarted has loaded the new files.
-    const needsStart = begun.some(stopsEtcd) || (isEdited && begun.some(isRestart));
+    const hasStopped = begun.some(stopsEtcd) || listStoppedUnits(begun).length > 0;
+    const needsStart = hasStopped || (isEdited && begun.some(isRestart));
     const commands = [...restores, ...(needsStart ? listRestarts(remedy.steps) : [])];
-    const text = begun.some(stopsEtcd)
+    const text = hasStopped
       ? 'To put the changed files back, and start etcd on its own data'
       : 'To put the changed files back';
     const warning = journal.choices.joinUrl === undefined ? '' : oldClusterWarning;
@@ -95,7 +97,8 @@ function describeKeptData({ keptData }: Journal): string {
 
 const stopsEtcd = ({ etcd }: RemedyStep): boolean => etcd === 'stops';
 
-const isRestart = (step: RemedyStep): boolean =>
+/** True for a step that starts, ends or reloads a program, and does not stop etcd. */
+export const isRestart = (step: RemedyStep): boolean =>
   step.effects?.some(({ kind }) => kind === 'ends-pod') === true ||
   (!stopsEtcd(step) && ['pkill', 'systemctl'].includes(step.command.words[0] ?? ''));
 

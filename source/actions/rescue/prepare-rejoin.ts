@@ -210,6 +210,7 @@ function createRejoinStep(
     member,
     keptName,
     fingerprint,
+    source: `cluster ${hexId(clusterId)}`,
     effects: [{ kind: 'replaces-data' }],
     details: { data_dir: safeText(member.directories.data), kept: describeKept(member, keptName) },
     build: async (staged, { signal }) => {

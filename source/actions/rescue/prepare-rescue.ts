@@ -1,6 +1,7 @@
 /** Reads what the plan of a rescue needs, and gives the plan its step. */
 
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { openDatabase } from '../../../node-core/formats/bbolt/reader.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { InvariantError } from '../../base/errors/invariant-error.js';
@@ -22,7 +23,7 @@ import { findLackOfSpace } from '../../local/trial-restore.js';
 import { joinTexts, message, type Text } from '../../messages/message.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import { explainAbsentMounts } from '../../triage/etcd/start/mount-cause.js';
-import { type DataStep, type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
+import { addPlanAgain, type DataStep, type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
 import { failCheck } from '../plans/plan-checks.js';
 import { checkRescueSource, readBackupIdentity } from './backup-origin.js';
 import { buildRescuedData } from './build-rescued.js';
@@ -50,6 +51,7 @@ import {
   addSnapshotMembers,
   describeHost,
   listKnownMembers,
+  locateMember,
   locateStoppedMember,
   probeSituation,
   type RescuePorts,
@@ -115,7 +117,8 @@ async function collectAndPlan(
 ): Promise<PlanResult> {
   const member = await locateStoppedMember(ports, request);
   if (await isSwapInterrupted(member.directories)) {
-    return planFinishing(member, ports);
+    const planned = await planFinishing(member, ports);
+    return addPlanAgain(planned, (task) => prepareRescue(request, { ...ports, ...task }));
   }
   const { moment, allowsOtherCluster = false, allowsBlocked = false } = request;
   const given =
@@ -189,25 +192,52 @@ async function collectAndPlan(
         isRenumbered: source?.salvage?.isRenumbered,
       }),
     keptName: nameKeptDirectory('rescue', ports.plannedAtMs ?? ports.nowMs()),
-    diskChecks: await checkSpace(member, source?.bytes || measureDatabase(member.directories), request),
+    diskChecks: await checkSpace(member, source, request),
     isDryRun: request.isDryRun === true,
     again: request.again,
     nowMs: ports.nowMs(),
   };
+  const inputs = { known, reader, identity: snapshot?.identity, keys: snapshot?.keys };
+  const step = createRescueStep(facts, request, inputs, ports);
   return {
-    kind: 'plan',
-    plan: {
-      ...planRescue(
-        facts,
-        createRescueStep(
-          facts,
-          request,
-          { known, reader, identity: snapshot?.identity, keys: snapshot?.keys },
-          ports,
-        ),
-      ),
-      ...(obstacle === undefined && { host: describeHost(member, ports) }),
+    ...completePlan(facts, step, ports),
+    async planAgain(task) {
+      const now = await refreshFacts(facts, request, known, { ...ports, ...task });
+      return now === undefined
+        ? refusePlan('the name, the peer URLs or the data directory of this host’s member have changed')
+        : completePlan(now, step, ports);
     },
+  };
+}
+
+function completePlan(facts: RescueFacts, step: DataStep, ports: RescuePorts) {
+  const host = facts.obstacle === undefined && { host: describeHost(facts.situation.member, ports) };
+  return { kind: 'plan', plan: { ...planRescue(facts, step), ...host } } as const;
+}
+
+/**
+ * Reads everything again but the data: that takes long, and the step refuses data that has changed.
+ * @returns undefined if the member is not the member of the plan any more
+ */
+async function refreshFacts(
+  facts: RescueFacts,
+  request: RescueRequest,
+  known: readonly KnownMember[],
+  ports: RescuePorts,
+): Promise<RescueFacts | undefined> {
+  const { goesBack, source, ownData } = facts;
+  const member = await locateMember(ports, request);
+  const identify = ({ name, peerUrls, directories }: LocalMember) => [name, peerUrls, directories];
+  if (!isDeepStrictEqual(identify(member), identify(facts.situation.member))) {
+    return undefined;
+  }
+  const situation = await chooseProbe(request)(member, known, ports);
+  const allowsBlocked = request.allowsBlocked === true;
+  return {
+    ...facts,
+    situation,
+    obstacle: findObstacle(situation, { ...describeSource(goesBack, source, ownData), allowsBlocked }),
+    diskChecks: await checkSpace(member, source, request),
   };
 }
 
@@ -276,9 +306,10 @@ function explainNoSource(
 /** A trial of `etcd` gets a copy in the temporary directory. */
 async function checkSpace(
   member: LocalMember,
-  bytes: number,
+  source: DataFacts | undefined,
   { etcd }: RescueRequest,
 ): Promise<readonly PlanCheck[]> {
+  const bytes = source?.bytes || measureDatabase(member.directories);
   const lack = etcd === undefined ? undefined : await findLackOfSpace(bytes);
   return [...(await checkDisk(member, bytes)), ...(lack === undefined ? [] : [failCheck(safeText(lack))])];
 }
@@ -349,6 +380,7 @@ function createRescueStep(
     member,
     keptName,
     fingerprint: reader.fingerprint,
+    source: snapshot === undefined ? 'own data' : `${snapshot} at revision ${source?.revision}`,
     effects: [{ kind: 'replaces-data', keys }, { kind: 'creates-cluster' }],
     details: {
       data_dir: safeText(member.directories.data),

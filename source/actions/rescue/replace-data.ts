@@ -31,6 +31,8 @@ export interface Replacement {
   readonly keptName: string;
   /** The old data as the plan saw it. */
   readonly fingerprint: string;
+  /** Identifies the source of the new data. */
+  readonly source: string;
   readonly details: DataStep['details'];
   readonly effects: readonly HostEffect[];
   /** Builds and verifies the new data, and checks the other members. @returns a sentence about the result */
@@ -44,7 +46,7 @@ export const nameKeptDirectory = (action: 'rescue' | 'rejoin', nowMs: number): s
   `before-${action}-${new Date(nowMs).toISOString().replaceAll(/[-:]|\.\d+/gu, '')}`;
 
 export function createDataStep(replacement: Replacement): DataStep {
-  const { member, keptName, fingerprint, details, effects } = replacement;
+  const { member, keptName, fingerprint, source, details, effects } = replacement;
   const { directories, ownership } = member;
   const requireUnused = (): void => {
     if (fingerprintData(directories) !== fingerprint) {
@@ -56,7 +58,7 @@ export function createDataStep(replacement: Replacement): DataStep {
   const kept = { ...directories, name: keptName, canReturn };
   return createStep(
     directories,
-    { details, effects: [...effects, ...listManifestEffects(member)], kept },
+    { source, details, effects: [...effects, ...listManifestEffects(member)], kept },
     async (task) => {
       requireUnused();
       await removeWork(directories);
@@ -89,7 +91,7 @@ function listManifestEffects({ etcd }: LocalMember): readonly HostEffect[] {
 export const createFinishingStep = (member: LocalMember): DataStep =>
   createStep(
     member.directories,
-    { details: { data_dir: safeText(member.directories.data) }, effects: [] },
+    { source: 'interrupted swap', details: { data_dir: safeText(member.directories.data) }, effects: [] },
     async () => {
       await requireStopped(member);
       await finishSwap(member.directories);
@@ -111,7 +113,12 @@ async function requireStopped(member: LocalMember): Promise<void> {
 
 function createStep(
   directories: DataDirectories,
-  { details, effects, kept }: Pick<Replacement, 'details' | 'effects'> & Pick<DataStep, 'kept'>,
+  {
+    source,
+    details,
+    effects,
+    kept,
+  }: Pick<Replacement, 'source' | 'details' | 'effects'> & Pick<DataStep, 'kept'>,
   work: (task: Task) => Promise<Text>,
 ): DataStep {
   const workAlone = async (task: Task): Promise<Text> => {
@@ -130,6 +137,7 @@ function createStep(
   return {
     kind: 'replace-data',
     kept,
+    signature: JSON.stringify([directories.data, directories.wal, source]),
     effects: [{ kind: 'changes-host' }, ...effects],
     details,
     perform: (signal, onProgress) =>

@@ -234,7 +234,6 @@ async function copy(
     return confirmAndRunPlan(sides.target.client, planned, target, invocation);
   }
   const frame: RunFrame = {
-    begin: async () => undefined,
     end: async ({ message, auditPath }) => {
       const compared = result;
       if (compared === undefined) {

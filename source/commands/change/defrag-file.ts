@@ -2,7 +2,7 @@ import { stat } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { findLockHolder } from '../../../node-core/shared/file-lock.js';
-import type { MaintenancePlan } from '../../actions/plans/plan.js';
+import { addPlanAgain, type MaintenancePlan, type PlanResult } from '../../actions/plans/plan.js';
 import { failCheck, passCheck } from '../../actions/plans/plan-checks.js';
 import { byteSize } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -18,6 +18,20 @@ import { confirmAndRunPlan } from './run-maintenance.js';
 
 /** `defrag --data-dir`: etcdutl's defragmentation of a stopped member, with a plan. */
 export async function defragFile(directory: string, invocation: Invocation): Promise<number> {
+  const path = resolve(databasePathOf(directory));
+  const planAgain = () => planDefragFile(directory, invocation);
+  const planned = addPlanAgain(await planAgain(), planAgain);
+  // A run needs a client. This client has no endpoint that anything listens on, and the step sends no request.
+  const client = await openClient({ ...localConnection(path), socketPath: path });
+  return confirmAndRunPlan(
+    client,
+    planned,
+    { commandFlags: unconnectedFlags(invocation.io.env) },
+    invocation,
+  ).finally(() => client.close());
+}
+
+async function planDefragFile(directory: string, invocation: Invocation): Promise<PlanResult> {
   const path = resolve(databasePathOf(directory));
   const name = safeText(path);
   const { size } = await stat(path).catch((error: unknown) => {
@@ -49,12 +63,5 @@ export async function defragFile(directory: string, invocation: Invocation): Pro
     evidence: undefined,
     steps: [{ kind: 'request', action: 'defragment-file', effects: [{ kind: 'changes-host' }], perform }],
   };
-  // A run needs a client. This client has no endpoint that anything listens on, and the step sends no request.
-  const client = await openClient({ ...localConnection(path), socketPath: path });
-  return confirmAndRunPlan(
-    client,
-    { kind: 'plan', plan },
-    { commandFlags: unconnectedFlags(invocation.io.env) },
-    invocation,
-  ).finally(() => client.close());
+  return { kind: 'plan', plan };
 }

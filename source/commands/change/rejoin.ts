@@ -1,4 +1,6 @@
+import { addPlanAgain } from '../../actions/plans/plan.js';
 import { findClusterToJoin, prepareRejoin } from '../../actions/rescue/prepare-rejoin.js';
+import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import type { Command, FlagSpec, Invocation } from '../shared/command.js';
 import { openClient } from '../shared/connection.js';
 import { otherClusterFlag } from '../shared/other-cluster-flag.js';
@@ -65,7 +67,14 @@ function runRejoin(invocation: Invocation): Promise<number> {
       const planned = await withProgress(io, (task) =>
         prepareRejoin(situation, request, createRescuePorts(client, connection, invocation, task)),
       );
-      return await confirmAndRunPlan(client, planned, connection, invocation);
+      const planAgain = async (task: Task) => {
+        const now = await findClusterToJoin(
+          request,
+          createRescuePorts(anyClient, connection, invocation, task),
+        );
+        return prepareRejoin(now.situation, request, createRescuePorts(client, connection, invocation, task));
+      };
+      return await confirmAndRunPlan(client, addPlanAgain(planned, planAgain), connection, invocation);
     } finally {
       client.close();
     }

@@ -4,9 +4,15 @@ import { auditPath, machineActor, machineFiles, openAuditLog } from '../../actio
 import { checkPlan } from '../../actions/plans/effects/check-plan.js';
 import { formatPatch } from '../../actions/plans/file-edit.js';
 import { joinSizes } from '../../actions/plans/join-sizes.js';
-import { canRun, failedChecks, type MaintenancePlan, type PlanResult } from '../../actions/plans/plan.js';
+import {
+  canRun,
+  failedChecks,
+  type MaintenancePlan,
+  type NoPlan,
+  type PlanResult,
+} from '../../actions/plans/plan.js';
 import { sizeText } from '../../actions/plans/plan-sections.js';
-import { type RunEvent, type RunResult, runPlan } from '../../actions/plans/run.js';
+import { type MaintenancePorts, type RunEvent, type RunResult, runPlan } from '../../actions/plans/run.js';
 import { addIdentity, findDropReason, PlanDroppedError } from '../../actions/plans/same-cluster.js';
 import { nameStep } from '../../actions/plans/step-kinds.js';
 import type { StepReport } from '../../actions/plans/step-report.js';
@@ -30,7 +36,7 @@ import { createPrinter, type Printer } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
 import { UnprovenPlanError } from '../shared/replan.js';
-import { confirmPlan, isConfirmedByFlags } from './confirmation.js';
+import { confirmPlan, isConfirmedByFlags, refuseIfChanged } from './confirmation.js';
 import { planText } from './plan-text.js';
 
 /** The flags of every command that changes a cluster. */
@@ -77,12 +83,14 @@ export const changeFlags: readonly FlagSpec[] = [
 
 /** The work of a command around the run of its plan. */
 export interface RunFrame {
-  /** Called after the confirmation, right before the first step. */
-  begin(): Promise<void>;
+  /** Called after the confirmation. @returns true if it may have waited, so that the plan must be made again */
+  waitForTurn?(): Promise<boolean>;
+  /** Called right before the first step. */
+  begin?(): Promise<void>;
   /** Shows the result of a run that was done, in place of the usual text. @returns the exit code */
   end(result: RunResult, plan: MaintenancePlan): Promise<number>;
   /** The same for a run that was stopped or has failed. */
-  fail?(result: RunResult): Promise<number>;
+  fail?(result: RunResult, ports: MaintenancePorts): Promise<number>;
 }
 
 /**
@@ -108,17 +116,8 @@ export async function confirmAndRunPlan(
     );
     return 0;
   }
-  if (planned.kind === 'refused') {
-    throw new ExpectedError(
-      `${render(planned.reason)}${planned.mayBypass === true ? ' To change keys anyway, add --bypass-kubernetes.' : ''}`,
-    );
-  }
-  if (planned.kind === 'needless') {
-    await printer.print({
-      json: () => ({ outcome: 'needless', message: render(planned.reason) }),
-      notes: () => `nothing was done: ${render(planned.reason)}\n`,
-    });
-    return 0;
+  if (planned.kind !== 'plan') {
+    return reportNoPlan(planned, printer, render);
   }
   const isAsked = !flags.has('yes') && !flags.has('confirm');
   let isWaiting = isAsked && !flags.has('dry-run');
@@ -156,7 +155,10 @@ export async function confirmAndRunPlan(
     await confirmPlan(plan, io);
   }
   refuseIfDropped(dropped);
-  await frame?.begin();
+  if ((await frame?.waitForTurn?.()) === true || !isConfirmed) {
+    await refuseIfChanged(plan, planned.planAgain, check, invocation);
+  }
+  await frame?.begin?.();
   const line = new ProgressLine(io);
   const result = await runPlan(identified, ports, AbortSignal.any([dropped, io.signal]), (event) => {
     isWaiting &&= event.type === 'step-checking';
@@ -167,7 +169,7 @@ export async function confirmAndRunPlan(
     return frame.end(result, plan);
   }
   if (frame?.fail !== undefined) {
-    return frame.fail(result);
+    return frame.fail(result, ports);
   }
   refuseIfUnproven(result);
   const isOpen = result.outcome === 'done' && !isAwaited(plan);
@@ -192,6 +194,25 @@ export async function confirmAndRunPlan(
   if (result.outcome !== 'done') {
     throw new ExpectedError(result.message);
   }
+  return 0;
+}
+
+/** @returns 0 for a needless plan @throws ExpectedError for a refusal */
+async function reportNoPlan(
+  planned: NoPlan,
+  printer: Printer,
+  render: (text: Text) => string,
+): Promise<number> {
+  const reason = render(planned.reason);
+  if (planned.kind === 'refused') {
+    throw new ExpectedError(
+      `${reason}${planned.mayBypass === true ? ' To change keys anyway, add --bypass-kubernetes.' : ''}`,
+    );
+  }
+  await printer.print({
+    json: () => ({ outcome: 'needless', message: reason }),
+    notes: () => `nothing was done: ${reason}\n`,
+  });
   return 0;
 }
 

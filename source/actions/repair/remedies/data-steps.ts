@@ -14,6 +14,7 @@ import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import { findHostEtcd, findMemberOnHost } from '../../../triage/etcd/host.js';
 import { findMountFault } from '../../../triage/etcd/mount-fault.js';
 import { findValue } from '../../../triage/etcd/probe-result.js';
+import type { StartCause } from '../../../triage/etcd/start/cause.js';
 import type { CauseId } from '../../../triage/etcd/start/cause-ids.js';
 import type { Finding } from '../../../triage/finding.js';
 import { readIds } from '../../../triage/host-probes/membership/stored-ids.js';
@@ -40,6 +41,8 @@ const transientCauses: readonly CauseId[] = [
   'probe-failed',
 ];
 
+export const isLastingCause = ({ id }: Pick<StartCause, 'id'>): boolean => !transientCauses.includes(id);
+
 /** False for a finding that a replacement of the data does not fix, such as a disk that is almost full. */
 export const mayConcernData = (finding: Finding | undefined): boolean =>
   finding === undefined ||
@@ -51,9 +54,7 @@ export function refuseOtherFault(evidence: ClusterEvidence, etcd: HostEtcd): Ref
   const { services, setup } = evidence.hostChecks ?? {};
   const [fault] = [findDownMember(evidence) ?? evidence.start, findValue(services), setup]
     .flatMap((examined) => examined?.causes ?? [])
-    .filter(
-      ({ id, concerns }) => ['host', 'configuration'].includes(concerns) && !transientCauses.includes(id),
-    );
+    .filter((cause) => ['host', 'configuration'].includes(cause.concerns) && isLastingCause(cause));
   const forced =
     etcd.forceNewClusterIn && safeText(`force-new-cluster is set in ${etcd.forceNewClusterIn.join(', ')}`);
   const title = (findMountFault(evidence) ?? fault)?.title ?? forced;

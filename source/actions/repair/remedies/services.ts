@@ -95,7 +95,10 @@ const isFixedByStart = ({ link, cause, rule }: Finding, causes: readonly StartCa
   link === 'consensus' || rule === 'host-services' || causes.some(({ id }) => id === cause);
 
 /** A start must neither fail again, nor create or revive a second cluster. */
-function canStart(evidence: ClusterEvidence, { data, etcd, causes, member, isRunning }: DownMember): boolean {
+export function canStart(
+  evidence: ClusterEvidence,
+  { data, etcd, causes, member, isRunning }: DownMember,
+): boolean {
   return (
     data === 'intact' &&
     etcd.forceNewClusterIn === undefined &&

@@ -1,13 +1,8 @@
 /** The work between the confirmation of a repair and its first step. */
 
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
-import { failedChecks, listNewDoubts, type MaintenancePlan } from '../../../actions/plans/plan.js';
-import { hasChoice } from '../../../actions/repair/choices.js';
-import { chooseRemedy } from '../../../actions/repair/choose-remedy.js';
 import { takeClusterLock } from '../../../actions/repair/cluster-lock.js';
-import { explainGaps } from '../../../actions/repair/gaps.js';
 import type { Choices } from '../../../actions/repair/remedy.js';
-import type { Repair } from '../../../actions/repair/repair-plan.js';
 import { createClaim, isClusterVisible } from '../../../actions/rescue/cluster-claim.js';
 import { listHostMembers, locateMember } from '../../../actions/rescue/situation.js';
 import { explainError } from '../../../base/errors/explain-error.js';
@@ -71,31 +66,6 @@ export async function claimAgain(session: RepairSession, choices: Choices): Prom
   if (hasRivalQuorum(etcd) || (etcd.split?.backupOrigin !== undefined && !choices.allowsOtherCluster)) {
     throw new ExpectedError(
       `nothing was done, because former members run another cluster, and there must never be two; join that cluster with ${renderForCaller(onThisHost('rejoin'))}, or stop it and run the command again`,
-    );
-  }
-}
-
-/** Runs triage again. @throws ExpectedError if the confirmed plan does not fit the host any more */
-export async function checkAgain(
-  session: RepairSession,
-  repair: Repair,
-  confirmed: MaintenancePlan,
-): Promise<void> {
-  const diagnosis = await session.diagnose();
-  const gaps = explainGaps(diagnosis);
-  if (gaps !== undefined) {
-    throw new ExpectedError(`nothing was done, because ${gaps}; run the command again`);
-  }
-  const plan = await session.plan(repair, diagnosis, []);
-  const [obstacle] = [...failedChecks(plan.checks), ...listNewDoubts(plan, confirmed)];
-  const isNeedless =
-    !repair.isResumed &&
-    !hasChoice(diagnosis.choices) &&
-    (await chooseRemedy(diagnosis)).finding === undefined;
-  const change = isNeedless ? 'no link is broken any more' : obstacle?.text;
-  if (change !== undefined) {
-    throw new ExpectedError(
-      `nothing was done, because the state has changed since the plan was made: ${dropPeriod(renderForCaller(change))}; run the command again`,
     );
   }
 }

@@ -2,7 +2,12 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
-import { failedChecks, type PlanResult, refusePlan } from '../../../actions/plans/plan.js';
+import {
+  failedChecks,
+  type MaintenancePlan,
+  type PlanResult,
+  refusePlan,
+} from '../../../actions/plans/plan.js';
 import { type MaintenancePorts, type RunEvent, runPlan } from '../../../actions/plans/run.js';
 import type { RemedyStep } from '../../../actions/repair/remedy.js';
 import { explainUnconfirmed } from '../../../actions/repair/repair-plan.js';
@@ -25,6 +30,11 @@ import { ProgressLine } from '../../shared/progress.js';
 const settleMaxMs = 30_000;
 /** `member promote --wait` has no limit of its own. */
 const catchUpMaxMs = 15 * minuteMs;
+
+interface NestedTask extends StepTask {
+  /** Gets each plan of the command, also a plan that must not run. */
+  onPlan(plan: MaintenancePlan): void;
+}
 
 export class NestedCommands {
   readonly #commands: ProgramCommands;
@@ -50,7 +60,7 @@ export class NestedCommands {
   }
 
   /** @param previewed the plan that the operator has confirmed, if the command could be planned then */
-  async run(step: RemedyStep, previewed: PlanResult | undefined, task: StepTask): Promise<string> {
+  async run(step: RemedyStep, previewed: PlanResult | undefined, task: NestedTask): Promise<string> {
     const { now, signal } = this.#request.io;
     const endMs = now() + settleMaxMs;
     for (;;) {
@@ -75,7 +85,7 @@ export class NestedCommands {
     planned: PlanResult,
     previewed: PlanResult | undefined,
     ports: MaintenancePorts,
-    { stop, onWait }: StepTask,
+    { stop, onWait, onPlan }: NestedTask,
     onBegin: () => void,
   ): Promise<string> {
     const render = (text: Text) => renderText(text, ports.commandFlags);
@@ -86,6 +96,7 @@ export class NestedCommands {
       throw new ExpectedError(render(planned.reason));
     }
     const { plan } = planned;
+    onPlan(plan);
     const failed = failedChecks(plan.checks).map(({ text }) => dropPeriod(render(text)));
     const obstacle = failed.join('; ') || explainUnconfirmed(plan, previewed);
     if (obstacle !== undefined) {

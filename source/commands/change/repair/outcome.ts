@@ -4,7 +4,7 @@ import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { type FileEdit, nameEdited } from '../../../actions/plans/file-edit.js';
 import type { RunResult } from '../../../actions/plans/run.js';
 import { distributionAdvice } from '../../../actions/recovery/steps.js';
-import { formatChoices, hasChoice } from '../../../actions/repair/choices.js';
+import { hasChoice } from '../../../actions/repair/choices.js';
 import {
   type ChosenRemedy,
   explainNoRemedy,
@@ -14,7 +14,7 @@ import { type Journal, removeJournal } from '../../../actions/repair/journal.js'
 import { locateCopy } from '../../../actions/repair/kept-files.js';
 import { explainMissingInput } from '../../../actions/repair/missing-input.js';
 import type { Refusal, RemedyContext } from '../../../actions/repair/remedy.js';
-import { isEtcdLeftStopped, replacesData } from '../../../actions/repair/resume.js';
+import { isEtcdLeftStopped } from '../../../actions/repair/resume.js';
 import type { RepairOutcome } from '../../../actions/repair/screen.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
@@ -34,6 +34,7 @@ import { findingText, formatTitle } from '../../shared/output/findings.js';
 import { indent } from '../../shared/output/indent.js';
 import { createPrinter } from '../../shared/output/printer.js';
 import { linesText } from '../../shared/output/write.js';
+import { describeRunningPrograms } from './running-programs.js';
 import type { RepairSession } from './session.js';
 import { verifyRepair } from './verify.js';
 import { adviseWayBack } from './way-back.js';
@@ -100,7 +101,8 @@ export async function printOutcome(
     }),
     text: () =>
       linesText([
-        ...(isSuccess ? [indent(message, 0, columns)] : []),
+        // After a signal, the program prints only the signal in place of the error.
+        ...(isSuccess || invocation.io.signal.aborted ? [indent(message, 0, columns)] : []),
         ...(result === undefined ? [] : [`  audit log: ${result.auditPath}`]),
         ...edits.flatMap(describeEdit),
         ...(headline === undefined ? [] : [findingText(headline, flags, columns, { isBrief: true })]),
@@ -175,45 +177,6 @@ export async function reportNoRemedy(
   );
 }
 
-/** Says what state a run has left that ended before its last step was done. */
-export async function reportInterruption(
-  session: RepairSession,
-  journal: Journal,
-  result: RunResult,
-  flags: CommandFlags,
-): Promise<number> {
-  const { remedy, step, choices } = journal;
-  const outcome = session.invocation.io.signal.aborted ? 'stopped' : result.outcome;
-  // The journal still has the right step if this fails.
-  await session
-    .createPorts()
-    .record({ ...journal, hasFailed: outcome === 'failed' })
-    .catch(() => undefined);
-  const isStopped = isEtcdLeftStopped(journal);
-  const next = [
-    ...(outcome === 'failed'
-      ? [
-          {
-            text: 'To see the state of this host',
-            runsHere: 'triage' as const,
-            commands: [onExamined('triage')],
-          },
-        ]
-      : []),
-    {
-      text: 'The repair is unfinished. To continue it',
-      runsHere: 'repair' as const,
-      // With the flags, a much later run would replace the data a second time.
-      commands: [
-        onExamined('repair', ...(remedy.steps.slice(step).some(replacesData) ? formatChoices(choices) : [])),
-      ],
-    },
-    ...(await adviseWayBack(session, journal)),
-  ];
-  const message = `${remedy.steps[step]?.text ?? remedy.title}: ${dropPeriod(result.message)}${isStopped ? stoppedClause : ''}`;
-  return printOutcome({ outcome, message, findings: [], next, result }, flags, session.invocation);
-}
-
 /** Runs triage until it proves the repair, and says what is left. */
 export async function finishRepair(
   session: RepairSession,
@@ -237,7 +200,7 @@ export async function finishRepair(
       runsHere: 'repair' as const,
       commands: [onExamined('repair')],
     };
-    const message = `all steps of “${remedy.title}” are done, but the result is not checked`;
+    const message = `all steps of “${remedy.title}” are done, but the result is not checked${await describeRunningPrograms(session, done)}`;
     const next = [check, ...(remedy.afterwards ?? []), ...(await adviseUndo())];
     return printOutcome(
       { outcome: 'stopped', message, findings: [], next, result, journal },
@@ -278,8 +241,6 @@ export async function finishRepair(
     return printOutcome({ ...common, outcome: 'done', message }, flags, invocation);
   }
   const undo = await adviseUndo();
-  const message = `all steps are done, but the repair is not proven: ${shortfall}${isStopped ? stoppedClause : ''}`;
+  const message = `all steps are done, but the repair is not proven: ${shortfall}${await describeRunningPrograms(session, done)}`;
   return printOutcome({ ...common, outcome: 'failed', message, next: [...next, ...undo] }, flags, invocation);
 }
-
-const stoppedClause = '; etcd is stopped on this host';

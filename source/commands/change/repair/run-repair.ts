@@ -1,33 +1,34 @@
 /** Chooses between an unfinished repair and a new remedy, and runs the plan. */
 
-import { canRun, type MaintenancePlan, type PlanCheck } from '../../../actions/plans/plan.js';
+import { canRun, type PlanCheck } from '../../../actions/plans/plan.js';
 import { cautionCheck, failCheck, passCheck } from '../../../actions/plans/plan-checks.js';
 import { formatChoices, hasChoice } from '../../../actions/repair/choices.js';
-import { type ChosenRemedy, chooseRemedy, listBreaks } from '../../../actions/repair/choose-remedy.js';
+import { type ChosenRemedy, chooseRemedy } from '../../../actions/repair/choose-remedy.js';
 import { needsClusterLock } from '../../../actions/repair/cluster-lock.js';
 import { checkGaps, listOpenGaps, refuseGaps } from '../../../actions/repair/gaps.js';
 import { lockRepairs } from '../../../actions/repair/host-lock.js';
 import { type Journal, readJournal, removeJournal } from '../../../actions/repair/journal.js';
 import { keepFiles, listFilesToKeep } from '../../../actions/repair/kept-files.js';
-import { omitNeedlessRestarts } from '../../../actions/repair/needless-restarts.js';
 import type { Choices, RemedyContext, RepairContext } from '../../../actions/repair/remedy.js';
-import { addKeptData, type Repair } from '../../../actions/repair/repair-plan.js';
-import { explainStale, isNewClusterPending, listRemainingSteps } from '../../../actions/repair/resume.js';
+import { isNewClusterPending } from '../../../actions/repair/resume.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { isOnWorker } from '../../../etcd/connect/connection-error.js';
 import { collectFailedReads } from '../../../host/failed-reads.js';
 import { commandText } from '../../../messages/command-text.js';
 import { onExamined } from '../../../messages/typed-command.js';
-import { hasRivalQuorum } from '../../../triage/etcd/rival-quorum.js';
 import type { ProgramCommands } from '../../program/program-commands.js';
 import type { Invocation } from '../../shared/command.js';
 import { type ConnectionTarget, withClient } from '../../shared/connection.js';
 import { readIgnoredNames } from '../../shared/ignored-findings.js';
 import { write } from '../../shared/output/write.js';
 import { confirmAndRunPlan } from '../run-maintenance.js';
-import { checkAgain, claimAgain, waitForClusterLock } from './last-check.js';
-import { finishRepair, reportInterruption, reportNoRemedy } from './outcome.js';
+import { reportInterruption } from './interruption.js';
+import { claimAgain, waitForClusterLock } from './last-check.js';
+import { finishRepair, reportNoRemedy } from './outcome.js';
 import { findProcessObstacle, requireOwnCluster } from './own-cluster.js';
+import { preparePlanAgain } from './plan-again.js';
+import { examineUnfinished, type PlannedRepair, planJournal } from './plan-journal.js';
+import { readRunningPrograms } from './running-programs.js';
 import { RepairSession } from './session.js';
 
 export async function runRepair(
@@ -76,16 +77,8 @@ async function repair(
   });
   const { chosen, fresh, earlier } = value;
   const doubts = checkGaps(diagnosis, failed);
-  const remaining = earlier === undefined ? [] : await listStepsToResume(earlier, session, diagnosis);
-  const stale =
-    earlier &&
-    explainStale(earlier, remaining, {
-      choices: diagnosis.choices,
-      isHealthy: listBreaks(diagnosis.findings).length === 0,
-      isServing: await session.holds({ kind: 'member-serves' }),
-      hasRival: hasRivalQuorum(diagnosis.etcd),
-      nowMs: io.now(),
-    });
+  const { remaining = [], stale } =
+    earlier === undefined ? {} : await examineUnfinished(session, earlier, diagnosis);
   const resumed = stale === undefined ? earlier : undefined;
   if (resumed !== undefined && remaining.length === 0) {
     await write(io.stderr, `The unfinished repair needs no further step: ${resumed.remedy.title}\n`);
@@ -121,48 +114,39 @@ async function repair(
   return confirmAndRun(session, planned, { client, target, diagnosis });
 }
 
-const listStepsToResume = async (journal: Journal, session: RepairSession, diagnosis: RemedyContext) =>
-  omitNeedlessRestarts(
-    journal,
-    await listRemainingSteps(journal, session),
-    diagnosis,
-    session.invocation.io.now(),
-  );
-
 const isUnattended = ({ flags }: Invocation): boolean =>
   flags.has('yes') && !flags.has('confirm') && !flags.has('dry-run');
 
-/** An operator who thinks for longer than this gets a second triage before the first step. */
-const planAgeMaxMs = 10_000;
-
 async function confirmAndRun(
   session: RepairSession,
-  { plan, ...repair }: Repair & { readonly plan: MaintenancePlan },
+  { plan, ...repair }: PlannedRepair,
   { client, target, diagnosis }: { client: EtcdClient; target: ConnectionTarget; diagnosis: RepairContext },
 ): Promise<number> {
   const { invocation } = session;
-  const { io } = invocation;
   const { journal, isResumed, steps } = repair;
-  const shownAtMs = io.now();
+  const { commandFlags } = target;
+  const planAgain = await preparePlanAgain(session, repair, diagnosis);
+  session.confirmedGaps = listOpenGaps(diagnosis);
   let releaseLock: (() => Promise<void>) | undefined;
   try {
-    return await confirmAndRunPlan(client, { kind: 'plan', plan }, target, invocation, {
+    return await confirmAndRunPlan(client, { kind: 'plan', plan, planAgain }, target, invocation, {
+      async waitForTurn() {
+        const needsLock = needsClusterLock(steps, diagnosis);
+        releaseLock = needsLock ? await waitForClusterLock(client, invocation) : undefined;
+        return needsLock;
+      },
       async begin() {
-        session.confirmedGaps = listOpenGaps(diagnosis);
-        releaseLock = needsClusterLock(steps, diagnosis)
-          ? await waitForClusterLock(client, invocation)
-          : undefined;
-        if (releaseLock !== undefined || io.now() - shownAtMs > planAgeMaxMs) {
-          await checkAgain(session, repair, plan);
-        }
         if (isNewClusterPending(journal, steps)) {
           await claimAgain(session, journal.choices);
         }
         await (isResumed || keepFiles(journal));
-        await session.createPorts().record({ ...journal, hasFailed: false, updatedAtMs: io.now() });
+        const ranBefore = journal.ranBefore ?? (await readRunningPrograms(session, journal));
+        const updatedAtMs = invocation.io.now();
+        await session.createPorts().record({ ...journal, ranBefore, hasFailed: false, updatedAtMs });
       },
-      end: (result) => finishRepair(session, journal, result, target.commandFlags),
-      fail: (result) => reportInterruption(session, session.journal ?? journal, result, target.commandFlags),
+      end: (result) => finishRepair(session, journal, result, commandFlags),
+      fail: (result, ports) =>
+        reportInterruption(session, session.journal ?? journal, result, { plan, diagnosis, ports }),
     });
   } finally {
     await releaseLock?.();
@@ -197,24 +181,20 @@ async function planFirst(
   journals: readonly Journal[],
   checkJournal: (journal: Journal) => readonly PlanCheck[],
   resumed: Journal | undefined,
-): Promise<(Repair & { readonly plan: MaintenancePlan }) | undefined> {
+): Promise<PlannedRepair | undefined> {
   const plans = [];
   for (const journal of journals) {
-    const steps = await (journal === resumed
-      ? listStepsToResume(journal, session, diagnosis)
-      : listRemainingSteps(journal, session));
-    const preview = await session.preview(journal, steps);
-    const repair = { journal: addKeptData(journal, preview), isResumed: journal === resumed, steps, preview };
-    const checks = [
-      checkProcess(session.invocation),
-      ...checkJournal(journal),
-      ...(await session.checkLogin(repair, diagnosis)),
-    ];
-    const plan = await session.plan(repair, diagnosis, checks);
-    if (canRun(plan)) {
-      return { ...repair, plan };
+    const checks = [checkProcess(session.invocation), ...checkJournal(journal)];
+    const planned = await planJournal(
+      session,
+      { journal, isResumed: journal === resumed },
+      diagnosis,
+      checks,
+    );
+    if (canRun(planned.plan)) {
+      return planned;
     }
-    plans.push({ ...repair, plan });
+    plans.push(planned);
   }
   return plans.find(({ plan }) => plan.steps.length > 0);
 }

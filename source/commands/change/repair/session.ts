@@ -37,6 +37,8 @@ export class RepairSession {
   /** The journal as it was written last. */
   journal: Journal | undefined;
   confirmedGaps: readonly Gap[] = [];
+  /** True once a step has read the stopped member's data, and found it damaged. */
+  hasFoundDamage = false;
   /** Ends the work that a step has left running. */
   readonly end = new AbortController();
   readonly #commands: ProgramCommands;
@@ -131,10 +133,16 @@ export class RepairSession {
       runCommand: (step, task) =>
         step.command.program === 'host'
           ? runProgram(step, io.env).then(() => undefined)
-          : this.#nest(this.journal).run(step, step === preview?.step ? preview.planned : undefined, task),
+          : this.#nest(this.journal).run(step, step === preview?.step ? preview.planned : undefined, {
+              ...task,
+              onPlan: ({ salvage }) => {
+                this.hasFoundDamage ||= salvage !== undefined;
+              },
+            }),
       record: async (journal) => {
-        this.journal = journal;
-        await writeJournal(io.env, journal);
+        // The steps have the journal of the plan, which was made before anybody read what runs.
+        this.journal = { ...journal, ranBefore: journal.ranBefore ?? this.journal?.ranBefore };
+        await writeJournal(io.env, this.journal);
       },
       nowMs: io.now,
       pause: (ms) => pause(ms),

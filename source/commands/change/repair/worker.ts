@@ -2,17 +2,15 @@
 
 import { devNull, hostname } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
-import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { checkHostSteps } from '../../../actions/plans/effects/check-plan.js';
-import { listNewDoubts, type MaintenancePlan, type PlanCheck } from '../../../actions/plans/plan.js';
+import type { MaintenancePlan, PlanCheck, PlanResult } from '../../../actions/plans/plan.js';
 import { runProgram } from '../../../actions/plans/run-program.js';
 import { planServiceStart } from '../../../actions/repair/remedies/services.js';
+import { toHostStep } from '../../../actions/repair/repair-plan.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import { localConnection } from '../../../etcd/connect/options.js';
-import { listStepEffects } from '../../../etcd/distributions/steps/remedy-step.js';
 import { openHost } from '../../../host/host-files.js';
-import { formatForRoot } from '../../../messages/command-text.js';
 import { renderText } from '../../../messages/render.js';
 import { onThisHost } from '../../../messages/typed-command.js';
 import { isProblem } from '../../../triage/severity.js';
@@ -52,15 +50,15 @@ export async function repairWorker(
   }
   // A run needs a client. This client leads nowhere, and the steps send no request.
   const client = await openClient({ ...localConnection(devNull), socketPath: devNull });
-  return confirmAndRunPlan(client, { kind: 'plan', plan }, { commandFlags }, invocation, {
-    async begin() {
-      const now = await planStart(await examine(), check, io);
-      if (now?.title !== plan.title || listNewDoubts(now, plan).length > 0) {
-        throw new ExpectedError(
-          'nothing was done, because the state has changed since the plan was made; run the command again',
-        );
-      }
-    },
+  const planAgain = async (): Promise<PlanResult> => {
+    const now = await examine();
+    // A timeout hides a stopped service too.
+    const again = runsServices(now) ? undefined : ((await planStart(now, check, io)) ?? plan);
+    return again === undefined
+      ? { kind: 'needless', reason: 'the services run again' }
+      : { kind: 'plan', plan: again };
+  };
+  return confirmAndRunPlan(client, { kind: 'plan', plan, planAgain }, { commandFlags }, invocation, {
     async end(result) {
       const after = await awaitServices(examine, io);
       const { headline } = after.diagnosis;
@@ -132,13 +130,7 @@ async function planStart(
     clusterId: 0n,
     evidence: undefined,
     host: { files: openHost(env), environment: env, etcd: undefined, kubernetes },
-    steps: steps.map((step) => ({
-      kind: 'host-command',
-      effects: listStepEffects(step),
-      text: step.text,
-      command: formatForRoot(step.command),
-      perform: () => runProgram(step, env).then(() => ({ outcome: 'done', message: 'done' })),
-    })),
+    steps: steps.map((step) => toHostStep(step, step.text, () => runProgram(step, env).then(() => 'done'))),
   };
   return checkHostSteps(plan, { signal, nowMs: now });
 }

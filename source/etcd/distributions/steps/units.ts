@@ -7,6 +7,8 @@ import type { RemedyStep } from './remedy-step.js';
 
 export const formatUnits = (units: readonly string[]): string => formatList(units.map(safeText));
 
+const stopWords = ['systemctl', 'stop', '--no-block'] as const;
+
 /** systemd must not restart a program while etcd's data is replaced, because a unit that wants etcd would start it. */
 export const stopUnits = (units: readonly string[] = []): readonly RemedyStep[] =>
   units.length === 0
@@ -14,7 +16,7 @@ export const stopUnits = (units: readonly string[] = []): readonly RemedyStep[] 
     : [
         {
           text: `Stop ${formatUnits(units)}`,
-          command: hostCommand('systemctl', 'stop', '--no-block', ...units),
+          command: hostCommand(...stopWords, ...units),
           effects: [{ kind: 'restarts-api-server' }],
         },
         // These programs have no state.
@@ -24,6 +26,12 @@ export const stopUnits = (units: readonly string[] = []): readonly RemedyStep[] 
           acceptedCodes: [1],
         },
       ];
+
+/** Lists the units that the steps of `stopUnits` among these steps stop. */
+export const listStoppedUnits = (steps: readonly RemedyStep[]): readonly string[] =>
+  steps.flatMap(({ command: { words } }) =>
+    words.slice(0, stopWords.length).join() === stopWords.join() ? words.slice(stopWords.length) : [],
+  );
 
 /** Also restarts a unit that runs, such as after a reboot in the middle of a repair. */
 export const startUnits = (units: readonly string[] = []): readonly RemedyStep[] =>

@@ -3,6 +3,7 @@ import { byHandCases } from './by-hand.js';
 import type { RepairCase } from './case.js';
 import { certificateCases } from './certificates.js';
 import { dataCases } from './data.js';
+import { earlyEndCases } from './early-ends.js';
 import { endpointCases } from './endpoint.js';
 import { hostCases } from './host.js';
 import { kubesprayCases } from './kubespray.js';
@@ -30,6 +31,7 @@ export const allCases: readonly RepairCase[] = [
   ...revertCases,
   ...setupCases,
   ...unitCases,
+  ...earlyEndCases,
   ...endpointCases,
   ...kubesprayCases,
   ...byHandCases,

@@ -160,7 +160,7 @@ test('the plan names the headline and the repaired finding, and a resumed plan s
 
 test('the plan lists the lock if it is needed, and the effects of the nested command below its step', () => {
   const { happens } = plan(restore, { preview: previewOf({ happens: ['swap'] }) });
-  assert.deepEqual(happens.slice(0, -1), ['1. Stop.', '2. Rescue.', '- swap', '3. Start.']);
+  assert.deepEqual(happens.slice(0, 4), ['1. Stop.', '2. Rescue.', '- swap', '3. Start.']);
   assert.ok(plan(restore, {}, diagnosisOf(healthy)).happens.map(renderPlain)[0]?.includes(clusterLockName));
 });
 

@@ -59,6 +59,7 @@ export const planFacts: PlanFacts = {
 
 export const dataStep: DataStep = {
   kind: 'replace-data',
+  signature: '',
   effects: [{ kind: 'changes-host' }],
   details: {},
   perform: () => Promise.reject(new Error('the step must not run')),

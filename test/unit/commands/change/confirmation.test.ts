@@ -56,7 +56,7 @@ async function runWith(
   stdin.write(`${typed ?? 'm1'}\n`);
   const error = await confirmAndRunPlan(
     client,
-    { kind: 'plan', plan },
+    { kind: 'plan', plan, planAgain: async () => ({ kind: 'plan', plan }) },
     { commandFlags: noCommandFlags },
     {
       operands: [],

@@ -20,6 +20,7 @@ export function createPlan(
       effects: [{ kind: 'changes-host' }],
       text,
       command: text,
+      signature: text,
       perform: () => perform(text).then(() => ({ outcome: 'done', message: 'done' })),
     })),
   };

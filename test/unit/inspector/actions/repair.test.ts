@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
 import { type TestContext, test } from 'node:test';
 import { auditPath } from '../../../../source/actions/plans/audit-file.js';
-import type { PlanCheck } from '../../../../source/actions/plans/plan.js';
+import type { PlanCheck, PlanResult } from '../../../../source/actions/plans/plan.js';
 import { failCheck } from '../../../../source/actions/plans/plan-checks.js';
 import type { RunResult } from '../../../../source/actions/plans/run.js';
 import { ScreenRepairs } from '../../../../source/commands/change/repair/on-screen.js';
@@ -34,6 +34,7 @@ async function openRepair(
     writable = true,
     isSource = true,
     checks = [] as readonly PlanCheck[],
+    replanned = undefined as PlanResult | undefined,
     clusters = undefined as Clusters | undefined,
   } = {},
 ) {
@@ -72,11 +73,17 @@ async function openRepair(
         noCommandFlags,
         invocation,
       );
-    return confirmAndRunPlan(client, { kind: 'plan', plan }, { commandFlags: noCommandFlags }, invocation, {
-      begin: async () => {},
-      end,
-      fail: end,
-    });
+    const planAgain = async () => replanned ?? ({ kind: 'plan', plan } as const);
+    return confirmAndRunPlan(
+      client,
+      { kind: 'plan', plan, planAgain },
+      { commandFlags: noCommandFlags },
+      invocation,
+      {
+        end,
+        fail: end,
+      },
+    );
   };
   const repairs = new ScreenRepairs({ io: terminal, runInstead });
   const screen = await Screen.open({
@@ -149,6 +156,15 @@ test('a plan with a failed check stays open, and cannot be confirmed', async (t)
   await screen.press('m1', 'return');
   assert.match(screen.frame, /cannot be started now/u);
   assert.deepEqual(started, []);
+});
+
+test('a plan that no longer holds after its confirmation starts nothing, and the dialog says why', async (t) => {
+  const replanned = { kind: 'needless', reason: 'the cluster serves again' } as const;
+  const { screen, see, started, readAudit } = await openRepair(t, { replanned });
+  await see(/Type m1 to confirm/u);
+  await screen.press('m1', 'return');
+  await see(/nothing was done.*serves again/isu);
+  assert.deepEqual([started, readAudit()], [[], []]);
 });
 
 test('the session of another cluster does not start a repair of this host', async (t) => {

@@ -5,7 +5,7 @@ import { describeClock } from '../../../../host/clock/judge-clock.js';
 import { findClockProblem } from '../../../../triage/clock.js';
 import { findValue } from '../../../../triage/etcd/probe-result.js';
 import type { PlanCheck } from '../../plan.js';
-import { cautionCheck, doubtCheck, failCheck, passCheck } from '../../plan-checks.js';
+import { cautionCheck, doubtCheck, failCheck, passCheck, unreadCheck } from '../../plan-checks.js';
 import type { HostContext } from './context.js';
 
 /** The owner of certificates that lasted this many times as long plans no renewal in time. */
@@ -28,7 +28,7 @@ function checkClock({ cluster, kubernetes, nowMs }: HostContext): PlanCheck {
   if (problem === undefined) {
     const date = `this host's clock says ${calendarDay(nowMs)}`;
     return findValue(cluster?.host?.clock) === undefined
-      ? doubtCheck('clock', `${date}, and the files that could confirm it were not read in time`)
+      ? unreadCheck('clock', `${date}, and the files that could confirm it were not read in time`)
       : passCheck(`${date}, and nothing on the host contradicts it`);
   }
   const text = `${describeClock(problem, nowMs)}. If the date is wrong, correct it first: the new certificates would be invalid`;

@@ -6,7 +6,7 @@ import { formatAge, minuteMs } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
 import { controlPlane } from '../../../../etcd/distributions/steps/pods.js';
-import { proveLastWorking, readLastStart } from '../../../../host/last-run/last-run.js';
+import { type ManifestProof, proveLastWorking, readLastStart } from '../../../../host/last-run/last-run.js';
 import { parking, readManifests } from '../../../../host/manifests/directory.js';
 import { isValid, readManifest, selectRunning } from '../../../../host/manifests/manifest.js';
 import { searchMovedManifests } from '../../../../host/manifests/moved-copies.js';
@@ -17,13 +17,16 @@ import { describeManifestDoubt } from '../../../../triage/etcd/manifest-doubt.js
 import { findRestartCost } from '../../../../triage/etcd/restart-cost.js';
 import { type ProofTask, proveManifest } from '../../../../triage/host-probes/start/prove-manifest.js';
 import type { PlanCheck } from '../../plan.js';
-import { cautionCheck, doubtCheck, failCheck, passCheck } from '../../plan-checks.js';
+import { cautionCheck, doubtCheck, failCheck, passCheck, unreadCheck } from '../../plan-checks.js';
 import type { HostContext, HostEffectOf } from './context.js';
 
 /** A restore or an upgrade by hand takes about this long. */
 const recentMs = 60 * minuteMs;
 
 const toTask = ({ files, etcd, signal }: HostContext): ProofTask => ({ host: files, etcd, signal });
+
+const doubtManifest = ({ kind }: Pick<ManifestProof, 'kind'>, text: string): PlanCheck =>
+  (kind === 'unread' ? unreadCheck : doubtCheck)('unproven-manifest', text);
 
 export async function checkInstalled(
   { program, file }: HostEffectOf<'installs-manifest'>,
@@ -64,7 +67,7 @@ export async function checkInstalled(
     proof.kind === 'unknown' &&
     others.length === 0 &&
     !mayHaveOthers;
-  return [isOnlyWay ? cautionCheck(text) : doubtCheck('unproven-manifest', text)];
+  return [isOnlyWay ? cautionCheck(text) : doubtManifest(proof, text)];
 }
 
 /** @param effect names the file that stays when its copies leave the kubelet's directory */
@@ -82,7 +85,7 @@ export async function checkRemaining(
   return [
     doubt === undefined
       ? passCheck(`${safeText(file)} stays, and equals the last run of ${program} that worked`)
-      : doubtCheck('unproven-manifest', doubt),
+      : doubtManifest(proof, doubt),
   ];
 }
 

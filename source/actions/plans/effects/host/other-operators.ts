@@ -3,7 +3,7 @@ import { findValue } from '../../../../triage/etcd/probe-result.js';
 import { explainUnreadData } from '../../../../triage/etcd/start-doubt.js';
 import { surveyData } from '../../../../triage/host-probes/data-directories/newer-data.js';
 import type { PlanCheck } from '../../plan.js';
-import { doubtCheck } from '../../plan-checks.js';
+import { doubtCheck, unreadCheck } from '../../plan-checks.js';
 import type { HostContext } from './context.js';
 import { judgeNewerData } from './start.js';
 
@@ -32,7 +32,7 @@ async function checkNewerData({ files, etcd, effects, nowMs }: HostContext): Pro
   }
   const newer = findValue(await surveyData(files, etcd))?.newer;
   if (newer === undefined) {
-    return [doubtCheck('unread-data', explainUnreadData(etcd.dataDirectory))];
+    return [unreadCheck('unread-data', explainUnreadData(etcd.dataDirectory))];
   }
   return judgeNewerData(newer, nowMs);
 }

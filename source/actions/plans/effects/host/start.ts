@@ -12,7 +12,7 @@ import {
 } from '../../../../triage/etcd/start-doubt.js';
 import { surveyData } from '../../../../triage/host-probes/data-directories/newer-data.js';
 import type { PlanCheck } from '../../plan.js';
-import { cautionCheck, doubtCheck, failCheck, passCheck } from '../../plan-checks.js';
+import { cautionCheck, doubtCheck, failCheck, passCheck, unreadCheck } from '../../plan-checks.js';
 import type { HostContext, HostEffectOf } from './context.js';
 
 export function checkStartOn(
@@ -47,7 +47,7 @@ export async function checkStart(
   const [absent, survey] = await Promise.all([findAbsentMounts(files, etcd), surveyData(files, etcd)]);
   const mounts = absent.length === 0 ? [] : [doubtCheck('absent-mount', explainMountDoubt(absent))];
   if (!survey.known) {
-    return [...mounts, doubtCheck('unread-data', explainUnreadData(etcd.dataDirectory))];
+    return [...mounts, unreadCheck('unread-data', explainUnreadData(etcd.dataDirectory))];
   }
   const { own } = survey.value;
   const newer = survey.value.newer.filter(({ path }) => !declined.includes(path));

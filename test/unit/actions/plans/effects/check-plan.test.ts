@@ -174,6 +174,7 @@ const restore = (problem: string) =>
 
 test("the checks of a host follow the plan's own checks, need no cluster, and are made once", async () => {
   const replacement: PlanStep = {
+    signature: '',
     kind: 'replace-data',
     effects: [restore('key3'), { kind: 'creates-cluster' }],
     details: {},

@@ -21,6 +21,7 @@ export const hostStepWith = (...effects: Effects<HostEffect>): PlanStep => ({
   effects,
   text: 'Change the host',
   command: 'true',
+  signature: undefined,
   perform: () => assert.fail('A check must not perform the step.'),
 });
 

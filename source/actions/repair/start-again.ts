@@ -1,0 +1,57 @@
+/** Decides what a repair starts again if it fails before it has replaced any data. */
+
+import { supervisorOf } from '../../etcd/distributions/registry.js';
+import { listStoppedUnits, startUnits } from '../../etcd/distributions/steps/units.js';
+import { findDownMember } from '../../triage/etcd/down-member.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { findHostEtcd } from '../../triage/etcd/host.js';
+import { hasRivalQuorum } from '../../triage/etcd/rival-quorum.js';
+import { hasCompetingCluster } from '../../triage/etcd/rules/down-member.js';
+import type { Journal, Programs } from './journal.js';
+import { canStart } from './remedies/services.js';
+import type { RemedyStep } from './remedy.js';
+import { isEtcdLeftStopped } from './resume.js';
+
+export const listBegunSteps = ({ remedy, step }: Journal): readonly RemedyStep[] =>
+  remedy.steps.slice(0, step + 1);
+
+/** Lists the programs that ran before the repair, and that its steps have stopped without starting them again. */
+export function findStoppedPrograms(journal: Journal): Programs | undefined {
+  const { ranBefore, remedy, step } = journal;
+  if (ranBefore === undefined || remedy.steps.slice(0, step).some(({ etcd }) => etcd === 'starts')) {
+    return undefined;
+  }
+  const hasEtcd = ranBefore.hasEtcd && isEtcdLeftStopped(journal);
+  const units = listStoppedUnits(listBegunSteps(journal)).filter((unit) => ranBefore.units.includes(unit));
+  return hasEtcd || units.length > 0 ? { hasEtcd, units } : undefined;
+}
+
+/** @param planned the evidence of the plan, which knows where the manifest was before the repair */
+export function listStartSteps(
+  { hasEtcd, units }: Programs,
+  planned: ClusterEvidence,
+): readonly RemedyStep[] {
+  const etcd = hasEtcd ? supervisorOf(findHostEtcd(planned)).start({ kind: 'etcd-runs' }) : [];
+  return [...etcd, ...startUnits(units)];
+}
+
+export const anotherClusterRuns = 'another cluster runs, and there must never be two';
+
+/** Returns a clause that follows "because", if the programs must stay stopped. */
+export function explainNoStart(
+  journal: Journal,
+  { hasEtcd }: Programs,
+  evidence: ClusterEvidence,
+): string | undefined {
+  if (listBegunSteps(journal).some(({ etcd, changes = [] }) => etcd !== 'stops' && changes.length > 0)) {
+    return 'the repair has already changed files of this host';
+  }
+  // The unit of an API server may want etcd, and so start it.
+  if (hasRivalQuorum(evidence) || hasCompetingCluster(evidence) || evidence.split?.rivals.length) {
+    return anotherClusterRuns;
+  }
+  const down = hasEtcd ? findDownMember(evidence) : undefined;
+  return down === undefined || canStart(evidence, down)
+    ? undefined
+    : 'triage finds that etcd may not start safely on its data';
+}

@@ -1,0 +1,70 @@
+/** Ends a repair that was stopped or has failed before its last step was done. */
+
+import type { RunResult } from '../../../actions/plans/run.js';
+import { formatChoices } from '../../../actions/repair/choices.js';
+import { type Journal, removeJournal } from '../../../actions/repair/journal.js';
+import { replacesData } from '../../../actions/repair/resume.js';
+import type { RepairOutcome } from '../../../actions/repair/screen.js';
+import { listBegunSteps } from '../../../actions/repair/start-again.js';
+import { dropPeriod } from '../../../base/text/sentence.js';
+import { onExamined } from '../../../messages/typed-command.js';
+import { printOutcome } from './outcome.js';
+import { describeRunningPrograms } from './running-programs.js';
+import type { RepairSession } from './session.js';
+import { type FailedRun, startAgain } from './start-again.js';
+import { adviseWayBack } from './way-back.js';
+
+type Advice = RepairOutcome['next'][number];
+
+const adviseTriage: Advice = {
+  text: 'To see the state of this host',
+  runsHere: 'triage',
+  commands: [onExamined('triage')],
+};
+
+function adviseContinuing({ remedy, step, choices }: Journal): Advice {
+  // With the flags, a much later run would replace the data a second time.
+  const flags = remedy.steps.slice(step).some(replacesData) ? formatChoices(choices) : [];
+  return {
+    text: 'The repair is unfinished. To continue it',
+    runsHere: 'repair',
+    commands: [onExamined('repair', ...flags)],
+  };
+}
+
+/** After a failure, it starts the stopped programs again if it may. It then says what runs, and what to do next. */
+export async function reportInterruption(
+  session: RepairSession,
+  journal: Journal,
+  result: RunResult,
+  run: FailedRun,
+): Promise<number> {
+  const { invocation } = session;
+  const { remedy, step } = journal;
+  const outcome = invocation.io.signal.aborted ? 'stopped' : result.outcome;
+  const hasFailed = outcome === 'failed';
+  // The journal still has the right step if this fails.
+  await session
+    .createPorts()
+    .record({ ...journal, hasFailed })
+    .catch(() => undefined);
+  const start = hasFailed ? await startAgain(session, journal, run) : undefined;
+  const isStarted = start !== undefined && start.obstacle === undefined;
+  // A start does not bring back the members that a restore has removed.
+  const isUndone = isStarted && !listBegunSteps(journal).some(({ command }) => command.words[0] === 'member');
+  if (isUndone) {
+    await removeJournal(invocation.io.env).catch(() => undefined);
+  }
+  const next = [
+    ...(start?.obstacle === undefined
+      ? []
+      : [{ text: `The stopped programs were not started again, because ${start.obstacle}`, commands: [] }]),
+    ...(hasFailed ? [adviseTriage] : []),
+    ...(isUndone ? [] : [adviseContinuing(journal)]),
+    ...(isStarted ? [] : await adviseWayBack(session, journal)),
+  ];
+  const started = isStarted ? '. No data was replaced, and the stopped programs were started again' : '';
+  const running = await describeRunningPrograms(session, journal, isStarted);
+  const message = `${remedy.steps[step]?.text ?? remedy.title}: ${dropPeriod(result.message)}${started}${running}`;
+  return printOutcome({ outcome, message, findings: [], next, result }, run.ports.commandFlags, invocation);
+}

@@ -1,0 +1,44 @@
+/** Makes the plan of a repair again after its confirmation, from a new diagnosis. */
+
+import type { PlanResult } from '../../../actions/plans/plan.js';
+import { chooseAgain, explainRecovery } from '../../../actions/repair/choose-again.js';
+import { chooseRemedy } from '../../../actions/repair/choose-remedy.js';
+import { explainFileChange, hashFiles } from '../../../actions/repair/file-hashes.js';
+import { checkGaps } from '../../../actions/repair/gaps.js';
+import type { RepairContext } from '../../../actions/repair/remedy.js';
+import type { Repair } from '../../../actions/repair/repair-plan.js';
+import { collectFailedReads } from '../../../host/failed-reads.js';
+import { examineUnfinished, planJournal } from './plan-journal.js';
+import type { RepairSession } from './session.js';
+
+/** Call this before the plan is shown, because it notes the state of the files that the steps change. */
+export async function preparePlanAgain(
+  session: RepairSession,
+  { journal, isResumed, steps }: Repair,
+  before: RepairContext,
+): Promise<() => Promise<PlanResult>> {
+  const hashes = await hashFiles(steps, before.host);
+  return async () => {
+    const now = { ...(await session.diagnose()), directory: journal.directory };
+    const reason =
+      explainRecovery(steps, before, now) ??
+      explainFileChange(hashes, await hashFiles(steps, now.host)) ??
+      (isResumed ? (await examineUnfinished(session, journal, now)).stale : undefined);
+    if (reason !== undefined) {
+      return { kind: 'needless', reason };
+    }
+    const { value: chosen, failed } = await collectFailedReads(async () =>
+      isResumed ? undefined : chooseRemedy(now),
+    );
+    const gaps = checkGaps(now, failed);
+    const remedy =
+      chosen === undefined
+        ? journal.remedy
+        : chooseAgain(journal, before, { ...now, hasNewGaps: gaps.length > 0 }, chosen);
+    if ('kind' in remedy) {
+      return remedy;
+    }
+    const { plan } = await planJournal(session, { journal: { ...journal, remedy }, isResumed }, now, gaps);
+    return { kind: 'plan', plan };
+  };
+}

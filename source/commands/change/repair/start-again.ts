@@ -1,0 +1,149 @@
+/** Starts the programs again that a failed repair has stopped. The confirmed plan has announced this. */
+
+import { checkHostSteps } from '../../../actions/plans/effects/check-plan.js';
+import { failedChecks, listDoubts, type MaintenancePlan } from '../../../actions/plans/plan.js';
+import { type MaintenancePorts, runPlan } from '../../../actions/plans/run.js';
+import type { Journal, Programs } from '../../../actions/repair/journal.js';
+import type { RemedyContext } from '../../../actions/repair/remedy.js';
+import { describeDiagnosedHost, toHostStep } from '../../../actions/repair/repair-plan.js';
+import { runStep } from '../../../actions/repair/run-step.js';
+import {
+  anotherClusterRuns,
+  explainNoStart,
+  findStoppedPrograms,
+  listStartSteps,
+} from '../../../actions/repair/start-again.js';
+import { describeRival } from '../../../actions/rescue/cluster-claim.js';
+import { isRunning, joinMembers, memberAt } from '../../../actions/rescue/probe-members.js';
+import { listHostMembers, locateMember, probeSituation } from '../../../actions/rescue/situation.js';
+import { explainError } from '../../../base/errors/explain-error.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { dropPeriod } from '../../../base/text/sentence.js';
+import { renderForCaller } from '../../../messages/caller.js';
+import { sharesUrl } from '../../../triage/etcd/host.js';
+import { withClient } from '../../shared/connection.js';
+import { ProgressLine } from '../../shared/progress.js';
+import type { RepairSession } from './session.js';
+import { isDataReplaced } from './way-back.js';
+
+/** The plan that has failed, with the diagnosis that it was made from. */
+export interface FailedRun {
+  readonly plan: MaintenancePlan;
+  readonly diagnosis: RemedyContext;
+  readonly ports: MaintenancePorts;
+}
+
+/** Undefined if there was nothing to start. `obstacle` is a clause that follows "because". */
+export type StartResult = { readonly obstacle: string | undefined } | undefined;
+
+/** Never rejects. */
+export async function startAgain(
+  session: RepairSession,
+  journal: Journal,
+  run: FailedRun,
+): Promise<StartResult> {
+  const stopped = findStoppedPrograms(journal);
+  if (stopped === undefined || (await isDataReplaced(session, journal))) {
+    return undefined;
+  }
+  const line = new ProgressLine(session.invocation.io);
+  line.announce('checking whether the stopped programs may start again …');
+  const obstacle = await checkAndStart(session, journal, stopped, run, line).catch((error: unknown) =>
+    safeText(explainError(error)),
+  );
+  line.end();
+  return { obstacle: obstacle && dropPeriod(obstacle) };
+}
+
+/** A member needs an election before it serves again. */
+const servingMaxMs = 10_000;
+
+async function checkAndStart(
+  session: RepairSession,
+  journal: Journal,
+  stopped: Programs,
+  { plan: failed, diagnosis: planned, ports }: FailedRun,
+  line: ProgressLine,
+): Promise<string | undefined> {
+  if (session.hasFoundDamage) {
+    return 'the data of etcd is damaged';
+  }
+  const { signal, now: nowMs } = session.invocation.io;
+  const stepPorts = session.createPorts();
+  const [diagnosis, rival] = await Promise.all([session.diagnose(), findRival(session, journal)]);
+  const obstacle =
+    rival ?? explainNoStart(journal, stopped, diagnosis.etcd) ?? (await stepPorts.findStartObstacle());
+  if (obstacle !== undefined) {
+    return obstacle;
+  }
+  const steps = listStartSteps(stopped, planned.etcd).map((step) =>
+    toHostStep(step, undefined, (task) => runStep(step, stepPorts, task)),
+  );
+  const { action, confirmation, clusterId } = failed;
+  const title = `Start again what “${journal.remedy.title}” has stopped`;
+  const plan = await checkHostSteps(
+    {
+      ...{ action, title, confirmation, clusterId, steps, host: describeDiagnosedHost(diagnosis) },
+      ...{ happens: [], sameAs: [], checks: [], undo: '', evidence: undefined },
+    },
+    { signal, nowMs },
+  );
+  const [objection] = [...failedChecks(plan.checks), ...listDoubts(plan)];
+  if (objection !== undefined) {
+    return renderForCaller(objection.text);
+  }
+  const result = await runPlan(plan, ports, signal, ({ type, step }) => {
+    if (type === 'step-started') {
+      line.announce(`${steps[step]?.text} …`);
+    }
+  });
+  if (result.outcome !== 'done') {
+    return result.message;
+  }
+  const endMs = nowMs() + servingMaxMs;
+  while (
+    stopped.hasEtcd &&
+    !signal.aborted &&
+    nowMs() < endMs &&
+    !(await session.holds({ kind: 'member-serves' }))
+  ) {
+    await ports.pause(500);
+  }
+  return undefined;
+}
+
+/** Triage knows neither a rescue that runs on another host, nor a cluster that only `--join` names. */
+async function findRival(
+  { request }: RepairSession,
+  { choices: { joinUrl } }: Journal,
+): Promise<string | undefined> {
+  const { env: environment, signal, now: nowMs } = request.io;
+  const member = await locateMember({ environment }, {});
+  const named = joinUrl === undefined ? [] : [joinUrl];
+  const known = joinMembers(
+    await listHostMembers(member, { environment }),
+    named.map((url) => memberAt(url)),
+  );
+  const { others } = await withClient(request, (client, { readHost }) =>
+    probeSituation(member, known, {
+      client,
+      readHost,
+      environment,
+      signal,
+      nowMs,
+      onProgress: () => undefined,
+    }),
+  );
+  const rescued = others.find(({ claimant }) => claimant !== undefined);
+  if (rescued !== undefined) {
+    return describeRival(rescued.label);
+  }
+  const ownCluster = member.stored?.clusterId;
+  const hasRival = others
+    .filter(isRunning)
+    .some(
+      ({ clusterId = ownCluster, member: { peerUrls } }) =>
+        clusterId !== ownCluster || sharesUrl(peerUrls, named),
+    );
+  return hasRival ? anotherClusterRuns : undefined;
+}

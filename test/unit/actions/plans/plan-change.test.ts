@@ -1,0 +1,111 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type MaintenancePlan, type PlanResult, refusePlan } from '../../../../source/actions/plans/plan.js';
+import { findPlanChange } from '../../../../source/actions/plans/plan-change.js';
+import {
+  cautionCheck,
+  doubtCheck,
+  failCheck,
+  unreadCheck,
+} from '../../../../source/actions/plans/plan-checks.js';
+import type { RemedyStep } from '../../../../source/actions/repair/remedy.js';
+import { planRepair } from '../../../../source/actions/repair/repair-plan.js';
+import type { RepairPorts } from '../../../../source/actions/repair/run-step.js';
+import { refuseIfChanged } from '../../../../source/commands/change/confirmation.js';
+import type { Invocation } from '../../../../source/commands/shared/command.js';
+import { renderPlain } from '../../../../source/messages/render.js';
+import { hostCommand, onExamined } from '../../../../source/messages/typed-command.js';
+import { diagnosisOf, healthy, journalOf } from '../../../support/repair/diagnoses.js';
+
+const stop: RemedyStep = { text: 'Stop', command: hostCommand('systemctl', 'stop', 'etcd'), etcd: 'stops' };
+const rescue: RemedyStep = { text: 'Rescue', command: onExamined('rescue') };
+const start: RemedyStep = { text: 'Start', command: hostCommand('systemctl', 'restart', 'etcd') };
+const remove = (id: string): RemedyStep => ({
+  text: `Remove m${id}`,
+  command: onExamined('member', 'remove', id),
+});
+const install = (text: string): RemedyStep => ({
+  text: 'Write the manifest',
+  command: hostCommand('cp', '/repair/etcd.yaml', '/manifests/etcd.yaml'),
+  writes: { path: '/repair/etcd.yaml', text, sameAs: hostCommand('true') },
+});
+
+/** @param source the signature of the new data in the plan of `rescue` */
+function planOf(steps: readonly RemedyStep[], change: Partial<MaintenancePlan> = {}, source = 'own data') {
+  const nested = { checks: [], happens: [], steps: [{ kind: 'replace-data', signature: source }] };
+  const preview = { step: rescue, planned: { kind: 'plan', plan: nested } as unknown as PlanResult };
+  const repair = { journal: journalOf(steps), isResumed: false, steps, preview };
+  const plan = { ...planRepair(repair, diagnosisOf(healthy), [], {} as RepairPorts), ...change };
+  return { kind: 'plan', plan } as const;
+}
+
+const steps = [stop, rescue, start];
+const confirmed = planOf(steps);
+
+/** The last result repeats. */
+async function findChange({ plan }: typeof confirmed, ...results: readonly PlanResult[]) {
+  let attempt = 0;
+  const change = await findPlanChange(
+    plan,
+    async () => results[attempt++] ?? results.at(-1) ?? assert.fail(),
+  );
+  return change && renderPlain(change);
+}
+
+test('a plan runs if it is made again with other warnings, other restarts, or evidence that timed out', async () => {
+  for (const again of [
+    confirmed,
+    planOf([stop, rescue]),
+    planOf([stop, rescue, { text: 'End the API server', command: hostCommand('pkill', 'api') }, start]),
+    planOf(steps, { checks: [cautionCheck('m2 is unreachable')] }),
+    planOf(steps, { checks: [unreadCheck('unread-data', 'not read in time')] }),
+  ]) {
+    assert.equal(await findChange(confirmed, again), undefined);
+  }
+  const doubted = planOf(steps, { checks: [doubtCheck('newer-data', 'a copy from 5s ago')] });
+  const later = planOf(steps, { checks: [doubtCheck('newer-data', 'a copy from 9s ago')] });
+  assert.equal(await findChange(doubted, later), undefined);
+});
+
+test('a plan does not run after a new failure, a new doubt or another step, and the reason names it', async () => {
+  for (const [before, again, reason] of [
+    [confirmed, planOf(steps, { checks: [failCheck('m2 runs')] }), /m2 runs/u],
+    [confirmed, planOf(steps, { checks: [doubtCheck('other-operator', 'kubeadm runs')] }), /kubeadm/u],
+    [confirmed, refusePlan('a quorum works'), /a quorum works/u],
+    [confirmed, planOf(steps, { title: 'Join m1' }), /Join m1/u],
+    [confirmed, planOf([remove('2'), ...steps]), /now have the step “Remove m2”/u],
+    [planOf([remove('2'), ...steps]), confirmed, /no longer have the step “Remove m2”/u],
+    [planOf([remove('2'), remove('3')]), planOf([remove('3'), remove('2')]), /order/u],
+    [confirmed, planOf(steps, {}, 'another backup'), /“Rescue”/u],
+    [planOf([install('token: one')]), planOf([install('token: two')]), /^(?!.*token).*“Write the manifest”/u],
+  ] as const) {
+    assert.match((await findChange(before, again)) ?? '', reason);
+  }
+});
+
+test('a difference that one probe has caused does not count, but a cluster that has served counts at once', async () => {
+  const timedOut = planOf(steps, { checks: [failCheck('no linearizable read: timeout')] });
+  assert.equal(await findChange(confirmed, timedOut, refusePlan('no leader'), confirmed), undefined);
+  assert.equal(
+    await findChange(confirmed, { kind: 'needless', reason: 'it serves' }, confirmed),
+    'it serves',
+  );
+});
+
+function recheck(again: PlanResult | undefined, ...flags: readonly string[]): Promise<void> {
+  const io = { stderr: { write: () => true }, now: () => 0, signal: new AbortController().signal };
+  const invocation = { io, flags: new Map(flags.map((flag) => [flag, true])) } as unknown as Invocation;
+  return refuseIfChanged(confirmed.plan, again && (async () => again), async (plan) => plan, invocation);
+}
+
+test('the runner refuses a changed plan, and host steps that cannot be planned again', async () => {
+  await recheck(confirmed);
+  await assert.rejects(recheck(refusePlan('a quorum works')), /nothing was done.*a quorum works/u);
+  await assert.rejects(recheck(undefined), { name: 'InvariantError' });
+});
+
+test('incomplete evidence after a wait stops only a run that nobody has confirmed by name', async () => {
+  const incomplete = planOf(steps, { checks: [unreadCheck('incomplete-evidence', 'a probe timed out')] });
+  await recheck(incomplete);
+  await assert.rejects(recheck(incomplete, 'yes'), /--yes is not enough/u);
+});
