@@ -26,7 +26,7 @@ import type { CommandFlags } from '../../messages/command-flags.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
 import { clusterName } from '../shared/cluster-name.js';
 import type { CommandIo, FlagValues } from '../shared/command.js';
-import { fullCommandFlags, replaceUser } from '../shared/command-flags.js';
+import { fullCommandFlags, replaceEndpoints, replaceUser } from '../shared/command-flags.js';
 import { openClient } from '../shared/connection.js';
 import { createHistoryOpener } from '../shared/history/opener.js';
 import { addHostKnowledge, withUser } from '../shared/host-knowledge.js';
@@ -91,9 +91,11 @@ export function createClusters(started: StartedCluster, flags: FlagValues, io: C
   };
   return {
     list: () => listClusters(started, path, resolveHost),
-    open: async (id, askPassword, signal, login) => {
+    open: async (id, askPassword, signal, login, appearedAt) => {
+      const open = (target: Target) =>
+        openCluster(appearedAt === undefined ? target : narrowTarget(target, appearedAt), login, signal);
       if (id === startedId) {
-        return openCluster({ ...started, source: nameShownSource(started.source), notes: [] }, login, signal);
+        return open({ ...started, source: nameShownSource(started.source), notes: [] });
       }
       const resolved = await resolveId(id);
       const parsed = await parseConnection({
@@ -105,7 +107,7 @@ export function createClusters(started: StartedCluster, flags: FlagValues, io: C
         nowMs: io.now(),
         askPassword: async (user) => login?.password ?? askPassword(user),
       });
-      return openCluster({ ...describeTarget(resolved, parsed, keptFlags, io), choiceId: id }, login, signal);
+      return open({ ...describeTarget(resolved, parsed, keptFlags, io), choiceId: id });
     },
   };
 }
@@ -135,6 +137,26 @@ function describeTarget(
     openKeyring: createKeyringOpener({ flags, io }),
     openHistory: createHistoryOpener({ kind: 'host' }, { flags, io }),
   };
+}
+
+/**
+ * Keeps the members of the earlier cluster out of the choice of the cluster: they could outvote the new cluster, also by
+ * their silence. Credentials go to no address that the settings lack.
+ */
+function narrowTarget(target: Target, appearedAt: readonly string[]): Target {
+  const all = target.options.endpoints;
+  const responding = all.filter((endpoint) => appearedAt.includes(endpoint));
+  if (responding.length === 0) {
+    return target;
+  }
+  const options = { ...target.options, otherMembers: target.options.otherMembers && [] };
+  return 2 * responding.length > all.length
+    ? { ...target, options }
+    : {
+        ...target,
+        options: { ...options, endpoints: responding },
+        commandFlags: replaceEndpoints(target.commandFlags, responding),
+      };
 }
 
 /** The shell's variables describe one cluster, so they must not apply to this host's own. */

@@ -187,6 +187,19 @@ export function fullCommandFlags(origin: ConnectionOrigin): CommandFlags {
 export const replaceUser = (flags: CommandFlags, user: string): CommandFlags =>
   replaceLogin(flags, user, formatFlag('user', user));
 
+/** Returns the flags with other endpoints, wherever they name endpoints. */
+export function replaceEndpoints(flags: CommandFlags, urls: readonly string[]): CommandFlags {
+  const endpoints = urls.join(',');
+  const replace = (words: readonly string[] = []) =>
+    words.map((word) => (word.startsWith('--endpoints=') ? `--endpoints=${endpoints}` : word));
+  return {
+    ...flags,
+    etcdscope: replace(flags.etcdscope),
+    implied: replace(flags.implied),
+    etcdctl: { ...flags.etcdctl, endpoints },
+  };
+}
+
 /** Returns the flags with the user of another connection, which must lead to the same cluster. */
 export function adoptUser(flags: CommandFlags, { etcdctl, login = [] }: CommandFlags): CommandFlags {
   if (!etcdctl['user'] || login.length === 0) {

@@ -45,6 +45,7 @@ import { linesText } from './output/write.js';
 import { acceptsConnections, probeLoopback } from './reachability.js';
 import { backupsFlag } from './salvage-flags.js';
 import type { FileRequest, ServedFile } from './served-file.js';
+import { warnOfForeignCluster } from './warn-of-foreign-cluster.js';
 
 /** The cluster that a command connects to, and how it was found. */
 export interface ConnectionTarget {
@@ -118,8 +119,9 @@ export async function withClient<T>(
     const client = await openClient(target.options);
     let showsOrigin = invocation.isDiagnosis === true && invocation.flags.has('all');
     try {
-      // A diagnosis must also work while etcd is down.
+      // A diagnosis must also work while etcd is down, and reports other clusters itself.
       if (invocation.isDiagnosis !== true) {
+        warnOfForeignCluster(client, invocation.io);
         await checkToken(client, target.openKeyring, invocation);
       }
       const result = await use(client, target);

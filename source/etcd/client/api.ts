@@ -5,6 +5,7 @@ import type { ConnectOptions } from '../connect/options.js';
 import type { Capabilities } from './capabilities.js';
 import type { Discontinuity } from './continuity/discontinuity.js';
 import type { EtcdError, Limits } from './errors.js';
+import type { ForeignCluster } from './foreign-cluster.js';
 
 /** A client URL, such as `https://10.0.0.1:2379`. */
 export type Endpoint = string;
@@ -30,11 +31,12 @@ export interface CallOptions {
   readonly checkUnknownHistory?: (found: Discontinuity) => Promise<void>;
 }
 
-export type ConnectionState =
+export type ConnectionState = { readonly foreign?: ForeignCluster } & (
   | { readonly kind: 'connecting' }
   | { readonly kind: 'ready'; readonly endpoint: Endpoint }
   /** No endpoint responds; the client keeps retrying. `sinceMs` is wall time. */
-  | { readonly kind: 'down'; readonly error: EtcdError; readonly sinceMs: number };
+  | { readonly kind: 'down'; readonly error: EtcdError; readonly sinceMs: number }
+);
 
 export interface WatchOptions {
   readonly key: Uint8Array;

@@ -52,10 +52,11 @@ export class ClusterCheck {
   checkResponse(at: ReadyEndpoint, response: unknown, { anyCluster }: CallOptions): void {
     const clusterId = clusterIdOf(response);
     const chosen = this.#pool.cluster.clusterId;
-    if (clusterId === undefined || chosen === undefined || anyCluster === true) {
+    if (clusterId === undefined || chosen === undefined) {
       return;
     }
-    if (clusterId !== chosen) {
+    this.#pool.cluster.noteResponse(at, clusterId);
+    if (clusterId !== chosen && anyCluster !== true) {
       throw strayError(at.endpoint, clusterId, chosen, this.#pool.commandFlags);
     }
   }

@@ -1,3 +1,4 @@
+import type { Client as GrpcClient } from '@grpc/grpc-js';
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
 import { readCallerFlags } from '../../messages/caller.js';
 import { renderText } from '../../messages/render.js';
@@ -8,9 +9,9 @@ import type { Endpoint } from './api.js';
 import { electCluster, type ListedMember, listsEndpoint, type RespondingCluster } from './cluster-vote.js';
 import type { ClientEnvironment } from './environment.js';
 import { EtcdError, type EtcdErrorKind } from './errors.js';
+import type { ForeignCluster } from './foreign-cluster.js';
 import type { Identities, Identity } from './identities.js';
 import type { Link, ReadyEndpoint } from './link.js';
-import { replacedDetail } from './read-failure.js';
 
 export interface ClusterChoiceParts {
   readonly endpoints: readonly Endpoint[];
@@ -51,7 +52,7 @@ const surveyIntervalMs = 2_000;
  * Calls that may go anywhere only go to members of the chosen cluster. Where the endpoints respond for one cluster it
  * is that one. Where they respond for several, `electCluster` decides, and where it cannot, `problem` says why and no
  * endpoint is asked. The choice stays for as long as the client lives: when the members start to run another cluster,
- * `problem` says so, and a new client has to be made.
+ * `findForeignCluster` says so, and a new client has to be made.
  */
 export class ClusterChoice {
   readonly #parts: ClusterChoiceParts;
@@ -66,6 +67,10 @@ export class ClusterChoice {
   #reading: Promise<void> | undefined;
   /** Clusters that respond at guessed URLs, and have nothing to do with this host's member. */
   readonly #unrelated = new Set<bigint>();
+  /** The endpoints that were down, or have responded for the chosen cluster. Another cluster there is news. */
+  readonly #watched = new Set<Endpoint>();
+  /** The cluster of each connection's last response. A connection to a proxy outlasts the cluster behind it. */
+  readonly #lastIds = new WeakMap<GrpcClient, bigint>();
   #problem: EtcdError | undefined;
   #isInGracePeriod = true;
   #isSurveying = false;
@@ -135,6 +140,9 @@ export class ClusterChoice {
   /** Call this whenever a connection was made or lost. */
   follow(links: readonly Link[]): void {
     this.#links = links;
+    for (const { endpoint } of links.filter(({ state }) => state.kind === 'failed')) {
+      this.#watched.add(endpoint);
+    }
     for (const at of this.#ready()) {
       if (!this.#parts.identities.isSettled(at.client)) {
         void this.#parts.identities.requestIdentity(at).then(() => {
@@ -151,6 +159,44 @@ export class ClusterChoice {
     if (this.#clusterId === undefined || clusterId === this.#clusterId) {
       this.#listing = { clusterId, members };
     }
+  }
+
+  /** Call this with the cluster id of every response. */
+  noteResponse(at: ReadyEndpoint, clusterId: bigint): void {
+    const before = this.#findClusterId(at);
+    this.#lastIds.set(at.client, clusterId);
+    if (clusterId !== before) {
+      this.#parts.onChange();
+    }
+  }
+
+  /**
+   * Finds another cluster at the endpoints. Unlike `problem`, this needs no majority: the one member that a rescue
+   * leaves never has a majority of the earlier members.
+   * @param isDown false to leave out the endpoints that have belonged to another cluster from the start
+   */
+  findForeignCluster(isDown: boolean): ForeignCluster | undefined {
+    const ownId = this.#clusterId;
+    const named = this.#ready().map((at) => ({ endpoint: at.endpoint, clusterId: this.#findClusterId(at) }));
+    const isWatched = (endpoint: Endpoint): boolean =>
+      this.#problem !== undefined || (this.#isOwn(endpoint) && (isDown || this.#watched.has(endpoint)));
+    const others = named.filter(
+      ({ endpoint, clusterId = ownId }) => clusterId !== ownId && isWatched(endpoint),
+    );
+    const clusterId = others[0]?.clusterId;
+    if (ownId === undefined || clusterId === undefined) {
+      return undefined;
+    }
+    return {
+      clusterId,
+      ownId,
+      endpoints: others.filter((each) => each.clusterId === clusterId).map(({ endpoint }) => endpoint),
+      isAlone: isDown || named.every((each) => each.clusterId !== ownId),
+    };
+  }
+
+  #findClusterId({ client }: ReadyEndpoint): bigint | undefined {
+    return this.#lastIds.get(client) ?? this.#parts.identities.findKnownIdentity(client)?.clusterId;
   }
 
   /** The members of the chosen cluster; empty until they were read. */
@@ -284,6 +330,9 @@ export class ClusterChoice {
     const isNews = clusterId !== this.#clusterId || problem?.message !== this.#problem?.message;
     this.#clusterId = clusterId;
     this.#problem = problem;
+    for (const { at } of this.#responders().filter(({ identity }) => identity.clusterId === clusterId)) {
+      this.#watched.add(at.endpoint);
+    }
     if (isNews) {
       this.#parts.onChange();
     }
@@ -527,5 +576,5 @@ export function strayError(
 
 function replacedError(before: bigint, now: bigint): EtcdError {
   const message = `The members run another cluster now (${idText(now)} instead of ${idText(before)}): start etcdscope again to inspect it.`;
-  return new EtcdError('other-cluster', message, replacedDetail);
+  return new EtcdError('other-cluster', message, 'cluster replaced');
 }

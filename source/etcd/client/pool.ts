@@ -1,5 +1,6 @@
 /** Failover between endpoints. */
 
+import { isDeepStrictEqual } from 'node:util';
 import type { ConnectOptions } from '../connect/options.js';
 import type { ConnectionState, Endpoint } from './api.js';
 import { ClusterChoice } from './cluster-choice.js';
@@ -351,14 +352,20 @@ export class Pool {
   }
 
   #announce(): void {
-    const next = this.#nextState();
-    if (isSameState(this.#state, next)) {
+    const next = this.#addForeignCluster(this.#nextState());
+    if (isSameState(this.#state, next) && isDeepStrictEqual(this.#state.foreign, next.foreign)) {
       return;
     }
     this.#state = next;
     for (const listener of [...this.#listeners]) {
       listener(next);
     }
+  }
+
+  #addForeignCluster({ foreign: _, ...state }: ConnectionState): ConnectionState {
+    const foreign =
+      state.kind === 'connecting' ? undefined : this.#choice.findForeignCluster(state.kind === 'down');
+    return foreign === undefined ? state : { ...state, foreign };
   }
 
   #nextState(): ConnectionState {

@@ -57,6 +57,3 @@ export function isDenied(error: unknown): boolean {
 export function isUnauthenticated(error: unknown): boolean {
   return kindOf(error) === 'unauthenticated';
 }
-
-/** The `detail` of the error of a client whose members run another cluster now. Only a new client can use that. */
-export const replacedDetail = 'cluster replaced';

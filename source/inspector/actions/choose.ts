@@ -8,6 +8,7 @@ import { mayBeHealthy, memberLabel } from '../../triage/etcd/responding-members.
 import { revisionsToKeep } from '../../triage/etcd/rules/advised-commands.js';
 import { alarmsOf } from '../../triage/etcd/rules/alarms.js';
 import type { Intent } from '../state/intent.js';
+import { replacedText } from '../state/session.js';
 import { step } from '../state/step.js';
 import type { ActionsDialog } from './dialog.js';
 import { type ActionId, actionItems } from './list.js';
@@ -116,9 +117,12 @@ function selectLostMember({ evidence }: ActionsState): readonly Intent[] {
 
 export function showRecovery(state: ActionsState): ActionsStep {
   const { dialog, evidence, advice } = state;
-  return dialog !== undefined || evidence === undefined
-    ? step(state)
-    : step(state, [{ type: 'describe-recovery', evidence, advice }]);
+  if (dialog !== undefined || evidence === undefined) {
+    return step(state);
+  }
+  return evidence.replacedBy === undefined
+    ? step(state, [{ type: 'describe-recovery', evidence, advice }])
+    : step(state, [], [{ type: 'notify', tone: 'warning', text: replacedText }]);
 }
 
 /** Asks for the name and the URL of a new member first. Other changes can be planned at once. */

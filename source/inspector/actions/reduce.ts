@@ -9,7 +9,7 @@ import { message } from '../../messages/message.js';
 import { renderText } from '../../messages/render.js';
 import { comment, renderScript, type Script } from '../../messages/script.js';
 import type { Intent } from '../state/intent.js';
-import type { SessionFacts } from '../state/session.js';
+import { replacedText, type SessionFacts } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';
 import { askForNewFile, beginMemberChange, chooseAction, showRecovery } from './choose.js';
 import { type ActionsDialog, createConfirmation, type RunningDialog, type StepProgress } from './dialog.js';
@@ -35,7 +35,11 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
     case 'moment-chosen':
       return step({ ...state, isPast: event.moment !== undefined });
     case 'cluster-judged':
-      return measureIfDue({ ...state, evidence: event.evidence, findings: event.findings });
+      return (event.evidence.replacedBy === undefined ? measureIfDue : dropReplaced)({
+        ...state,
+        evidence: event.evidence,
+        findings: event.findings,
+      });
     case 'space-shown':
       return showSpace(state, event);
     case 'space-measured':
@@ -442,16 +446,33 @@ function dropWaitingPlan(state: ActionsState, found: Discontinuity): ActionsStep
         ? step(state)
         : dropPlan(state, found);
     case 'keys-form':
-    case 'confirm': {
-      const title = dialog.kind === 'confirm' ? dialog.plan.title : 'Action on keys';
-      const reason = `etcdscope has reconnected, and ${describeDiscontinuity(found)}. Check the data, and choose the action again.`;
-      const { effects, intents } = leaveDialog(state);
-      return step(
-        { ...state, dialog: { kind: 'outdated', title, reason, isNeedless: false } },
-        effects,
-        intents,
+    case 'confirm':
+      return showOutdated(
+        state,
+        `etcdscope has reconnected, and ${describeDiscontinuity(found)}. Check the data, and choose the action again.`,
       );
-    }
+    default:
+      return step(state);
+  }
+}
+
+function showOutdated(state: ActionsState, reason: string): ActionsStep {
+  const title = state.dialog?.kind === 'confirm' ? state.dialog.plan.title : 'Action on keys';
+  const { effects, intents } = leaveDialog(state);
+  return step({ ...state, dialog: { kind: 'outdated', title, reason, isNeedless: false } }, effects, intents);
+}
+
+/** Ends the plans and the advice for a cluster that another cluster has replaced. No running step can reach that cluster. */
+function dropReplaced(state: ActionsState): ActionsStep {
+  switch (state.dialog?.kind) {
+    case 'keys-form':
+    case 'confirm':
+      return showOutdated(state, replacedText);
+    case 'planning':
+    case 'ways':
+    case 'way-field':
+    case 'recovery':
+      return leaveDialog(state);
     default:
       return step(state);
   }

@@ -1,6 +1,7 @@
 /** The dialogs of a repair. The command `repair` plans, checks and runs it. */
 
 import { canRepairHost, listRepairChoices } from '../../triage/etcd/repairable-host.js';
+import { replacedText } from '../state/session.js';
 import { step } from '../state/step.js';
 import { type ActionsDialog, createConfirmation } from './dialog.js';
 import type { ActionsState, ActionsStep, RepairEvent } from './state.js';
@@ -16,6 +17,9 @@ export const isOfRepair = (dialog: ActionsDialog | undefined): boolean =>
 
 export function planRepair(state: ActionsState, repairChoice?: ActionsState['repairChoice']): ActionsStep {
   const { evidence, commandFlags } = state;
+  if (evidence?.replacedBy !== undefined) {
+    return step({ ...state, dialog: { kind: 'refused', action: 'repair', reason: replacedText } });
+  }
   if (evidence === undefined || !canRepairHost(evidence)) {
     const reason =
       evidence === undefined ? 'The first check of the cluster has not ended yet.' : otherHostText;
@@ -35,7 +39,11 @@ export function reduceRepair(state: ActionsState, event: RepairEvent): ActionsSt
   switch (event.type) {
     case 'repair-planned':
       // The command also leaves these commands out when it asks.
-      return step({ ...state, dialog: createConfirmation({ ...event.plan, sameAs: [] }) });
+      return step(
+        { ...state, dialog: createConfirmation({ ...event.plan, sameAs: [] }) },
+        [],
+        [{ type: 'repair-proposed' }],
+      );
     case 'ways-listed':
       return step({ ...state, dialog: event.list });
     case 'repair-noted':

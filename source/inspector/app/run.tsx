@@ -131,13 +131,14 @@ type OpenedParts = Pick<
   | 'openHistory'
   | 'ownMembers'
   | 'file'
+  | 'appearedAt'
 > &
   Pick<Services, 'commandFlags'>;
 
 const allowsChanges = (
   writable: boolean,
-  { ownMembers, file }: Pick<OpenedParts, 'ownMembers' | 'file'>,
-): boolean => file === undefined && (writable || ownMembers !== undefined);
+  { ownMembers, file, appearedAt }: Pick<OpenedParts, 'ownMembers' | 'file' | 'appearedAt'>,
+): boolean => file === undefined && ((writable && appearedAt === undefined) || ownMembers !== undefined);
 
 /** Creates the services of one session. Its timers end when `signal` aborts. */
 function makeServices(
@@ -153,12 +154,13 @@ function makeServices(
     openHistory,
     ownMembers,
     file,
+    appearedAt,
   }: OpenedParts,
   signal: AbortSignal,
   switching: Switching | undefined,
   lender: TerminalLender,
 ): Services {
-  let isWritable = allowsChanges(writable, { ownMembers, file });
+  let isWritable = allowsChanges(writable, { ownMembers, file, appearedAt });
   return {
     client,
     readHost,
@@ -252,7 +254,7 @@ class Sessions {
   }
 
   #factsOf(target: Pick<SessionFacts, 'contextName' | 'source' | 'commandFlags' | 'choiceId'>): SessionFacts {
-    const { client, ownMembers, file } = this.#cluster;
+    const { client, ownMembers, file, appearedAt } = this.#cluster;
     const writable = allowsChanges(this.#options.writable, this.#cluster);
     const ownCluster = ownMembers && {
       members: ownMembers.list(),
@@ -268,6 +270,7 @@ class Sessions {
       writable,
       forbidsWrites,
       endpoints,
+      appearedAt,
       ownCluster,
       file: file?.current,
     };

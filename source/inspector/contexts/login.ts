@@ -21,6 +21,7 @@ export const describeCurrent = ({ facts }: ContextsState): ClusterChoice => ({
   source: facts?.source ?? '',
   detail: facts?.endpoints.join(', ') ?? '',
   isCurrent: true,
+  appearedAt: facts?.appearedAt,
 });
 
 /** After a refusal it asks for the password, so that a repeated password is never typed into a visible field. */
@@ -65,6 +66,6 @@ export function submitPassword(
   return step({ ...state, dialog: { kind: 'connecting', choice, user } }, [
     cause === 'awaited'
       ? { type: 'give-password', password }
-      : { type: 'connect', id: choice.id, login: { name: user, password } },
+      : { type: 'connect', choice, login: { name: user, password } },
   ]);
 }

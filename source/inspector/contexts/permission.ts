@@ -1,18 +1,21 @@
 // `:write`: the permission to change the cluster of this connection.
 
 import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.js';
-import { endsPermission, writesForbiddenText } from '../state/session.js';
+import { endsPermission, replacedText, writesForbiddenText } from '../state/session.js';
 import { step } from '../state/step.js';
 import type { ContextsDialog, ContextsState, ContextsStep } from './state.js';
 
 type PermissionDialog = Extract<ContextsDialog, { kind: 'permission' }>;
 
-export function explainNoPermission({ facts }: ContextsState): string | undefined {
+export function explainNoPermission({ facts, replacedBy }: ContextsState): string | undefined {
   if (facts?.file !== undefined) {
     return 'A file cannot be changed.';
   }
   if (facts?.forbidsWrites === true) {
     return writesForbiddenText;
+  }
+  if (replacedBy !== undefined) {
+    return replacedText;
   }
   return facts?.writable === true ? 'Changes are allowed already.' : undefined;
 }
@@ -48,7 +51,7 @@ export function submitPermission(state: ContextsState, dialog: PermissionDialog)
 }
 
 /** The permission was given, or is being asked, for data that this address may no longer have. */
-export function revokePermission(state: ContextsState, found: Discontinuity): ContextsStep {
+export function revokePermission(state: ContextsState, found: Pick<Discontinuity, 'kind'>): ContextsStep {
   const { facts, dialog } = state;
   const closed = { ...state, dialog: dialog?.kind === 'permission' ? undefined : dialog };
   return endsPermission(found, facts)

@@ -2,11 +2,16 @@
 
 import { confirmationFor, findHostAlias } from '../../actions/plans/confirmation.js';
 import { clampIndex } from '../../base/text/list-window.js';
-import { replacedDetail } from '../../etcd/client/read-failure.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionFacts } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';
+import {
+  connectToForeign,
+  followRepair,
+  noteReplacement,
+  reconnectionSecondsMax,
+} from './foreign-cluster.js';
 import { askLogin, describeCurrent, followAccess, loginNotice, submitPassword, submitUser } from './login.js';
 import { askPermission, revokePermission, submitPermission } from './permission.js';
 import {
@@ -25,17 +30,7 @@ function beginListing(state: ContextsState, wanted: string): ContextsStep {
 }
 
 function beginConnecting(state: ContextsState, choice: ClusterChoice): ContextsStep {
-  return step({ ...state, dialog: { kind: 'connecting', choice } }, [{ type: 'connect', id: choice.id }]);
-}
-
-/** A repair can give the cluster a new id, which the session's client refuses. */
-function followRepair(state: ContextsState): ContextsStep {
-  const choice = describeCurrent(state);
-  return state.isReplaced === true
-    ? step({ ...state, dialog: { kind: 'connecting', choice } }, [
-        { type: 'connect', id: choice.id, login: 'current' },
-      ])
-    : step(state);
+  return step({ ...state, dialog: { kind: 'connecting', choice } }, [{ type: 'connect', choice }]);
 }
 
 function parseUrlChoice(text: string): ClusterChoice | undefined {
@@ -71,6 +66,9 @@ function showClusters(state: ContextsState, { choices, problems }: ClusterChoice
 
 function connectToChosen(state: ContextsState): ContextsStep {
   const { dialog } = state;
+  if (dialog?.kind === 'failed' && dialog.choice.isCurrent === true && state.foreign !== undefined) {
+    return connectToForeign(state);
+  }
   if (dialog?.kind === 'failed') {
     return (dialog.choice.isCurrent === true ? askLogin : beginConnecting)(state, dialog.choice);
   }
@@ -153,7 +151,9 @@ export const reduceContexts: Reduce<ContextsState, ContextsEvent, ContextsEffect
     case 'session-started':
       return step({ ...state, facts: event.facts, confirmation: event.facts.contextName });
     case 'cluster-judged':
-      return followAccess(noteClusterName(state, event.evidence), event.evidence);
+      return (event.evidence.replacedBy ?? state.replacedBy) === undefined
+        ? followAccess(noteClusterName(state, event.evidence), event.evidence)
+        : noteReplacement(state, event.evidence.replacedBy);
     case 'write-wanted':
       return askPermission(state, event);
     case 'login-wanted':
@@ -166,14 +166,21 @@ export const reduceContexts: Reduce<ContextsState, ContextsEvent, ContextsEffect
       return askOtherUser(state);
     case 'history-reset':
       return revokePermission(state, event.discontinuity);
-    case 'connection-changed': {
-      const isReplaced = event.state.kind === 'down' && event.state.error.detail === replacedDetail;
-      return step(isReplaced === (state.isReplaced ?? false) ? state : { ...state, isReplaced });
-    }
+    case 'connection-changed':
+      return followRepair({ ...state, foreign: event.state.foreign });
+    case 'foreign-cluster-wanted':
+      return connectToForeign(state);
+    case 'repair-proposed':
+      return step({ ...state, foreignIdBeforeRepair: state.foreign?.clusterId, followsRepairSeconds: 0 });
     case 'repair-closed':
-      return followRepair(state);
-    case 'file-changed':
+      return followRepair({ ...state, followsRepairSeconds: reconnectionSecondsMax });
     case 'second-passed':
+      return step(
+        state.followsRepairSeconds
+          ? { ...state, followsRepairSeconds: state.followsRepairSeconds - 1 }
+          : state,
+      );
+    case 'file-changed':
     case 'moment-chosen':
       return step(state);
     case 'clusters-wanted':
@@ -210,9 +217,11 @@ export function switchedNotice({
   contextName,
   writable,
   commandFlags,
+  appearedAt,
 }: SessionFacts): Extract<Intent, { type: 'notify' }> {
   const user = commandFlags?.etcdctl['user'];
-  const name = user ? `${contextName} as ${user}` : contextName;
+  const cluster = appearedAt === undefined ? contextName : `the new cluster at ${contextName}`;
+  const name = user ? `${cluster} as ${user}` : cluster;
   const actions = writable ? ' Changes are allowed here.' : '';
   return { type: 'notify', tone: writable ? 'warning' : 'ok', text: `Switched to ${name}.${actions}` };
 }

@@ -1,3 +1,4 @@
+import type { ForeignCluster } from '../../etcd/client/foreign-cluster.js';
 import type { UserCredentials } from '../../etcd/connect/options.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, SessionFacts } from '../state/session.js';
@@ -20,6 +21,8 @@ export interface ClusterChoice {
   readonly detail: string;
   /** True for a login to the cluster that is shown. */
   readonly isCurrent?: boolean;
+  /** Set for a cluster that has appeared at these endpoints of the settings that `id` names. */
+  readonly appearedAt?: readonly string[] | undefined;
 }
 
 export interface ClusterChoices {
@@ -61,15 +64,23 @@ export interface ContextsState {
   readonly alias?: string | undefined;
   /** The last response to the probes' read. */
   readonly access: 'unknown' | 'granted' | 'refused';
-  /** True while the members run another cluster than the one of this session. */
-  readonly isReplaced?: boolean;
+  /** Another cluster that responds at the session's endpoints. */
+  readonly foreign?: ForeignCluster | undefined;
+  /** Set while that cluster has taken the place of the session's cluster. */
+  readonly replacedBy?: ForeignCluster | undefined;
+  /** The id of the foreign cluster that was there before the last repair, and so is not its result. */
+  readonly foreignIdBeforeRepair?: bigint | undefined;
+  /** The seconds for which a foreign cluster still counts as the result of the last repair. */
+  readonly followsRepairSeconds?: number;
   /** Names of the known clusters, for completion. */
   readonly names: readonly string[];
 }
 
 export type ContextsEvent =
   | SessionEvent
-  | Extract<Intent, { type: 'write-wanted' | 'cluster-judged' | 'repair-closed' }>
+  | Extract<Intent, { type: 'write-wanted' | 'cluster-judged' | 'repair-proposed' | 'repair-closed' }>
+  /** Connects to the other cluster that responds at the session's endpoints. */
+  | { readonly type: 'foreign-cluster-wanted' }
   | { readonly type: 'login-wanted' }
   /** The connection attempt has no valid login. */
   | { readonly type: 'login-refused' }
@@ -92,7 +103,7 @@ export type ContextsEffect =
   | { readonly type: 'list-clusters' }
   | { readonly type: 'list-names' }
   /** Connects to a cluster. Success ends the session, and with it this state. */
-  | { readonly type: 'connect'; readonly id: string; readonly login?: UserCredentials | 'current' }
+  | { readonly type: 'connect'; readonly choice: ClusterChoice; readonly login?: UserCredentials | 'current' }
   | { readonly type: 'allow-changes' | 'revoke-changes' }
   | { readonly type: 'give-password'; readonly password: string }
   | { readonly type: 'stop-connecting' };

@@ -1,4 +1,6 @@
 import type { MemberChange } from '../../actions/plans/member-change.js';
+import type { ConnectionState } from '../../etcd/client/api.js';
+import type { ForeignCluster } from '../../etcd/client/foreign-cluster.js';
 import type { Gap } from '../../host/probe-budget.js';
 import type {
   ClusterEvidence,
@@ -43,6 +45,8 @@ export interface MembersState {
   readonly gaps: readonly Gap[];
   readonly ignoredFindings: readonly string[];
   readonly lastBreak?: HistoryBreak;
+  /** Another cluster that responds at the session's endpoints. */
+  readonly foreign?: ForeignCluster | undefined;
   readonly isProbing: boolean;
   /** Wall time at which the next probe is due. */
   readonly nextProbeMs: number;
@@ -162,7 +166,7 @@ export const reduceMembers: Reduce<MembersState, MembersEvent, MembersEffect> = 
         }),
       });
     case 'connection-changed':
-      return event.state.kind === 'ready' ? probeNewConnection(state) : step(state);
+      return followConnection(state, event.state);
     case 'second-passed':
       return event.nowMs >= state.nextProbeMs ? probeNow(state) : step(state);
     case 'file-changed':
@@ -229,6 +233,27 @@ function beginSession(
   return step(probing.state, [...probing.effects, ...follow]);
 }
 
+function followConnection(state: MembersState, { kind, foreign }: ConnectionState): MembersStep {
+  const judged: MembersStep =
+    (foreign ?? state.foreign) === undefined ? step(state) : refineEvidence({ ...state, foreign }, {});
+  return kind === 'ready' ? { ...probeNewConnection(judged.state), intents: judged.intents } : judged;
+}
+
+/**
+ * Returns the cluster that has taken the place of the session's cluster. While the session still reads from members with a
+ * leader, the other cluster is only one of their problems.
+ */
+export function findReplacingCluster({
+  foreign,
+  evidence,
+}: Pick<MembersState, 'foreign' | 'evidence'>): ForeignCluster | undefined {
+  if (foreign === undefined || evidence === undefined) {
+    return undefined;
+  }
+  const hasLeader = findRespondingMembers(evidence).some(({ status }) => status.leader !== undefined);
+  return foreign.isAlone || !hasLeader ? foreign : undefined;
+}
+
 /** Replaces a probe of the outage, because the examination of a stopped member can take minutes. */
 function probeNewConnection(state: MembersState): MembersStep {
   const isProbing = state.isProbing && state.failedProbes === 0;
@@ -280,9 +305,11 @@ function markOwnLeaderChange(evidence: ClusterEvidence, { ownLeader, own }: Memb
 }
 
 function judgeEvidence(
-  { judge, file, own, ignoredFindings, gaps }: MembersState,
-  evidence: ClusterEvidence,
+  { judge, file, own, ignoredFindings, gaps, foreign }: MembersState,
+  probed: ClusterEvidence,
 ): Extract<Intent, { type: 'cluster-judged' }> {
+  const replacedBy = findReplacingCluster({ foreign, evidence: probed });
+  const evidence = replacedBy === undefined ? probed : { ...probed, replacedBy };
   if (judge === undefined || file !== undefined) {
     return { type: 'cluster-judged', evidence, findings: [], chain: [], gaps };
   }
@@ -327,7 +354,8 @@ function applyProbe(state: MembersState, evidence: ClusterEvidence, nowMs: numbe
     state.evidence === undefined
       ? chooseFirstScreen(evidence)
       : noticesOf(evidence, state.evidence.history, state);
-  return step({ ...next, ...followMember(state, evidence) }, [], [judged, ...notices]);
+  const shown = judged.evidence.replacedBy === undefined ? notices : [];
+  return step({ ...next, ...followMember(state, evidence) }, [], [judged, ...shown]);
 }
 
 /** A probe may take this much longer than the probe before it, whose time counts up to `slowProbeMs`. */
@@ -456,9 +484,12 @@ export const changeTexts = {
 } as const;
 
 /** Summarizes the cluster for the top line of the screen. */
-export function summarizeMembers({ evidence, findings }: MembersState): ClusterSummary {
+export function summarizeMembers({ evidence, findings, foreign }: MembersState): ClusterSummary {
   if (evidence === undefined) {
     return unknownCluster;
+  }
+  if (findReplacingCluster({ foreign, evidence }) !== undefined) {
+    return { ...unknownCluster, health: 'critical', reason: 'another cluster responds' };
   }
   const statuses = findRespondingMembers(evidence).map(({ status }) => status);
   const leader = findLeader(statuses);

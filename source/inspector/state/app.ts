@@ -214,6 +214,7 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
         { to: 'keys', event: intent },
       ];
     case 'write-wanted':
+    case 'repair-proposed':
     case 'repair-closed':
       return [{ to: 'contexts', event: intent }];
     case 'write-allowed':

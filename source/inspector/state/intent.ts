@@ -103,6 +103,8 @@ export type Intent =
   | { readonly type: 'select-finding'; readonly finding: Finding | undefined }
   /** Judge etcd and Kubernetes again now. */
   | { readonly type: 'check-again' }
+  /** A repair shows its plan, and has changed nothing yet. */
+  | { readonly type: 'repair-proposed' }
   /** The operator has closed the result of a repair that has run. */
   | { readonly type: 'repair-closed' }
   | { readonly type: 'reader-opened'; readonly page: ReaderPageId }

@@ -69,6 +69,8 @@ export interface SessionFacts {
   readonly forbidsWrites?: boolean | undefined;
   /** Identifies the cluster for `Clusters.open`. Undefined for the cluster that the program started with. */
   readonly choiceId?: string | undefined;
+  /** Set if the cluster has appeared at these endpoints during an earlier session. `--write` was not given for it. */
+  readonly appearedAt?: readonly string[] | undefined;
   readonly endpoints: readonly string[];
   /** The members, if this program has started them. Only then can it stop them, and offer drills. */
   readonly ownCluster?: OwnCluster | undefined;
@@ -107,10 +109,15 @@ export function explainNoPlan({
   return isPast ? ['The screen shows the past.', advise('escape', 'to return to now')] : undefined;
 }
 
+export const replacedText = 'Another cluster responds at this address. Connect to it first, with ctrl+n.';
+
 export const writesForbiddenText = 'etcdscope was started with --read-only, which forbids changes.';
 
 /** Every discontinuity ends `:write`, and a break also ends `--write`. A cluster that this program has started needs neither. */
-export const endsPermission = ({ kind }: Discontinuity, facts: SessionFacts | undefined): boolean =>
+export const endsPermission = (
+  { kind }: Pick<Discontinuity, 'kind'>,
+  facts: SessionFacts | undefined,
+): boolean =>
   facts?.writable === true &&
   facts.ownCluster === undefined &&
   (kind === 'broken' || facts.hasTypedWrite === true);

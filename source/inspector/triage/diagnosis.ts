@@ -39,9 +39,17 @@ export function selectDiagnosis(state: Judgements): PaneDiagnosis {
   return diagnosis;
 }
 
+/** The objects of a cluster that was replaced say nothing about the Kubernetes that runs now. */
+export const selectKubernetes = ({
+  evidence,
+  kubernetes,
+}: Pick<Judgements, 'evidence' | 'kubernetes'>): KubernetesCheck =>
+  evidence?.replacedBy === undefined ? kubernetes : { kind: 'absent' };
+
 /** Does not call `diagnose`, because each side has run its rules already, at its own pace. */
 function buildDiagnosis(state: Judgements): PaneDiagnosis {
-  const { evidence, findings, chain, kubernetes } = state;
+  const { evidence, findings, chain } = state;
+  const kubernetes = selectKubernetes(state);
   const unread =
     kubernetes.kind === 'failed' && kubernetes.isFound ? judgeUnread(kubernetes.message) : undefined;
   const judged = kubernetes.kind === 'judged' ? kubernetes : undefined;

@@ -1,4 +1,5 @@
 import type { FreeSpace } from '../../base/files/free-space.js';
+import type { ForeignCluster } from '../../etcd/client/foreign-cluster.js';
 import type { CertificateFiles } from '../../etcd/connect/discovery/disk-certificates.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMember, MemberSource } from '../../etcd/distributions/known-members.js';
@@ -38,6 +39,8 @@ export interface ClusterEvidence {
   readonly otherClusters: readonly OtherCluster[];
   /** True when etcdscope cannot decide whether `clusterId` or one of the others is the real cluster. */
   readonly isUndecided: boolean;
+  /** Set by the inspector while another cluster has taken the place of this cluster. The rest then describes the past. */
+  readonly replacedBy?: ForeignCluster;
   /**
    * The result of reading the member list. If it failed, `members` has the last list that was read, the
    * members that this host knows, or else the endpoints.

@@ -35,6 +35,7 @@ import { memoryRule, openFilesRule } from './rules/process-limits.js';
 import { proposalsRule } from './rules/proposals.js';
 import { memberCountRule } from './rules/quorum.js';
 import { refusalsRule } from './rules/refusals.js';
+import { sameClusterRule } from './rules/same-cluster.js';
 import { responseTimesRule } from './rules/slow-members.js';
 import { slowRequestsRule } from './rules/slow-requests.js';
 import { fragmentationRule, quotaRule } from './rules/storage.js';
@@ -93,6 +94,10 @@ export type EtcdRule = (typeof etcdRules)[number]['id'];
 
 /** Runs all rules on the evidence and returns their findings, worst first, and within one severity in the order of the chain. */
 export function judgeCluster(evidence: ClusterEvidence): readonly Finding<EtcdRule>[] {
+  if (evidence.replacedBy !== undefined) {
+    // Advice about the earlier members could start a second cluster next to the new one.
+    return runRule(sameClusterRule, evidence);
+  }
   if (evidence.sqlStore !== undefined) {
     return sortWorstFirst(
       sqlStoreRules.flatMap((rule) => runRule<ClusterEvidence, EtcdRule>(rule, evidence)),
@@ -138,9 +143,11 @@ function rankFinding(finding: Finding, all: readonly Finding[]): number {
   return link !== undefined && isUrgent ? -1 : rankLink(link);
 }
 
-/** A store without Raft has no links. */
+/** A store without Raft has no links, and the links of a replaced cluster cannot be observed. */
 export const buildEtcdChain = (evidence: ClusterEvidence, findings: readonly Finding[]): Chain =>
-  evidence.sqlStore === undefined ? links.map((link) => judgeLink(link, evidence, findings)) : [];
+  (evidence.sqlStore ?? evidence.replacedBy) === undefined
+    ? links.map((link) => judgeLink(link, evidence, findings))
+    : [];
 
 /** The inspector gets this with its first evidence, so that its first frame loads no rule. */
 export const etcdJudge = { judgeCluster, buildEtcdChain };

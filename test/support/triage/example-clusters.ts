@@ -87,6 +87,15 @@ export const exampleClusters: Readonly<Record<EtcdRule, readonly ClusterEvidence
       ...clusterOf(membersOf(3), { seenBefore: seenBefore(clusterId, []) }),
       clusterId: createRescuedClusterId(29_250_112, 1),
     },
+    {
+      ...clusterOf([silentMember(1, 'other-cluster'), silentMember(2), silentMember(3)]),
+      replacedBy: {
+        clusterId: clusterId + 1n,
+        ownId: clusterId,
+        endpoints: ['https://10.0.0.1:2379'],
+        isAlone: true,
+      },
+    },
   ],
   clock: [withClock(367, 2), withClock(-10, -50)],
   repair: [

@@ -5,6 +5,7 @@ import { createEtcdClient } from '../../../etcd/client/client.js';
 import { systemEnvironment } from '../../../etcd/client/environment.js';
 import { EtcdError, type EtcdErrorKind, UnknownOutcomeError } from '../../../etcd/client/errors.js';
 import { clusterName } from '../../shared/cluster-name.js';
+import { warnOfForeignCluster } from '../../shared/warn-of-foreign-cluster.js';
 import type { Call } from '../command-line/command-table.js';
 import { ExitError, exitCodes } from '../exit-error.js';
 import { writeText } from '../printers/output.js';
@@ -35,12 +36,18 @@ export class Cluster {
   }
 
   get client(): EtcdClient {
+    this.#client ??= this.#connect();
+    return this.#client;
+  }
+
+  #connect(): EtcdClient {
     // etcdctl passes over an empty endpoint, as after a trailing comma, while another one works.
     const named = this.settings.endpoints.filter((endpoint) => endpoint !== '');
     const usable = named.length > 0 ? named : this.settings.endpoints;
     const endpoints = [...new Set(usable.map((endpoint) => toUrl(endpoint, this.settings)))];
-    this.#client ??= createEtcdClient({ ...this.settings.options, endpoints }, systemEnvironment);
-    return this.#client;
+    const client = createEtcdClient({ ...this.settings.options, endpoints }, systemEnvironment);
+    warnOfForeignCluster(client, this.#call.io);
+    return client;
   }
 
   /** Returns one endpoint with the same credentials. It is closed with this cluster. */

@@ -1,13 +1,16 @@
 import { finishSteps } from '../../../base/steps.js';
 import { asciiText, drawsAsciiOnly } from '../../../base/text/ascii-text.js';
+import { wrap } from '../../../base/text/cells.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import type { Row, Span, Tone } from '../../../base/text/row.js';
 import { cutRow, span } from '../../../base/text/rows.js';
+import type { EtcdClient } from '../../../etcd/client/api.js';
 import type { TailPicture } from '../../../kubernetes/tail/tail-picture.js';
 import type { TailLine } from '../../../kubernetes/tail/workload-lines.js';
 import { sumUpWorkloads } from '../../../kubernetes/tail/workload-words.js';
 import type { CommandIo } from '../../shared/command.js';
 import { linesText, write } from '../../shared/output/write.js';
+import { formatForeignWarning } from '../../shared/warn-of-foreign-cluster.js';
 
 const [home, eraseLine, eraseBelow] = ['\x1b[H', '\x1b[2K', '\x1b[J'];
 
@@ -27,13 +30,15 @@ const codes: Partial<Record<Tone, number>> = {
  */
 export class TailScreen {
   readonly intervalMs = 250;
+  readonly #client: Pick<EtcdClient, 'connection'>;
   readonly #io: CommandIo;
   readonly #subject: string;
   readonly #isOnce: boolean;
   #frame: string | undefined;
 
   /** @param isOnce true to print the whole view below the earlier output */
-  constructor(io: CommandIo, subject: string, isOnce: boolean) {
+  constructor(client: Pick<EtcdClient, 'connection'>, io: CommandIo, subject: string, isOnce: boolean) {
+    this.#client = client;
     this.#isOnce = isOnce;
     this.#io = io;
     this.#subject = subject;
@@ -50,8 +55,11 @@ export class TailScreen {
     if (!isRead && picture.stream.kind === 'reading' && picture.stream.objects === 0) {
       return;
     }
+    // A frame erases the same warning on stderr.
+    const { foreign } = this.#client.connection;
+    const warning = foreign === undefined ? [] : wrap(formatForeignWarning(foreign), columns);
     // The last row is the cursor's.
-    const rows = Math.max(2, height - 3);
+    const rows = Math.max(2, height - 3 - warning.length);
     const layout = picture.layOut({ columns, rows });
     const lines = [
       [
@@ -61,6 +69,7 @@ export class TailScreen {
         span(picture.isLargeRead ? ` · ${picture.cost}` : '', 'dim'),
       ],
       [span(isRead ? `${picture.summary} · Ctrl-C ends` : '', 'dim')],
+      ...warning.map((line) => [span(line, 'warning')]),
       ...fitLines([...layout.pinned, ...layout.lines], rows),
     ];
     const frame = lines.map((row) => `${eraseLine}${this.#paint(cutRow(row, columns))}\n`).join('');

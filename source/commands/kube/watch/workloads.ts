@@ -1,4 +1,5 @@
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
+import type { EtcdClient } from '../../../etcd/client/api.js';
 import type { ObjectRange, ObjectSource } from '../../../kubernetes/objects/object-source.js';
 import { type FollowOptions, TailFollower } from '../../../kubernetes/tail/follow.js';
 import { TailSelection } from '../../../kubernetes/tail/selection.js';
@@ -40,13 +41,17 @@ const quietMs = 1_000;
 const readingMs = 50;
 
 /** Shows the view by workload until the signal is aborted. A slow reader gets fewer pictures, and nothing queues up. */
-export async function showWorkloads({ io, flags }: Invocation, request: WorkloadsRequest): Promise<number> {
+export async function showWorkloads(
+  client: EtcdClient,
+  { io, flags }: Invocation,
+  request: WorkloadsRequest,
+): Promise<number> {
   const { source, namespace, selectors, ranges, past, isJson, nameParts } = request;
   const isOnce = flags.has('once');
   const journal = new TailJournal(io, isJson, isOnce && past === undefined);
   // A screen that is redrawn would cover the past.
   const isScreen = canRedraw(io) && !isJson && past === undefined;
-  const output: TailOutput = isScreen ? new TailScreen(io, request.subject, isOnce) : journal;
+  const output: TailOutput = isScreen ? new TailScreen(client, io, request.subject, isOnce) : journal;
   const targets = ranges.map(({ kind, name }) => ({
     kind: kind.kind,
     name,

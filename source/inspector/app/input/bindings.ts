@@ -154,6 +154,15 @@ export const globalBindings: readonly AppBinding[] = [
     run: () => [{ to: 'members', event: { type: 'refresh-members' } }],
   },
   {
+    keys: ['ctrl+n'],
+    action: 'app.connect',
+    description: 'connect to another cluster that has appeared at this address',
+    hint: 'connect',
+    disabled: ({ ui }) =>
+      ui.connection.foreign === undefined ? 'No other cluster has appeared at this address.' : undefined,
+    run: () => [{ to: 'contexts', event: { type: 'foreign-cluster-wanted' } }],
+  },
+  {
     keys: ['ctrl+l'],
     action: 'app.redraw',
     description: 'draw the screen again',

@@ -126,7 +126,8 @@ function rankHints(hints: readonly Hint[], keys: readonly string[]): readonly Hi
 
 function listFooterKeys<Id extends PaneId>(state: AppState, id: Id): readonly string[] {
   const pane: PaneOf<Id> = panes[id];
-  return [...(pane.listUrgentHints?.(state[id]) ?? []), ...(pane.footer ?? [])];
+  const connect = state.contexts.replacedBy === undefined ? [] : ['ctrl+n'];
+  return [...connect, ...(pane.listUrgentHints?.(state[id]) ?? []), ...(pane.footer ?? [])];
 }
 
 /** Cached, because React asks several times for each frame. */

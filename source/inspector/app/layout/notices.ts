@@ -16,7 +16,9 @@ export function listNoticeRows(
   const notices = [
     keyAdvice,
     hasFindings && toast?.isFinding ? undefined : toast && { ...toast, text: `${toast.text}${dismissal}` },
-    connection.kind === 'down' && !(hasFindings && connection.error.kind === 'unreachable')
+    connection.kind === 'down' &&
+    connection.foreign === undefined &&
+    !(hasFindings && connection.error.kind === 'unreachable')
       ? ({ tone: 'critical', text: connection.error.message } as const)
       : undefined,
   ].filter((notice) => notice !== undefined);

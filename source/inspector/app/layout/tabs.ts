@@ -27,8 +27,8 @@ function countFindings({ triage }: AppState): TabCount | undefined {
   return countProblems(listOwnFindings(triage).map(({ severity }) => severity));
 }
 
-function countMembers({ members: { evidence, findings } }: AppState): TabCount | undefined {
-  const members = evidence?.sqlStore === undefined ? (evidence?.members ?? []) : [];
+function countMembers({ members: { evidence, findings }, contexts }: AppState): TabCount | undefined {
+  const members = (evidence?.sqlStore ?? contexts.replacedBy) === undefined ? (evidence?.members ?? []) : [];
   return countProblems(members.map((member) => memberSeverity(member, findings)));
 }
 

@@ -25,7 +25,7 @@ import type { AppState } from '../../state/app.js';
 import type { ShownFile } from '../../state/session.js';
 import { findAge } from '../../state/staleness.js';
 import type { ClusterSummary, Health } from '../../state/summary.js';
-import { selectDiagnosis } from '../../triage/diagnosis.js';
+import { selectDiagnosis, selectKubernetes } from '../../triage/diagnosis.js';
 import { triageHealth } from '../../triage/reduce.js';
 import { nameCluster } from './status-name.js';
 import { type ShownVerdict, verdictsRow } from './status-verdicts.js';
@@ -77,7 +77,7 @@ function clusterHealth(state: HealthState): Health {
 /** Says whether etcd is healthy, or that there is no connection. */
 function describeEtcd(state: HealthState, summary: ClusterSummary): ShownVerdict {
   const { connection, nowMs } = state.ui;
-  if (connection.kind === 'down') {
+  if (connection.kind === 'down' && connection.foreign === undefined) {
     const text = `no response for ${formatAge(nowMs - connection.sinceMs)}`;
     return { severity: 'critical', text, others: 0 };
   }
@@ -100,7 +100,7 @@ function describeEtcd(state: HealthState, summary: ClusterSummary): ShownVerdict
 }
 
 function describeKubernetes({ triage, staleness }: HealthState): ShownVerdict | undefined {
-  const verdict = summarizeKubernetes(triage.kubernetes, selectDiagnosis(triage));
+  const verdict = summarizeKubernetes(selectKubernetes(triage), selectDiagnosis(triage));
   if (verdict === undefined) {
     return undefined;
   }

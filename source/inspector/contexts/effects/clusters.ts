@@ -17,6 +17,8 @@ export interface OpenedCluster {
   readonly user?: UserCredentials | undefined;
   /** The id that it was opened with. */
   readonly choiceId?: string;
+  /** Set if it has appeared at these endpoints, in place of the cluster of an earlier session. */
+  readonly appearedAt?: readonly string[] | undefined;
   readonly contextName: string;
   readonly source: string;
   /** Flags that the suggested commands need to reach this cluster. */
@@ -45,12 +47,14 @@ export interface Clusters {
    * Connects, and waits for a first response. Rejects with a sentence, or if `signal` is aborted. Nothing stays
    * open in either case.
    * @param login replaces the user of the cluster's settings
+   * @param appearedAt chooses the cluster at these endpoints, whatever responds at the other endpoints of the settings
    */
   open(
     id: string,
     askPassword: (user: string) => Promise<string>,
     signal: AbortSignal,
     login?: UserCredentials,
+    appearedAt?: readonly string[],
   ): Promise<OpenedCluster>;
 }
 

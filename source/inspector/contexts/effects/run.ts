@@ -70,7 +70,7 @@ async function listClusters({ switching }: Services): Promise<ClusterChoices> {
 }
 
 async function connectToCluster(
-  { id, login }: Extract<ContextsEffect, { type: 'connect' }>,
+  { choice, login }: Extract<ContextsEffect, { type: 'connect' }>,
   services: Services,
   dispatch: Dispatch,
 ): Promise<void> {
@@ -91,11 +91,11 @@ async function connectToCluster(
     });
   try {
     const user = login === 'current' ? services.user : login;
-    const opened = await switching.clusters.open(id, askPassword, signal, user);
+    const opened = await switching.clusters.open(choice.id, askPassword, signal, user, choice.appearedAt);
     if (signal.aborted) {
       opened.client.close();
     } else {
-      switching.switchTo(opened);
+      switching.switchTo({ ...opened, appearedAt: choice.appearedAt });
     }
   } catch (error) {
     dispatch(

@@ -14,7 +14,7 @@ import { tableHeading, tableRow } from '../../components/table.js';
 import type { Binding } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import type { ShownFile } from '../../state/session.js';
-import { findSelectedMember, type MembersEvent, type MembersState } from '../reduce.js';
+import { findReplacingCluster, findSelectedMember, type MembersEvent, type MembersState } from '../reduce.js';
 import { addBinding, explainNoMembers } from './changes.js';
 import { detailRows } from './details.js';
 import { factRows, respondingText } from './facts.js';
@@ -76,8 +76,9 @@ function view(state: MembersState, size: PaneSize, context: ViewContext): PaneCo
     const rows = paragraph(`${describeNoMembers(evidence.sqlStore)}. Triage shows its health.`, size.columns);
     return { title: [span('none', 'dim')], lines: rows.map((row, at) => ({ key: `store ${at}`, row })) };
   }
+  const subject = findReplacingCluster(state) === undefined ? '' : 'of the earlier cluster: ';
   return {
-    title: [span(respondingText(evidence) + describePeriod(findSelectedMember(state)), 'dim')],
+    title: [span(subject + respondingText(evidence) + describePeriod(findSelectedMember(state)), 'dim')],
     note: noteRow(evidence, context.nowMs),
     lines: paneLines(state, evidence, size, context),
   };

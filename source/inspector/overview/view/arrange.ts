@@ -6,7 +6,7 @@ import { markStaleRow } from '../../components/stale.js';
 import type { Subject } from '../../keymap/subject.js';
 import { findAge, type Source } from '../../state/staleness.js';
 import { isCutOff, type OverviewRoom, type OverviewState } from '../state.js';
-import { type Place, placeTiles, type TileId } from './layout.js';
+import { type Place, placeFindingsAlone, placeTiles, type TileId } from './layout.js';
 import { type Item, labelWidth, markStaleTile, statementRow, type Tile } from './tile.js';
 import { busiestTile } from './tiles/busiest.js';
 import { changesTile, findHeldChange } from './tiles/changes.js';
@@ -95,6 +95,10 @@ function foldTiles(state: OverviewState, { columns, rows }: ScreenRoom): Tile {
 }
 
 function arrangeAfresh(state: OverviewState, room: OverviewRoom): readonly PlacedTile[] {
+  if (state.evidence?.replacedBy !== undefined) {
+    // The other tiles would describe the earlier cluster.
+    return [placeCursor(state, { ...placeFindingsAlone(room), tile: getTile(state, 'findings', room) })];
+  }
   const places = placeTiles(room, isCutOff(state));
   const tiles = places.map((place) => ({
     ...place,

@@ -26,6 +26,14 @@ const heights = [
 ];
 const heightsMin = { findings: 4, upper: 5, lower: 5 };
 
+export const placeFindingsAlone = ({ columns, rows }: OverviewRoom): Place => ({
+  id: 'findings',
+  left: 0,
+  top: 0,
+  columns: columns + frameColumns,
+  rows: rows + frameRows,
+});
+
 /** Returns only the findings if the terminal has no room for tiles. The lowest tiles give their rows to notices. */
 export function placeTiles(room: OverviewRoom, isDown: boolean): readonly Place[] {
   const { screenRows } = room;

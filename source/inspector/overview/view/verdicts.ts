@@ -20,6 +20,7 @@ import {
 import { markStaleVerdict } from '../../components/stale.js';
 import type { ShownFile } from '../../state/session.js';
 import { findAge } from '../../state/staleness.js';
+import { selectKubernetes } from '../../triage/diagnosis.js';
 import { isCutOff, type OverviewState } from '../state.js';
 import type { Statement } from './tile.js';
 
@@ -38,7 +39,9 @@ export interface Judged extends Required<Statement> {
   readonly isFaultless?: boolean;
 }
 
-export function diagnoseOverview({ findings, chain, gaps, kubernetes }: OverviewState): Diagnosis {
+export function diagnoseOverview(state: OverviewState): Diagnosis {
+  const { findings, chain, gaps } = state;
+  const kubernetes = selectKubernetes(state);
   const judged = kubernetes.kind === 'judged' ? kubernetes : undefined;
   return joinJudgements({ findings, chain }, judged, [...gaps, ...(judged?.gaps ?? [])]);
 }
@@ -113,7 +116,7 @@ function judgeEtcd({ findings: all, downSinceMs, evidence }: OverviewState, diag
 }
 
 function judgeKubernetes(state: OverviewState, diagnosis: Diagnosis): readonly Judged[] {
-  const check = state.kubernetes;
+  const check = selectKubernetes(state);
   const verdict = summarizeKubernetes(check, { ...diagnosis, consequences: [] });
   if (verdict === undefined) {
     return [];
@@ -140,7 +143,7 @@ function judgeKubernetes(state: OverviewState, diagnosis: Diagnosis): readonly J
 }
 
 export function judgeBackups({ findings: all, evidence }: OverviewState): readonly Judged[] {
-  if (evidence?.sqlStore !== undefined) {
+  if ((evidence?.sqlStore ?? evidence?.replacedBy) !== undefined) {
     return [];
   }
   const findings = all.filter(isAboutBackups);

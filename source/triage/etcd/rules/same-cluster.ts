@@ -2,6 +2,7 @@ import { findRescuedRevision } from '../../../../node-core/formats/membership/re
 import { formatList } from '../../../base/text/format-list.js';
 import { clockTime, formatAge, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { describeForeignCluster, type ForeignCluster } from '../../../etcd/client/foreign-cluster.js';
 import { locateInStore, noMarkerMessage } from '../../../etcd/distributions/manager-store.js';
 import { controlPlaneOf, distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import { toCommand } from '../../../etcd/distributions/steps/remedy-step.js';
@@ -73,7 +74,12 @@ export function assumeRescue(
     : [{ clusterId, revision, previous: { clusterId: previousId, members: [] }, atMs: 0 }];
 }
 
-const codes = ['cluster-reinitialized', 'revision-went-back', 'rescue-dropped-writes'] as const;
+const codes = [
+  'cluster-reinitialized',
+  'revision-went-back',
+  'rescue-dropped-writes',
+  'cluster-replaced',
+] as const;
 type Code = (typeof codes)[number];
 export const sameClusterRule = defineRule('same-cluster', 'members', codes, judgeSameCluster, {
   all: ['follows-other-data'],
@@ -84,6 +90,9 @@ export const sameClusterRule = defineRule('same-cluster', 'members', codes, judg
  * Returns nothing when nothing is known about the members' past.
  */
 export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict<Code>[] {
+  if (evidence.replacedBy !== undefined) {
+    return [reportReplaced(evidence.replacedBy)];
+  }
   const seen = evidence.seenBefore;
   const replacement = seen && findReplacement(evidence, seen);
   if (seen === undefined || replacement === undefined) {
@@ -134,6 +143,18 @@ const describeCopy = (seen: SeenCluster, revisions: string) =>
   } as const);
 
 /** Only a warning, because it stays for the whole connection, and must not hide a later outage. */
+function reportReplaced(foreign: ForeignCluster): Verdict<Code> {
+  return {
+    severity: 'critical',
+    code: 'cluster-replaced',
+    title: 'another cluster responds at this address',
+    why: 'etcd was rescued, restored or re-initialized, or the address leads elsewhere now. This session neither reads nor changes that cluster',
+    evidence: describeForeignCluster(foreign),
+    next: 'press ctrl+n to connect to it. This session continues if the earlier cluster returns',
+    commands: [],
+  };
+}
+
 function reportBreak({ atMs, seenRevision, revision }: HistoryBreak): Verdict<Code> {
   const what = revision < seenRevision ? 'went back' : 'was replaced, and went';
   return {

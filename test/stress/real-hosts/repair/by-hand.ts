@@ -13,6 +13,7 @@ import {
 } from '../../../support/real-hosts/by-hand.js';
 import type { Lab, RealHost } from '../../../support/real-hosts/lab.js';
 import { onHostsByHand, type RepairCase } from './case.js';
+import { logIn } from './inspector.js';
 
 const password = 'secret-of-the-lab';
 const passwordFile = '/root/password';
@@ -124,6 +125,25 @@ const regainQuorum: Play = async ({ lab, first, second, third, repair }, operato
   await operator.checkCluster(lab);
 };
 
+/** The inspector was open before the outage, so its client knows the three members of the earlier cluster id. */
+const regainQuorumOnScreen: Play = async ({ t, first, second, third }, operator) => {
+  const { press, confirm } = logIn(t, first);
+  await press(`sudo etcdscope --write ${operator.login}\r`, /3\/3/u);
+  await Promise.all([second.cutPower(), third.cutPower()]);
+  await press('5', /R lists the ways/u);
+  await press('R', /choose a way/u);
+  await press('\x1b[B', /❯ Continue alone/u);
+  await press('\r', /Type m1 to confirm/u);
+  await confirm();
+  await press('', /Repair ─ done/u);
+  await press(
+    '\r',
+    /^[^✖\n]*1\/1[^\n]* RO .*╭ Triage(?!.*(?:quorum is lost|start the (?:other )?members))/su,
+  );
+  await operator.etcdctl(first, 'put /after-repair written');
+  await press('1', /╭ Keys.*after-repair.*witness/su);
+};
+
 const replaceMember: Play = async ({ t, lab, first, third }, operator) => {
   await third.runAsRoot(`systemctl stop etcd; rm -r ${dataDirectory}/*`);
   const terminal = openCommand(...first.loginCommand(), { columns: 200, rows: 120 });
@@ -140,6 +160,11 @@ const tasks = [
   ['healthy', 'the inspector, triage and a backup work', inspect],
   ['restore', 'the backup of the cron job is restored on all hosts', restore],
   ['lost-quorum', 'one host continues alone, and the others join it when they return', regainQuorum],
+  [
+    'inspector-quorum',
+    'R continues alone, and the open inspector shows the new cluster',
+    regainQuorumOnScreen,
+  ],
   ['replaced-member', 'a new member starts from the printed settings', replaceMember],
 ] as const;
 

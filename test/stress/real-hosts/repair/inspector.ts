@@ -12,7 +12,7 @@ const manifests = '/etc/kubernetes/manifests';
 /** The machine of the lab may cause a warning about etcd. */
 const recovered = /^(?!.*repair)[^✖\n]*[●▲] etcd[^✖\n]*● K(?:ubernete|8)s/u;
 
-function logIn(t: TestContext, host: RealHost, size = { columns: 80, rows: 24 }) {
+export function logIn(t: TestContext, host: RealHost, size = { columns: 80, rows: 24 }) {
   const terminal = openCommand(...host.loginCommand(), size);
   t.after(() => terminal.kill());
   const press = async (keys: string, expected: RegExp): Promise<void> => {

@@ -13,8 +13,6 @@ import { ScreenRepairs } from '../../../../source/commands/change/repair/on-scre
 import { printOutcome } from '../../../../source/commands/change/repair/outcome.js';
 import { confirmAndRunPlan } from '../../../../source/commands/change/run-maintenance.js';
 import type { CommandIo } from '../../../../source/commands/shared/command.js';
-import { EtcdError } from '../../../../source/etcd/client/errors.js';
-import { replacedDetail } from '../../../../source/etcd/client/read-failure.js';
 import { finishStep } from '../../../../source/inspector/app/finish-step.js';
 import type { Clusters } from '../../../../source/inspector/contexts/effects/clusters.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
@@ -244,32 +242,45 @@ for (const [columns, rows] of [
   });
 }
 
-for (const [detail, expected] of [
-  [replacedDetail, ['started']],
-  ['another cluster', []],
+const foreign = { clusterId: 2n, ownId: 1n, endpoints: ['http://127.0.0.1:2379'], isAlone: false };
+
+// The other members may still run the earlier cluster, so that the session's client is ready.
+for (const [moment, isFollowed] of [
+  ['during the repair', true],
+  ['just after its result is closed', true],
+  ['before its plan', false],
+  ['a minute after the repair', false],
 ] as const) {
-  test(`closing the result of a repair with the error "${detail}" opens ${expected.length} new connections`, async (t) => {
-    const opened: string[] = [];
+  test(`a cluster id that appears ${moment} is ${isFollowed ? '' : 'not '}followed`, async (t) => {
+    const opened: (readonly string[] | undefined)[] = [];
     const clusters: Clusters = {
       list: async () => ({ choices: [], problems: [] }),
-      open: async (id) => {
-        opened.push(id);
+      open: async (_id, _ask, _signal, _login, appearedAt) => {
+        opened.push(appearedAt);
         const client = new FakeClient(demoCluster).up();
         return { client, contextName: 'renewed', source: '', notes: [], commandFlags: noCommandFlags };
       },
     };
     const { client, screen, see, confirm, endStep } = await openRepair(t, { clusters });
+    const appear = () => client.connect({ kind: 'ready', endpoint: 'http://10.0.0.2:2379', foreign });
+    if (moment === 'before its plan') {
+      await see(/Type m1 to confirm/u);
+      appear();
+      await screen.press('escape');
+      showHost(screen, { ...hostOf(), etcd: undefined, isSource: true });
+      await screen.press('R');
+    }
     await confirm();
-    client.connect({
-      kind: 'down',
-      error: new EtcdError('other-cluster', 'Not usable.', detail),
-      sinceMs: 0,
-    });
+    if (moment === 'during the repair') {
+      appear();
+    }
     endStep();
     await see(/Repair ─ done/u);
-    assert.equal(opened.length, 0);
+    assert.equal(opened.length, 0, 'the result has the commands for the other hosts');
     await screen.press('return');
-    await see(expected.length > 0 ? /Switched to renewed/u : /^(?!.*Repair ─ done)/su);
-    assert.deepEqual(opened, expected);
+    await screen.advance(moment === 'a minute after the repair' ? 60_000 : 2_000);
+    appear();
+    await see(isFollowed ? /Switched to the new cluster at renewed/u : /^(?!.*Repair ─ done)/su);
+    assert.deepEqual(opened, isFollowed ? [foreign.endpoints] : []);
   });
 }
