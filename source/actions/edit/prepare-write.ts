@@ -7,7 +7,6 @@ import { isStoredObject } from '../../kubernetes/codec/registry-key.js';
 import { defaultRoot } from '../../kubernetes/codec/resources.js';
 import { type ProbeOptions, RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
 import type { ObservePorts } from '../../triage/collect/probe-cluster.js';
-import { isLeaseAlive } from '../keys/former-leases.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { findWriteLimit } from './write-limit.js';
 import { planWrite, refuseWrite, type WritePlanResult, type WriteRequest } from './write-plan.js';
@@ -45,12 +44,14 @@ export async function prepareWrite(
 
 /** A key that was deleted during the change comes back with its lease, if that still lives. */
 async function chooseNewKeyLease(
-  ports: ObservePorts,
+  { client, signal }: ObservePorts,
   { lease, formerLease = 0n }: WriteRequest,
 ): Promise<WriteRequest['lease']> {
-  return lease === 'keep' && formerLease !== 0n && (await isLeaseAlive(ports, formerLease))
-    ? formerLease
-    : lease;
+  if (lease !== 'keep' || formerLease === 0n) {
+    return lease;
+  }
+  const { ttl } = await client.lease.timeToLive({ id: formerLease }, { signal });
+  return ttl > 0 ? formerLease : lease;
 }
 
 async function probeKey(
