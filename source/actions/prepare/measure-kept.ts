@@ -86,7 +86,7 @@ async function replayChanges(
       this.bytes += sizeOf(kv);
     },
   });
-  const request = { after: revision, newest, prefix: '', ...replayLimits };
+  const request = { after: revision, newest, ranges: { prefixes: [''], keys: [] }, ...replayLimits };
   const { tally, changes, after } = await replayRecent(request, { client, signal }, createTally);
   return { count: changes, bytes: tally.bytes, revisions: newest - after };
 }

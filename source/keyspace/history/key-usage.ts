@@ -94,7 +94,7 @@ export async function measureKeyUsage(
 ): Promise<KeyUsage> {
   const { client, signal, budget, range } = ports;
   const { tally: changed, after } = await replayRecent(
-    { prefix, after: newest - revisionsMax, newest, bytesMax, changesMax },
+    { ranges: { prefixes: [prefix], keys: [] }, after: newest - revisionsMax, newest, bytesMax, changesMax },
     {
       client,
       signal,

@@ -3,10 +3,10 @@ import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { isDenied } from '../../etcd/client/read-failure.js';
-import { type RevisionSpan, replayRevisions } from './replay-revisions.js';
+import { isInRanges, type KeyRanges, type RevisionSpan, replayRevisions } from './replay-revisions.js';
 
 interface RecentRequest extends RevisionSpan {
-  readonly prefix: ByteString;
+  readonly ranges: KeyRanges;
   /** The replay leaves out older revisions to stay near this size, and near this number of changes. */
   readonly bytesMax: number;
   readonly changesMax: number;
@@ -30,6 +30,8 @@ interface Replayed<Tally> {
   readonly after: number;
   readonly bytes: number;
   readonly changes: number;
+  /** False if the replay ended in silence, as it does on an old etcd for a user who may not read all keys. */
+  readonly isComplete: boolean;
 }
 
 const firstRevisions = 16;
@@ -66,7 +68,7 @@ export async function replayRecent<Tally extends ChangeTally>(
 }
 
 async function replaySpan<Tally extends ChangeTally>(
-  { after, newest, prefix }: RecentRequest,
+  { after, newest, ranges }: RecentRequest,
   ports: RecentPorts,
   createTally: () => Tally,
 ): Promise<Replayed<Tally>> {
@@ -77,9 +79,9 @@ async function replaySpan<Tally extends ChangeTally>(
     addEvents(events: readonly Event[], reached: number): void {
       this.changes += events.length;
       for (const { kv, type } of events) {
-        const key = kv && fromBytes(kv.key);
+        const key = kv === undefined ? '' : fromBytes(kv.key);
         this.bytes += kv === undefined ? 0 : sizeOf(kv) + eventOverheadBytes;
-        if (kv !== undefined && key?.startsWith(prefix)) {
+        if (kv !== undefined && isInRanges(ranges, key)) {
           this.tally.add(key, kv, type);
         }
       }
@@ -89,11 +91,11 @@ async function replaySpan<Tally extends ChangeTally>(
       throw new EtcdError('compacted', 'The history was compacted while it was read; try again.', '');
     },
   });
-  const replay = (watched: ByteString) =>
-    replayRevisions({ after, newest, ranges: { prefixes: [watched], keys: [] } }, ports, createCollector);
+  const replay = (watched: KeyRanges) =>
+    replayRevisions({ after, newest, ranges: watched }, ports, createCollector);
   // etcd loads the changes of other keys too, so they count towards the limit if the user may read them.
-  const whole = await replay('').catch((error) =>
-    prefix !== '' && isDenied(error) ? undefined : Promise.reject(error),
+  const whole = await replay({ prefixes: [''], keys: [] }).catch((error) =>
+    !ranges.prefixes.includes('') && isDenied(error) ? undefined : Promise.reject(error),
   );
   if (whole?.isComplete === false) {
     throw new EtcdError(
@@ -102,7 +104,7 @@ async function replaySpan<Tally extends ChangeTally>(
       '',
     );
   }
-  // A narrow watch of an old etcd always ends in silence.
-  const { tally, bytes, changes } = (whole ?? (await replay(prefix))).collector;
-  return { tally, bytes, changes, after };
+  const { collector, isComplete } = whole ?? (await replay(ranges));
+  const { tally, bytes, changes } = collector;
+  return { tally, bytes, changes, after, isComplete };
 }

@@ -77,7 +77,7 @@ export async function replayRevisions<Collector extends ReplayCollector>(
   if (after >= newest || (ranges.prefixes.includes('') && filters === undefined)) {
     return replayAll();
   }
-  const narrow = [...ranges.prefixes.map(toRange), ...ranges.keys.map((key) => ({ key: toBytes(key) }))];
+  const narrow = listWatchRanges(ranges);
   const replayNarrow = () => attempt(narrow.map((range) => ({ ...range, filters: filters ?? [] })));
   const first = (await sendsProgressReliably(ports.client, ports.signal)) ? await replayNarrow() : undefined;
   if (first?.isComplete === true) {
@@ -87,6 +87,17 @@ export async function replayRevisions<Collector extends ReplayCollector>(
 }
 
 const toRange = (prefix: ByteString) => ({ key: rangeStart(prefix), rangeEnd: rangeEnd(prefixEnd(prefix)) });
+
+export const listWatchRanges = ({
+  prefixes,
+  keys,
+}: KeyRanges): readonly Pick<WatchOptions, 'key' | 'rangeEnd'>[] => [
+  ...prefixes.map(toRange),
+  ...keys.map((key) => ({ key: toBytes(key) })),
+];
+
+export const isInRanges = ({ prefixes, keys }: KeyRanges, key: ByteString): boolean =>
+  keys.includes(key) || prefixes.some((prefix) => key.startsWith(prefix));
 
 /** Returns the revision up to which a message completes the changes, or 0. */
 export function findReachedRevision(message: WatchMessage): number {
@@ -161,10 +172,8 @@ function deliver(
   { newest, ranges }: ReplayRequest,
   collector: ReplayCollector,
 ): void {
-  const isInRanges = (key: ByteString): boolean =>
-    ranges.keys.includes(key) || ranges.prefixes.some((prefix) => key.startsWith(prefix));
   const isWanted = ({ kv }: Event) =>
-    kv !== undefined && kv.modRevision <= newest && isInRanges(fromBytes(kv.key));
+    kv !== undefined && kv.modRevision <= newest && isInRanges(ranges, fromBytes(kv.key));
   if (message.kind === 'refused') {
     throw message.error;
   }

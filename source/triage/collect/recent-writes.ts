@@ -92,7 +92,14 @@ async function replayWrites(
     (await client.kv.range({ ...counting, revision }, { signal })).count;
   const limit = await findReplayLimit({ after: oldest, newest }, countKeys, knownKeys);
   const { tally, after } = await replayRecent(
-    { prefix: '', after: limit.after, newest, bytesMax, changesMax: unaskedChangesMax, stepMax },
+    {
+      ranges: { prefixes: [''], keys: [] },
+      after: limit.after,
+      newest,
+      bytesMax,
+      changesMax: unaskedChangesMax,
+      stepMax,
+    },
     { client, signal: createTimeoutSignal(ports) },
     () => new RecentTally(),
   );
