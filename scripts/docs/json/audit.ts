@@ -105,6 +105,12 @@ export const auditShape: Shape = {
     ],
     ['undone_revision', 'number', 'the `planned_revision` of the change that is undone', 'an undo'],
     [
+      'restored_revision',
+      'number',
+      "a revision of the key's state that is restored",
+      '`put --from-revision`, and `u` in the Value pane',
+    ],
+    [
       'applied',
       'number',
       'number of changes that had an effect',
@@ -115,6 +121,12 @@ export const auditShape: Shape = {
       'number',
       'revision of the last transaction',
       'with `applied`, except for a failed `put` or `delete`',
+    ],
+    [
+      'revisions',
+      'string',
+      'the revisions that the step has made, such as `12-14,17`',
+      '`change-keys` with `applied`, unless there are none, or more than 200 ranges',
     ],
     [
       'count',

@@ -1,10 +1,10 @@
-import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { isDenied } from '../../etcd/client/read-failure.js';
 import type { ObservePorts } from '../../triage/collect/probe-cluster.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
 import { confirmationFor } from '../plans/confirmation.js';
+import { describeOtherCluster, formatIfCluster } from '../plans/if-cluster.js';
 import { type PlanResult, refusePlan } from '../plans/plan.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { AccountReader } from './accounts.js';
@@ -29,14 +29,10 @@ export async function prepareAccessChange(
   if (evidence.clusterId === undefined) {
     return refusePlan(describeMissingMembers(evidence));
   }
-  const cluster = hexId(evidence.clusterId);
-  if (
-    expected.cluster !== undefined &&
-    expected.cluster.toLowerCase().padStart(cluster.length, '0') !== cluster
-  ) {
-    return refusePlan(
-      `this command is for cluster ${safeText(expected.cluster)}, and cluster ${cluster} responds: check the context, or leave out --if-cluster`,
-    );
+  const { clusterId } = evidence;
+  const other = describeOtherCluster(expected.cluster, clusterId);
+  if (other !== undefined) {
+    return refusePlan(`${other}: check the context, or leave out --if-cluster`);
   }
   const context = { ...ports, signal: ports.signal };
   const drafted = await draftChange(change, context)
@@ -60,7 +56,7 @@ export async function prepareAccessChange(
       ...(plan.undoCommands && {
         undoCommands: plan.undoCommands.map((each) => ({
           ...each,
-          words: [...each.words, `--if-cluster=${cluster}`],
+          words: [...each.words, formatIfCluster(clusterId)],
         })),
       }),
       action: change.kind,

@@ -16,6 +16,7 @@ import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import type { KeysEffect } from '../plans/effects/effect.js';
 import { measureWrite } from '../plans/effects/write-volume.js';
+import { formatIfCluster } from '../plans/if-cluster.js';
 import type { PlanCheck, PlanResult, StoredBefore, WriteStep } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
 import { buildTransaction } from '../plans/write-step.js';
@@ -42,6 +43,10 @@ export interface WriteRequest {
   readonly formerLease?: bigint | undefined;
   /** The earlier state of the key that `value` comes from. */
   readonly restored?: KeyValue;
+  /** A revision of the key's state that is restored. The audit log keeps it, so that `undo` recognizes this write. */
+  readonly restoredRevision?: number;
+  /** True for a dry run. Its undo command needs the audit log, which alone shows whether the change was made later. */
+  readonly isDryRun?: boolean;
   /** True to change keys that Kubernetes manages. */
   readonly bypasses: boolean;
   /** More facts that the operator should know, one safe sentence each. */
@@ -107,6 +112,8 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
     value === undefined ? 'del' : 'put',
     [fromBytes(key)],
     ...listBypassFlag(request.bypasses),
+    ...(value === undefined || request.isDryRun ? [] : [`--if-version=${(current?.version ?? 0) + 1}`]),
+    formatIfCluster(evidence.clusterId),
   );
   return {
     kind: 'plan',
@@ -120,7 +127,7 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
         ...checkFormerLease(request, current),
         ...checkLaterWrites(request, current),
       ],
-      undo: undoText(facts),
+      undo: undoText(request, facts),
       undoCommands: [onExamined('undo', String(facts.revision), ...words)],
       undoable:
         value === undefined
@@ -144,7 +151,7 @@ function isSame({ value, lease, ttlSeconds }: WriteRequest, current: KeyValue | 
 }
 
 function buildWriteStep(
-  { key, value, lease, ttlSeconds }: WriteRequest,
+  { key, value, lease, ttlSeconds, restoredRevision }: WriteRequest,
   { current, revision }: WriteFacts,
 ): WriteStep {
   const before: StoredBefore | undefined =
@@ -174,6 +181,7 @@ function buildWriteStep(
     change: value === undefined ? 'delete' : 'put',
     selection: describeSelection(selectKey(fromBytes(key))),
     planned_revision: revision,
+    ...(restoredRevision !== undefined && { restored_revision: restoredRevision }),
   };
   return { ...step, effect, details };
 }
@@ -321,10 +329,14 @@ function equivalentCommands(
 }
 
 /** Says how to undo the change. A full cluster accepts a deletion, but not the put that undoes it. */
-function undoText({ current, revision, evidence }: WriteFacts): string {
+function undoText({ value, isDryRun }: WriteRequest, { current, revision, evidence }: WriteFacts): string {
   const when =
     current !== undefined && hasAlarm(evidence, 'NOSPACE')
       ? 'Cannot be undone while the NOSPACE alarm is active, and afterwards only'
       : 'Can be undone';
-  return `${when} until rev ${formatNumber(revision)} is compacted.`;
+  const where =
+    isDryRun && value !== undefined
+      ? ' This command needs your audit log on this host. Without --dry-run, the plan prints a command that works anywhere.'
+      : '';
+  return `${when} until rev ${formatNumber(revision)} is compacted.${where}`;
 }

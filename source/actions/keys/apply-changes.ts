@@ -23,6 +23,7 @@ import type { ChangeIdentity } from './earlier-runs.js';
 import { buildBatch, isApplied, type KeyChange, measureChange } from './key-change.js';
 import type { KeysPorts } from './read-keys.js';
 import { RunWitnesses, type Witness } from './run-witnesses.js';
+import type { DeletionWatch } from './watch-deletions.js';
 
 export interface ChangeWork extends Pick<KeysEffect, 'volume' | 'leases' | 'wayBack'> {
   readonly identity: ChangeIdentity;
@@ -36,6 +37,8 @@ export interface ChangeWork extends Pick<KeysEffect, 'volume' | 'leases' | 'wayB
   readonly witnesses?: readonly Witness[];
   /** Lists the changes. The signal of the ports stops the run. */
   readonly list: (ports: KeysPorts) => AsyncIterable<readonly KeyChange[]>;
+  /** Starts before the first change. A change is left out if a key that it expects to be absent has been deleted. */
+  readonly watchDeletions?: (ports: KeysPorts) => Promise<DeletionWatch>;
   /** Counts the keys that are left although all changes were made. */
   readonly countLeft?: (ports: KeysPorts) => Promise<number>;
   /** Names keys that the plan leaves out. The step then fails after its changes, so that a script notices. */
@@ -91,6 +94,8 @@ class ChangeRun {
   readonly #retrier: Retrier;
   readonly #witnesses: RunWitnesses;
   readonly #deleted: KeyValue[] = [];
+  readonly #revisions: number[] = [];
+  #watch: DeletionWatch | undefined;
   /** The most keys that this server has not refused in one request. */
   #keysAccepted = batchKeysMax;
   #keysNext = batchKeysMax;
@@ -131,6 +136,7 @@ class ChangeRun {
 
   async run(): Promise<KeysOutcome> {
     try {
+      this.#watch = await this.#work.watchDeletions?.(this.#ports);
       await this.#applyAll();
       const { shortfall } = this.#work;
       if (this.#skipped > 0) {
@@ -154,6 +160,8 @@ class ChangeRun {
       }
       const reason = isCompacted(error) ? 'the revision of the plan was compacted' : safeText(error.message);
       return { ...this.#end('failed', `; then ${reason}`), mayBeApplied };
+    } finally {
+      this.#watch?.cancel();
     }
   }
 
@@ -210,8 +218,9 @@ class ChangeRun {
     return waiting.slice(batch.length);
   }
 
-  async #commit(batch: readonly KeyChange[]): Promise<void> {
+  async #commit(changes: readonly KeyChange[]): Promise<void> {
     const { revision, keepsDeleted = false } = this.#work;
+    const batch = changes.filter((change) => !this.#wasDeleted(change));
     const request = buildBatch(batch, revision, keepsDeleted);
     const options: CallOptions = { checkUnknownHistory: (found) => this.#witnesses.check(found, batch) };
     const { responses, header } = await this.#retrier.call(() =>
@@ -223,8 +232,9 @@ class ChangeRun {
     this.#lastRevision = header?.revision ?? 0;
     const applied = batch.filter((_, index) => responses[index]?.responseTxn?.succeeded);
     this.#witnesses.notePuts(applied, this.#lastRevision);
-    for (const [index, change] of batch.entries()) {
-      const response = responses[index]?.responseTxn;
+    const appliedBefore = this.#applied;
+    for (const change of changes) {
+      const response = responses[batch.indexOf(change)]?.responseTxn;
       const deletion = response?.responses.at(-1)?.responseDeleteRange;
       this.#deleted.push(...(deletion?.prevKvs ?? []));
       this.#applied += Number(response?.succeeded === true && deletion?.deleted !== 0);
@@ -235,6 +245,13 @@ class ChangeRun {
         this.#firstSkipped ??= change.remove ?? change.put?.key;
       }
     }
+    if (this.#applied > appliedBefore) {
+      this.#revisions.push(this.#lastRevision);
+    }
+  }
+
+  #wasDeleted({ expected }: KeyChange): boolean {
+    return [...(expected ?? [])].some(([key, revision]) => revision === 0 && this.#watch?.deleted.has(key));
   }
 
   #describeCount(): string {
@@ -256,12 +273,12 @@ class ChangeRun {
   }
 
   #end(outcome: KeysOutcome['outcome'], remark: string): KeysOutcome {
-    const end = this.#unanswered > 0 ? undefined : { applied: this.#applied, revision: this.#lastRevision };
+    const end = { applied: this.#applied, revision: this.#lastRevision, revisions: this.#revisions };
     const keys = {
       changed: this.#changed,
       skipped: this.#skipped,
       isComplete: this.#changed >= this.#work.count,
-      end,
+      end: this.#unanswered > 0 ? undefined : end,
       deleted: this.#deleted,
     };
     return { outcome, message: `${this.#describeCount()}${remark}`, keys };

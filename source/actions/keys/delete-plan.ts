@@ -222,7 +222,7 @@ export async function planDeletion(
 export const recallDeletion = (selection: KeySet, revision: number, total?: number) =>
   ({
     identity: { change: 'delete', selection: listParts(selection).map(describeSelection).join(', ') },
-    firstKey: listParts(selection)[0]?.from ?? '',
+    parts: listParts(selection),
     list: async function* (ports) {
       for await (const page of scanSelected(ports, selection, {
         revision,

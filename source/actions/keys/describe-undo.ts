@@ -1,6 +1,7 @@
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { type EtcdscopeCommand, onExamined } from '../../messages/typed-command.js';
 import { checkHistory } from '../plans/effects/way-back.js';
+import { formatIfCluster } from '../plans/if-cluster.js';
 import type { MaintenancePlan } from '../plans/plan.js';
 import type { ChangeWork } from './apply-changes.js';
 import { findLoggedRuns, listResumedRuns } from './earlier-runs.js';
@@ -33,6 +34,8 @@ export async function describeUndo(
       : ` This resumes ${formatCount(earlier.length, 'unfinished run')}: type each undo, in this order.`;
   return {
     undo: `Can be undone until rev ${formatNumber(Math.min(...revisions))} is compacted. The undo skips and lists keys that were changed again.${resumed}${compacted}`,
-    undoCommands: revisions.map((each) => onExamined('undo', String(each), ...words)),
+    undoCommands: revisions.map((each) =>
+      onExamined('undo', String(each), ...words, formatIfCluster(clusterId)),
+    ),
   };
 }

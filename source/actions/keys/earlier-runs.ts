@@ -3,6 +3,7 @@
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { KeysStep } from '../plans/plan.js';
+import { parseRevisions, type RevisionRange } from '../plans/revision-ranges.js';
 
 /** The audit details that all runs of one change share. */
 export type ChangeIdentity<Change = KeysStep['change']> = { readonly change: Change } & Partial<
@@ -20,6 +21,23 @@ export interface LoggedRun {
   readonly applied: number | undefined;
   /** False if it ran to its end, or was undone. */
   readonly isOpen: boolean;
+  /** The revisions that its transactions have made. Undefined if the audit log lacks them. */
+  readonly writes: readonly RevisionRange[] | undefined;
+  readonly isMove: boolean;
+  /** For an undo, the revision of the plan that it takes back. */
+  readonly undoneRevision: number | undefined;
+  /** For the write of a key's earlier state, a revision of that state. */
+  readonly restoredRevision: number | undefined;
+}
+
+/** If the revisions of a run are not known, every revision between its plan and its end may be its own. */
+export function hasWritten(
+  { revision, lastRevision = Infinity, writes }: LoggedRun,
+  written: number,
+): boolean {
+  return (writes ?? [[revision + 1, lastRevision]]).some(
+    ([first, last]) => written >= first && written <= last,
+  );
 }
 
 type Entry = Readonly<Record<string, unknown>>;
@@ -38,26 +56,8 @@ export function findLoggedRuns(
 ): readonly LoggedRun[] {
   const runs = new Map<number, LoggedRun>();
   const lines = new Map<number, readonly Entry[]>();
-  const entries = log
-    .split('\n')
-    .filter(
-      (line) =>
-        line.includes(`"cluster":"${hexId(clusterId)}"`) &&
-        /"(?:planned_revision|save-snapshot)"/u.test(line),
-    )
-    .map(parseEntry);
-  for (const [index, entry] of entries.entries()) {
-    const next = entries[index + 1];
-    if (
-      next?.['action'] === 'save-snapshot' &&
-      next['outcome'] !== 'done' &&
-      next['pid'] === entry['pid'] &&
-      entry['action'] === 'confirm'
-    ) {
-      // The run has ended before its first change.
-      continue;
-    }
-    const read = (name: string) => (typeof entry[name] === 'number' ? entry[name] : undefined);
+  for (const entry of listRunEntries(log, clusterId)) {
+    const read = (name: string) => readNumber(entry, name);
     const isDone = isFinished(entry);
     const [revision = 0, undone] = [read('planned_revision'), runs.get(read('undone_revision') ?? 0)];
     if (undone !== undefined && isDone) {
@@ -70,17 +70,62 @@ export function findLoggedRuns(
   return [...runs.values()];
 }
 
+/** Returns the runs of all changes of keys. */
+export function listLoggedRuns(log: string, clusterId: bigint): readonly LoggedRun[] {
+  const fields = [...identityFields, 'planned_revision', 'undone_revision'];
+  const runs = Map.groupBy(listRunEntries(log, clusterId), (entry) =>
+    JSON.stringify(fields.map((name) => entry[name])),
+  );
+  return Array.from(runs.values(), (lines) => joinRuns(readNumber(lines[0], 'planned_revision') ?? 0, lines));
+}
+
+function listRunEntries(log: string, clusterId: bigint): readonly Entry[] {
+  const entries = log
+    .split('\n')
+    .filter(
+      (line) =>
+        line.includes(`"cluster":"${hexId(clusterId)}"`) &&
+        /"(?:planned_revision|save-snapshot)"/u.test(line),
+    )
+    .map(parseEntry);
+  return entries.filter((entry, index) => {
+    const next = entries[index + 1];
+    const hasEndedBeforeChange =
+      next?.['action'] === 'save-snapshot' &&
+      next['outcome'] !== 'done' &&
+      next['pid'] === entry['pid'] &&
+      entry['action'] === 'confirm';
+    return 'planned_revision' in entry && !hasEndedBeforeChange;
+  });
+}
+
+const readNumber = (entry: Entry | undefined, name: string): number | undefined =>
+  typeof entry?.[name] === 'number' ? entry[name] : undefined;
+
+function readWrites(end: Entry): readonly RevisionRange[] | undefined {
+  if (end['applied'] === 0) {
+    return [];
+  }
+  const revision = readNumber(end, 'revision');
+  return revision === undefined ? parseRevisions(end['revisions']) : [[revision, revision]];
+}
+
 /** Two operators may plan the same change at one revision. Their runs then share an undo. */
 function joinRuns(revision: number, lines: readonly Entry[]): LoggedRun {
   const ends = lines.filter((entry) => entry['action'] !== 'confirm');
   const list = (name: string) =>
     ends.map((entry) => entry[name]).filter((value) => typeof value === 'number');
   const isKnown = list('applied').length >= Math.max(ends.length, lines.length - ends.length);
+  const writes = ends.map(readWrites);
   return {
     revision,
     lastRevision: isKnown ? Math.max(revision, ...list('last_revision')) : undefined,
     applied: isKnown ? list('applied').reduce((sum, count) => sum + count, 0) : undefined,
     isOpen: !ends.some(isFinished),
+    writes: isKnown && writes.every((each) => each !== undefined) ? writes.flat() : undefined,
+    isMove: lines[0]?.['change'] === 'move',
+    undoneRevision: readNumber(lines[0], 'undone_revision'),
+    restoredRevision: readNumber(lines[0], 'restored_revision'),
   };
 }
 

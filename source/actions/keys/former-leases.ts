@@ -100,6 +100,32 @@ export async function isLeaseAlive({ client, reads, signal }: Ports, id: bigint)
   return (await client.lease.timeToLive({ id }, { signal })).ttl > 0;
 }
 
+/** Asks once for each lease, so that a plan and its run agree. */
+export class EndedLeases {
+  readonly #ports: Ports;
+  readonly #hasEnded = new Map([[0n, false]]);
+
+  constructor(ports: Ports) {
+    this.#ports = ports;
+  }
+
+  async has(id: bigint): Promise<boolean> {
+    const hasEnded = this.#hasEnded.get(id) ?? !(await isLeaseAlive(this.#ports, id));
+    this.#hasEnded.set(id, hasEnded);
+    return hasEnded;
+  }
+
+  async select(ids: readonly bigint[]): Promise<ReadonlySet<bigint>> {
+    const ended = new Set<bigint>();
+    for (const id of new Set(ids)) {
+      if (await this.has(id)) {
+        ended.add(id);
+      }
+    }
+    return ended;
+  }
+}
+
 async function exists({ client, signal }: Ports, { key }: KeyPut): Promise<boolean> {
   return (await client.kv.range({ key: toBytes(key), countOnly: true }, { signal })).count > 0;
 }

@@ -6,7 +6,7 @@ import { renderForCaller } from '../../messages/caller.js';
 import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
-import { listBypassFlag, nameKey } from '../edit/selection.js';
+import { listBypassFlag, nameKey, selectKey } from '../edit/selection.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import { type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
@@ -130,7 +130,7 @@ const nameFile = (name: string): string => (name === '-' ? 'standard input' : sa
 
 export const recallImport = ({ puts }: KeyFile, name: string): PlannedChange => ({
   identity: { change: 'import', file: nameFile(name) },
-  firstKey: puts[0]?.key ?? '',
+  parts: puts.map(({ key }) => selectKey(key)),
   list: () => [puts.map((put) => ({ put }))],
 });
 

@@ -2,28 +2,19 @@
 
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
-import { isLeaseAlive } from './former-leases.js';
+import type { EndedLeases } from './former-leases.js';
 import type { KeyChange } from './key-change.js';
 import { isSameContent } from './key-change.js';
 import { KeyReader } from './key-reader.js';
+import type { KeyCourse, KeyVerdict, LaterChanges, Moments } from './later-changes.js';
 import type { KeysPorts } from './read-keys.js';
 
-/** Revisions, or the states of one key at them. */
-export interface Moments<T> {
-  readonly before: T;
-  readonly after: T;
-  readonly now: T;
-}
-
 type State = KeyValue | undefined;
-
-export interface KeyCourse extends Moments<State> {
-  readonly key: ByteString;
-}
 
 /** The course of one planned change. */
 export interface Inversion {
   readonly source: KeyChange['source'];
+  readonly courses: readonly KeyCourse[];
   /** True if the keys were as the change wanted them after the run, and otherwise before it. */
   readonly wasApplied: boolean;
   /** The keys to set back. For a move, the source comes first. */
@@ -35,22 +26,43 @@ export interface Inversion {
 const hasValue = (state: State, value: Uint8Array | undefined): boolean =>
   state === undefined || value === undefined ? state === value : Buffer.compare(state.value, value) === 0;
 
-/** Revisions are not compared, because the undo of a later run writes a key again. */
-function invert(
+/** The run that is taken back. */
+export interface UndoneRun {
+  readonly revisions: Moments<number>;
+  readonly later: LaterChanges;
+  readonly endedLeases: EndedLeases;
+}
+
+async function invert(
   { put, source }: KeyChange,
   courses: readonly KeyCourse[],
-  endedLeases: ReadonlySet<bigint>,
-): Inversion {
-  const wasApplied =
+  run: UndoneRun,
+): Promise<Inversion> {
+  const looksApplied =
     courses.every(({ key, after }) => hasValue(after, key === put?.key ? put.value : undefined)) &&
     courses.some(({ before, after }) => !isSameContent(before, after));
-  const differing = courses.filter(
-    ({ before, after, now }) => before?.modRevision !== after?.modRevision && !isSameContent(before, now),
-  );
-  const isUntouched = ({ after, now }: KeyCourse): boolean =>
-    isSameContent(after, now) || (now === undefined && endedLeases.has(after?.lease ?? 0n));
-  const foreign = differing.find((course) => !(wasApplied && isUntouched(course)))?.key;
-  return { source, wasApplied, reverted: foreign === undefined ? differing : [], foreign };
+  const written = courses.filter(({ before, after }) => before?.modRevision !== after?.modRevision);
+  const differing = written.filter(({ before, now }) => !isSameContent(before, now));
+  const inversion = { source, courses, wasApplied: looksApplied, reverted: [], foreign: undefined };
+  if (differing.length === 0 || !looksApplied) {
+    return { ...inversion, foreign: differing[0]?.key };
+  }
+  // The target of a move counts even if it is as before: another client may have deleted it to finish a job.
+  for (const course of written) {
+    const verdict = await judgeKey(course, run);
+    if (verdict !== 'untouched') {
+      return { ...inversion, wasApplied: verdict !== 'not-by-run', foreign: course.key };
+    }
+  }
+  return { ...inversion, reverted: differing };
+}
+
+async function judgeKey(course: KeyCourse, { later, endedLeases }: UndoneRun): Promise<KeyVerdict> {
+  const { after, now } = course;
+  // A key that has expired with the lease that the run gave it was not deleted by another client.
+  const isAsLeft =
+    isSameContent(after, now) || (now === undefined && (await endedLeases.has(after?.lease ?? 0n)));
+  return isAsLeft ? later.judge(course, endedLeases) : 'changed-again';
 }
 
 const listKeys = ({ put, remove }: KeyChange): readonly ByteString[] =>
@@ -60,10 +72,10 @@ const listKeys = ({ put, remove }: KeyChange): readonly ByteString[] =>
 export async function* invertChanges(
   ports: KeysPorts,
   pages: AsyncIterable<readonly KeyChange[]> | Iterable<readonly KeyChange[]>,
-  revisions: Moments<number>,
+  run: UndoneRun,
 ): AsyncGenerator<readonly Inversion[]> {
   const reader = new KeyReader(ports);
-  const endedLeases = new Set<bigint>();
+  const { revisions } = run;
   const distinct = [...new Set([revisions.before, revisions.after, revisions.now])];
   for await (const page of pages) {
     const queries = page.flatMap((change) =>
@@ -77,26 +89,11 @@ export async function* invertChanges(
         const keys = listKeys(change);
         if (states.size === keys.length * distinct.length) {
           const courses = keys.map((each) => traceKey(each, states, revisions));
-          await addEndedLeases(ports, courses, endedLeases);
-          inversions.push(invert(change, courses, endedLeases));
+          inversions.push(await invert(change, courses, run));
           states = new Map();
         }
       }
       yield inversions;
-    }
-  }
-}
-
-/** A key that has expired with the lease that the run gave it was not deleted by another client. */
-async function addEndedLeases(
-  ports: KeysPorts,
-  courses: readonly KeyCourse[],
-  ended: Set<bigint>,
-): Promise<void> {
-  for (const { before, after, now } of courses) {
-    const lease = before !== undefined && now === undefined ? (after?.lease ?? 0n) : 0n;
-    if (lease !== 0n && !ended.has(lease) && !(await isLeaseAlive(ports, lease))) {
-      ended.add(lease);
     }
   }
 }
@@ -110,11 +107,16 @@ function traceKey(
   return { key, before: at('before'), after: at('after'), now: at('now') };
 }
 
-/** A key that is created and a key that is deleted are one change, so that a move goes back in one transaction. */
-export function toChanges(reverted: readonly KeyCourse[]): readonly KeyChange[] {
+/** Both keys of a move are one change, so that they go back in one transaction. */
+export function toChange({ courses, reverted }: Inversion): KeyChange {
   const remove = reverted.find(({ before }) => before === undefined)?.key;
-  const puts = reverted.flatMap(({ key, before }) =>
-    before === undefined ? [] : [{ put: { key, value: before.value, lease: before.lease } }],
+  const [put, secondPut] = reverted.flatMap(({ key, before }) =>
+    before === undefined ? [] : { key, value: before.value, lease: before.lease },
   );
-  return remove === undefined ? puts : [{ ...puts[0], remove }];
+  return {
+    ...(put && { put }),
+    ...(secondPut && { secondPut }),
+    ...(remove !== undefined && { remove }),
+    expected: new Map(courses.map(({ key, now }) => [key, now?.modRevision ?? 0])),
+  };
 }

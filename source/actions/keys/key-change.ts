@@ -27,9 +27,17 @@ export interface KeyChange {
   readonly source?: ByteString;
   /** A key that must still have the lease of `put`. etcd refuses the whole request if that lease has expired. */
   readonly leaseHolder?: ByteString;
+  /** For the undo of a move that has replaced a value: both keys are written, or neither. */
+  readonly secondPut?: KeyPut;
+  /** The revisions that the keys must still have; 0 for an absent key. They replace the guard of the plan's revision. */
+  readonly expected?: ReadonlyMap<ByteString, number>;
 }
 
-export function measureChange({ put, remove = '', leaseHolder = '' }: KeyChange): WriteVolume {
+export function measureChange({ secondPut, ...change }: KeyChange): WriteVolume {
+  if (secondPut !== undefined) {
+    return addVolumes(measureChange(change), measureChange({ put: secondPut }));
+  }
+  const { put, remove = '', leaseHolder = '' } = change;
   // A request names each key several times.
   const requestBytes =
     (put?.value.length ?? 0) + 4 * ((put?.key.length ?? 0) + remove.length + leaseHolder.length) + 100;
@@ -50,31 +58,48 @@ export const isSameContent = (
  * Builds a nested transaction that makes the change unless one of its keys was written after `revision`. So one busy
  * key does not hold up the others of a request, and a request may be sent twice.
  */
-function buildChange({ put, remove, leaseHolder }: KeyChange, revision: number, prevKv: boolean): RequestOp {
-  const txn = { compare: [] as Compare[], success: [] as RequestOp[], failure: [] as RequestOp[] };
-  const compareRevision = (key: Uint8Array, result: CompareResult, modRevision: number): number =>
-    txn.compare.push(Compare.create({ key, result, target: CompareTarget.MOD, modRevision }));
-  if (put !== undefined) {
+function buildChange(change: KeyChange, revision: number, prevKv: boolean): RequestOp {
+  const txn = {
+    compare: buildGuards(change, revision),
+    success: [] as RequestOp[],
+    failure: [] as RequestOp[],
+  };
+  for (const put of listPuts(change)) {
     const key = toBytes(put.key);
-    compareRevision(key, CompareResult.LESS, revision + 1);
     txn.success.push(RequestOp.create({ requestPut: PutRequest.create({ ...put, key }) }));
     txn.failure.push(RequestOp.create({ requestRange: RangeRequest.create({ key }) }));
   }
-  if (put !== undefined && leaseHolder !== undefined) {
-    const holds = { result: CompareResult.EQUAL, target: CompareTarget.LEASE, lease: put.lease };
-    txn.compare.push(Compare.create({ key: toBytes(leaseHolder), ...holds }));
-  }
-  if (remove !== undefined) {
-    const key = toBytes(remove);
-    compareRevision(key, CompareResult.LESS, revision + 1);
-    if (put !== undefined) {
-      // A move must not bring back a key that was deleted meanwhile.
-      compareRevision(key, CompareResult.GREATER, 0);
-    }
+  if (change.remove !== undefined) {
+    const key = toBytes(change.remove);
     txn.success.push(RequestOp.create({ requestDeleteRange: DeleteRangeRequest.create({ key, prevKv }) }));
     txn.failure.push(RequestOp.create({ requestRange: RangeRequest.create({ key, countOnly: true }) }));
   }
   return RequestOp.create({ requestTxn: TxnRequest.create(txn) });
+}
+
+const listPuts = ({ put, secondPut }: KeyChange): readonly KeyPut[] =>
+  [put, secondPut].filter((each) => each !== undefined);
+
+function buildGuards({ put, remove, leaseHolder, expected }: KeyChange, revision: number): Compare[] {
+  const compareRevision = (key: ByteString, result: CompareResult, modRevision: number): Compare =>
+    Compare.create({ key: toBytes(key), result, target: CompareTarget.MOD, modRevision });
+  if (expected !== undefined) {
+    return Array.from(expected, ([key, modRevision]) =>
+      compareRevision(key, CompareResult.EQUAL, modRevision),
+    );
+  }
+  const guards = [put?.key, remove].flatMap((key) =>
+    key === undefined ? [] : compareRevision(key, CompareResult.LESS, revision + 1),
+  );
+  if (put !== undefined && leaseHolder !== undefined) {
+    const holds = { result: CompareResult.EQUAL, target: CompareTarget.LEASE, lease: put.lease };
+    guards.push(Compare.create({ key: toBytes(leaseHolder), ...holds }));
+  }
+  if (put !== undefined && remove !== undefined) {
+    // A move must not bring back a key that was deleted meanwhile.
+    guards.push(compareRevision(remove, CompareResult.GREATER, 0));
+  }
+  return guards;
 }
 
 /**
@@ -96,13 +121,13 @@ export function buildBatch(
 }
 
 /** True if the keys are as the change wants them, also when an earlier attempt lost its response. */
-export function isApplied({ put, remove }: KeyChange, response: TxnResponse | undefined): boolean {
+export function isApplied(change: KeyChange, response: TxnResponse | undefined): boolean {
   if (response === undefined || response.succeeded) {
     return response !== undefined;
   }
-  const found = response.responses[0]?.responseRange?.kvs[0];
+  const { responses } = response;
   return (
-    (put === undefined || isSameContent(found, put)) &&
-    (remove === undefined || response.responses.at(-1)?.responseRange?.count === 0)
+    listPuts(change).every((put, index) => isSameContent(responses[index]?.responseRange?.kvs[0], put)) &&
+    (change.remove === undefined || responses.at(-1)?.responseRange?.count === 0)
   );
 }

@@ -12,6 +12,7 @@ import {
   listBypassFlag,
   listPrefixFlag,
   nameKey,
+  selectKey,
   selectPrefix,
 } from '../edit/selection.js';
 import { confirmationFor } from '../plans/confirmation.js';
@@ -217,7 +218,7 @@ const identify = ({ change, source, target }: TransferRequest): ChangeIdentity =
 
 export const recallTransfer = (request: TransferRequest, revision: number): PlannedChange => ({
   identity: identify(request),
-  firstKey: request.source.from,
+  parts: [request.source, (request.source.kind === 'key' ? selectKey : selectPrefix)(request.target)],
   list: (ports) => listPuts(ports, { ...request, revision }),
 });
 

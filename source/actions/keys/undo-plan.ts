@@ -1,14 +1,17 @@
-import type { ByteString } from '../../base/bytes/byte-string.js';
+import { type ByteString, sharedLength } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import type { GapTally } from '../../keyspace/history/log/gap-tally.js';
 import type { Past } from '../../keyspace/history/log/past.js';
 import { BeyondReachError, UnknownPastError } from '../../keyspace/history/log/past-errors.js';
+import type { KeyRanges } from '../../keyspace/history/replay-revisions.js';
 import { message, type Text } from '../../messages/message.js';
 import { createKeysCommand, onExamined } from '../../messages/typed-command.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
-import { nameKey, selectKey } from '../edit/selection.js';
+import { findSharedPrefix, type KeySelection, nameKey, selectKey } from '../edit/selection.js';
 import { confirmationFor } from '../plans/confirmation.js';
-import { type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
+import { CheckFailure } from '../plans/effects/batch-checks.js';
+import { describeOtherCluster } from '../plans/if-cluster.js';
+import { type PlanCheck, type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { type ChangeWork, createKeysStep, describeBatches } from './apply-changes.js';
@@ -18,13 +21,16 @@ import {
   findLoggedRuns,
   type LoggedIdentity,
   type LoggedRun,
+  listLoggedRuns,
 } from './earlier-runs.js';
-import { isLeaseAlive } from './former-leases.js';
-import { type Inversion, invertChanges, type Moments, toChanges } from './invert-changes.js';
+import { EndedLeases } from './former-leases.js';
+import { type Inversion, invertChanges, toChange, type UndoneRun } from './invert-changes.js';
 import type { KeyChange } from './key-change.js';
 import { KeyGuard } from './key-guard.js';
+import { describeContentCheck, LaterChanges, missingRun } from './later-changes.js';
 import { PutTally } from './put-tally.js';
 import { countSelected, type KeysPorts } from './read-keys.js';
+import { type DeletionWatch, watchDeletions } from './watch-deletions.js';
 
 interface RunEnd {
   readonly revision: number;
@@ -35,9 +41,9 @@ interface RunEnd {
 /** A change as it was planned at a revision. */
 export interface PlannedChange<Identity = ChangeIdentity> {
   readonly identity: Identity;
-  /** A key that the user may read, to ask for the cluster's revision. */
-  readonly firstKey: ByteString;
-  /** True for a put or del of one key. Its revision may come from a dry run before the logged run. */
+  /** All keys that it may have changed. The user may read them. */
+  readonly parts: readonly KeySelection[];
+  /** True for a put or del of one key whose revision may come from a dry run before the logged run. */
   readonly isSingle?: boolean;
   readonly list: (
     ports: KeysPorts,
@@ -49,6 +55,8 @@ export interface UndoRequest extends PlannedChange<LoggedIdentity> {
   /** The revision of the run's plan. */
   readonly revision: number;
   readonly bypasses: boolean;
+  /** The cluster id that the command names. Not safe text. */
+  readonly cluster?: string | undefined;
   readonly allowsOtherCluster?: boolean;
 }
 
@@ -61,8 +69,15 @@ const nouns = {
   restore: 'undo',
 } as const;
 
-function advise({ identity, firstKey, revision }: UndoRequest): Text {
-  const onKey = (name: string, ...rest: readonly string[]) => createKeysCommand(name, [firstKey], ...rest);
+const getFirstKey = ({ parts }: UndoRequest): ByteString => parts[0]?.from ?? '';
+
+const readRevision = async ({ client, signal }: KeysPorts, request: UndoRequest): Promise<number> =>
+  (await countSelected(client, selectKey(getFirstKey(request) || '\0'), signal)).revision;
+
+function advise(request: UndoRequest): Text {
+  const { identity, revision } = request;
+  const onKey = (name: string, ...rest: readonly string[]) =>
+    createKeysCommand(name, [getFirstKey(request)], ...rest);
   switch (identity.change) {
     case 'put':
       return message`${onKey('history')} shows its changes. Regardless of later changes, ${onKey('put', '--from-revision', String(revision))} restores an old value, and del removes a new key`;
@@ -98,31 +113,16 @@ export async function prepareUndo(
   if (evidence.clusterId === undefined) {
     return refusePlan(describeMissingMembers(evidence));
   }
-  const now = (await countSelected(ports.client, selectKey(request.firstKey || '\0'), ports.signal)).revision;
-  if (revision > now) {
-    return refusePlan(
-      `the cluster is at rev ${formatNumber(now)}, before ${rev}: check the revision and the cluster`,
-    );
+  const found = await findRun(ports, request, evidence.clusterId);
+  if ('reason' in found) {
+    return found;
   }
-  const log = await ports.readAuditLog();
-  const runs = findLoggedRuns(log, evidence.clusterId, identity);
-  const exact = runs.find((each) => each.revision === revision);
-  const other = exact === undefined ? findClusterOfRun(log, revision, identity) : undefined;
-  if (other !== undefined && other !== hexId(evidence.clusterId) && request.allowsOtherCluster !== true) {
-    return refusePlan(
-      `the audit log has this ${nouns[identity.change]} on cluster ${other}, and cluster ${hexId(evidence.clusterId)} responds: check the context, or add --allow-other-cluster`,
-    );
-  }
-  const run =
-    exact ?? runs.find((each) => request.isSingle && each.revision > revision && each.applied !== 0);
-  if (identity.change === 'put' && run === undefined && other === undefined) {
-    return refusePlan(
-      message`your audit log on this host lacks this put, so it cannot be told from another client's write; ${advise(request)}`,
-    );
-  }
-  const next = runs.find((each) => each.revision > (run?.revision ?? revision));
-  const after = Math.min(run?.lastRevision ?? next?.revision ?? now, now);
-  const undo = new Undo(request, { before: revision, after, now }, after === exact?.lastRevision);
+  const {
+    run,
+    revisions: { after, now },
+    later,
+  } = found;
+  const undo = new Undo(request, found, run?.revision === revision && after === run.lastRevision);
   const guard = new KeyGuard(await ports.client.auth.limits());
   const lack = await surveyPast(undo, ports, guard);
   if (lack !== undefined) {
@@ -141,30 +141,36 @@ export async function prepareUndo(
   if ('reason' in verdict) {
     return verdict;
   }
+  const doubt = later.lack ?? (run === undefined && identity.change !== 'put' ? missingRun : undefined);
   const work: ChangeWork = {
     // A full database accepts deletions.
     identity: { change: puts.total === 0 ? 'delete' : 'restore' },
     revision: now,
-    undoneRevision: revision,
+    undoneRevision: run?.revision ?? revision,
     count,
     shortfall,
     volume: puts.volume,
     leases: [...puts.leases],
     wayBack: { revision: ports.past.reach === undefined ? revision : now, isOnlyCopy: false },
     list: (running) => undo.list(running),
+    ...(puts.created > 0 && {
+      watchDeletions: (running) =>
+        watchSincePlan({ ...running, client: ports.past.storedClient }, request, now, doubt !== undefined),
+    }),
   };
   return {
     kind: 'plan',
     plan: {
       action: 'undo',
-      title: `Undo the ${nouns[identity.change]} of ${formatCount(undo.reverted, 'key')} after ${rev}`,
+      title: `Undo the ${nouns[identity.change]} of ${formatCount(count, 'key')} after ${rev}`,
       happens: [
         `${formatCount(puts.created, 'key')} created again, ${formatNumber(puts.total - puts.created)} set back, ${formatNumber(puts.removed)} deleted.`,
-        `Values and leases are taken from ${rev}. A key that is written after rev ${formatNumber(now)} stays.${describeBatches(count)}`,
+        `Values and leases are taken from ${rev}. A key that is changed after rev ${formatNumber(now)} stays.${describeBatches(count)}`,
       ],
       sameAs: [],
       checks: [
-        ...checkAuthor(run, undo.applied, after),
+        ...(run === undefined ? checkUnloggedPut(request) : checkAuthor(run, undo.applied, after)),
+        ...(doubt === undefined ? [] : [cautionCheck(describeContentCheck(doubt))]),
         ...(shortfall === undefined ? [] : [cautionCheck(shortfall)]),
         ...(verdict.isKubernetes
           ? [cautionCheck('this bypasses the API server: controllers act on each key')]
@@ -177,6 +183,98 @@ export async function prepareUndo(
       steps: [createKeysStep(work, ports)],
       preview: puts.preview(),
     },
+  };
+}
+
+/** Finds the run in the audit log, or else the revisions between which it must lie. */
+async function findRun(
+  ports: UndoPorts,
+  request: UndoRequest,
+  clusterId: bigint,
+): Promise<RefusedPlan | (UndoneRun & { readonly run: LoggedRun | undefined })> {
+  const { revision, identity } = request;
+  const log = await ports.readAuditLog();
+  const other = findOtherCluster(request, log, clusterId);
+  if (other !== undefined && request.allowsOtherCluster !== true) {
+    return refusePlan(`${other}: check the context, or add --allow-other-cluster`);
+  }
+  const now = await readRevision(ports, request);
+  if (revision > now) {
+    return refusePlan(
+      `the cluster is at rev ${formatNumber(now)}, before rev ${formatNumber(revision)}: check the revision and the cluster`,
+    );
+  }
+  const runs = findLoggedRuns(log, clusterId, identity);
+  const exact = runs.find((each) => each.revision === revision);
+  const run =
+    exact ?? runs.find((each) => request.isSingle && each.revision > revision && each.applied !== 0);
+  const isPut = identity.change === 'put';
+  if (isPut && request.isSingle && run === undefined && other === undefined) {
+    return refusePlan(
+      message`your audit log on this host lacks this put, so it cannot be told from another client's write; ${advise(request)}`,
+    );
+  }
+  const next = runs.find((each) => each.revision > (run?.revision ?? revision));
+  const latest = { before: revision, after: Math.min(run?.lastRevision ?? next?.revision ?? now, now), now };
+  const ranges = coverParts(request.parts);
+  const stored = { client: ports.past.storedClient, signal: ports.signal };
+  const subject = { ranges, revisions: latest, run, runs: listLoggedRuns(log, clusterId) };
+  const later = new LaterChanges(stored, subject);
+  // A put is guarded by the key's revision, so it can only be the key's first change after the plan.
+  const first =
+    isPut && run?.lastRevision === undefined
+      ? await later.findFirstRevision(getFirstKey(request))
+      : undefined;
+  const after = Math.min(first ?? now, latest.after);
+  return { run, revisions: { ...latest, after }, later, endedLeases: new EndedLeases(ports) };
+}
+
+/** @param isWarned true if the plan says that it compares only contents. Otherwise a failed replay stops the run */
+async function watchSincePlan(
+  ports: KeysPorts,
+  request: UndoRequest,
+  after: number,
+  isWarned: boolean,
+): Promise<DeletionWatch> {
+  const { retry = (read) => read() } = ports;
+  const newest = await retry(() => readRevision(ports, request));
+  const watch = await watchDeletions(ports, coverParts(request.parts), { after, newest });
+  if (watch.lack !== undefined && !isWarned) {
+    watch.cancel();
+    throw new CheckFailure(`changes since the plan cannot be checked: ${watch.lack}`);
+  }
+  return watch;
+}
+
+/** Returns the beginning of a refusal if the command, or else the audit log, places the change on another cluster. */
+function findOtherCluster(
+  { cluster, revision, identity }: UndoRequest,
+  log: string,
+  clusterId: bigint,
+): string | undefined {
+  if (cluster !== undefined) {
+    return describeOtherCluster(cluster, clusterId);
+  }
+  const isHere = findLoggedRuns(log, clusterId, identity).some((run) => run.revision === revision);
+  const logged = isHere ? undefined : findClusterOfRun(log, revision, identity);
+  return logged === undefined || logged === hexId(clusterId)
+    ? undefined
+    : `the audit log has this ${nouns[identity.change]} on cluster ${logged}, and cluster ${hexId(clusterId)} responds`;
+}
+
+/** Each range costs a watch, so more parts than this are replaced by their shared prefix. */
+const rangesMax = 100;
+
+function coverParts(parts: readonly KeySelection[]): KeyRanges {
+  if (parts.length > rangesMax) {
+    const shared = parts.map(findSharedPrefix).reduce((one, other) => one.slice(0, sharedLength(one, other)));
+    return { prefixes: [shared], keys: [] };
+  }
+  const prefixes = [...new Set(parts.filter(({ kind }) => kind !== 'key').map(findSharedPrefix))];
+  return {
+    // Watches that overlap would deliver an event twice.
+    prefixes: prefixes.filter((one) => !prefixes.some((other) => other !== one && one.startsWith(other))),
+    keys: [...new Set(parts.filter(({ kind }) => kind === 'key').map(({ from }) => from))],
   };
 }
 
@@ -207,9 +305,16 @@ async function surveyPast(undo: Undo, ports: UndoPorts, guard: KeyGuard): Promis
   return ports.gaps.keyCount === 0 ? undefined : ports.gaps.describe(namedKeysMax).join(' ');
 }
 
+/** The undo command is printed before its put is made, so it cannot say whether the put has succeeded. */
+function checkUnloggedPut({ identity }: UndoRequest): readonly PlanCheck[] {
+  const text =
+    "your audit log on this host lacks this put: if the put failed or was not confirmed, this undoes another client's write";
+  return identity.change === 'put' ? [cautionCheck(text)] : [];
+}
+
 /** Another client may have made a change that the run would have made, too. */
-function checkAuthor(run: LoggedRun | undefined, found: number, after: number): readonly PlanCheck[] {
-  if (run?.applied === undefined) {
+function checkAuthor(run: LoggedRun, found: number, after: number): readonly PlanCheck[] {
+  if (run.applied === undefined) {
     return [
       cautionCheck(
         `this host's audit log does not say where that run ended: if another client made the same change to a key up to rev ${formatNumber(after)}, that is undone, too`,
@@ -237,29 +342,27 @@ interface LeftOut {
 
 class Undo {
   readonly puts = new PutTally();
-  /** The number of changes of the run that were found. `reverted` is the number of them that can be undone. */
+  /** The number of changes of the run that were found. */
   applied = 0;
-  reverted = 0;
-  /** The number of changes that the undo makes. */
+  /** The number of them that can be undone. */
   count = 0;
   readonly #request: UndoRequest;
-  readonly #revisions: Moments<number>;
+  readonly #run: UndoneRun;
   readonly #end: RunEnd;
-  readonly #leases = new Map([[0n, true]]);
   readonly #leftOut = new Map<string, LeftOut>();
 
-  constructor(request: UndoRequest, revisions: Moments<number>, isEndExact: boolean) {
-    this.#end = { revision: revisions.after, isExact: isEndExact };
+  constructor(request: UndoRequest, run: UndoneRun, isEndExact: boolean) {
+    this.#end = { revision: run.revisions.after, isExact: isEndExact };
     this.#request = request;
-    this.#revisions = revisions;
+    this.#run = run;
   }
 
   async survey(ports: KeysPorts, guard: KeyGuard): Promise<void> {
     let compared = 0;
-    for await (const page of invertChanges(ports, this.#request.list(ports, this.#end), this.#revisions)) {
+    for await (const page of invertChanges(ports, this.#request.list(ports, this.#end), this.#run)) {
       for (const inversion of page) {
         this.applied += Number(inversion.wasApplied);
-        const expired = await this.#findExpired(ports, inversion);
+        const expired = await this.#findExpired(inversion);
         if (inversion.foreign !== undefined) {
           this.#leaveOut('another client has changed it', inversion.foreign);
         } else if (expired !== undefined) {
@@ -274,10 +377,14 @@ class Undo {
   }
 
   async *list(ports: KeysPorts): AsyncGenerator<readonly KeyChange[]> {
-    for await (const page of invertChanges(ports, this.#request.list(ports, this.#end), this.#revisions)) {
-      yield page
-        .filter(({ reverted }) => reverted.every(({ before }) => this.#leases.get(before?.lease ?? 0n)))
-        .flatMap(({ reverted }) => toChanges(reverted));
+    for await (const page of invertChanges(ports, this.#request.list(ports, this.#end), this.#run)) {
+      const changes: KeyChange[] = [];
+      for (const inversion of page) {
+        if (inversion.reverted.length > 0 && (await this.#findExpired(inversion)) === undefined) {
+          changes.push(toChange(inversion));
+        }
+      }
+      yield changes;
     }
   }
 
@@ -291,8 +398,7 @@ class Undo {
   }
 
   #add({ source, reverted }: Inversion, guard: KeyGuard): void {
-    this.reverted += Math.sign(reverted.length);
-    this.count += toChanges(reverted).length;
+    this.count += Math.sign(reverted.length);
     for (const { key, before, now } of reverted) {
       guard.add(key, (before ?? now)?.value);
       if (before === undefined) {
@@ -310,10 +416,9 @@ class Undo {
   }
 
   /** A lock or a registration without its lease would stay forever. */
-  async #findExpired(ports: KeysPorts, { reverted }: Inversion): Promise<ByteString | undefined> {
+  async #findExpired({ reverted }: Inversion): Promise<ByteString | undefined> {
     for (const { key, before: { lease } = { lease: 0n } } of reverted) {
-      this.#leases.set(lease, this.#leases.get(lease) ?? (await isLeaseAlive(ports, lease)));
-      if (this.#leases.get(lease) === false) {
+      if (await this.#run.endedLeases.has(lease)) {
         return key;
       }
     }

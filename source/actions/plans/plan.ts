@@ -301,8 +301,13 @@ export interface KeysOutcome {
     readonly isComplete: boolean;
     /** True if the step counts as failed only because its plan has left keys out. */
     readonly isPartial?: boolean;
-    /** The changes that had an effect, and the revision of the last transaction. Undefined if a response was lost. */
-    readonly end: { readonly applied: number; readonly revision: number } | undefined;
+    /**
+     * The changes that had an effect, the revision of the last transaction, and the revisions that the run has made.
+     * Undefined if a response was lost.
+     */
+    readonly end:
+      | { readonly applied: number; readonly revision: number; readonly revisions: readonly number[] }
+      | undefined;
     /** Empty unless the plan asks for them. */
     readonly deleted: readonly KeyValue[];
   };
@@ -377,6 +382,8 @@ export interface WriteStep {
   readonly value: Uint8Array | undefined;
   /** The key as it is now. Undefined when it does not exist. */
   readonly before: StoredBefore | undefined;
+  /** Returns the revision of a deletion after the plan. The transaction cannot see that an absent key has existed. */
+  readonly findDeletion?: () => Promise<number | undefined>;
   /** `keep` keeps the key's lease. A number sets another lease, and 0 removes it. */
   readonly lease: 'keep' | bigint;
   /** Grants a new lease with this TTL, which the key gets in place of `lease`. */

@@ -15,6 +15,7 @@ import { canResume, restartAdvice } from './interruption.js';
 import { joinSizes } from './join-sizes.js';
 import { replacementDetails } from './new-member-log.js';
 import { canRun, changesCluster, type MaintenancePlan, type PlanStep } from './plan.js';
+import { formatRevisions } from './revision-ranges.js';
 import { findDropReason } from './same-cluster.js';
 import { type GatePorts, StepGate, type StepObstacle } from './step-gate.js';
 import { kindOf } from './step-kinds.js';
@@ -277,6 +278,7 @@ function stepEntry(plan: MaintenancePlan, step: PlanStep, result: StepOutcome, a
   const { outcome, mayBeApplied, message, durationMs, response, keys } = result;
   const { member, auditDetails } = kindOf(step);
   const at = member?.(step);
+  const revisions = formatRevisions(keys?.end?.revisions ?? []);
   return {
     atMs,
     action: kindOf(step).auditAction?.(step) ?? step.kind,
@@ -291,6 +293,7 @@ function stepEntry(plan: MaintenancePlan, step: PlanStep, result: StepOutcome, a
       ...leaseField(response?.id ?? 0n),
       ...(keys && { count: keys.changed }),
       ...(keys?.end && { applied: keys.end.applied, last_revision: keys.end.revision }),
+      ...(revisions !== undefined && { revisions }),
       duration_ms: durationMs,
       message,
     },

@@ -32,6 +32,11 @@ export async function performWrite(
   client: Pick<EtcdClient, 'kv' | 'lease'>,
 ): Promise<{ readonly message: string; readonly write: WriteOutcome }> {
   const name = keyText(step.key);
+  const deletedAt = await step.findDeletion?.();
+  if (deletedAt !== undefined) {
+    const message = `${name} was created, and deleted again at rev ${formatNumber(deletedAt)}, so nothing was written`;
+    return { message, write: { kind: 'conflict', found: undefined, revision: deletedAt } };
+  }
   // After a failure the new lease has no key, and expires by itself.
   const granted =
     step.ttlSeconds === undefined ? undefined : await client.lease.grant({ ttl: step.ttlSeconds });

@@ -7,6 +7,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
+import { ifClusterFlag } from '../shared/if-cluster-flag.js';
 import { fromKeyRange, prefixRange } from '../shared/key-range.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { linesText } from '../shared/output/write.js';
@@ -15,7 +16,6 @@ import {
   createActionCommand,
   describeAuthOff,
   describeLimit,
-  ifClusterFlag,
   parseName,
   runChange,
   showResult,

@@ -28,13 +28,6 @@ export interface Action {
   readonly run: (invocation: Invocation) => Promise<number>;
 }
 
-export const ifClusterFlag: FlagSpec = {
-  name: 'if-cluster',
-  type: 'string',
-  placeholder: 'ID',
-  description: 'refuse unless the cluster has this id (hexadecimal)',
-};
-
 /** Creates a command whose first operand names one of these actions. */
 export function createActionCommand(
   own: Pick<Command, 'name' | 'summary' | 'description' | 'flags' | 'examples'>,

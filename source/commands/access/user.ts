@@ -6,6 +6,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { type Invocation, UsageError } from '../shared/command.js';
+import { ifClusterFlag } from '../shared/if-cluster-flag.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { linesText } from '../shared/output/write.js';
 import { readNewPassword } from './new-password.js';
@@ -14,7 +15,6 @@ import {
   createActionCommand,
   describeAuthOff,
   describeLimit,
-  ifClusterFlag,
   parseName,
   runChange,
   showResult,

@@ -59,7 +59,13 @@ export function changeKey(
       ? await readKeyAt(new CommandPast(client, target, io, true, true), request, value.revision, io.signal)
       : { value };
     const expected = request.expected ?? current?.modRevision;
-    return planAndRunWrite(client, { ...request, ...taken, expected }, target, invocation);
+    const planned = { ...request, ...taken, expected, isDryRun: flags.has('dry-run') };
+    return planAndRunWrite(
+      client,
+      { ...planned, ...(isPast && { restoredRevision: value.revision }) },
+      target,
+      invocation,
+    );
   });
 }
 

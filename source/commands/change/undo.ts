@@ -20,8 +20,9 @@ import { onExamined } from '../../messages/typed-command.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { identityFlag } from '../shared/file-flag.js';
+import { ifClusterFlag } from '../shared/if-cluster-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
-import { parseCount } from '../shared/numbers.js';
+import { parseCount, parseCountFlag } from '../shared/numbers.js';
 import { createPrinter } from '../shared/output/printer.js';
 import { linesText } from '../shared/output/write.js';
 import { CommandPast, pastBackupsFlag } from '../shared/past.js';
@@ -42,13 +43,20 @@ export const undoCommand: Command = {
     { name: 'prefix', type: 'boolean', description: 'the del, cp or mv was run with --prefix' },
     { name: 'from-key', type: 'boolean', description: 'the del was run with --from-key' },
     { name: 'hex', type: 'boolean', description: 'the keys are hexadecimal' },
+    {
+      name: 'if-version',
+      type: 'string',
+      placeholder: 'N',
+      description: 'the put wrote version N of its key; the undo then needs no audit log',
+    },
+    ifClusterFlag,
     bypassFlag,
     pastBackupsFlag,
     identityFlag,
     {
       name: 'allow-other-cluster',
       type: 'boolean',
-      description: 'undo on this cluster even if the audit log shows the change on another cluster',
+      description: 'undo on this cluster even if --if-cluster or the audit log names another cluster',
     },
     ...gateFlags,
   ],
@@ -73,6 +81,7 @@ export const undoCommand: Command = {
       ...change,
       revision,
       bypasses: flags.has(bypassFlag.name),
+      cluster: flags.get(ifClusterFlag.name)?.toString(),
       allowsOtherCluster: flags.has('allow-other-cluster'),
     };
     return withClient(invocation, async (client, target) => {
@@ -135,6 +144,10 @@ async function recallChange(
 ): Promise<PlannedChange<LoggedIdentity>> {
   const { operands, flags, io } = invocation;
   const [first = ''] = operands;
+  const version = flags.has('if-version') ? parseCountFlag(flags, 'if-version', 1, 1) : undefined;
+  if (version !== undefined && name !== 'put') {
+    throw new UsageError('--if-version is only for the undo of a put; leave it out');
+  }
   if (name === 'del' && operands.length > 0 && operands.length <= 2) {
     const selection =
       parseSelection(invocation) ?? selectKey(fromBytes(parseKeyOperand(first, flags.has('hex'))));
@@ -150,7 +163,7 @@ async function recallChange(
     return recallDeletion(marked, revision);
   }
   if (name === 'put' && operands.length === 1 && !flags.has('from-key') && !flags.has('prefix')) {
-    return recallPut(fromBytes(parseKeyOperand(first, flags.has('hex'))), revision);
+    return recallPut(fromBytes(parseKeyOperand(first, flags.has('hex'))), revision, version);
   }
   if ((name === 'cp' || name === 'mv') && operands.length === 2 && !flags.has('from-key')) {
     return recallTransfer(parseTransfer(name === 'cp' ? 'copy' : 'move', invocation), revision);

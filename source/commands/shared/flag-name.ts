@@ -61,6 +61,7 @@ export type FlagName =
   | 'if-cluster'
   | 'if-revision'
   | 'if-rights'
+  | 'if-version'
   | 'ignore'
   | 'ignore-lease'
   | 'ignore-not-found'

@@ -256,31 +256,34 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
       },
     );
 
-    await t.test('names what it leaves, and what it cannot tell from its own changes', async () => {
-      const short = (await lease.grant({ ttl: 3_600 })).id;
-      await stage.reset(new Map(names.map((name) => [`/a/${name}`, ['v', name === '1' ? short : 0n]])));
-      const { lines: printed } = await stage.change(deleting(selectPrefix('/a/')), async () => {
-        await kv.deleteRange({ key: toBytes('/a/\xff') });
-        return false;
-      });
-      await kv.put({ key: toBytes('/a/2'), value: toBytes('later') });
-      await lease.revoke(short);
-      const plan = await runCommandWith(
-        { XDG_STATE_HOME: directory },
-        undoCommand,
-        etcd,
-        ...(printed?.[0]?.slice(1) ?? []),
-        '--dry-run',
-      );
-      assert.match(plan.stdout, /▲ that run changed 39 keys, and 40 changed in that way/u);
-      assert.match(
-        await stage.undo(printed),
-        /38 keys restored.*lease has ended: \/a\/1;.*has changed it: \/a\/2$/u,
-      );
-      const { header } = await kv.put({ key: toBytes('/c') });
-      await kv.compact({ revision: header?.revision ?? 0 });
-      assert.match(await stage.undo(printed), /lease has ended: \/a\/1; .* changed it: \/a\/2/u);
-    });
+    await t.test(
+      'names what it leaves, also a key that another client has deleted during the run',
+      async () => {
+        const short = (await lease.grant({ ttl: 3_600 })).id;
+        await stage.reset(new Map(names.map((name) => [`/a/${name}`, ['v', name === '1' ? short : 0n]])));
+        const { lines: printed } = await stage.change(deleting(selectPrefix('/a/')), async () => {
+          await kv.deleteRange({ key: toBytes('/a/\xff') });
+          return false;
+        });
+        await kv.put({ key: toBytes('/a/2'), value: toBytes('later') });
+        await lease.revoke(short);
+        const plan = await runCommandWith(
+          { XDG_STATE_HOME: directory },
+          undoCommand,
+          etcd,
+          ...(printed?.[0]?.slice(1) ?? []),
+          '--dry-run',
+        );
+        assert.match(plan.stdout, /37 keys created again/u);
+        assert.match(
+          await stage.undo(printed),
+          /37 keys restored.*lease has ended: \/a\/1;.*has changed it: \/a\/2 and 1 more key$/u,
+        );
+        const { header } = await kv.put({ key: toBytes('/c') });
+        await kv.compact({ revision: header?.revision ?? 0 });
+        assert.match(await stage.undo(printed), /lease has ended: \/a\/1; .* changed it: \/a\/2/u);
+      },
+    );
   });
 }
 

@@ -28,13 +28,13 @@ import { objectYaml } from '../../../kubernetes/codec/object-text.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { renderForCaller } from '../../../messages/caller.js';
 import { checkPlanned } from '../../effects/check-planned.js';
+import { findAuditLog } from '../../effects/find-audit-log.js';
 import { getSessionPast } from '../../effects/past.js';
 import type { Services } from '../../effects/services.js';
 import { resolveSnapshotPath, resolveUserPath } from '../../effects/user-path.js';
 import { noSnapshot } from '../choose.js';
 import { canSaveYaml, type KeysRequest, readKeyAnswer } from '../keys-form.js';
 import type { ActionsEffect, ActionsEvent } from '../state.js';
-import { findAuditLog } from './find-audit-log.js';
 import { planImport } from './import.js';
 import { getStoredReads } from './stored-reads.js';
 

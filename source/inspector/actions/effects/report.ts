@@ -8,11 +8,11 @@ import {
   listReportPaths,
   saveReport,
 } from '../../../triage/report/save-report.js';
+import { findAuditLog } from '../../effects/find-audit-log.js';
 import type { Services } from '../../effects/services.js';
 import { resolveUserPath } from '../../effects/user-path.js';
 import { getListingPorts } from '../../keys/effects/run.js';
 import type { ActionsEffect, ActionsEvent } from '../state.js';
-import { findAuditLog } from './find-audit-log.js';
 
 export async function writeReport(
   { file, subject }: Extract<ActionsEffect, { type: 'write-report' }>,

@@ -4,7 +4,9 @@ import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { prepareWrite } from '../../../actions/edit/prepare-write.js';
 import { findWriteLimit } from '../../../actions/edit/write-limit.js';
 import { refuseWrite, type WriteRequest } from '../../../actions/edit/write-plan.js';
+import { checkStillDeleted } from '../../../actions/keys/check-deleted.js';
 import { chooseByLease } from '../../../actions/keys/former-leases.js';
+import { readAuditLog } from '../../../actions/plans/audit-file.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { layOutJson } from '../../../base/text/one-line-json.js';
@@ -14,6 +16,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { renderForCaller } from '../../../messages/caller.js';
 import { createKeysCommand } from '../../../messages/typed-command.js';
 import { checkPlanned } from '../../effects/check-planned.js';
+import { findAuditLog } from '../../effects/find-audit-log.js';
 import { getSessionPast } from '../../effects/past.js';
 import type { Services } from '../../effects/services.js';
 import type { EditEffect, EditEvent, Edited } from '../edit-state.js';
@@ -109,7 +112,17 @@ async function readPrior({ key, target }: UndoEffect, services: Services): Promi
 async function planUndo(effect: UndoEffect, services: Services, dispatch: Dispatch): Promise<void> {
   try {
     const request = await buildUndoRequest(effect, await readPrior(effect, services), services);
-    const planned = await checkPlanned(() => prepareWrite(services, request, effect.contextName), services);
+    const planned = await checkPlanned(async () => {
+      const { key, target, contextName } = effect;
+      const write = await prepareWrite(services, request, contextName);
+      const ports = { ...services, readAuditLog: () => readAuditLog(findAuditLog(services)) };
+      return checkStillDeleted(
+        ports,
+        write,
+        key,
+        target.kind === 'revision' ? target.revision + 1 : undefined,
+      );
+    }, services);
     dispatch({ type: 'write-planned', request, planned });
   } catch (error) {
     const reason = `The earlier value cannot be restored: ${explainError(error)}`;
@@ -122,8 +135,15 @@ async function buildUndoRequest(
   prior: Prior | undefined,
   services: Services,
 ): Promise<WriteRequest> {
-  const shared = { change: 'restore', key: toBytes(key), expected, formerLease, bypasses } as const;
   const from = target.kind === 'value' ? target.stored.modRevision : target.revision;
+  const shared = {
+    change: 'restore',
+    key: toBytes(key),
+    expected,
+    formerLease,
+    bypasses,
+    restoredRevision: from,
+  } as const;
   if (prior === undefined) {
     const remarks = [`The key did not exist at rev ${formatNumber(from)}.`];
     return { ...shared, value: undefined, lease: 'keep', remarks };

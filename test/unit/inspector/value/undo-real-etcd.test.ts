@@ -82,6 +82,21 @@ for (const version of etcdVersions) {
     assert.equal(Buffer.from((await read(client))?.value ?? []).toString(), 'one');
   });
 
+  test(`etcd ${version}: a key that is created and deleted again is not restored, also at the prompt`, async (t) => {
+    if (!haveEtcd(t, version)) {
+      return;
+    }
+    const client = await clientOf(t, version);
+    const target = { kind: 'revision', revision: await put(client, 'old') } as const;
+    await client.kv.deleteRange({ key });
+    const planned = await undo(client, target, 0);
+    await put(client, 'new');
+    await client.kv.deleteRange({ key });
+    assert.equal((await carriedOut(t, client, planned)).outcome, 'failed');
+    assert.equal(await read(client), undefined);
+    assert.equal((await undo(client, target, 0)).kind, 'refused');
+  });
+
   test(`etcd ${version}: a key whose lease is gone is not restored, and the refusal names the flag`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;
