@@ -17,7 +17,7 @@ const firstProbeEntries = [
   'source/etcd/client/client.ts',
   'source/actions/repair/unfinished.ts',
   'source/triage/host-probes/backups/backup-directories.ts',
-  'source/triage/host-probes/backups/last-snapshot.ts',
+  'source/triage/host-probes/backups/saved-snapshots.ts',
   'source/triage/host-probes/probes.ts',
   'source/etcd/connect/discovery/endpoint-member.ts',
   'source/host/disk-probe.ts',

@@ -26,6 +26,8 @@ export interface MaintenancePorts extends GatePorts {
   readonly client: GatePorts['client'] & StepRun['ports']['client'];
   readonly audit: AuditLog;
   readonly actor: Actor;
+  /** Makes a snapshot known to triage and `repair`. Never rejects. */
+  rememberSnapshot(clusterId: bigint, path: string): Promise<void>;
   /** If true, a plan that changes the cluster fails before its first step. */
   readonly isReadOnly?: boolean;
 }
@@ -127,6 +129,9 @@ export async function runPlan(
       const checkBatch = gate.createBatchCheck(step);
       const result = await performAndRecord(plan, step, { ports, stop, onProgress, checkBatch });
       steps.push(result);
+      if (step.kind === 'save-snapshot' && result.outcome === 'done') {
+        await ports.rememberSnapshot(plan.clusterId, step.path);
+      }
       report({ type: 'step-ended', step: index, result });
       const { stops } = kindOf(step);
       if (result.outcome === 'failed' && stops !== 'after' && isStopAsked()) {
@@ -144,15 +149,6 @@ export async function runPlan(
   }
   return endRun('done', doneText(plan, steps));
 }
-
-/** Returns the paths of the snapshots that a run has saved, also if a later step has failed. */
-export const listSavedSnapshots = (
-  plan: Pick<MaintenancePlan, 'steps'>,
-  result: Pick<RunResult, 'steps'>,
-): readonly string[] =>
-  plan.steps.flatMap((step, index) =>
-    step.kind === 'save-snapshot' && result.steps[index]?.outcome === 'done' ? [step.path] : [],
-  );
 
 function explainNoRun(plan: MaintenancePlan, { isReadOnly }: MaintenancePorts): string | undefined {
   if (isReadOnly === true && changesCluster(plan)) {

@@ -34,7 +34,7 @@ async function listPlace(path: string, signal: AbortSignal): Promise<readonly Li
   return file === undefined ? [] : [file];
 }
 
-/** Reads the places that triage knows, and /var/backups. Of a store, it has the newest backup that triage has seen. */
+/** Reads the places that triage knows, the saved snapshots and /var/backups. Of a store, it has the newest backup that triage has seen. */
 export async function listKnownBackups(
   evidence: ClusterEvidence,
   { environment, backups }: Pick<LocalEvidenceOptions, 'environment' | 'backups'>,
@@ -42,6 +42,7 @@ export async function listKnownBackups(
 ): Promise<KnownBackups> {
   const known = await new LocalEvidence({ environment, backups, endpoints: [] }).listBackupsToRestore(
     evidence,
+    listingMs,
   );
   const problems = known.flatMap(({ problem }) => problem ?? []);
   const places = known.filter(({ problem }) => problem === undefined).map(({ path }) => path);

@@ -263,6 +263,12 @@ function createPorts(client: EtcdClient, io: CommandIo, readHost: ReadHost | und
     collect: () => probeCluster({ client, readHost, nowMs: io.now }),
     audit: openAuditLog(auditPath(io.env, userHome()), machineFiles),
     actor: machineActor(io.env),
+    rememberSnapshot: async (clusterId: bigint, path: string) =>
+      (await import('../../triage/host-probes/backups/saved-snapshots.js')).rememberSnapshot(
+        io.env,
+        clusterId,
+        path,
+      ),
     nowMs: io.now,
     pause: (ms: number) => pause(ms),
   };

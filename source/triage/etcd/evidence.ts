@@ -108,9 +108,9 @@ export interface ClusterEvidence {
   readonly backups?: readonly BackupDirectory[] | undefined;
   /** The result of reading the damaged files of this host's member. Only `recover` takes the time for it. */
   readonly salvageTrial?: SalvageTrial | undefined;
-  /** The known directories and the last snapshot, for a recovery guide. No rule judges them. */
+  /** The known directories and saved snapshots, for a recovery guide. No rule judges them. */
   readonly backupsToRestore?: readonly BackupDirectory[] | undefined;
-  /** The file of this user's last `snapshot save FILE`. Read only if no directory is known. */
+  /** The newest snapshot that this user has saved outside of `--dir`, and that is still as it was saved. */
   readonly lastSnapshot?: { readonly path: string; readonly savedAtMs: number } | undefined;
   /** The remote stores, such as S3 buckets, that are known to get backups of the cluster. */
   readonly stores?: readonly StoreEvidence[] | undefined;

@@ -105,7 +105,14 @@ class Stage {
     const collect = () => collectEvidence(client, undefined, Date.now);
     const { outcome } = await runPlan(
       planned.plan,
-      { ...shared, commandFlags: noCommandFlags, collect, audit: { path, append }, actor: machineActor({}) },
+      {
+        ...shared,
+        commandFlags: noCommandFlags,
+        collect,
+        audit: { path, append },
+        actor: machineActor({}),
+        rememberSnapshot: async () => undefined,
+      },
       stop.signal,
       () => {},
     );

@@ -17,6 +17,7 @@ export async function portsFor(t: TestContext, client: EtcdClient): Promise<Main
     collect: () => collectEvidence(client, undefined, Date.now),
     audit: openAuditLog(join(directory, 'audit.log'), machineFiles),
     actor: machineActor({}),
+    rememberSnapshot: async () => undefined,
     nowMs: Date.now,
     pause: (ms) => pause(ms),
   };

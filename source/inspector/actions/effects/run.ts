@@ -1,8 +1,7 @@
-import { dirname } from 'node:path';
 import { machineActor, machineFiles, openAuditLog, readAuditLog } from '../../../actions/plans/audit-file.js';
 import { type MemberChange, planMemberChange } from '../../../actions/plans/member-change.js';
 import type { MaintenancePlan, PlanResult } from '../../../actions/plans/plan.js';
-import { listSavedSnapshots, type MaintenancePorts, runPlan } from '../../../actions/plans/run.js';
+import { type MaintenancePorts, runPlan } from '../../../actions/plans/run.js';
 import { PlanDroppedError } from '../../../actions/plans/same-cluster.js';
 import { LoadMeter } from '../../../actions/prepare/measure-load.js';
 import { prepareLoad } from '../../../actions/prepare/prepare-load.js';
@@ -22,11 +21,11 @@ import type { RevisionClock } from '../../../keyspace/history/revision-clock.js'
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { noCommandFlags } from '../../../messages/command-flags.js';
 import { LocalEvidence } from '../../../triage/host-probes/backups/local-evidence.js';
+import { rememberSnapshot } from '../../../triage/host-probes/backups/saved-snapshots.js';
 import { checkPlanned, planAgain } from '../../effects/check-planned.js';
 import { findAuditLog } from '../../effects/find-audit-log.js';
 import type { Services } from '../../effects/services.js';
 import { resolveSnapshotPath } from '../../effects/user-path.js';
-import { getProbing } from '../../members/effects/run.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';
 import type { PlannedId } from '../list.js';
 import type { ActionsEffect, ActionsEvent } from '../state.js';
@@ -221,9 +220,6 @@ async function executePlan(plan: MaintenancePlan, services: Services, dispatch: 
   const figures = result.outcome === 'done' ? result.steps[0]?.load : undefined;
   const load =
     figures === undefined || step?.kind !== 'load-test' ? undefined : await meter?.judge(step, figures);
-  for (const path of listSavedSnapshots(plan, result)) {
-    getProbing(services).local.addBackupDirectory(dirname(path));
-  }
   dispatch({ type: 'run-ended', result, load });
 }
 
@@ -236,6 +232,7 @@ function createPorts(services: Services): MaintenancePorts {
     collect: () => collectHostEvidence(services),
     audit: openAuditLog(findAuditLog(services), machineFiles),
     actor: machineActor(environment),
+    rememberSnapshot: (clusterId, path) => rememberSnapshot(environment, clusterId, path),
     isReadOnly: services.isWritable !== true,
     nowMs: () => services.nowMs(),
     pause: (ms) => new Promise((done) => services.after(ms, done)),

@@ -42,7 +42,7 @@ function findStore(place: string): S3Location | undefined {
   }
 }
 
-export const getProbing = perSession((services) => {
+const getProbing = perSession((services) => {
   const { client, signal, readHost, environment } = services;
   const pause = (ms: number) => createSleep(services)(ms, signal).catch(() => undefined);
   const ports = { client, signal, readHost, pause, nowMs: () => services.nowMs() };

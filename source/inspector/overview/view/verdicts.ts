@@ -4,6 +4,7 @@ import { type Diagnosis, joinJudgements } from '../../../triage/chain/diagnosis.
 import { describeUnchecked } from '../../../triage/chain/format-chain.js';
 import { isKubernetesLink } from '../../../triage/chain/links.js';
 import { describeVerdict, findNewFault, isUnreadObjects } from '../../../triage/chain/verdict.js';
+import { describeSnapshotAge } from '../../../triage/etcd/rules/backups.js';
 import { nameStore } from '../../../triage/etcd/sql-store/store.js';
 import { type Finding, findExplained } from '../../../triage/finding.js';
 import { essentialRules, isEssential, isProblem, severityOrder } from '../../../triage/severity.js';
@@ -149,7 +150,12 @@ export function judgeBackups({ findings: all, evidence }: OverviewState): readon
   const findings = all.filter(isAboutBackups);
   const { severity, text } = summarizeBackups(all);
   const isNoneKnown = all.length > 0 && findings.length === 0;
-  return [{ name: 'Backups', severity, text: isNoneKnown ? 'no backup known on this host' : text, findings }];
+  // An old snapshot has no finding, because it is neither a fault nor a reason to feel safe.
+  const withoutFinding =
+    evidence?.lastSnapshot === undefined || evidence.seenBefore !== undefined
+      ? 'no backup known on this host'
+      : describeSnapshotAge(evidence.lastSnapshot, evidence.probedAtMs);
+  return [{ name: 'Backups', severity, text: isNoneKnown ? withoutFinding : text, findings }];
 }
 
 function judgeFile(file: ShownFile): Judged {

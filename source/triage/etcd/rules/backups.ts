@@ -15,30 +15,54 @@ const codes = ['backup-dated-in-future', 'backup-too-old', 'no-good-backup'] as 
 type Code = (typeof codes)[number];
 export const backupsRule = defineRule('backups', 'storage', codes, judgeBackups);
 
+type Snapshot = NonNullable<ClusterEvidence['lastSnapshot']>;
+
 /** Says how old the last backup is. Returns nothing when no directory of backups and no recent snapshot is known. */
-export function judgeBackups({
-  backups = [],
-  stores = [],
-  lastSnapshot,
-  seenBefore,
-  probedAtMs,
-}: ClusterEvidence): readonly Verdict<Code>[] {
-  const isOnlyBackup = stores.length === 0 && seenBefore === undefined;
-  if (lastSnapshot !== undefined && isOnlyBackup && probedAtMs - lastSnapshot.savedAtMs <= ageMaxMs) {
-    const title = `the last snapshot is ${formatAge(probedAtMs - lastSnapshot.savedAtMs)} old`;
-    return [{ ...reportOk(title), why: `${safeText(lastSnapshot.path)}; no regular backups are known` }];
+export function judgeBackups(evidence: ClusterEvidence): readonly Verdict<Code>[] {
+  const { lastSnapshot, stores = [], seenBefore, probedAtMs } = evidence;
+  const lastMs = findLastBackup({ ...evidence, backupsToRestore: [] })?.savedAtMs;
+  const isNewest = seenBefore === undefined && (lastSnapshot?.savedAtMs ?? 0) > (lastMs ?? 0);
+  const snapshot = isNewest ? lastSnapshot : undefined;
+  const regular = judgeDirectories(evidence, snapshot);
+  // A single snapshot does not show that a backup job works, so it must not stand in for a finding about the job.
+  const isJobInDoubt =
+    regular.some(({ severity }) => severity !== 'ok') || (stores.length > 0 && lastMs === undefined);
+  if (snapshot === undefined || isJobInDoubt || probedAtMs - snapshot.savedAtMs > ageMaxMs) {
+    return regular;
   }
+  const others =
+    lastMs === undefined
+      ? 'no regular backups are known'
+      : `the last regular backup is ${formatAge(probedAtMs - lastMs)} old`;
+  return [
+    { ...reportOk(describeSnapshotAge(snapshot, probedAtMs)), why: `${safeText(snapshot.path)}; ${others}` },
+  ];
+}
+
+export const describeSnapshotAge = ({ savedAtMs }: Snapshot, nowMs: number): string =>
+  `the last snapshot is ${formatAge(nowMs - savedAtMs)} old`;
+
+/** @param snapshot set if it is newer than every regular backup */
+const describeRisk = (loss: string, snapshot: Snapshot | undefined, nowMs: number): string =>
+  snapshot === undefined
+    ? `if the majority of the members is lost, ${loss}`
+    : `${describeSnapshotAge(snapshot, nowMs)} (${safeText(snapshot.path)}), but without regular backups, later writes are not saved`;
+
+function judgeDirectories(
+  { backups = [], stores = [], probedAtMs }: ClusterEvidence,
+  snapshot: Snapshot | undefined,
+): readonly Verdict<Code>[] {
   const misdated = backups.flatMap((directory) => judgeDates(directory) ?? []);
   const newest = findNewestBackup(backups);
   if (newest?.newest === undefined) {
-    return misdated.length > 0 ? misdated : judgeMissing(backups);
+    return misdated.length > 0 ? misdated : judgeMissing(backups, snapshot, probedAtMs);
   }
   // The operator's backups have moved from the directory to a store.
   const stored = findNewestStored(stores.filter(({ uploader }) => uploader === 'operator'));
   if (stored !== undefined && stored.savedAtMs > newest.newest.savedAtMs) {
     return misdated;
   }
-  return [...misdated, judgeAge(newest, newest.newest, probedAtMs)];
+  return [...misdated, judgeAge(newest, newest.newest, snapshot, probedAtMs)];
 }
 
 function judgeDates({ path, futureDated }: BackupDirectory): Verdict<Code> | undefined {
@@ -68,9 +92,10 @@ const describeDamaged = ({ damaged }: BackupDirectory): readonly string[] =>
 function judgeAge(
   directory: BackupDirectory,
   { path, savedAtMs, state }: NonNullable<BackupDirectory['newest']>,
+  snapshot: Snapshot | undefined,
   probedAtMs: number,
 ): Verdict<Code> {
-  const title = `the last backup is ${describeBackupAge({ savedAtMs, state }, probedAtMs)}`;
+  const title = `the last ${snapshot === undefined ? '' : 'regular '}backup is ${describeBackupAge({ savedAtMs, state }, probedAtMs)}`;
   const file = [`${safeText(path)}, ${state}`, ...describeDamaged(directory)].join('; ');
   if (probedAtMs - savedAtMs <= findBackupAgeMaxMs(directory)) {
     return { ...reportOk(title), why: file };
@@ -79,7 +104,7 @@ function judgeAge(
     severity: 'warning',
     code: 'backup-too-old',
     title,
-    why: 'if the majority of the members is lost, everything that was written after this backup is lost too',
+    why: describeRisk('everything that was written after this backup is lost too', snapshot, probedAtMs),
     evidence: `${file}${describeInterval(directory.usualGapMs)}`,
     next: 'save a backup now, and read the log of the backup job to find out why it has saved no newer backup',
     commands: [saveCommand(directory)],
@@ -111,7 +136,11 @@ export function findLastBackup({ backupsToRestore = [], backups = [], stores = [
 export const saveCommand = ({ path }: Pick<BackupDirectory, 'path'>): TypedCommand =>
   onExamined('snapshot', 'save', '--dir', path);
 
-function judgeMissing(backups: readonly BackupDirectory[]): readonly Verdict<Code>[] {
+function judgeMissing(
+  backups: readonly BackupDirectory[],
+  snapshot: Snapshot | undefined,
+  probedAtMs: number,
+): readonly Verdict<Code>[] {
   const [first] = backups;
   if (first === undefined) {
     return [];
@@ -125,7 +154,7 @@ function judgeMissing(backups: readonly BackupDirectory[]): readonly Verdict<Cod
       severity: 'warning',
       code: 'no-good-backup',
       title: `there is no good backup in ${formatList(backups.map(({ path }) => safeText(path)))}`,
-      why: 'if the majority of the members is lost, all data is lost too',
+      why: describeRisk('all data is lost too', snapshot, probedAtMs),
       evidence: backups.flatMap(describeDamaged).join('; '),
       next: 'save a backup now, and list the backups in the directory',
       commands: [saveCommand(first), withoutCluster('snapshot', 'list', first.path)],

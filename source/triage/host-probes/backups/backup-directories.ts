@@ -21,7 +21,7 @@ import type { BackupDirectory } from '../../etcd/evidence.js';
 import { findBackupAgeMaxMs } from '../../etcd/rules/backups.js';
 import { type BackupOwner, isOwnBackup } from './backup-owner.js';
 
-type Owner = BackupOwner & { readonly client: EtcdClient | undefined };
+export type Owner = BackupOwner & { readonly client: EtcdClient | undefined };
 
 /** The time for sampling the live history. After it, only ids and members decide which cluster a backup belongs to. */
 const samplingMaxMs = 1_000;
@@ -76,7 +76,7 @@ const hasUsefulBackup = (directory: BackupDirectory, nowMs: number, isDown: bool
   (isDown || nowMs - directory.newest.savedAtMs <= findBackupAgeMaxMs(directory));
 
 /** Samples the cluster's history at most once, and only if ids and members do not decide. */
-function createOwnerCheck(owner: Owner): OwnerCheck {
+export function createOwnerCheck(owner: Owner): OwnerCheck {
   const { cluster, rescues, client } = owner;
   let sampling: Promise<ClusterIdentity> | undefined;
   return async ({ kind, path, clusterId, revision }) => {

@@ -8,6 +8,7 @@ import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { isFarBelow } from '../../../etcd/identity/choose-side.js';
 import { readRescues } from '../../../etcd/identity/rescue-record.js';
 import { isS3Url } from '../../../etcd/s3/location.js';
+import type { ListedSnapshot } from '../../../etcd/snapshots/listed-file.js';
 import { ignoreFailedReads } from '../../../host/failed-reads.js';
 import { openHost } from '../../../host/host-files.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
@@ -36,6 +37,7 @@ import type { OlderClusterData, Search } from '../data-directories/older-data.js
 import type { SampledData } from '../data-directories/restored-copies.js';
 import { type KnownCluster, KnownClusters } from '../membership/known-clusters.js';
 import type { BackupOwner } from './backup-owner.js';
+import { StoreMemory } from './stores/store-memory.js';
 
 export interface LocalEvidenceOptions {
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -48,6 +50,14 @@ export interface LocalEvidenceOptions {
 }
 
 type EarlierState = Pick<ClusterEvidence, 'seenBefore' | 'backups' | 'backupsToRestore' | 'lastSnapshot'>;
+
+interface SnapshotRequest {
+  readonly clusterId: bigint | undefined;
+  /** Set if that cluster serves, so that its history can be compared. */
+  readonly client: EtcdClient | undefined;
+  readonly countMax?: number;
+  readonly timeoutMs?: number | undefined;
+}
 
 /** The time after which the remembered cluster and its backups are read again. */
 const ageMaxMs = 60_000;
@@ -90,16 +100,19 @@ export class LocalEvidence {
   readonly #clusters: KnownClusters;
   readonly #options: LocalEvidenceOptions;
   #latest:
-    | { readonly atMs: number; readonly clusterId: bigint | undefined; readonly earlierState: EarlierState }
+    | {
+        readonly atMs: number;
+        readonly clusterId: bigint | undefined;
+        readonly memoryTime: number | undefined;
+        readonly earlierState: EarlierState;
+      }
     | undefined;
-  /** The directory of each snapshot that this session saved. */
-  readonly #savedIn: string[] = [];
   #olderData: Promise<readonly OlderClusterData[]> | undefined;
   #restores: { readonly clusterId: bigint; readonly reading: Promise<readonly SampledData[]> } | undefined;
   /** The directories that are being read. They stay here when their file system hangs. */
   #reading: readonly string[] | undefined;
-  /** Stays set while the file system of the snapshot hangs. */
-  #readingSnapshot: Promise<EarlierState['lastSnapshot']> | undefined;
+  /** Stays set while the file system of a snapshot hangs. */
+  #readingSnapshots: Promise<readonly ListedSnapshot[]> | undefined;
 
   constructor(options: LocalEvidenceOptions) {
     this.#options = options;
@@ -116,41 +129,49 @@ export class LocalEvidence {
     }
     const latest = this.#latest;
     const maxMs = latest?.earlierState.seenBefore === undefined ? ageMaxMs : ageOfFindingMaxMs;
-    if (latest !== undefined && latest.clusterId === clusterId && probedAtMs - latest.atMs < maxMs) {
+    // A snapshot counts at once, whether this process or another has saved it.
+    const memoryTime = await new StoreMemory(this.#options.environment).readChangeTime();
+    if (
+      latest !== undefined &&
+      latest.clusterId === clusterId &&
+      latest.memoryTime === memoryTime &&
+      probedAtMs - latest.atMs < maxMs
+    ) {
       return { ...evidence, ...latest.earlierState };
     }
-    const saves = this.#savedIn.length;
     const earlierState =
       clusterId === undefined
         ? { backupsToRestore: await this.listBackupsToRestore(evidence) }
         : await this.#readEarlierState(evidence);
-    // A snapshot that was saved meanwhile may be missing from the result.
-    this.#latest = saves === this.#savedIn.length ? { atMs: probedAtMs, clusterId, earlierState } : undefined;
+    this.#latest = { atMs: probedAtMs, clusterId, memoryTime, earlierState };
     return { ...evidence, ...earlierState };
   }
 
-  /** Also works while no member responds. The last snapshot counts as a directory with one backup. Never rejects. */
-  async listBackupsToRestore(evidence: ClusterEvidence): Promise<readonly BackupDirectory[]> {
+  /** Also works while no member responds. Each saved snapshot counts as a directory with one backup. Never rejects. */
+  async listBackupsToRestore(
+    evidence: ClusterEvidence,
+    timeoutMs?: number,
+  ): Promise<readonly BackupDirectory[]> {
     if (findHostEtcd(evidence) === undefined || evidence.host?.hungDisk !== undefined) {
       return [];
     }
     const backups = evidence.backups ?? (await this.#readEarlierState(evidence)).backups ?? [];
-    const clusterId =
-      evidence.clusterId ??
-      findValue(evidence.host?.stored)?.clusterId ??
-      (await this.findKnown(evidence))?.clusterId;
-    const last = clusterId === undefined ? undefined : await this.#readLastSnapshot(clusterId);
-    return last === undefined
-      ? backups
-      : [
-          ...backups,
-          {
-            path: last.path,
-            newest: { ...last, state: 'checked' },
-            usualGapMs: undefined,
-            problem: undefined,
-          },
-        ];
+    const known = await this.findKnown(evidence);
+    const clusterId = evidence.clusterId ?? findValue(evidence.host?.stored)?.clusterId ?? known?.clusterId;
+    const saved = await this.#listSnapshots(evidence, known, { clusterId, client: undefined, timeoutMs });
+    if (saved === undefined) {
+      const problem = 'the disk of a saved snapshot does not respond';
+      return [...backups, { path: '', newest: undefined, usualGapMs: undefined, problem }];
+    }
+    return [
+      ...backups,
+      ...saved.map(({ path, savedAtMs }) => ({
+        path,
+        newest: { path, savedAtMs, state: 'checked' as const },
+        usualGapMs: undefined,
+        problem: undefined,
+      })),
+    ];
   }
 
   /** Records the cluster in its current state as the expected cluster. @throws the errors of the file system */
@@ -183,12 +204,6 @@ export class LocalEvidence {
   /** Remembers the directory or S3 URL where backups of the cluster are saved. @throws the errors of the file system */
   rememberBackups(evidence: ClusterEvidence, place: string): Promise<void> {
     return this.#amend(evidence, isS3Url(place) ? { store: place } : { backups: place });
-  }
-
-  /** Also looks for backups in this directory, but only in this session: a single snapshot is no backup job to monitor. */
-  addBackupDirectory(directory: string): void {
-    this.#savedIn.push(directory);
-    this.#latest = undefined;
   }
 
   /** Forgets the S3 URL of `rememberBackups`. @throws the errors of the file system */
@@ -280,23 +295,43 @@ export class LocalEvidence {
     const before =
       now !== undefined || evidence.clusterId === undefined ? await this.findKnown(evidence) : undefined;
     const seenBefore = now && (await this.#compare(evidence, now, before).catch(() => undefined));
-    const directories = [this.#options.backups, before?.backups, ...this.#savedIn].filter(
-      (path) => path !== undefined,
-    );
+    const directories = [this.#options.backups, before?.backups].filter((path) => path !== undefined);
     const backups = await this.#readBackups(evidence, before, seenBefore, directories).catch(() => []);
     const { clusterId } = seenBefore ?? evidence;
-    const isWanted = (backups.length === 0 || seenBefore !== undefined) && clusterId !== undefined;
-    const lastSnapshot = isWanted ? await this.#readLastSnapshot(clusterId) : undefined;
-    return { seenBefore, backups, ...(lastSnapshot && { lastSnapshot }) };
+    const client = seenBefore === undefined ? this.#options.client : undefined;
+    const [last] =
+      clusterId === undefined
+        ? []
+        : ((await this.#listSnapshots(evidence, before, { clusterId, client, countMax: 1 })) ?? []);
+    return {
+      seenBefore,
+      backups,
+      ...(last && { lastSnapshot: { path: last.path, savedAtMs: last.savedAtMs } }),
+    };
   }
 
-  async #readLastSnapshot(clusterId: bigint): Promise<EarlierState['lastSnapshot']> {
-    this.#readingSnapshot ??= import('./last-snapshot.js')
-      .then(({ readLastSnapshot }) => readLastSnapshot(this.#options.environment, clusterId))
-      .finally(() => {
-        this.#readingSnapshot = undefined;
+  /** Undefined if they were not read in time. */
+  async #listSnapshots(
+    evidence: ClusterEvidence,
+    known: KnownCluster | undefined,
+    { clusterId, client, countMax, timeoutMs }: SnapshotRequest,
+  ): Promise<readonly ListedSnapshot[] | undefined> {
+    const list = async () => {
+      const { listSavedSnapshots } = await import('./saved-snapshots.js');
+      const previousId = known?.clusterId === clusterId ? known?.previousId : known?.clusterId;
+      const { environment } = this.#options;
+      const rescues = [...(await readRescues(environment)), ...assumeRescue(clusterId, previousId)];
+      const owner = { cluster: { clusterId, members: evidence.members }, rescues, client };
+      return listSavedSnapshots(environment, {
+        owner,
+        peerUrls: findHostEtcd(evidence)?.peerUrls ?? [],
+        countMax,
       });
-    return findValue(await observe('reading the last snapshot', this.#readingSnapshot));
+    };
+    this.#readingSnapshots ??= list().finally(() => {
+      this.#readingSnapshots = undefined;
+    });
+    return findValue(await observe('reading the saved snapshots', this.#readingSnapshots, timeoutMs));
   }
 
   async #readBackups(

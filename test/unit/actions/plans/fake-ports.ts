@@ -50,6 +50,7 @@ export function fakePorts(script: Script): FakePorts {
     now: script.probes[0],
     audit,
     actor: { user: 'root', sudoUser: 'alice', host: 'master-1', processId: 42 },
+    rememberSnapshot: async () => undefined,
     client: fakeClient(calls, () => ports.now, script.onDefragment ?? (() => {})),
     collect: async () => {
       ports.now = probes.shift() ?? ports.now;

@@ -5,7 +5,7 @@ import { planCompact } from '../../../../source/actions/plans/compact-plan.js';
 import { planDefragment } from '../../../../source/actions/plans/defragment-plan.js';
 import type { MaintenancePlan, PlanResult, PlanStep } from '../../../../source/actions/plans/plan.js';
 import { planReplacement } from '../../../../source/actions/plans/replacement-plan.js';
-import { listSavedSnapshots, type RunEvent, runPlan } from '../../../../source/actions/plans/run.js';
+import { type RunEvent, runPlan } from '../../../../source/actions/plans/run.js';
 import { PlanDroppedError } from '../../../../source/actions/plans/same-cluster.js';
 import { EtcdError, UnknownOutcomeError } from '../../../../source/etcd/client/errors.js';
 import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/etcd/evidence.js';
@@ -384,17 +384,4 @@ test('the freed space counts what the test write has added to the files', async 
   });
   const result = await runPlan({ ...base, action: 'reclaim', steps }, ports, never, ignore);
   assert.equal(result.message, 'done: freed 240 MB on 1 member');
-});
-
-test('a snapshot counts as saved once its own step is done', () => {
-  const [first] = defragmentPlan(three(1)).steps;
-  assert.ok(first?.kind === 'defragment');
-  const steps = [{ kind: 'save-snapshot', path: '/b/a.db', member: first.member } as PlanStep, first];
-  const list = (...outcomes: readonly ('done' | 'failed')[]) =>
-    listSavedSnapshots(
-      { steps },
-      { steps: outcomes.map((outcome) => ({ outcome, message: '', sizes: [], durationMs: 0 })) },
-    );
-  assert.deepEqual(list('done', 'failed'), ['/b/a.db']);
-  assert.deepEqual(list('failed'), []);
 });

@@ -1,6 +1,8 @@
 import { createHash } from 'node:crypto';
+import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readBoundedFile, smallFileBytesMax } from '../../../../../node-core/shared/bounded-read.js';
+import { parseHexId } from '../../../../../node-core/shared/hex-id.js';
 import { makeDirectory } from '../../../../../node-core/shared/make-directory.js';
 import { stateDirectory } from '../../../../base/files/state-directory.js';
 import { userHome } from '../../../../base/files/user-home.js';
@@ -9,6 +11,17 @@ import { hexId } from '../../../../base/text/quantities.js';
 import type { StoreContents, UploadedBackup } from '../../../etcd/store-evidence.js';
 
 export type StoreChoice = 'on' | 'off';
+
+export interface SavedSnapshot {
+  readonly path: string;
+  /** The file's modification time when it was saved. */
+  readonly savedAtMs: number;
+  /** The file's size and last bytes. Versions up to 0.4.0 have not stored them. */
+  readonly ending?: string;
+}
+
+/** Versions up to 0.4.0 write and read only the newest snapshot. */
+type StoredSnapshots = SavedSnapshot & { readonly earlier?: readonly SavedSnapshot[] };
 
 const hash = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
 
@@ -53,14 +66,37 @@ export class StoreMemory {
     return this.#writeJson(nameUpload(clusterId), { path, savedAtMs });
   }
 
-  /** Returns the last file that this user has saved of a cluster with `snapshot save FILE`. */
-  readOwnSnapshot(clusterId: bigint): Promise<UploadedBackup | undefined> {
-    return this.#readJson(`${nameUpload(clusterId)}.file`);
+  /** Returns the last files that this user has saved of a cluster, newest first. */
+  async readOwnSnapshots(clusterId: bigint): Promise<readonly SavedSnapshot[]> {
+    const stored = await this.#readJson<StoredSnapshots>(nameSnapshots(clusterId));
+    if (stored === undefined) {
+      return [];
+    }
+    const { earlier = [], ...newest } = stored;
+    return [newest, ...earlier];
   }
 
   /** @throws the errors of the file system */
-  saveOwnSnapshot(clusterId: bigint, { path, savedAtMs }: UploadedBackup): Promise<void> {
-    return this.#writeJson(`${nameUpload(clusterId)}.file`, { path, savedAtMs });
+  saveOwnSnapshots(
+    clusterId: bigint,
+    newest: SavedSnapshot,
+    earlier: readonly SavedSnapshot[],
+  ): Promise<void> {
+    return this.#writeJson(nameSnapshots(clusterId), { ...newest, earlier } satisfies StoredSnapshots);
+  }
+
+  /** Lists the ids of the clusters that this user has saved files of. */
+  async listSnapshotClusters(): Promise<readonly bigint[]> {
+    const names = await readdir(this.#directory).catch(() => []);
+    return names.flatMap((name) => {
+      const clusterId = parseHexId(name.split('.')[0]);
+      return clusterId !== undefined && name === nameSnapshots(clusterId) ? [clusterId] : [];
+    });
+  }
+
+  /** Returns a time that changes whenever any process remembers something. Undefined if none has. */
+  async readChangeTime(): Promise<number | undefined> {
+    return (await stat(this.#directory).catch(() => undefined))?.mtimeMs;
   }
 
   /** Undefined if there is none, or if the file was not written as it is: its second line is a checksum of the first. */
@@ -87,3 +123,4 @@ export class StoreMemory {
 /** Raise the version in this name when the shape of `StoreContents` changes. */
 const nameResult = (name: string): string => `${hash(name)}.v1`;
 const nameUpload = (clusterId: bigint): string => `${hexId(clusterId)}.upload`;
+const nameSnapshots = (clusterId: bigint): string => `${nameUpload(clusterId)}.file`;

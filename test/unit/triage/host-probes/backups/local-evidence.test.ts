@@ -45,21 +45,6 @@ test('in a split brain, the earlier cluster and its backups are still known', as
   );
 });
 
-test('a snapshot of the inspector is known at once, and later runs monitor only the backup job', async (t) => {
-  const { home, run } = await prepareRuns(t);
-  const other = await emptyFolder(t);
-  const listDirectories = async (local: LocalEvidence) =>
-    (await local.add(whole)).backups?.map(({ path }) => path);
-  run().addBackupDirectory(other);
-  assert.deepEqual(await listDirectories(run()), []);
-  await run().rememberBackups(whole, home);
-  const session = run();
-  assert.deepEqual(await listDirectories(session), [home]);
-  session.addBackupDirectory(other);
-  assert.deepEqual(await listDirectories(session), [home, other]);
-  assert.deepEqual(await listDirectories(run()), [home]);
-});
-
 test('backups follow a cluster across a rescue on another host, up to the rescued revision', async (t) => {
   const { run } = await prepareRuns(t);
   await run().add(whole);
