@@ -14,7 +14,7 @@ import { root } from './tests/files.ts';
 /** Each pattern names files below source/, and their tests below test/unit/. */
 const covered = [
   'actions/plans/effects/**/*',
-  'actions/rescue/revision-bump',
+  'etcd/snapshots/revision-bump',
   'commands/change/confirmation',
 ];
 const sources = covered.map((pattern) => `source/${pattern}.ts`);

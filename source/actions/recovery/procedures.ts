@@ -3,14 +3,20 @@
 import { findRescuedRevision } from '../../../node-core/formats/membership/rescued-cluster.js';
 import { formatList } from '../../base/text/format-list.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { capitalize } from '../../base/text/sentence.js';
 import type { MemberAddress } from '../../etcd/distributions/etcd-settings.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import { createRescueCommand } from '../../etcd/distributions/printed-steps.js';
-import { beginWith, type ProcedureStep } from '../../etcd/distributions/procedures/script.js';
+import {
+  beginWith,
+  type LostQuorum,
+  type ProcedureStep,
+} from '../../etcd/distributions/procedures/script.js';
 import { unknownBackup } from '../../etcd/distributions/procedures/source.js';
-import { findRecoveryProcedure } from '../../etcd/distributions/registry.js';
+import { distributionOf, findRecoveryProcedure } from '../../etcd/distributions/registry.js';
+import { warnOfEarlierRevision } from '../../etcd/snapshots/revision-bump.js';
 import { message } from '../../messages/message.js';
-import { comment } from '../../messages/script.js';
+import { comment, type Script } from '../../messages/script.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import {
   findDownMember,
@@ -188,9 +194,23 @@ function describeDistributionProcedure(
   return (
     procedure && {
       title: `${procedure.title} (${safeText(procedure.manual)})`,
-      steps: beginWith(notes, procedure.steps),
+      steps: beginWith([...notes, ...warnOfRestore(evidence, etcd, data)], procedure.steps),
     }
   );
+}
+
+/** A complete salvage has every write of this host, so it does not go back. */
+function warnOfRestore(
+  { salvageTrial }: ClusterEvidence,
+  { installation }: HostEtcd,
+  { source, salvage }: Pick<LostQuorum, 'source' | 'salvage'>,
+): Script {
+  const isComplete = salvage !== undefined && salvageTrial?.outcome === 'complete';
+  const revisions = { source: undefined, seen: 0, mayLackWrites: source !== undefined && !isComplete };
+  const warning = distributionOf(installation).bumpsRevision
+    ? undefined
+    : warnOfEarlierRevision(revisions, 0);
+  return warning === undefined ? [] : [comment(`${capitalize(warning)}.`)];
 }
 
 /** Returns how this host's distribution goes back to a backup or a data directory. Undefined if it does not manage etcd. */

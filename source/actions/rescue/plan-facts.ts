@@ -35,5 +35,7 @@ export interface RescueFacts extends PlanFacts {
   readonly listsKeys: boolean;
   readonly backups: FoundBackups;
   readonly bumpRevision: number;
+  /** The highest revision that this host knows of the old cluster. */
+  readonly seenRevision: number;
   readonly nowMs: number;
 }

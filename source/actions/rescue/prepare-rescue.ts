@@ -15,6 +15,7 @@ import type { KeyCheck } from '../../etcd/distributions/steps/key-check.js';
 import type { ClusterIdentity } from '../../etcd/identity/compare-clusters.js';
 import { recordRescue } from '../../etcd/identity/rescue-record.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
+import { chooseBump } from '../../etcd/snapshots/revision-bump.js';
 import { findAbsentMounts } from '../../host/absent-mounts.js';
 import { openHost } from '../../host/host-files.js';
 import { readAuthEnabled } from '../../host/member-data/membership.js';
@@ -44,7 +45,6 @@ import { assumeRemovals, probeAfterRemovals } from './removed-members.js';
 import { createDataStep, nameKeptDirectory } from './replace-data.js';
 import { findObstacle, listSilences, type RescueSource } from './rescue-checks.js';
 import { describeKept, mayLackWrites, planRescue } from './rescue-plan.js';
-import { chooseBump } from './revision-bump.js';
 import { auditSalvage, writeSalvageReport } from './salvage-record.js';
 import { describeOrigin } from './save-moment.js';
 import {
@@ -183,6 +183,7 @@ async function collectAndPlan(
     includesGuesses: request.includesGuesses === true,
     listsKeys: request.listsKeys === true,
     backups,
+    seenRevision,
     bumpRevision:
       request.bumpRevision ??
       chooseBump({

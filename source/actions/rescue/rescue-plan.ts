@@ -3,6 +3,7 @@ import { formatAge, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import type { ProcedureStep } from '../../etcd/distributions/procedures/script.js';
+import { warnOfEarlierRevision } from '../../etcd/snapshots/revision-bump.js';
 import { message } from '../../messages/message.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import { quorumSize } from '../../triage/etcd/responding-members.js';
@@ -50,6 +51,7 @@ export function planRescue(facts: RescueFacts, step: DataStep): MaintenancePlan 
           ...checkSource(facts),
           ...(facts.sourceCautions ?? []),
           ...checkSalvage(facts),
+          ...checkRevision(facts),
           ...facts.diskChecks,
         ]
       : [...failedChecks(origin), failCheck(obstacle.text)];
@@ -92,7 +94,7 @@ function describeSources(facts: RescueFacts): readonly string[] {
 }
 
 function describeEffects(facts: RescueFacts): readonly string[] {
-  const { situation, bumpRevision, keptName } = facts;
+  const { situation, keptName } = facts;
   const { member, own, others } = situation;
   return [
     `Builds a new data directory from ${nameSource(facts)}, ${describeSettings(member)}.`,
@@ -102,20 +104,37 @@ function describeEffects(facts: RescueFacts): readonly string[] {
       ? `${own.label} then starts with a new cluster id.`
       : `${own.label} then starts as a cluster of one with a new id. Do this on one host only. ${namesOf(others)} must not start on the old data: they join with the command that is printed at the end.`,
     ...describeLoss(facts),
-    ...(bumpRevision === 0
-      ? describeKeptRevision(facts)
-      : [
-          `Bumps the revision by ${formatNumber(bumpRevision)} and drops the history, so that watchers list everything again. To keep the history, add --bump-revision 0, and restart every client afterwards.`,
-        ]),
+    ...describeBump(facts),
   ];
 }
 
-const describeKeptRevision = ({ situation, goesBack, source }: RescueFacts): readonly string[] =>
-  mayLackWrites(situation, goesBack, source)
-    ? [
-        'Keeps the history, so the revision may go back. Restart every client afterwards, or its watches can miss writes without an error.',
-      ]
-    : [];
+function describeBump(facts: RescueFacts): readonly string[] {
+  const bump = `Bumps the revision by ${formatNumber(facts.bumpRevision)} and drops the history`;
+  if (checkRevision(facts).length > 0) {
+    return [facts.bumpRevision === 0 ? 'Keeps the history, and does not raise the revision.' : `${bump}.`];
+  }
+  return facts.bumpRevision === 0
+    ? []
+    : [
+        `${bump}, so that watchers list everything again. To keep the history, add --bump-revision 0, and restart every client afterwards.`,
+      ];
+}
+
+function checkRevision(facts: RescueFacts): readonly PlanCheck[] {
+  const { situation, goesBack, source, ownData, seenRevision, bumpRevision } = facts;
+  // If this host's data has every write, its revision shows whether a snapshot is behind.
+  const newest = goesBack ? factsOf(ownData) : source;
+  const warning = warnOfEarlierRevision(
+    {
+      source: source?.revision,
+      seen: seenRevision,
+      mayLackWrites: mayLackWrites(situation, goesBack && newest === undefined, newest),
+      isRenumbered: source?.salvage?.isRenumbered,
+    },
+    bumpRevision,
+  );
+  return warning === undefined ? [] : [cautionCheck(warning)];
+}
 
 function nameSource({ snapshot, goesBack, rebuilt, source }: RescueFacts): string {
   if (rebuilt !== undefined) {

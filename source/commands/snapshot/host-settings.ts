@@ -14,7 +14,6 @@ import { listDirectories } from '../../actions/rescue/swap.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { findMember } from '../../etcd/connect/discovery/discover.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
-import { distributionOf } from '../../etcd/distributions/registry.js';
 import type { RestoreTarget } from '../../etcd/snapshots/restore-snapshot.js';
 import { type HostFiles, openHost } from '../../host/host-files.js';
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
@@ -86,14 +85,12 @@ export async function fitToHost(
   }
   const ownership = await findOwnership(host, etcd.user, directories.data);
   const log = wal === undefined ? '' : `, log in ${wal}`;
-  const { restoreWarning } = distributionOf(etcd.installation);
   return {
     target: { ...given, member, walDirectory: wal },
     notes: [
       safeText(
         `restoring for this host's etcd: ${name} at ${member.peerUrls.get(name)?.join()}${log}, owner ${ownership.user}`,
       ),
-      ...(restoreWarning !== undefined && given.bumpRevision === 0 ? [`warning: ${restoreWarning}`] : []),
     ],
     finish: async () => {
       for (const directory of canGiveOwnership(ownership) ? listDirectories({ ...directories, wal }) : []) {

@@ -1,7 +1,8 @@
-import { readdir } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { formatAge, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { type RestoreTarget, requireFreeTarget } from '../../etcd/snapshots/restore-snapshot.js';
+import { chooseBump, warnOfEarlierRevision } from '../../etcd/snapshots/revision-bump.js';
 import { machineHostFiles, openHost } from '../../host/host-files.js';
 import type { OlderData } from '../../triage/etcd/evidence.js';
 import { requireYes } from '../shared/ask-line.js';
@@ -11,20 +12,29 @@ import { linesText } from '../shared/output/write.js';
 
 /**
  * Says so when this host has data with later revisions than the snapshot, because the new cluster will lack
- * them. On a terminal, it asks whether to continue. Scripts continue.
+ * them. On a terminal, it asks whether to continue. Scripts continue. Also warns if the revision may go back.
  * @param revision the snapshot's revision
  * @returns true if it has asked
  * @throws Error when the response is no
  */
 export async function confirmOverLaterData(
   revision: number,
-  dataDirectory: string,
+  target: RestoreTarget,
   { io, flags }: Invocation,
 ): Promise<boolean> {
-  const path = resolve(dataDirectory);
+  const path = resolve(target.dataDirectory);
   // A restore refuses a directory that is not empty, so there is nothing to ask.
-  const later = (await isEmpty(path)) ? await findLaterData(path, revision, io.env) : [];
+  const isFree = await requireFreeTarget(target).then(
+    () => true,
+    () => false,
+  );
+  if (!isFree) {
+    return false;
+  }
+  const later = await findLaterData(path, revision, io.env);
+  const warnings = describeRevision(revision, later[0]?.revision ?? 0, target.bumpRevision);
   if (later.length === 0) {
+    await writeHint(io, linesText(warnings));
     return false;
   }
   const lines = [
@@ -35,6 +45,7 @@ export async function confirmOverLaterData(
         `  ${safeText(found)}: up to revision ${formatNumber(latest)}, written ${formatAge(io.now() - writtenAtMs)} ago`,
     ),
     'It stays as it is.',
+    ...warnings,
   ];
   await writeHint(io, linesText(lines));
   if (flags.has('yes') || io.stdin.isTTY !== true) {
@@ -47,11 +58,12 @@ export async function confirmOverLaterData(
   return true;
 }
 
-const isEmpty = (directory: string): Promise<boolean> =>
-  readdir(directory).then(
-    (names) => names.length === 0,
-    () => true,
-  );
+function describeRevision(source: number, seen: number, bump: number): readonly string[] {
+  const revisions = { source, seen, mayLackWrites: true };
+  const warning = warnOfEarlierRevision(revisions, bump);
+  const advice = `To make watchers reload by themselves, restore with --bump-revision ${chooseBump(revisions)} --mark-compacted`;
+  return warning === undefined ? [] : [`warning: ${warning}. ${advice}`];
+}
 
 /** Looks next to the new directory, and where tools put the data of an earlier cluster. */
 async function findLaterData(

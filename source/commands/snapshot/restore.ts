@@ -53,7 +53,7 @@ export async function runRestore(invocation: Invocation, path: string): Promise<
     const warnings = await (isBesideMember ? checkRestoreBesideMember(file, invocation) : check());
     const fitted = await fitToHost(given, host, peerUrls, invocation);
     await writeHint(io, linesText([...fitted.notes, ...warnings]));
-    if (await confirmOverLaterData(revision, given.dataDirectory, invocation)) {
+    if (await confirmOverLaterData(revision, given, invocation)) {
       await check();
     }
     const result = await withProgress(io, (task) => restoreSnapshot(file, fitted.target, task));

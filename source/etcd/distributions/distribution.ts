@@ -60,8 +60,8 @@ export interface Distribution {
   readonly uploader?: 'k3s' | 'rke2' | 'kops';
   /** The clusters whose managers log the loss of their control files. */
   readonly managedClusters?: readonly ManagedCluster[];
-  /** A warning for a restore that does not bump the revision. */
-  readonly restoreWarning?: string;
+  /** True if its own restore raises the revision. */
+  readonly bumpsRevision?: boolean;
   /** What to do about `force-new-cluster`, if its own recovery sets and removes that flag. */
   readonly forcedClusterAdvice?: Text;
   /** True if its join adds the member to etcd, although it does not manage the member afterwards. */

@@ -155,7 +155,7 @@ test('a restore says which later data the host has, and asks on a terminal', asy
   assert.match(
     script.stderr,
     new RegExp(
-      `^This makes a new cluster with the data up to revision 701, in ${first.dataDirectory}\\.\nThis host has later data, which the new cluster will lack:\n  ${later.dataDirectory}: up to revision 1,701, written .* ago\nIt stays as it is\\.\n$`,
+      `^This makes a new cluster with the data up to revision 701, in ${first.dataDirectory}\\.\nThis host has later data, which the new cluster will lack:\n  ${later.dataDirectory}: up to revision 1,701, written .* ago\nIt stays as it is\\.\nwarning: the revision goes back from 1,701 to 701: restart every client .* leader keys .*--bump-revision 1000001000 --mark-compacted\n$`,
       'u',
     ),
   );

@@ -24,8 +24,6 @@ export const defineKubeadm = (manifest = usualEtcdManifest, isExternal = false):
   describeRenewal: (name) => message`renew it with "${hostCommand('kubeadm', 'certs', 'renew', name)}"`,
   canIssueCertificates: true,
   hasStrictCertificates: true,
-  restoreWarning:
-    'the revision goes back, which Kubernetes does not notice: restore with --bump-revision 1000000000 --mark-compacted, or restart all its components',
   addsMembers: !isExternal,
   describeJoin: (host, settings) =>
     isExternal ? describeExternalJoin(host, settings, manifest) : describeMasterJoin(host),

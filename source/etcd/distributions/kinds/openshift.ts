@@ -20,6 +20,7 @@ export const openShiftDistribution: Distribution = {
   forcedClusterAdvice: message`do not edit the manifest: quorum-restore.sh sets force-new-cluster, and the etcd operator then replaces that manifest. Wait for it: ${hostCommand('oc', 'adm', 'wait-for-stable-cluster')}`,
   describeJoin: describeOpenShiftJoin,
   describeRecovery: describeOpenShiftRecovery,
+  bumpsRevision: true,
   controlPlane: {
     nodeMarkers: [resources],
     masterMarkers: [`${resources}/kube-apiserver-certs`],

@@ -6,6 +6,7 @@ import { findObstacle } from '../../../../source/actions/rescue/rescue-checks.js
 import { planRescue } from '../../../../source/actions/rescue/rescue-plan.js';
 import type { Situation } from '../../../../source/actions/rescue/situation.js';
 import type { ClusterIdentity } from '../../../../source/etcd/identity/compare-clusters.js';
+import { renderPlain } from '../../../../source/messages/render.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
 import { clusterId } from '../../../support/triage/cluster-evidence.js';
 import { test } from '../../../support/untimed-test.js';
@@ -44,6 +45,7 @@ function check(situation: Situation, change: Partial<RescueFacts> = {}) {
     listsKeys: false,
     backups: { paths: [], named: undefined, costly: [], problems: [] },
     bumpRevision: 0,
+    seenRevision: source.revision,
     nowMs: 0,
     ...change,
   };
@@ -62,6 +64,20 @@ test('a rescue is refused while etcd uses the data, and its dry run only warns',
   const dryRun = check(inUse, { isDryRun: true });
   assertRefusals(dryRun);
   assert.equal(dryRun.find(({ asksForStop }) => asksForStop)?.result, 'caution');
+});
+
+test('a rescue warns of watchers and leader keys only if its revision may go back', () => {
+  const warns = (situation: Situation, change: Partial<RescueFacts>) =>
+    check(situation, change).some(({ text }) => /restart every client.*leader keys/u.test(renderPlain(text)));
+  const alone = situationOf({ others: [] });
+  const older = { goesBack: true, snapshot: '/a.db', source: { ...source, revision: 400 } };
+  assert.equal(warns(alone, older), true);
+  assert.equal(warns(alone, { ...older, bumpRevision: 99 }), true);
+  assert.equal(warns(alone, { ...older, bumpRevision: 1e9 }), false);
+  assert.equal(warns(alone, { ...older, source }), false, 'the snapshot has every write');
+  assert.equal(warns(alone, { ...older, source, ownData: { kind: 'none' } }), true);
+  assert.equal(warns(alone, {}), false);
+  assert.equal(warns(situationOf(), {}), true, 'the other members may have later writes');
 });
 
 async function checkOrigin(t: TestContext, backup: ClusterIdentity, allowsOtherCluster: boolean) {

@@ -107,6 +107,18 @@ test('each distribution restores a salvage unless the backup is better, and name
   }
 });
 
+test('the steps that go back to a backup warn of watchers and leader keys, unless they raise the revision', () => {
+  for (const kind of ['k3s', 'rke2', 'k0s', 'kops', 'openshift', 'rke1', 'talos'] as const) {
+    const warns = (outcome: 'complete' | 'failed') =>
+      listAdvice(
+        changeHost({ ...damaged, salvageTrial: { outcome, summary: '' } }, { installation: { kind } }),
+      )
+        .join()
+        .includes('leader keys');
+    assert.deepEqual([warns('failed'), warns('complete')], [kind !== 'openshift', false], kind);
+  }
+});
+
 test('a plain etcd is rescued from its own files, and a comment names the backup', () => {
   const text = recoveryLines(printGuide(damaged, noCommandFlags)).join('\n');
   assert.match(text, /^#.*\/b\/daily\.db/mu);

@@ -1,3 +1,5 @@
+import { formatNumber } from '../../base/text/quantities.js';
+
 /** Above every revision that a client can have seen, as etcd's manual recommends. */
 const usualBump = 1_000_000_000;
 
@@ -20,4 +22,22 @@ export function chooseBump({ source, seen, mayLackWrites, isRenumbered }: Revisi
   // An earlier restore may have raised the revision since the snapshot was saved.
   const behind = Math.max(0, seen - (source ?? seen));
   return mayLackWrites || isRenumbered || behind > 0 ? usualBump + behind : 0;
+}
+
+/**
+ * Returns the warning for a restore whose revision goes back, or may. Undefined if it does not.
+ * @param bump by how much the restore raises the revision
+ */
+export function warnOfEarlierRevision(
+  { source, seen, mayLackWrites, isRenumbered }: Revisions,
+  bump: number,
+): string | undefined {
+  const effects =
+    'restart every client that watches keys afterwards, or it misses writes without an error. Old leader keys and locks return, although their holders may be gone';
+  if (source !== undefined && seen > source + bump) {
+    return `the revision goes back from ${formatNumber(seen)} to ${formatNumber(source + bump)}: ${effects}`;
+  }
+  return bump === 0 && (mayLackWrites || isRenumbered)
+    ? `if the cluster had later writes, the revision goes back. In that case, ${effects}`
+    : undefined;
 }
