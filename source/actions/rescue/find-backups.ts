@@ -8,6 +8,7 @@ import { dropPeriod } from '../../base/text/sentence.js';
 import { resolveBackup } from '../../etcd/backup-store/backup-fetcher.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { findMember } from '../../etcd/connect/discovery/discover.js';
+import { readRescues } from '../../etcd/identity/rescue-record.js';
 import { isS3Url } from '../../etcd/s3/location.js';
 import { EncryptedError } from '../../etcd/snapshots/errors.js';
 import { listSnapshots } from '../../etcd/snapshots/list-snapshots.js';
@@ -22,6 +23,7 @@ import {
   findScheduledDirectory,
   listKubesprayDirectories,
 } from '../../triage/host-probes/backups/backup-directories.js';
+import { listSavedSnapshots } from '../../triage/host-probes/backups/saved-snapshots.js';
 import { listOtherStores } from '../../triage/host-probes/backups/stores/known-stores.js';
 import { RescueError } from './errors.js';
 import type { LocalMember } from './local-member.js';
@@ -64,9 +66,10 @@ const perDirectoryMax = 20;
 const listingMs = 10_000;
 
 /**
- * Finds the backups that may serve as a base for the member's WAL: the backups that the operator names, this
- * user's saved snapshots of the cluster, and the backups of the distribution, cron jobs and timers.
+ * Finds the backups that may serve as a base for the member's WAL: the backups that the operator names, the
+ * backups of this user's `snapshot save --dir`, and the backups of the distribution, cron jobs and timers.
  * @param named a snapshot or a directory. Only a store that is named here is asked
+ * @param saved further plain snapshots
  * @throws RescueError if `named` cannot be read
  */
 export async function findBackups(
@@ -77,6 +80,7 @@ export async function findBackups(
   }: Pick<LocalMember, 'etcd' | 'peerUrls'> & { readonly stored: StoredId | undefined },
   named: string | undefined,
   ports: Ports,
+  saved: readonly ListedSnapshot[] = [],
 ): Promise<FoundBackups> {
   const given = named === undefined ? undefined : await findNamed(resolveBackup(named), ports);
   const host = openHost(ports.environment);
@@ -93,9 +97,9 @@ export async function findBackups(
     ...(await Promise.all([own ?? [], occasional].flat().map((path) => host.actualPath(path)))),
     ...ofJobs.paths,
   ];
-  const files: ListedSnapshot[] = [];
+  const files = [...saved];
   const costly: ListedSnapshot[] = [];
-  const restorable: ListedSnapshot[] = [];
+  const restorable = [...saved];
   const packed: ListedSnapshot[] = [];
   const locked: ListedSnapshot[] = [];
   const problems = [...ofJobs.problems];
@@ -136,6 +140,27 @@ export async function findBackups(
     locked: sortByTime(locked)[0]?.path,
     problems,
   };
+}
+
+/** Like `findBackups`, and with this user's single snapshots, because a salvage loses keys without a base. */
+export async function findRescueBackups(
+  member: LocalMember,
+  named: string | undefined,
+  ports: Ports,
+): Promise<FoundBackups> {
+  const { peerUrls, stored } = member;
+  const cluster = { clusterId: stored?.clusterId, members: stored?.members };
+  const owner = { cluster, rescues: await readRescues(ports.environment), client: undefined };
+  const listing = listSavedSnapshots(ports.environment, { owner, peerUrls });
+  const saved = findValue(await observe('reading the saved snapshots', listing, listingMs));
+  const found = await findBackups(
+    member,
+    named,
+    ports,
+    saved?.filter(({ kind }) => kind === 'snapshot'),
+  );
+  const problem = 'the saved snapshots were not searched: their disk does not respond';
+  return saved === undefined ? { ...found, problems: [...found.problems, problem] } : found;
 }
 
 /** A script or a directory may be on a disk that does not respond. */

@@ -31,7 +31,7 @@ import { buildRescuedData } from './build-rescued.js';
 import { createClaim, describeRival, isClusterVisible } from './cluster-claim.js';
 import { measureDatabase } from './data-in-use.js';
 import { RescueError } from './errors.js';
-import { type FoundBackups, findBackups } from './find-backups.js';
+import { type FoundBackups, findRescueBackups } from './find-backups.js';
 import { checkDisk } from './host-checks.js';
 import { checkHostKeys } from './host-keys.js';
 import { planInterruptedSwap } from './interrupted-plan.js';
@@ -126,7 +126,7 @@ async function collectAndPlan(
       ? undefined
       : await readSnapshot(request.snapshot, request, ports, resources);
   const goesBack = given !== undefined || moment !== undefined;
-  const backups = await findBackups(member, request.backups, ports);
+  const backups = await findRescueBackups(member, request.backups, ports);
   const bases = [...new Set([...(given === undefined ? [] : [given.path]), ...backups.paths])];
   const reader = new OwnDataReader(member, {
     backups: bases,

@@ -238,7 +238,28 @@ test('repair passes on the flags that the plan of its rescue recommends', async 
   const plan = async (flags: string) => (await host.plan(`repair --new-cluster --dry-run ${flags}`)).output;
   assert.match(
     await plan('--list-keys --bump-revision 0'),
-    /gives 1 key .*Restart every client.*add --backups/u,
+    /gives 1 key .*add --backups.*restart every client/u,
   );
   assert.match(await plan('--backups b.db'), /gives 3 keys/u);
+});
+
+test('the salvage of repair uses a snapshot that was saved before a change, in another directory', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const host = await createMember(t);
+  const old = await host.startEtcd();
+  await host.run('etcdctl put a 1 && etcdctl put b 1 && etcdctl put /old/c 1');
+  await old.kill();
+  await host.run('etcdscope rescue --confirm m1 && rm -r /var/lib/etcd/before-rescue-*');
+  const etcd = await host.startEtcd();
+  await host.run(
+    'mkdir x && cd x && etcdscope del /old/ --prefix --snapshot b.db --yes && etcdctl put late 1',
+  );
+  await etcd.kill();
+  await host.run('truncate -s 8192 /var/lib/etcd/member/snap/db');
+  const plan = async () => (await host.plan('repair --new-cluster --dry-run')).output;
+  assert.match(await plan(), /gives 3 keys.*x\/b\.db/u);
+  await host.run('truncate -s 8192 x/b.db');
+  assert.doesNotMatch(await plan(), /b\.db/u);
 });

@@ -73,9 +73,12 @@ async function repair(
     }
   }
   if (outcome?.outcome === 'refused' && outcome.next.some(findOwnChoiceFlag)) {
-    screen.showNote('Looking for backups…');
     const { prepareWays } = await import('./ways.js');
-    dispatch({ type: 'ways-listed', list: await prepareWays(outcome, evidence, services, signal) });
+    const list = await prepareWays(outcome, evidence, services, { signal, onProgress: screen.showNote });
+    // The trial of a salvage takes long enough for the operator to start another repair.
+    if (!signal.aborted) {
+      dispatch({ type: 'ways-listed', list });
+    }
   } else if (outcome !== undefined) {
     dispatch({ type: 'repair-ended', outcome });
   }

@@ -1,6 +1,8 @@
 import { listKnownBackups } from '../../../actions/repair/known-backups.js';
+import { forecastSalvage } from '../../../actions/repair/salvage-forecast.js';
 import type { RepairOutcome } from '../../../actions/repair/screen.js';
-import { listWays } from '../../../actions/repair/ways.js';
+import { listBases, listWays, offersSalvage } from '../../../actions/repair/ways.js';
+import type { Task } from '../../../etcd/snapshots/restore-snapshot.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import { findOwnChoiceFlag } from '../../../triage/repair-advice.js';
 import type { Services } from '../../effects/services.js';
@@ -11,11 +13,21 @@ export async function prepareWays(
   { message, reason = message, next }: RepairOutcome,
   evidence: ClusterEvidence,
   services: Services,
-  signal: AbortSignal,
+  { signal, onProgress }: Task,
 ): Promise<WaysDialog> {
+  onProgress('Looking for backups…');
   const { files, problems } = next.some((option) => findOwnChoiceFlag(option) === '--from')
     ? await listKnownBackups(evidence, services, signal)
     : { files: [], problems: [] };
+  const { environment, readHost } = services;
+  const forecast = offersSalvage(next, evidence)
+    ? await forecastSalvage(listBases(files, evidence), {
+        environment,
+        readHost,
+        signal,
+        onProgress: (text) => onProgress(`Trying the salvage, which changes nothing: ${text}`),
+      })
+    : undefined;
   return {
     kind: 'ways',
     reason,
@@ -23,7 +35,7 @@ export async function prepareWays(
       ...next.filter((option) => findOwnChoiceFlag(option) === undefined),
       ...problems.map((text) => ({ text, commands: [] })),
     ],
-    ways: listWays(next, evidence, files),
+    ways: listWays(next, evidence, files, forecast),
     cursor: undefined,
   };
 }

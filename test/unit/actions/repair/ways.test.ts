@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { cp, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Salvage } from '../../../../node-core/offline/open/salvage.js';
 import { listKnownBackups } from '../../../../source/actions/repair/known-backups.js';
 import { buildJoinCommand } from '../../../../source/actions/repair/remedies/data-steps.js';
 import { findNewClusterRemedy } from '../../../../source/actions/repair/remedies/new-cluster.js';
+import type { Forecast } from '../../../../source/actions/repair/salvage-forecast.js';
 import { listWays } from '../../../../source/actions/repair/ways.js';
 import type { ListedSnapshot } from '../../../../source/etcd/snapshots/listed-file.js';
 import { onExamined, type TypedCommand } from '../../../../source/messages/typed-command.js';
@@ -11,7 +13,7 @@ import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js
 import { emptyFolder } from '../../../support/empty-folder.js';
 import { diagnosisOf, problemOf, quorumLost, withData } from '../../../support/repair/diagnoses.js';
 import { toRefusal } from '../../../support/repair/outline.js';
-import { clusterId } from '../../../support/triage/cluster-evidence.js';
+import { clusterId, silentMember } from '../../../support/triage/cluster-evidence.js';
 import { aloneAndDown, staleDatabase, withStartCause } from '../../../support/triage/start-causes.js';
 import { test } from '../../../support/untimed-test.js';
 
@@ -27,9 +29,9 @@ const snapshotOf = (path: string, change = {}): ListedSnapshot => ({
   ...change,
 });
 
-async function offer(evidence: ClusterEvidence, files: readonly ListedSnapshot[] = []) {
+async function offer(evidence: ClusterEvidence, files: readonly ListedSnapshot[] = [], forecast?: Forecast) {
   const proposal = await findNewClusterRemedy(problemOf('down', { link: 'member' }), diagnosisOf(evidence));
-  return listWays(toRefusal(proposal).options, evidence, files);
+  return listWays(toRefusal(proposal).options, evidence, files, forecast);
 }
 
 test('damaged data gets the salvage, each backup, a file and a join', async () => {
@@ -54,6 +56,76 @@ test('a backup with another cluster id is marked, is not compared, and is no bas
   const [salvage, backup] = await offer(damaged, [snapshotOf('/other.db', { clusterId: 5n })]);
   assert.deepEqual([salvage?.flags, backup?.flags], [['--new-cluster'], ['--from=/other.db']]);
   assert.match(backup?.loss ?? '', /rev 700\. It has another cluster id/u);
+});
+
+function forecastOf(change: Partial<Salvage>, base?: string, seenRevision = 900): Forecast {
+  const salvage: Salvage = {
+    damage: [],
+    sources: base === undefined ? [] : [{ kind: 'backup', path: base, detail: '' }],
+    rejected: [],
+    isComplete: true,
+    isRenumbered: false,
+    lastEntry: 1,
+    doubts: [],
+    counts: { proven: 495, unverified: 0, stale: 0, lost: 0, guessed: 0 },
+    directories: [],
+    keys: { unverified: [], stale: [], lost: [], guessed: [] },
+    ...change,
+  };
+  return { keys: 495, revision: 950, seenRevision, salvage };
+}
+
+const partial = { isComplete: false, isRenumbered: true };
+const two = [snapshotOf('/new.db', { savedAtMs: 2 }), snapshotOf('/old.db', { savedAtMs: 1 })];
+
+test('no loss is promised only if the trial has every write that is known', async () => {
+  const promises = async (forecast: Forecast, evidence = damaged, files = two) =>
+    (await offer(evidence, files, forecast)).some(({ loss }) => /Loses nothing/u.test(loss));
+  const complete = forecastOf({}, '/new.db');
+  assert.equal(await promises(complete), true);
+  assert.equal(await promises(forecastOf(partial, '/new.db')), false);
+  assert.equal(
+    await promises(forecastOf({ isComplete: false }, '/new.db')),
+    false,
+    'the end of the WAL is lost',
+  );
+  assert.equal(await promises(forecastOf({}, '/new.db', 951)), false);
+  assert.equal(await promises(complete, damaged, [snapshotOf('/a.db', { revision: 951 })]), false);
+  assert.equal(
+    await promises(complete, { ...damaged, members: [...damaged.members, silentMember(2)] }),
+    false,
+  );
+  assert.equal(await promises(undefined), false);
+  assert.equal(await promises('unreadable'), false);
+});
+
+test('a salvage comes before the backups that it contains, and after the others', async () => {
+  const order = async (forecast: Forecast) =>
+    (await offer(damaged, [snapshotOf('/other.db', { clusterId: 5n, savedAtMs: 3 }), ...two], forecast))
+      .slice(0, 4)
+      .map(({ flags }) => flags.at(-1)?.replace(/^--|\.db$/gu, ''))
+      .join(' ');
+  assert.equal(await order(forecastOf({}, '/old.db')), 'backups=/old from=/new from=/old from=/other');
+  assert.equal(await order(forecastOf(partial, '/old.db')), 'from=/new backups=/old from=/old from=/other');
+  assert.equal(await order(forecastOf(partial)), 'from=/new from=/old new-cluster from=/other');
+  assert.equal(await order('unreadable'), 'from=/new from=/old new-cluster from=/other');
+});
+
+test('a backup that is ahead of this host’s intact data comes first', async () => {
+  const ways = await offer(quorumLost, [
+    snapshotOf('/ahead.db', { revision: 1e12 }),
+    snapshotOf('/old.db', { revision: 1 }),
+  ]);
+  assert.deepEqual(
+    ways.slice(0, 3).flatMap(({ flags }) => flags),
+    ['--from=/ahead.db', '--new-cluster', '--from=/old.db'],
+  );
+});
+
+test('a member that the WAL lists without a name makes no backup foreign', async () => {
+  const members = damaged.members.map((member) => ({ ...member, name: '' }));
+  const [salvage] = await offer({ ...damaged, members }, two);
+  assert.deepEqual(salvage?.flags, ['--new-cluster', '--backups=/new.db']);
 });
 
 test('a lost quorum names the members that must be lost', async () => {
