@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
+import type { TestContext } from 'node:test';
 import {
   DeleteRangeRequest,
   PutRequest,
@@ -31,6 +31,7 @@ import { connect } from '../../../support/etcd/connect.js';
 import { haveEtcd, oldestAndNewest } from '../../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../../support/etcd/start-etcd.js';
 import { portsFor } from '../../../support/hosts/machine-ports.js';
+import { test } from '../../../support/untimed-test.js';
 
 type Keys = Readonly<Record<string, string>>;
 
