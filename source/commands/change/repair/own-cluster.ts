@@ -21,6 +21,7 @@ async function namesCluster({ flags, io: { env } }: Invocation): Promise<boolean
   return (
     [...flags].some(([name]) => clusterFlags.includes(name)) ||
     hasGivenEndpoints(flags, env) ||
+    Boolean(env['ETCDCTL_DISCOVERY_SRV']) ||
     (await readContexts(contextsPath(env, userHome()))).current !== undefined
   );
 }
@@ -57,7 +58,7 @@ export async function requireOwnCluster(invocation: ConnectionRequest): Promise<
  * they change during a repair. It prints no notes, and asks for a password only once.
  */
 export function createOwnRequest({ flags, io, name = '', rest }: Invocation): ConnectionRequest {
-  const { ETCDCTL_ENDPOINTS: _, ...env } = io.env;
+  const { ETCDCTL_ENDPOINTS: _, ETCDCTL_DISCOVERY_SRV: _domain, ...env } = io.env;
   const isKept = (flag: string): boolean =>
     // The plan of `rescue` lists the keys.
     flag === 'list-keys' ||
