@@ -157,7 +157,7 @@ describe('triage and the store', { skip: s3Skip }, () => {
       [unasked?.severity, unasked?.evidence, others],
       ['unknown', `s3://${name}/prod/ was not asked`, []],
     );
-    assert.match(unasked?.commands[0] ?? '', /^ETCDSCOPE_ROOT=\S+ etcdscope triage --check-store on/u);
+    assert.match(unasked?.commands[0] ?? '', /^etcdscope triage --check-store on/u);
     assert.deepEqual(proxy.requests, []);
 
     const asked = await triage('--check-store', 'on', '--report', join(env.XDG_STATE_HOME, 'report'));
@@ -390,7 +390,7 @@ describe('triage and the store', { skip: s3Skip }, () => {
     const [found] = selectFindings(await triage());
     assert.deepEqual(
       [found?.severity, found?.commands, proxy.requests],
-      ['unknown', [`ETCDSCOPE_ROOT=${tree.root} etcdscope triage`], []],
+      ['unknown', ['etcdscope triage'], []],
     );
     assert.ok(found?.evidence.includes(`s3://${name}/prod/backups/etcd/main/`), found?.evidence);
   });
