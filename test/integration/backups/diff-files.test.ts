@@ -67,9 +67,9 @@ test('triage knows a single snapshot for as long as its file is there', async (t
   const run = async (...args: string[]) =>
     (await runProgram([...args, '--endpoints', etcd.endpoints[0] ?? ''], { env })).stdout;
   await run('snapshot', 'save', path);
-  assert.match(await run('triage', '--all'), /the last snapshot is \d+\w+ old.*a\.db/su);
+  assert.match(await run('triage', '--all'), /the last backup is \d+\w+ old \(manual\).*a\.db/su);
   await rm(path);
-  assert.doesNotMatch(await run('triage', '--all'), /last snapshot/u);
+  assert.doesNotMatch(await run('triage', '--all'), /last backup/u);
 });
 
 test('sources that cannot be compared are refused', async () => {

@@ -61,7 +61,7 @@ test('a read-only inspector saves a snapshot from the Backups row, and never rep
   terminal.type('\r');
   await terminal.see('Save a snapshot ─ done');
   terminal.type('\r');
-  await terminal.see('● the last snapshot is');
+  await terminal.see('● the last backup is');
   const file = join(backups, 'one.db');
   assert.equal(countKeys(file), 2);
   assert.equal((await stat(file)).mode & 0o777, 0o600);

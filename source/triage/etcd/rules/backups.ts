@@ -40,13 +40,13 @@ export function judgeBackups(evidence: ClusterEvidence): readonly Verdict<Code>[
 }
 
 export const describeSnapshotAge = ({ savedAtMs }: Snapshot, nowMs: number): string =>
-  `the last snapshot is ${formatAge(nowMs - savedAtMs)} old`;
+  `the last backup is ${formatAge(nowMs - savedAtMs)} old (manual)`;
 
 /** @param snapshot set if it is newer than every regular backup */
 const describeRisk = (loss: string, snapshot: Snapshot | undefined, nowMs: number): string =>
   snapshot === undefined
     ? `if the majority of the members is lost, ${loss}`
-    : `${describeSnapshotAge(snapshot, nowMs)} (${safeText(snapshot.path)}), but without regular backups, later writes are not saved`;
+    : `the manual backup ${safeText(snapshot.path)} is ${formatAge(nowMs - snapshot.savedAtMs)} old, but without regular backups, later writes are not saved`;
 
 function judgeDirectories(
   { backups = [], stores = [], probedAtMs }: ClusterEvidence,
