@@ -28,7 +28,7 @@ const listRowsMin = 4;
 
 function wayRows({ title, loss, savedAtMs }: RepairWay, isSelected: boolean, width: number, nowMs: number) {
   const age = savedAtMs === undefined ? '' : `  ${formatAge(nowMs - savedAtMs)} old`;
-  const name = span(cutMiddle(title, width - 2 - age.length), isSelected ? 'accent' : 'plain', true);
+  const name = span(cutMiddle(title, width - 3 - age.length), isSelected ? 'accent' : 'plain', true);
   return [
     spreadRow([span(isSelected ? '❯ ' : '  ', 'accent'), name], [span(age)], width),
     ...wrap(loss, width - 4).map((line): Row => [span(`    ${line}`, isSelected ? 'plain' : 'dim')]),
