@@ -30,6 +30,7 @@ import { LocalEvidence } from '../../triage/host-probes/backups/local-evidence.j
 import { StoreMemory } from '../../triage/host-probes/backups/stores/store-memory.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
+import { write } from '../shared/output/write.js';
 import { withProgress } from '../shared/progress.js';
 import { openDestination } from './open-destination.js';
 import { printSaved } from './print-saved.js';
@@ -47,6 +48,8 @@ interface Outcome {
   readonly member: string;
   readonly removed: readonly string[];
   readonly problems: readonly string[];
+  /** Unlike a problem, it leaves the exit code at 0. */
+  readonly warning: string | undefined;
 }
 
 /**
@@ -58,12 +61,15 @@ export async function runSaveBackup(invocation: Invocation, directory: string): 
   if (!isS3Url(directory)) {
     await requireDirectory(directory);
   }
-  const { saved, member, removed, problems } = await withProgress(invocation.io, async (task) => {
+  const { saved, member, removed, problems, warning } = await withProgress(invocation.io, async (task) => {
     const destination = await openDestination(directory, invocation, task);
     return withClient({ ...invocation, checksWholeLog: true }, (client) =>
       saveAndPrune({ client, destination, invocation, task }, keep),
     );
   });
+  if (warning !== undefined) {
+    await write(invocation.io.stderr, `warning: ${safeText(warning)}\n`);
+  }
   const { path, bytes, keys, revision, clusterId } = saved;
   const checked = saved.doubt === undefined;
   const pruned = removed.length === 0 ? '' : `; ${formatCount(removed.length, 'older one')} removed`;
@@ -105,6 +111,7 @@ async function saveAndPrune(saving: Saving, keep: Keep | undefined): Promise<Out
     saved,
     member: memberLabel(member),
     removed: pruning.removed.map(({ path }) => path),
+    warning: pruning.warning,
     problems: [
       ...doubts.map((doubt) => `${doubt}; no older backup was removed`),
       ...pruning.problems,

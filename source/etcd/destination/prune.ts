@@ -14,6 +14,7 @@ export interface Pruning {
   readonly removed: readonly Backup[];
   /** A sentence each. */
   readonly problems: readonly string[];
+  readonly warning?: string | undefined;
 }
 
 /**
@@ -44,7 +45,11 @@ export async function pruneBackups(
     }
     const retention = keep && (await chooseExpired(destination, backups, saved, keep, task));
     const { removed, problems } = await removeBackups(destination, retention?.expired ?? [], task);
-    return { removed, problems: [...(retention?.problems ?? []), ...problems, ...describeAhead(ahead)] };
+    return {
+      removed,
+      problems: [...(retention?.problems ?? []), ...problems, ...describeAhead(ahead)],
+      warning: retention?.warning,
+    };
   } catch (error) {
     task.signal.throwIfAborted();
     if (!(error instanceof ExpectedError)) {
@@ -103,6 +108,7 @@ async function chooseExpired(
   const left = new Set((spared.length === 0 ? [] : await destination.listBackups()).map(({ path }) => path));
   return {
     expired: expired.filter((each) => !owners.isWitness(each)),
+    warning: retention.warning,
     problems: [
       ...retention.problems,
       ...(await owners.describeSpared(spared.filter(({ path }) => left.has(path)))),

@@ -22,7 +22,7 @@ function isInfrequent(gaps: readonly number[], minutesMs: number): boolean {
 export interface Ambiguity {
   /** The backups from this time and before stay. */
   readonly keptUntilMs: number;
-  readonly problem: string;
+  readonly warning: string;
 }
 
 /**
@@ -42,6 +42,6 @@ export function findAmbiguity(
   const yesterdayMs = older.find((_, index) => (gaps[index] ?? 0) > dayMs / 2) ?? 0;
   return {
     keptUntilMs: Math.max(savedAtMs - dayMs, yesterdayMs),
-    problem: `the m in --keep is ambiguous, because the backups are further apart than that many minutes, so all that are older than a day stay: write --keep ${asMonths} for months, or --keep ${asMinutes} for minutes`,
+    warning: `the m in --keep is ambiguous, because the backups are further apart than that many minutes, so all that are older than a day stay: write --keep ${asMonths} for months, or --keep ${asMinutes} for minutes`,
   };
 }

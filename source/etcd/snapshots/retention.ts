@@ -23,6 +23,8 @@ export interface Retention {
   readonly spared: readonly Backup[];
   /** Why backups stay although they may be too old. A sentence each. */
   readonly problems: readonly string[];
+  /** Set if `Keep` may not say what the operator means. It is no problem, because the job has worked as it is written. */
+  readonly warning?: string;
 }
 
 /** Backups that stay, whatever `Keep` says. */
@@ -97,7 +99,8 @@ export async function planRetention(
   return {
     expired: expired.filter((each) => !held.has(each)),
     spared: byName.expired.filter((each) => !older.includes(each) && !damaged.includes(each)),
-    problems: [ambiguity ?? [], holds].flat().map(({ problem }) => problem),
+    problems: holds.map(({ problem }) => problem),
+    ...(ambiguity && { warning: ambiguity.warning }),
   };
 }
 

@@ -20,6 +20,7 @@ const hour = 3_600;
 
 interface Saved {
   readonly code: number;
+  readonly stderr: string;
   readonly path: string;
   readonly cluster: string;
   readonly removed: readonly string[];
@@ -36,8 +37,8 @@ function createHost(t: TestContext, etcd: RunningEtcd, variables: Readonly<Recor
       ...snapshotCommand,
       run: (call) => snapshotCommand.run({ ...call, io: { ...call.io, now } }),
     };
-    const { code, stdout } = await runCommandWith(env, command, etcd, 'save', '-w', 'json', ...flags);
-    return { code, ...JSON.parse(stdout) };
+    const { code, stdout, stderr } = await runCommandWith(env, command, etcd, 'save', '-w', 'json', ...flags);
+    return { code, stderr, ...JSON.parse(stdout) };
   };
   return { env, save };
 }
@@ -146,9 +147,9 @@ test('retention in a shared place', { skip: s3Skip }, async (t) => {
       const save = (day: number, age: string) =>
         host.save((day - 6) * 24 * hour, '--dir', place, '--keep', age);
       for (const day of [0, 1, 2, 3, 4]) {
-        const { code, removed, problems } = await save(day, '6m');
-        assert.deepEqual([code, removed], [day === 0 ? 0 : 2, []]);
-        assert.equal(/--keep 6mo .* --keep 6min /u.test(problems.join()), day > 0);
+        const { code, removed, stderr } = await save(day, '6m');
+        assert.deepEqual([code, removed], [0, []]);
+        assert.equal(/--keep 6mo .* --keep 6min /u.test(stderr), day > 0);
       }
       const [months, minutes] = [await save(5, '6mo'), await save(6, '6min')];
       assert.deepEqual(

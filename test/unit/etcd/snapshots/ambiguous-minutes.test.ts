@@ -17,9 +17,9 @@ async function runJob(age: string, before: readonly number[], runs: readonly num
   let backups = before.map(toBackup);
   const warnings: boolean[] = [];
   for (const saved of runs.map(toBackup)) {
-    const { expired, problems } = await planRetention([...backups, saved], saved, keep, reader);
+    const { expired, warning } = await planRetention([...backups, saved], saved, keep, reader);
     backups = [...backups, saved].filter((each) => !expired.includes(each));
-    warnings.push(problems.some((problem) => problem.includes('ambiguous')));
+    warnings.push(warning !== undefined);
   }
   return { left: backups.map(({ savedAtMs }) => savedAtMs), warnings };
 }
