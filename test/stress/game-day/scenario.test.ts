@@ -54,11 +54,19 @@ const firstHundred = Array.from({ length: 100 }, (_, index) => chooseScenario(in
 test('the first 100 seeds confirm a new cluster with and without a returning member, quickly and slowly', () => {
   const kinds = firstHundred
     .filter(({ fault }) => /^majority-gone|survivor/u.test(fault.name))
-    .map(({ usesRepair, hasBackups, prompts: { returning, prefersBackup, usesYes, slowPrompt } }) => {
-      const choice = prefersBackup && hasBackups ? '--from' : '--new-cluster';
-      const command = usesRepair ? `${choice}${usesYes ? ' --yes' : ''}` : 'rescue';
-      return `${command}, ${returning === 'none' ? 'outage' : 'return'}, ${slowPrompt === 0 ? 'slow' : 'quick'}`;
-    });
+    .map(
+      ({
+        usesRepair,
+        hasBackups,
+        hasLearner,
+        prompts: { returning, prefersBackup, usesYes, slowPrompt },
+      }) => {
+        // `--from` has no prompt while a learner runs.
+        const choice = prefersBackup && hasBackups && !hasLearner ? '--from' : '--new-cluster';
+        const command = usesRepair ? `${choice}${usesYes ? ' --yes' : ''}` : 'rescue';
+        return `${command}, ${returning === 'none' ? 'outage' : 'return'}, ${slowPrompt === 0 ? 'slow' : 'quick'}`;
+      },
+    );
   for (const wanted of ['--new-cluster, return, quick', '--new-cluster, outage, slow', '--from, return']) {
     assert.ok(
       kinds.some((kind) => kind.startsWith(wanted)),
