@@ -1,6 +1,6 @@
 import { hexId } from '../../base/text/quantities.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { describeForeignCluster, type ForeignCluster } from '../../etcd/client/foreign-cluster.js';
+import { describeForeignCluster, type ForeignCluster } from '../../etcd/identity/foreign-cluster.js';
 import type { CommandIo } from './command.js';
 import { ProgressLine } from './progress.js';
 

@@ -2,10 +2,10 @@ import type * as authpb from '../../../proto/generated/authpb.js';
 import type * as etcd from '../../../proto/generated/etcdserverpb.js';
 import type * as mvccpb from '../../../proto/generated/mvccpb.js';
 import type { ConnectOptions } from '../connect/options.js';
+import type { ForeignCluster } from '../identity/foreign-cluster.js';
 import type { Capabilities } from './capabilities.js';
 import type { Discontinuity } from './continuity/discontinuity.js';
 import type { EtcdError, Limits } from './errors.js';
-import type { ForeignCluster } from './foreign-cluster.js';
 
 /** A client URL, such as `https://10.0.0.1:2379`. */
 export type Endpoint = string;

@@ -5,11 +5,11 @@ import { renderText } from '../../messages/render.js';
 import { onExamined } from '../../messages/typed-command.js';
 import { formatEndpointUrl, parseEndpointUrl } from '../connect/endpoint.js';
 import type { ConnectOptions } from '../connect/options.js';
+import type { ForeignCluster } from '../identity/foreign-cluster.js';
 import type { Endpoint } from './api.js';
 import { electCluster, type ListedMember, listsEndpoint, type RespondingCluster } from './cluster-vote.js';
 import type { ClientEnvironment } from './environment.js';
 import { EtcdError, type EtcdErrorKind } from './errors.js';
-import type { ForeignCluster } from './foreign-cluster.js';
 import type { Identities, Identity } from './identities.js';
 import type { Link, ReadyEndpoint } from './link.js';
 

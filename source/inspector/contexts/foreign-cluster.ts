@@ -1,6 +1,6 @@
 // Another cluster at the session's endpoints. The client refuses it, so only a new session can show it.
 
-import type { ForeignCluster } from '../../etcd/client/foreign-cluster.js';
+import type { ForeignCluster } from '../../etcd/identity/foreign-cluster.js';
 import { step } from '../state/step.js';
 import { describeCurrent } from './login.js';
 import { revokePermission } from './permission.js';

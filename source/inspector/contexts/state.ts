@@ -1,5 +1,5 @@
-import type { ForeignCluster } from '../../etcd/client/foreign-cluster.js';
 import type { UserCredentials } from '../../etcd/connect/options.js';
+import type { ForeignCluster } from '../../etcd/identity/foreign-cluster.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, SessionFacts } from '../state/session.js';
 import type { Step } from '../state/step.js';

@@ -1,6 +1,6 @@
 import type { MemberChange } from '../../actions/plans/member-change.js';
 import type { ConnectionState } from '../../etcd/client/api.js';
-import type { ForeignCluster } from '../../etcd/client/foreign-cluster.js';
+import type { ForeignCluster } from '../../etcd/identity/foreign-cluster.js';
 import type { Gap } from '../../host/probe-budget.js';
 import type {
   ClusterEvidence,

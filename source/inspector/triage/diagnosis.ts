@@ -9,6 +9,7 @@ import { judgeUnread, type KubernetesCheck } from '../../triage/kubernetes/check
 import type { Examined } from '../../triage/observations.js';
 import { isPassed } from '../../triage/passed-checks.js';
 import { isProblem } from '../../triage/severity.js';
+import { selectKubernetes } from '../components/select-kubernetes.js';
 
 export interface Judgements {
   /** Undefined until the first evidence came. */
@@ -38,13 +39,6 @@ export function selectDiagnosis(state: Judgements): PaneDiagnosis {
   diagnoses.set(state, diagnosis);
   return diagnosis;
 }
-
-/** The objects of a cluster that was replaced say nothing about the Kubernetes that runs now. */
-export const selectKubernetes = ({
-  evidence,
-  kubernetes,
-}: Pick<Judgements, 'evidence' | 'kubernetes'>): KubernetesCheck =>
-  evidence?.replacedBy === undefined ? kubernetes : { kind: 'absent' };
 
 /** Does not call `diagnose`, because each side has run its rules already, at its own pace. */
 function buildDiagnosis(state: Judgements): PaneDiagnosis {

@@ -18,10 +18,10 @@ import {
   summarizeKubernetes,
   summarizeUnproven,
 } from '../../../triage/subject-verdict.js';
+import { selectKubernetes } from '../../components/select-kubernetes.js';
 import { markStaleVerdict } from '../../components/stale.js';
 import type { ShownFile } from '../../state/session.js';
 import { findAge } from '../../state/staleness.js';
-import { selectKubernetes } from '../../triage/diagnosis.js';
 import { isCutOff, type OverviewState } from '../state.js';
 import type { Statement } from './tile.js';
 

@@ -2,13 +2,13 @@ import { findRescuedRevision } from '../../../../node-core/formats/membership/re
 import { formatList } from '../../../base/text/format-list.js';
 import { clockTime, formatAge, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { describeForeignCluster, type ForeignCluster } from '../../../etcd/client/foreign-cluster.js';
 import { locateInStore, noMarkerMessage } from '../../../etcd/distributions/manager-store.js';
 import { controlPlaneOf, distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import { toCommand } from '../../../etcd/distributions/steps/remedy-step.js';
 import { stopUnits } from '../../../etcd/distributions/steps/units.js';
 import { isFarBelow } from '../../../etcd/identity/choose-side.js';
 import { compareClusters, type Rescue } from '../../../etcd/identity/compare-clusters.js';
+import { describeForeignCluster, type ForeignCluster } from '../../../etcd/identity/foreign-cluster.js';
 import type { Text } from '../../../messages/message.js';
 import { message } from '../../../messages/message.js';
 import { onExamined, onOtherHost, withoutCluster } from '../../../messages/typed-command.js';
