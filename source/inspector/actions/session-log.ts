@@ -14,6 +14,10 @@ export const findSelectedChange = ({ past, cursor }: ActionsState): LoggedChange
 export const findUndoable = ({ undoable, isBypass }: MaintenancePlan): UndoableChange | undefined =>
   isBypass === true ? undefined : undoable;
 
+/** A run that has made every planned change fails only to tell a script that its plan has left keys out. */
+export const classifyOutcome = ({ outcome, steps }: RunResult): LoggedChange['outcome'] =>
+  steps.at(-1)?.keys?.isPartial === true ? 'partial' : outcome;
+
 /** Adds the run of the open dialog, unless no step has begun. The cursor stays on its row. */
 export function logRun(state: ActionsState, result: RunResult | undefined): ActionsState {
   const { dialog, cursor, past } = state;
@@ -22,7 +26,8 @@ export function logRun(state: ActionsState, result: RunResult | undefined): Acti
   }
   const { title, undo, undoCommands = [] } = dialog.plan;
   const undoable = findUndoable(dialog.plan);
-  const { outcome, auditPath, steps } = result;
+  const { auditPath, steps } = result;
+  const outcome = classifyOutcome(result);
   const message = (steps.length === 1 ? steps[0]?.message : undefined) ?? result.message;
   const isUnchanged = steps.every(
     ({ outcome: ofStep, mayBeApplied, keys }) => ofStep === 'failed' && !mayBeApplied && !keys?.changed,

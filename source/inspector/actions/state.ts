@@ -25,7 +25,8 @@ import { type Forecast, initialSpace, type SpaceState } from './space-state.js';
 
 export interface LoggedChange
   extends Pick<MaintenancePlan, 'title' | 'undo' | 'undoCommands' | 'undoable'>,
-    Pick<RunResult, 'outcome' | 'message' | 'auditPath'> {
+    Pick<RunResult, 'message' | 'auditPath'> {
+  readonly outcome: RunResult['outcome'] | 'partial';
   /** Wall time at which its first step began, in milliseconds. */
   readonly atMs: number;
 }

@@ -99,6 +99,7 @@ function itemLines(state: ActionsState, group: ActionGroup, width: number): read
 const outcomeSigns = {
   done: span('✔', 'ok'),
   stopped: span('▲', 'warning'),
+  partial: span('▲', 'warning'),
   failed: span('✖', 'critical'),
 };
 
@@ -108,7 +109,10 @@ function changeLines(state: ActionsState, width: number): readonly PaneLine[] {
   const selected = findSelectedChange(state);
   return past.flatMap((change, index) => {
     const { atMs, outcome, title, message, auditPath, undoable } = change;
-    const end = outcome === 'done' ? [] : [span(outcome, outcomeSigns[outcome].tone)];
+    const end =
+      outcome === 'done'
+        ? []
+        : [span(outcome === 'partial' ? 'done in part' : outcome, outcomeSigns[outcome].tone)];
     const start = [span(`${clockTime(atMs)} `, 'dim'), outcomeSigns[outcome]];
     const name = span(` ${cutMiddle(title, width - rowWidth([...start, ...end]) - 2)}`);
     const line = { key: `change ${past.length - index}`, row: spreadRow([...start, name], end, width) };

@@ -21,7 +21,7 @@ import {
 import { columnWidth } from '../../components/table.js';
 import type { ActionsDialog, RunningDialog, StepProgress } from '../dialog.js';
 import { deletesOneRow } from '../keys-form.js';
-import { findUndoable } from '../session-log.js';
+import { classifyOutcome, findUndoable } from '../session-log.js';
 import type { SpaceState } from '../space-state.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 import { close, copy, createLeaveBinding, openDetails, undoResult } from './bindings.js';
@@ -200,8 +200,7 @@ export function endedView(
   width: number,
 ): RunView {
   const { plan, result, load, request } = dialog;
-  const { title, tone, text } =
-    outcomes[result.steps.at(-1)?.keys?.isPartial === true ? 'partial' : result.outcome];
+  const { title, tone, text } = outcomes[classifyOutcome(result)];
   const bars = barRows(plan, result.steps, space, width);
   const sizes = bars.length > 0 ? [] : joinSizes(result.steps).map(sizeText);
   const next = result.outcome === 'done' ? nextRows(plan, flags, width) : [];

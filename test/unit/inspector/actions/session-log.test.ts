@@ -24,11 +24,12 @@ function runPut(
   key: string,
   outcome: StepResult['outcome'] = 'done',
   meanwhile: readonly ActionsEvent[] = [],
+  more: Partial<StepResult> = {},
 ): ActionsState {
   const planned = planDefragment({ evidence, contextName: 'prod-a' }, 'all');
   assert.ok(planned.kind === 'plan');
   const plan = { ...planned.plan, title: key, undoable: { change: 'put', key, revision: 7 } } as const;
-  const steps = [{ outcome, message: '', sizes: [], durationMs: 1 }];
+  const steps = [{ outcome, message: '', sizes: [], durationMs: 1, ...more }];
   return apply(
     { ...state, dialog: createRunningDialog(plan) },
     { type: 'run-progressed', event: { type: 'step-started', step: 0, atMs: 1_000 } },
@@ -58,6 +59,12 @@ test('the undo is for the selected change, also after another change has been li
 test('a failed write, and the past, offer no undo', () => {
   assert.deepEqual(listUndone(selectNewest(runPut(initialActions, '/a', 'failed'))), []);
   assert.deepEqual(listUndone({ ...selectNewest(runPut(initialActions, '/a')), isPast: true }), []);
+});
+
+test('a run that has only left out what its plan said is not listed as failed', () => {
+  const keys = { changed: 1, skipped: 0, isComplete: true, isPartial: true, end: undefined, deleted: [] };
+  assert.equal(runPut(initialActions, '/a', 'failed', [], { keys }).past[0]?.outcome, 'partial');
+  assert.equal(runPut(initialActions, '/a', 'failed').past[0]?.outcome, 'failed');
 });
 
 test('a reset of the history, after a change or during it, keeps its row and drops its undo', () => {
