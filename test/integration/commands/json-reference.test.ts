@@ -306,6 +306,8 @@ async function changeKeys({ run, client }: Stage): Promise<void> {
   await run('Result', 'del /copy/ --prefix --prev-kv --yes');
   await run('Result', `undo ${beforeDeletion?.revision} del /copy/ --prefix --yes`);
   await client.kv.deleteRange({ key: bytes('/copy/a') });
+  await run('Result', `put /copy/a --from-revision ${beforeDeletion?.revision} --yes`);
+  await client.kv.deleteRange({ key: bytes('/copy/a') });
   await run('Result', 'disarm --yes');
   await client.maintenance.alarm({
     action: AlarmRequest_AlarmAction.ACTIVATE,
