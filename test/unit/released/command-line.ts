@@ -76,7 +76,9 @@ async function checkOwnCommand(page: HelpPage, command: Command): Promise<void> 
   for (const action of page.actions) {
     assert.ok(listActions(command.operands).includes(action), `the action ${action} is gone`);
   }
-  for (const flags of spellFlags(page.flags, (placeholder) => placeholder)) {
+  // The help of `--if-rights` has a placeholder, although the flag takes only a few values.
+  const makeValue = (placeholder: string) => (placeholder === 'RIGHTS' ? 'none' : placeholder);
+  for (const flags of spellFlags(page.flags, makeValue)) {
     await parse([...(page.name === '' ? [] : [page.name]), ...new Set([...flags, '--help'])]);
   }
   for (const { name, short, actions, variable } of page.flags) {

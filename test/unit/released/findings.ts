@@ -6,11 +6,14 @@ import type { Check } from './release.js';
 
 const rules = [...etcdRules, ...kubernetesRules, ...upgradeRules];
 
+/** The list of 0.4.0 was made from its manual, and has this heading. No release has reported such a code. */
+const heading = 'kine';
+
 export const checkFindingCodes: Check = (release, file) => {
   const known = new Set<string>(rules.flatMap(({ id, codes }) => [...codes, `${id}-ok`, `${id}-unknown`]));
   const released = release.read(file).trim().split('\n');
   assert.deepEqual(
-    released.filter((code) => !known.has(code)),
+    released.filter((code) => !known.has(code) && code !== heading),
     [],
   );
 };
