@@ -11,8 +11,6 @@ import {
 import type { RemedyStep } from '../../../../source/actions/repair/remedy.js';
 import { planRepair } from '../../../../source/actions/repair/repair-plan.js';
 import type { RepairPorts } from '../../../../source/actions/repair/run-step.js';
-import { refuseIfChanged } from '../../../../source/commands/change/confirmation.js';
-import type { Invocation } from '../../../../source/commands/shared/command.js';
 import { renderPlain } from '../../../../source/messages/render.js';
 import { hostCommand, onExamined } from '../../../../source/messages/typed-command.js';
 import { diagnosisOf, healthy, journalOf } from '../../../support/repair/diagnoses.js';
@@ -90,22 +88,4 @@ test('a difference that one probe has caused does not count, but a cluster that 
     await findChange(confirmed, { kind: 'needless', reason: 'it serves' }, confirmed),
     'it serves',
   );
-});
-
-function recheck(again: PlanResult | undefined, ...flags: readonly string[]): Promise<void> {
-  const io = { stderr: { write: () => true }, now: () => 0, signal: new AbortController().signal };
-  const invocation = { io, flags: new Map(flags.map((flag) => [flag, true])) } as unknown as Invocation;
-  return refuseIfChanged(confirmed.plan, again && (async () => again), async (plan) => plan, invocation);
-}
-
-test('the runner refuses a changed plan, and host steps that cannot be planned again', async () => {
-  await recheck(confirmed);
-  await assert.rejects(recheck(refusePlan('a quorum works')), /nothing was done.*a quorum works/u);
-  await assert.rejects(recheck(undefined), { name: 'InvariantError' });
-});
-
-test('incomplete evidence after a wait stops only a run that nobody has confirmed by name', async () => {
-  const incomplete = planOf(steps, { checks: [unreadCheck('incomplete-evidence', 'a probe timed out')] });
-  await recheck(incomplete);
-  await assert.rejects(recheck(incomplete, 'yes'), /--yes is not enough/u);
 });

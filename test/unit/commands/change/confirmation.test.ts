@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
 import type { TestContext } from 'node:test';
-import type { MaintenancePlan } from '../../../../source/actions/plans/plan.js';
-import { cautionCheck, doubtCheck } from '../../../../source/actions/plans/plan-checks.js';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
+import { type MaintenancePlan, type PlanResult, refusePlan } from '../../../../source/actions/plans/plan.js';
+import { cautionCheck, doubtCheck, unreadCheck } from '../../../../source/actions/plans/plan-checks.js';
 import type { RepairScreen } from '../../../../source/actions/repair/screen.js';
 import { confirmAndRunPlan } from '../../../../source/commands/change/run-maintenance.js';
 import type { Invocation } from '../../../../source/commands/shared/command.js';
@@ -29,11 +30,20 @@ const createScreen = (name: string): RepairScreen => ({
   showOutcome() {},
 });
 
+interface Wait {
+  /** Makes the second plan from the first. `null` for a plan that cannot be made again. */
+  readonly planAgain?: ((plan: MaintenancePlan) => PlanResult) | null;
+  /** True if the run waits for a lock after its confirmation. */
+  readonly hasLock?: boolean;
+  readonly changesHost?: boolean;
+}
+
 /** Returns `ran` if the step of a plan for m1 has run, and otherwise the error. */
 async function runWith(
   t: TestContext,
   doubts: number,
   { typed, onScreen, ...flags }: Answer,
+  { planAgain = (plan) => ({ kind: 'plan', plan }), hasLock = false, changesHost = true }: Wait = {},
 ): Promise<string> {
   const { client, environment: env, signal } = createPorts(await emptyFolder(t));
   const perform = t.mock.fn(async () => ({ outcome: 'done', message: 'done' }) as const);
@@ -50,13 +60,13 @@ async function runWith(
     confirmation: 'm1',
     clusterId: 0n,
     evidence: undefined,
-    steps: [{ ...dataStep, perform }],
+    steps: [{ ...dataStep, perform, effects: [{ kind: changesHost ? 'changes-host' : 'ends-pod' }] }],
   };
   const stdin = Object.assign(new PassThrough(), { isTTY: typed !== undefined });
   stdin.write(`${typed ?? 'm1'}\n`);
   const error = await confirmAndRunPlan(
     client,
-    { kind: 'plan', plan, planAgain: async () => ({ kind: 'plan', plan }) },
+    { kind: 'plan', plan, ...(planAgain && { planAgain: async () => planAgain(plan) }) },
     { commandFlags: noCommandFlags },
     {
       operands: [],
@@ -72,6 +82,7 @@ async function runWith(
         ...(onScreen !== undefined && { screen: createScreen(onScreen) }),
       },
     },
+    { waitForTurn: async () => hasLock, end: async () => 0 },
   ).then(String, String);
   return perform.mock.callCount() > 0 ? 'ran' : error;
 }
@@ -105,4 +116,37 @@ test('the inspector needs the right name too, and its terminal is not read', asy
 test('a pipe cannot confirm, and the error names the flag that can', async (t) => {
   assert.match(await runWith(t, 0, {}), /add --yes$/u);
   assert.match(await runWith(t, 1, {}), /add --confirm m1$/u);
+});
+
+test('a plan with host steps is made again after a prompt or a lock, and does not run if that refuses', async (t) => {
+  const planAgain = () => refusePlan('a quorum works');
+  const refused = /nothing was done.*a quorum works/u;
+  assert.match(await runWith(t, 0, { typed: 'm1' }, { planAgain }), refused);
+  assert.match(await runWith(t, 0, { onScreen: 'm1' }, { planAgain }), refused);
+  assert.match(await runWith(t, 0, { yes: true }, { planAgain, hasLock: true }), refused);
+  assert.equal(await runWith(t, 0, { yes: true }, { planAgain }), 'ran');
+});
+
+test('nothing runs if the second plan fails, or cannot be made for host steps', async (t) => {
+  const failWith = (error: Error) => ({
+    planAgain: () => {
+      throw error;
+    },
+  });
+  const typed = { typed: 'm1' };
+  assert.match(
+    await runWith(t, 0, typed, failWith(new ExpectedError('no leader'))),
+    /nothing was done.*no leader/u,
+  );
+  assert.match(await runWith(t, 0, typed, failWith(new TypeError('a bug'))), /^TypeError/u);
+  assert.match(await runWith(t, 0, typed, { planAgain: null }), /^InvariantError/u);
+  assert.equal(await runWith(t, 0, typed, { planAgain: null, changesHost: false }), 'ran');
+});
+
+test('incomplete evidence in the second plan stops only a run that nobody has confirmed by name', async (t) => {
+  const checks = [unreadCheck('incomplete-evidence', 'a probe timed out')];
+  const wait: Wait = { planAgain: (plan) => ({ kind: 'plan', plan: { ...plan, checks } }), hasLock: true };
+  assert.equal(await runWith(t, 0, { typed: 'm1' }, wait), 'ran');
+  assert.equal(await runWith(t, 0, { confirm: 'm1' }, wait), 'ran');
+  assert.match(await runWith(t, 0, { yes: true }, wait), /--yes is not enough/u);
 });

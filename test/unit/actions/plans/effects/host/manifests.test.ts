@@ -117,6 +117,15 @@ test('the only copy needs no record after a choice of other data, or if it is a 
   assertChecks(await differing.checkMoved({ hasChoice: true }), ['doubt unproven-manifest', /differs/u]);
 });
 
+test('a search for the mirror pod that times out is a doubt, but no evidence of a change', async (t) => {
+  const master = await createMaster(t, { [moved]: edited });
+  const listInconclusive = async () =>
+    (await master.checkMoved()).map((each) => [each.doubt, each.isInconclusive]);
+  assert.deepEqual(await listInconclusive(), [['unproven-manifest', undefined]]);
+  t.mock.method(AbortSignal, 'timeout', () => AbortSignal.abort());
+  assert.deepEqual(await listInconclusive(), [['unproven-manifest', true]]);
+});
+
 test('next to an unreadable directory, only a parked manifest counts as the only copy', async (t) => {
   const parked = '/etc/kubernetes/etcd.yaml.stopped';
   const master = await createMaster(t, { [moved]: original, [parked]: manifestOf('etcd') }, { recorded: [] });
