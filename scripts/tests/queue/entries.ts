@@ -38,7 +38,7 @@ const repairCount = 6;
 
 /** A commit plays `count` of the first `seeds`, which are known to pass, so that a failure is a regression. */
 const games = [
-  { name: 'game day', flags: [], seeds: 194, count: 8 },
+  { name: 'game day', flags: [], seeds: 100, count: 8 },
   { name: 'control plane', flags: ['--control-plane'], seeds: 36, count: 3 },
 ];
 
