@@ -77,8 +77,9 @@ export async function refuseIfChanged(
     return { kind: 'plan', plan: latest };
   });
   if (change !== undefined) {
+    const next = io.screen === undefined ? 'run the command again for a new plan' : 'plan again';
     throw new ExpectedError(
-      `nothing was done, because the state has changed since the plan was made: ${dropPeriod(renderForCaller(change))}; run the command again for a new plan`,
+      `nothing was done, because the state has changed since the plan was made: ${dropPeriod(renderForCaller(change))}; ${next}`,
     );
   }
   // With --yes, nobody has accepted that the evidence may be incomplete.

@@ -32,6 +32,11 @@ function adviseContinuing({ remedy, step, choices }: Journal): Advice {
   };
 }
 
+const warnOfStart = (obstacle: string): Advice => ({
+  text: `The stopped programs were not started again, because ${obstacle}. Settle that before you start them`,
+  commands: [],
+});
+
 /** After a failure, it starts the stopped programs again if it may. It then says what runs, and what to do next. */
 export async function reportInterruption(
   session: RepairSession,
@@ -56,11 +61,9 @@ export async function reportInterruption(
     await removeJournal(invocation.io.env).catch(() => undefined);
   }
   const next = [
-    ...(start?.obstacle === undefined
-      ? []
-      : [{ text: `The stopped programs were not started again, because ${start.obstacle}`, commands: [] }]),
     ...(hasFailed ? [adviseTriage] : []),
     ...(isUndone ? [] : [adviseContinuing(journal)]),
+    ...(start?.obstacle === undefined ? [] : [warnOfStart(start.obstacle)]),
     ...(isStarted ? [] : await adviseWayBack(session, journal)),
   ];
   const started = isStarted ? '. No data was replaced, and the stopped programs were started again' : '';
