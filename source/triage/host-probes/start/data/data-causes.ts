@@ -54,7 +54,7 @@ function findRemoval({ files, database, owners }: DataScans): StartCause | undef
 }
 
 function findDatabaseCause(scans: DataScans): StartCause | undefined {
-  const { files, database } = scans;
+  const { files, database, wal } = scans;
   const path = join(files.snapDirectory, 'db');
   if (database?.damage !== undefined) {
     return createCause('damaged-database', 'its database is damaged', `${path}, ${database.damage}.`);
@@ -65,7 +65,11 @@ function findDatabaseCause(scans: DataScans): StartCause | undefined {
   const needed = findSnapshotIndex(scans);
   if (files.database === undefined) {
     const rebuild = ' The WAL has every entry, so etcd rebuilds the database at its next start.';
-    const isRebuilt = needed === 0 && scans.wal.kind === 'sound';
+    const isRebuilt = needed === 0 && wal.kind === 'sound';
+    // `rejoin` writes a WAL without entries, and the member has no database until its first start.
+    if (isRebuilt && wal.lastIndex === 0) {
+      return undefined;
+    }
     const evidence = `${path} does not exist.${isRebuilt ? rebuild : ''}`;
     return createCause(
       'missing-database',

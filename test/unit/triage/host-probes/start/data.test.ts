@@ -21,6 +21,7 @@ import { writeDatabase } from '../../../../../node-core/formats/bbolt/writer.js'
 import { encodeRaftSnapshot, raftSnapshotName } from '../../../../../node-core/formats/raft-snapshot.js';
 import { encodeCounter } from '../../../../../node-core/formats/schema/meta.js';
 import { encodeRevisionKey } from '../../../../../node-core/formats/schema/revision-key.js';
+import { createWal } from '../../../../../node-core/formats/wal/open.js';
 import { RecordEncoder } from '../../../../../node-core/formats/wal/record-encoder.js';
 import { segmentName } from '../../../../../node-core/formats/wal/segment-name.js';
 import { realDisk } from '../../../../../node-core/ports/real-disk.js';
@@ -157,6 +158,16 @@ const states: readonly (readonly [string, string, (member: Member) => unknown])[
     },
   ],
   ['no database', 'missing-database data', (member) => rmSync(member.database)],
+  [
+    'the directory of a member that has rejoined and not started yet',
+    '',
+    async ({ directory }) => {
+      rmSync(join(directory, 'member'), { recursive: true });
+      mkdirSync(join(directory, 'member/snap'), { recursive: true });
+      const ids = Metadata.encode({ nodeID: memberId, clusterID: 1n });
+      await (await createWal(realDisk, join(directory, 'member/wal'), ids)).close();
+    },
+  ],
   ['a database without bytes', 'empty-database data', (member) => truncateSync(member.database)],
   [
     'the database that a failed start leaves',
