@@ -28,7 +28,7 @@ import { isRunning, joinMembers, memberAt, type ProbedMember } from './probe-mem
 import { findListed, planRejoin, type RejoinFacts } from './rejoin-plan.js';
 import { relateToCluster } from './rejoin-relation.js';
 import { rememberCluster } from './remember-cluster.js';
-import { createDataStep, nameKeptDirectory } from './replace-data.js';
+import { type CheckedData, createDataStep, nameKeptDirectory } from './replace-data.js';
 import { namesOf } from './rescue-checks.js';
 import { describeKept } from './rescue-plan.js';
 import {
@@ -134,11 +134,16 @@ async function probeUntilLed(
   }
 }
 
-/** @param ports has a client of the cluster to join */
+/**
+ * @param ports has a client of the cluster to join
+ * @param checked is shared by a plan and the plans that are made again for it. Each failed start of a crash loop changes
+ * the files, so the step of the confirmed plan goes by the data that the last plan has checked
+ */
 export async function prepareRejoin(
   situation: Situation,
   request: RejoinRequest,
   ports: RescuePorts,
+  checked: CheckedData,
 ): Promise<PlanResult> {
   const { client, nowMs, signal } = ports;
   const { member } = situation;
@@ -170,7 +175,8 @@ export async function prepareRejoin(
     keptName: nameKeptDirectory('rejoin', ports.plannedAtMs ?? nowMs()),
     diskChecks: await checkDisk(member, 0),
   };
-  const plan = planRejoin(facts, createRejoinStep(facts, data.fingerprint, client, ports));
+  checked.fingerprint = data.fingerprint;
+  const plan = planRejoin(facts, createRejoinStep(facts, checked, client, ports));
   return { kind: 'plan', plan: { ...plan, host: describeHost(member, ports) } };
 }
 
@@ -198,7 +204,7 @@ function describeDamage(data: OwnData): string | undefined {
 
 function createRejoinStep(
   facts: RejoinFacts,
-  fingerprint: string,
+  checked: CheckedData,
   client: EtcdClient,
   ports: RescuePorts,
 ): DataStep {
@@ -209,7 +215,7 @@ function createRejoinStep(
   return createDataStep({
     member,
     keptName,
-    fingerprint,
+    checked,
     source: `cluster ${hexId(clusterId)}`,
     effects: [{ kind: 'replaces-data' }],
     details: { data_dir: safeText(member.directories.data), kept: describeKept(member, keptName) },

@@ -380,7 +380,7 @@ function createRescueStep(
   const step = createDataStep({
     member,
     keptName,
-    fingerprint: reader.fingerprint,
+    checked: { fingerprint: reader.fingerprint },
     source: snapshot === undefined ? 'own data' : `${snapshot} at revision ${source?.revision}`,
     effects: [{ kind: 'replaces-data', keys }, { kind: 'creates-cluster' }],
     details: {

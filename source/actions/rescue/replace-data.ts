@@ -25,12 +25,16 @@ import {
   swapData,
 } from './swap.js';
 
+/** The old data as the last plan has read it. The step refuses any other data. */
+export interface CheckedData {
+  fingerprint: string;
+}
+
 export interface Replacement {
   readonly member: LocalMember;
   /** The name of the directory that gets the old data. */
   readonly keptName: string;
-  /** The old data as the plan saw it. */
-  readonly fingerprint: string;
+  readonly checked: CheckedData;
   /** Identifies the source of the new data. */
   readonly source: string;
   readonly details: DataStep['details'];
@@ -46,10 +50,10 @@ export const nameKeptDirectory = (action: 'rescue' | 'rejoin', nowMs: number): s
   `before-${action}-${new Date(nowMs).toISOString().replaceAll(/[-:]|\.\d+/gu, '')}`;
 
 export function createDataStep(replacement: Replacement): DataStep {
-  const { member, keptName, fingerprint, source, details, effects } = replacement;
+  const { member, keptName, checked, source, details, effects } = replacement;
   const { directories, ownership } = member;
   const requireUnused = (): void => {
-    if (fingerprintData(directories) !== fingerprint) {
+    if (fingerprintData(directories) !== checked.fingerprint) {
       throw new RescueError(message`etcd has run on the data since the plan was made: ${adviseStop(member)}`);
     }
   };

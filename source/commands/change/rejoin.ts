@@ -63,16 +63,22 @@ function runRejoin(invocation: Invocation): Promise<number> {
     );
     // The first client may have chosen this member's old cluster.
     const client = await openClient({ ...connection.options, endpoints, otherMembers: undefined });
+    const checked = { fingerprint: '' };
     try {
       const planned = await withProgress(io, (task) =>
-        prepareRejoin(situation, request, createRescuePorts(client, connection, invocation, task)),
+        prepareRejoin(situation, request, createRescuePorts(client, connection, invocation, task), checked),
       );
       const planAgain = async (task: Task) => {
         const now = await findClusterToJoin(
           request,
           createRescuePorts(anyClient, connection, invocation, task),
         );
-        return prepareRejoin(now.situation, request, createRescuePorts(client, connection, invocation, task));
+        return prepareRejoin(
+          now.situation,
+          request,
+          createRescuePorts(client, connection, invocation, task),
+          checked,
+        );
       };
       return await confirmAndRunPlan(client, addPlanAgain(planned, planAgain), connection, invocation);
     } finally {
