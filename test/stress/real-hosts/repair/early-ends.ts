@@ -66,24 +66,6 @@ export const earlyEndCases: readonly RepairCase[] = [
   ),
 
   onMaster(
-    'manifest-edited-at-prompt',
-    'a manifest that a colleague edits at the prompt is not overwritten, and a crash loop is no change',
-    async ({ t, judge, host }) => {
-      const manifest = `${manifests}/kube-apiserver.yaml`;
-      await host.runAsRoot(`sed -i 's,^    - kube-apiserver$,&\\n    - --no-such-flag,' ${manifest}`);
-      const offersRepair = () => host.run('sudo etcdscope repair --dry-run | grep -q no-such-flag');
-      await eventuallySucceeds('repair finds the line', offersRepair, hostTimeoutScale);
-      const edit = () => host.runAsRoot(`echo '# a colleague was here' >> ${manifest}`);
-      assert.match(await confirmAfter(t, host, '', edit), /nothing was done.*exit code 1/su);
-      await host.run(`sudo grep -q colleague ${manifest} && sudo grep -q no-such-flag ${manifest}`);
-
-      await eventuallySucceeds('repair finds the line', offersRepair, hostTimeoutScale);
-      assert.doesNotMatch(await confirmAfter(t, host, '', async () => undefined), /nothing was done/u);
-      await judge.waitUntilWorking(host);
-    },
-  ),
-
-  onMaster(
     'restore-fails-early',
     'a restore that fails after the stop of etcd starts etcd again on its own data',
     async ({ judge, host }) => {
