@@ -45,8 +45,6 @@ export interface WriteRequest {
   readonly restored?: KeyValue;
   /** A revision of the key's state that is restored. The audit log keeps it, so that `undo` recognizes this write. */
   readonly restoredRevision?: number;
-  /** True for a dry run. Its undo command needs the audit log, which alone shows whether the change was made later. */
-  readonly isDryRun?: boolean;
   /** True to change keys that Kubernetes manages. */
   readonly bypasses: boolean;
   /** More facts that the operator should know, one safe sentence each. */
@@ -112,9 +110,10 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
     value === undefined ? 'del' : 'put',
     [fromBytes(key)],
     ...listBypassFlag(request.bypasses),
-    ...(value === undefined || request.isDryRun ? [] : [`--if-version=${(current?.version ?? 0) + 1}`]),
-    formatIfCluster(evidence.clusterId),
   );
+  const cluster = formatIfCluster(evidence.clusterId);
+  const createUndo = (...guards: readonly string[]) =>
+    onExamined('undo', String(facts.revision), ...words, ...guards, cluster);
   return {
     kind: 'plan',
     plan: {
@@ -127,8 +126,9 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
         ...checkFormerLease(request, current),
         ...checkLaterWrites(request, current),
       ],
-      undo: undoText(request, facts),
-      undoCommands: [onExamined('undo', String(facts.revision), ...words)],
+      undo: undoText(facts),
+      undoCommands: [createUndo()],
+      ...(value !== undefined && { createUndoCommand: (written) => createUndo(`--if-revision=${written}`) }),
       undoable:
         value === undefined
           ? { revision: facts.revision, change: 'delete', selection: selectKey(fromBytes(key)) }
@@ -329,14 +329,10 @@ function equivalentCommands(
 }
 
 /** Says how to undo the change. A full cluster accepts a deletion, but not the put that undoes it. */
-function undoText({ value, isDryRun }: WriteRequest, { current, revision, evidence }: WriteFacts): string {
+function undoText({ current, revision, evidence }: WriteFacts): string {
   const when =
     current !== undefined && hasAlarm(evidence, 'NOSPACE')
       ? 'Cannot be undone while the NOSPACE alarm is active, and afterwards only'
       : 'Can be undone';
-  const where =
-    isDryRun && value !== undefined
-      ? ' This command needs your audit log on this host. Without --dry-run, the plan prints a command that works anywhere.'
-      : '';
-  return `${when} until rev ${formatNumber(revision)} is compacted.${where}`;
+  return `${when} until rev ${formatNumber(revision)} is compacted.`;
 }

@@ -45,6 +45,8 @@ export interface PlannedChange<Identity = ChangeIdentity> {
   readonly parts: readonly KeySelection[];
   /** True for a put or del of one key whose revision may come from a dry run before the logged run. */
   readonly isSingle?: boolean;
+  /** The revision that a put has made, if the command names it. */
+  readonly written?: number | undefined;
   readonly list: (
     ports: KeysPorts,
     end?: RunEnd,
@@ -209,22 +211,21 @@ async function findRun(
   const run =
     exact ?? runs.find((each) => request.isSingle && each.revision > revision && each.applied !== 0);
   const isPut = identity.change === 'put';
-  if (isPut && request.isSingle && run === undefined && other === undefined) {
+  const isLoggedElsewhere = other !== undefined && findClusterOfRun(log, revision, identity) !== undefined;
+  if (isPut && request.isSingle && run === undefined && !isLoggedElsewhere) {
     return refusePlan(
       message`your audit log on this host lacks this put, so it cannot be told from another client's write; ${advise(request)}`,
     );
   }
   const next = runs.find((each) => each.revision > (run?.revision ?? revision));
-  const latest = { before: revision, after: Math.min(run?.lastRevision ?? next?.revision ?? now, now), now };
+  const end = request.written ?? run?.lastRevision;
+  const latest = { before: revision, after: Math.min(end ?? next?.revision ?? now, now), now };
   const ranges = coverParts(request.parts);
   const stored = { client: ports.past.storedClient, signal: ports.signal };
   const subject = { ranges, revisions: latest, run, runs: listLoggedRuns(log, clusterId) };
   const later = new LaterChanges(stored, subject);
   // A put is guarded by the key's revision, so it can only be the key's first change after the plan.
-  const first =
-    isPut && run?.lastRevision === undefined
-      ? await later.findFirstRevision(getFirstKey(request))
-      : undefined;
+  const first = isPut && end === undefined ? await later.findFirstRevision(getFirstKey(request)) : undefined;
   const after = Math.min(first ?? now, latest.after);
   return { run, revisions: { ...latest, after }, later, endedLeases: new EndedLeases(ports) };
 }
@@ -305,11 +306,10 @@ async function surveyPast(undo: Undo, ports: UndoPorts, guard: KeyGuard): Promis
   return ports.gaps.keyCount === 0 ? undefined : ports.gaps.describe(namedKeysMax).join(' ');
 }
 
-/** The undo command is printed before its put is made, so it cannot say whether the put has succeeded. */
-function checkUnloggedPut({ identity }: UndoRequest): readonly PlanCheck[] {
-  const text =
-    "your audit log on this host lacks this put: if the put failed or was not confirmed, this undoes another client's write";
-  return identity.change === 'put' ? [cautionCheck(text)] : [];
+/** Only `--allow-other-cluster` lets a put be undone that neither the command nor the audit log proves. */
+function checkUnloggedPut({ identity, written }: UndoRequest): readonly PlanCheck[] {
+  const text = "your audit log has this put on another cluster, so this may undo another client's write";
+  return identity.change === 'put' && written === undefined ? [cautionCheck(text)] : [];
 }
 
 /** Another client may have made a change that the run would have made, too. */

@@ -77,6 +77,11 @@ export interface MaintenancePlan {
   /** Says whether the action can be undone, or what is lost. It names no shortcut. */
   readonly undo: Text;
   readonly undoCommands?: readonly TypedCommand[];
+  /**
+   * Set for a put. Its `undoCommands` need the audit log, which alone shows that the put was made. This command names
+   * the revision of the write instead, so it works on any host.
+   */
+  readonly createUndoCommand?: (written: number) => TypedCommand;
   /** Set if the undo planner can revert the change. */
   readonly undoable?: UndoableChange | undefined;
   /**

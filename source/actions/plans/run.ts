@@ -17,6 +17,7 @@ import { replacementDetails } from './new-member-log.js';
 import { canRun, changesCluster, type MaintenancePlan, type PlanStep } from './plan.js';
 import { formatRevisions } from './revision-ranges.js';
 import { findDropReason } from './same-cluster.js';
+import { settleUndo } from './settle-undo.js';
 import { type GatePorts, StepGate, type StepObstacle } from './step-gate.js';
 import { kindOf } from './step-kinds.js';
 import type { StepReport } from './step-report.js';
@@ -285,7 +286,7 @@ function stepEntry(plan: MaintenancePlan, step: PlanStep, result: StepOutcome, a
     outcome: mayBeApplied === true ? 'unknown' : outcome,
     details: {
       ...auditDetails(step, result),
-      ...(step === plan.steps.at(-1) && undoField(plan)),
+      ...(step === plan.steps.at(-1) && undoField(settleUndo(plan, [result]) ?? plan)),
       ...leaseField(response?.id ?? 0n),
       ...(keys && { count: keys.changed }),
       ...(keys?.end && { applied: keys.end.applied, last_revision: keys.end.revision }),

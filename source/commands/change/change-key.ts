@@ -59,10 +59,9 @@ export function changeKey(
       ? await readKeyAt(new CommandPast(client, target, io, true, true), request, value.revision, io.signal)
       : { value };
     const expected = request.expected ?? current?.modRevision;
-    const planned = { ...request, ...taken, expected, isDryRun: flags.has('dry-run') };
     return planAndRunWrite(
       client,
-      { ...planned, ...(isPast && { restoredRevision: value.revision }) },
+      { ...request, ...taken, expected, ...(isPast && { restoredRevision: value.revision }) },
       target,
       invocation,
     );

@@ -4,7 +4,7 @@ import { formatEdit } from '../../actions/plans/file-edit.js';
 import type { MaintenancePlan } from '../../actions/plans/plan.js';
 import { listPlanSections, nameCluster, type PlanSection } from '../../actions/plans/plan-sections.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
-import type { Text } from '../../messages/message.js';
+import { message, type Text } from '../../messages/message.js';
 import { renderText } from '../../messages/render.js';
 import { wrapText } from '../../messages/wrap-text.js';
 import { countRows, indent } from '../shared/output/indent.js';
@@ -14,6 +14,8 @@ export interface PlanView {
   readonly flags: CommandFlags;
   readonly showsSecrets: boolean;
   readonly isDryRun: boolean;
+  /** True if no question follows the plan. */
+  readonly isConfirmed?: boolean;
   readonly columns: number | undefined;
   /** The rows of the terminal, if a question follows the plan. */
   readonly rows: number | undefined;
@@ -23,12 +25,17 @@ export interface PlanView {
 const promptRows = 2;
 const editLinesMin = 3;
 
+const isUndo = ({ label }: PlanSection): boolean => label === 'Undo';
+
 export function planText(plan: MaintenancePlan, view: PlanView): string {
+  if (plan.createUndoCommand !== undefined) {
+    return formatPlan(plan, listPutSections(plan, view), view);
+  }
   if (plan.action !== 'repair' || view.isDryRun) {
     return formatPlan(plan, listPlanSections(plan, view.flags), view);
   }
   // The commands that undo a repair are long, so they must not push its steps and checks off the screen.
-  const isEarly = ({ label }: PlanSection): boolean => label === 'Undo' && Boolean(plan.undoCommands?.length);
+  const isEarly = (section: PlanSection): boolean => isUndo(section) && Boolean(plan.undoCommands?.length);
   const sections = listPlanSections({ ...plan, sameAs: [] }, view.flags);
   let text = formatPlan(
     plan,
@@ -58,11 +65,30 @@ export function planText(plan: MaintenancePlan, view: PlanView): string {
   return text;
 }
 
-function formatPlan(
-  plan: MaintenancePlan,
+/** The section Undo of a put follows its write. A script thus finds one such section, and one command. */
+function listPutSections(plan: MaintenancePlan, view: PlanView): readonly PlanSection[] {
+  if (view.isDryRun) {
+    const undo = message`${plan.undo} This command needs your audit log on this host. Without --dry-run, the put prints a command that works anywhere.`;
+    return listPlanSections({ ...plan, undo }, view.flags);
+  }
+  const undo = message`${plan.undo} The command is printed after the write.`;
+  const sections = listPlanSections({ ...plan, undo, undoCommands: [] }, view.flags);
+  return view.isConfirmed === true ? sections.filter((each) => !isUndo(each)) : sections;
+}
+
+export const undoText = (plan: MaintenancePlan, view: PlanView): string =>
+  linesText(formatSections(listPlanSections(plan, view.flags).filter(isUndo), view));
+
+const formatPlan = (plan: MaintenancePlan, sections: readonly PlanSection[], view: PlanView): string =>
+  linesText([
+    plan.action === 'defragment-file' ? plan.title : `${plan.title} (${nameCluster(plan)})`,
+    ...formatSections(sections, view),
+  ]);
+
+function formatSections(
   sections: readonly PlanSection[],
   { showsSecrets, columns, flags }: PlanView,
-): string {
+): readonly string[] {
   const wrapped = (text: Text): string =>
     typeof text === 'string' || columns === undefined
       ? indent(renderText(text, flags), 4, columns)
@@ -82,8 +108,5 @@ function formatPlan(
           : section.preview.lines.map(verbatim);
     }
   };
-  return linesText([
-    plan.action === 'defragment-file' ? plan.title : `${plan.title} (${nameCluster(plan)})`,
-    ...sections.flatMap((section) => [`  ${section.label}`, ...formatBody(section)]),
-  ]);
+  return sections.flatMap((section) => [`  ${section.label}`, ...formatBody(section)]);
 }

@@ -14,6 +14,7 @@ import {
 import { sizeText } from '../../actions/plans/plan-sections.js';
 import { type MaintenancePorts, type RunEvent, type RunResult, runPlan } from '../../actions/plans/run.js';
 import { addIdentity, findDropReason, PlanDroppedError } from '../../actions/plans/same-cluster.js';
+import { settleUndo } from '../../actions/plans/settle-undo.js';
 import { nameStep } from '../../actions/plans/step-kinds.js';
 import type { StepReport } from '../../actions/plans/step-report.js';
 import { userHome } from '../../base/files/user-home.js';
@@ -37,7 +38,7 @@ import { write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
 import { UnprovenPlanError } from '../shared/replan.js';
 import { confirmPlan, isConfirmedByFlags, refuseIfChanged } from './confirmation.js';
-import { planText } from './plan-text.js';
+import { planText, undoText } from './plan-text.js';
 
 /** The flags of every command that changes a cluster. */
 export const gateFlags: readonly FlagSpec[] = [
@@ -128,11 +129,11 @@ export async function confirmAndRunPlan(
     flags: commandFlags,
     showsSecrets: flags.has('show-secrets'),
     isDryRun: flags.has('dry-run'),
+    isConfirmed: !isAsked,
+    columns: prose.columns,
+    rows: isAsked ? io.stdout.rows : undefined,
   };
-  await write(
-    prose,
-    planText(plan, { ...view, columns: prose.columns, rows: isAsked ? io.stdout.rows : undefined }),
-  );
+  await write(prose, planText(plan, view));
   io.screen?.showPlan(plan);
   if (!canRun(plan)) {
     await write(prose, snippetText(plan.next, commandFlags));
@@ -165,6 +166,11 @@ export async function confirmAndRunPlan(
     // Lost output aborts the signal, so the run stops between two steps and audits that.
     void showProgress(event, plan, line, { prose, io, commandFlags }).catch(() => undefined);
   });
+  const settled = settleUndo(plan, result.steps);
+  if (settled !== undefined) {
+    // The result may go to another stream, which still works.
+    await write(prose, undoText(settled, view)).catch(() => undefined);
+  }
   if (frame !== undefined && result.outcome === 'done') {
     return frame.end(result, plan);
   }

@@ -35,8 +35,7 @@ import { parseTransfer } from './transfer.js';
 export const undoCommand: Command = {
   name: 'undo',
   summary: 'list your last changes, or undo a put, del, cp, mv or import',
-  description:
-    'The plan of each change prints its undo command. Keys that have changed since then are left as they are.',
+  description: 'Each change prints its undo command. Keys that have changed since then are left as they are.',
   operands: '[REVISION COMMAND ARGUMENT...]',
   maxOperands: Number.POSITIVE_INFINITY,
   flags: [
@@ -44,10 +43,10 @@ export const undoCommand: Command = {
     { name: 'from-key', type: 'boolean', description: 'the del was run with --from-key' },
     { name: 'hex', type: 'boolean', description: 'the keys are hexadecimal' },
     {
-      name: 'if-version',
+      name: 'if-revision',
       type: 'string',
-      placeholder: 'N',
-      description: 'the put wrote version N of its key; the undo then needs no audit log',
+      placeholder: 'WRITTEN',
+      description: 'the put wrote its key at this revision; the undo then needs no audit log',
     },
     ifClusterFlag,
     bypassFlag,
@@ -144,9 +143,11 @@ async function recallChange(
 ): Promise<PlannedChange<LoggedIdentity>> {
   const { operands, flags, io } = invocation;
   const [first = ''] = operands;
-  const version = flags.has('if-version') ? parseCountFlag(flags, 'if-version', 1, 1) : undefined;
-  if (version !== undefined && name !== 'put') {
-    throw new UsageError('--if-version is only for the undo of a put; leave it out');
+  const written = flags.has('if-revision')
+    ? parseCountFlag(flags, 'if-revision', 0, revision + 1)
+    : undefined;
+  if (written !== undefined && name !== 'put') {
+    throw new UsageError('--if-revision is only for the undo of a put; leave it out');
   }
   if (name === 'del' && operands.length > 0 && operands.length <= 2) {
     const selection =
@@ -163,7 +164,7 @@ async function recallChange(
     return recallDeletion(marked, revision);
   }
   if (name === 'put' && operands.length === 1 && !flags.has('from-key') && !flags.has('prefix')) {
-    return recallPut(fromBytes(parseKeyOperand(first, flags.has('hex'))), revision, version);
+    return recallPut(fromBytes(parseKeyOperand(first, flags.has('hex'))), revision, written);
   }
   if ((name === 'cp' || name === 'mv') && operands.length === 2 && !flags.has('from-key')) {
     return recallTransfer(parseTransfer(name === 'cp' ? 'copy' : 'move', invocation), revision);

@@ -61,7 +61,6 @@ export type FlagName =
   | 'if-cluster'
   | 'if-revision'
   | 'if-rights'
-  | 'if-version'
   | 'ignore'
   | 'ignore-lease'
   | 'ignore-not-found'

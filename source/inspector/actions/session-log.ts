@@ -2,6 +2,7 @@
 
 import type { MaintenancePlan } from '../../actions/plans/plan.js';
 import type { RunResult } from '../../actions/plans/run.js';
+import { settleUndo } from '../../actions/plans/settle-undo.js';
 import type { UndoableChange } from '../../actions/plans/undoable.js';
 import { step } from '../state/step.js';
 import { actionItems } from './list.js';
@@ -24,7 +25,7 @@ export function logRun(state: ActionsState, result: RunResult | undefined): Acti
   if (result === undefined || dialog?.kind !== 'running' || dialog.startedAtMs === undefined) {
     return state;
   }
-  const { title, undo, undoCommands = [] } = dialog.plan;
+  const { title, undo, undoCommands = [] } = settleUndo(dialog.plan, result.steps) ?? dialog.plan;
   const undoable = findUndoable(dialog.plan);
   const { auditPath, steps } = result;
   const outcome = classifyOutcome(result);

@@ -129,9 +129,9 @@ export function checkFiles({ site, transcript }: Cell): void {
   }
 }
 
-/** Returns the arguments of each command in the section Undo of a plan. */
+/** Returns the arguments of each command in the section Undo of a plan. A put repeats it after its write. */
 function findUndoLines(output: string): string[] {
-  const section = /^ {2}Undo\n(?: {4}.*\n)+/mu.exec(output)?.[0] ?? '';
+  const section = output.match(/^ {2}Undo\n(?: {4}.*\n)+/gmu)?.at(-1) ?? '';
   return [...section.matchAll(/^ +etcdscope (.*)/gmu)].map(([, line = '']) => line);
 }
 

@@ -19,6 +19,7 @@ interface Script {
   readonly home?: string;
   /** Runs while the command waits for its confirmation. */
   readonly atPrompt?: () => Promise<unknown>;
+  readonly declines?: boolean;
 }
 
 export type UndoStage = ReturnType<typeof openUndoStage>;
@@ -28,7 +29,7 @@ export function openUndoStage(t: TestContext, endpoint: string, user?: ConnectOp
   const client = connect(t, { endpoints: [endpoint], user });
   const directory = temporaryDirectory(t);
   /** Returns all output, with the error at its end. */
-  const run = async (line: string, { home = 'home', atPrompt }: Script = {}): Promise<string> => {
+  const run = async (line: string, { home = 'home', atPrompt, declines }: Script = {}): Promise<string> => {
     const [name = '', ...rest] = line.split(' ');
     const command = (await findCommand(name)?.load()) ?? assert.fail(line);
     const [stdin, stdout] = [Object.assign(new PassThrough(), { isTTY: true }), new PassThrough()];
@@ -38,7 +39,7 @@ export function openUndoStage(t: TestContext, endpoint: string, user?: ConnectOp
       const [, answer] = /Type (\S+) to confirm/u.exec(chunk) ?? [];
       if (answer !== undefined) {
         await atPrompt?.();
-        stdin.write(`${answer}\n`);
+        stdin.write(`${declines ? 'no' : answer}\n`);
       }
     });
     const words = [...rest, `--endpoints=${endpoint}`];

@@ -3,6 +3,7 @@ import { joinSizes } from '../../../actions/plans/join-sizes.js';
 import type { MaintenancePlan, PlanStep } from '../../../actions/plans/plan.js';
 import { sizeText } from '../../../actions/plans/plan-sections.js';
 import type { RunResult } from '../../../actions/plans/run.js';
+import { settleUndo } from '../../../actions/plans/settle-undo.js';
 import { nameStep, stopsAtOnce } from '../../../actions/plans/step-kinds.js';
 import { fit, fitRight } from '../../../base/text/cells.js';
 import { progressBar } from '../../../base/text/progress-bar.js';
@@ -208,7 +209,7 @@ export function endedView(
     ({ write, keys }) => write?.kind === 'written' || (keys?.changed ?? 0) > 0,
   );
   const isUndoable = hasChangedKeys || (result.outcome === 'done' && Boolean(plan.undoCommands?.length));
-  const details = isUndoable ? undoCommandRows(plan, flags, width) : [];
+  const details = isUndoable ? undoCommandRows(settleUndo(plan, result.steps) ?? plan, flags, width) : [];
   if (dialog.showsDetails === true) {
     return detailsView(plan.title, details);
   }

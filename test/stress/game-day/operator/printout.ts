@@ -71,9 +71,10 @@ export function readPrintout(output: string): Printout {
 
 export const hasBegun = ({ output }: { readonly output: string }): boolean => /^step 1 of /mu.test(output);
 
-/** Returns the commands of etcdscope and etcdctl in a section of a plan. */
+/** Returns the commands of etcdscope and etcdctl in a section of a plan. A put repeats Undo after its write. */
 export function findPlanCommands(output: string, section: 'Undo' | 'Same as'): readonly string[] {
-  const body = new RegExp(String.raw`^ {2}${section}((?:\n {3}.*)*)`, 'mu').exec(output)?.[1] ?? '';
+  const sections = output.matchAll(new RegExp(String.raw`^ {2}${section}((?:\n {3}.*)*)`, 'gmu'));
+  const body = [...sections].at(-1)?.[1] ?? '';
   const command = new RegExp(
     String.raw`^(?:printf .* \| )?(?:sudo )?${inlineVariables}(?:etcdscope|etcdctl) `,
     'u',

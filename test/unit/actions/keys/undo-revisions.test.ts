@@ -9,7 +9,7 @@ import { bytes } from '../../../support/etcd/connect.js';
 import { scaleRounds } from '../../../support/rounds.js';
 import { testSeed } from '../../../support/seeded-random.js';
 import { playHistory } from '../../../support/undo/play-history.js';
-import { testOnBundledServer } from '../../../support/undo/stage.js';
+import { findUndo, testOnBundledServer } from '../../../support/undo/stage.js';
 
 const elsewhere = { home: 'elsewhere' };
 
@@ -92,6 +92,27 @@ testOnBundledServer('undo judges by revisions', {
     await run(second, elsewhere);
     assert.match(await run(first, { home: 'third' }), /▲ only contents are compared/u);
     assert.deepEqual(await read('/far'), { '/far': '0' });
+  },
+
+  'a put prints one undo command, and none unless it has written': async ({ put, run }) => {
+    assert.equal(findUndo(await run('put /once mine', { declines: true })), undefined);
+    assert.equal(
+      findUndo(await run('put /once mine', { atPrompt: () => put('/once', 'theirs') })),
+      undefined,
+    );
+    assert.equal((await run('put /once asked')).match(/etcdscope undo/gu)?.length, 1);
+    assert.deepEqual((await run('put /once yes --yes')).match(/Undo|etcdscope undo/gu), [
+      'Undo',
+      'etcdscope undo',
+    ]);
+  },
+
+  'the undo of a put leaves a key that another client has created again': async (stage) => {
+    const undo = await stage.change('put /again mine --yes');
+    await stage.remove('/again');
+    await stage.put('/again', 'theirs');
+    await stage.run(undo, elsewhere);
+    assert.deepEqual(await stage.read('/again'), { '/again': 'theirs' });
   },
 
   'without the audit log, a write of the same value and a write after a dry run stay': async (stage) => {
