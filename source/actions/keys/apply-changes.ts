@@ -281,6 +281,11 @@ class ChangeRun {
       end: this.#unanswered > 0 ? undefined : end,
       deleted: this.#deleted,
     };
-    return { outcome, message: `${this.#describeCount()}${remark}`, keys };
+    const lack = this.#watch?.lack;
+    const warning =
+      lack === undefined
+        ? ''
+        : `; warning: the undo may have overlooked a key that was created and deleted since its plan, because ${lack}`;
+    return { outcome, message: `${this.#describeCount()}${remark}${warning}`, keys };
   }
 }

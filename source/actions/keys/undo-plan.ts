@@ -9,7 +9,6 @@ import { createKeysCommand, onExamined } from '../../messages/typed-command.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
 import { findSharedPrefix, type KeySelection, nameKey, selectKey } from '../edit/selection.js';
 import { confirmationFor } from '../plans/confirmation.js';
-import { CheckFailure } from '../plans/effects/batch-checks.js';
 import { describeOtherCluster } from '../plans/if-cluster.js';
 import { type PlanCheck, type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
@@ -157,7 +156,7 @@ export async function prepareUndo(
     list: (running) => undo.list(running),
     ...(puts.created > 0 && {
       watchDeletions: (running) =>
-        watchSincePlan({ ...running, client: ports.past.storedClient }, request, now, doubt !== undefined),
+        watchSincePlan({ ...running, client: ports.past.storedClient }, request, now),
     }),
   };
   return {
@@ -230,21 +229,10 @@ async function findRun(
   return { run, revisions: { ...latest, after }, later, endedLeases: new EndedLeases(ports) };
 }
 
-/** @param isWarned true if the plan says that it compares only contents. Otherwise a failed replay stops the run */
-async function watchSincePlan(
-  ports: KeysPorts,
-  request: UndoRequest,
-  after: number,
-  isWarned: boolean,
-): Promise<DeletionWatch> {
+async function watchSincePlan(ports: KeysPorts, request: UndoRequest, after: number): Promise<DeletionWatch> {
   const { retry = (read) => read() } = ports;
   const newest = await retry(() => readRevision(ports, request));
-  const watch = await watchDeletions(ports, coverParts(request.parts), { after, newest });
-  if (watch.lack !== undefined && !isWarned) {
-    watch.cancel();
-    throw new CheckFailure(`changes since the plan cannot be checked: ${watch.lack}`);
-  }
-  return watch;
+  return watchDeletions(ports, coverParts(request.parts), { after, newest });
 }
 
 /** Returns the beginning of a refusal if the command, or else the audit log, places the change on another cluster. */

@@ -53,11 +53,11 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
       assert.deepEqual(await read('/costly'), { '/costly': 'x' });
     });
 
-    await t.test('a plan without a warning stops if its prompt cannot be replayed', async () => {
+    await t.test('an undo warns and continues if its prompt cannot be replayed', async () => {
       await createManyKeys(stage);
       const said = await run(await change('del /costly --yes'), { atPrompt: deleteManyKeys });
-      assert.match(said, /changes since the plan cannot be checked/u);
-      assert.deepEqual(await read('/costly'), {});
+      assert.match(said, /warning: .* created and deleted since its plan.*\ndone: /su);
+      assert.deepEqual(await read('/costly'), { '/costly': 'x' });
     });
 
     await t.test('a compacted history is compared by contents, and the plan warns', async () => {
