@@ -65,7 +65,11 @@ export class KeyErrand {
     await this.#check(line, result);
     const [undo] = findPlanCommands(output, 'Undo');
     if (undo === undefined) {
-      transcript.violate('progress', `this prints no undo: ${line}`);
+      // A put writes nothing if its key has changed at the prompt.
+      const isPreempted = this.#written !== undefined || this.#hasLeaseEnded;
+      if (this.#errand.command !== 'put' || !isPreempted) {
+        transcript.violate('progress', `this prints no undo: ${line}`);
+      }
       return;
     }
     this.#schedule('undo');
