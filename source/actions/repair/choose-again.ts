@@ -13,7 +13,7 @@ import type { ChosenRemedy } from './choose-remedy.js';
 import type { Journal } from './journal.js';
 import { isLastingCause } from './remedies/data-steps.js';
 import type { Remedy, RemedyContext, RemedyStep } from './remedy.js';
-import { replacesData } from './resume.js';
+import { createsCluster } from './resume.js';
 
 /** A cluster that serves again has writes that the operator has not agreed to lose, even if the steps are the same. */
 export function explainRecovery(
@@ -21,8 +21,7 @@ export function explainRecovery(
   before: RemedyContext,
   now: RemedyContext,
 ): string | undefined {
-  const startsCluster = steps.some((step) => replacesData(step) && step.command.words[0] === 'rescue');
-  return startsCluster && !hasQuorum(before.etcd) && hasQuorum(now.etcd)
+  return steps.some(createsCluster) && !hasQuorum(before.etcd) && hasQuorum(now.etcd)
     ? `the cluster serves again, with ${namesOf(now.etcd.members.filter(isRunning))}`
     : undefined;
 }

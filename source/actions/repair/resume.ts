@@ -9,6 +9,11 @@ import type { RepairPorts } from './run-step.js';
 export const replacesData = ({ command: { program, words } }: RemedyStep): boolean =>
   program === 'etcdscope' && ['rescue', 'rejoin'].includes(words[0] ?? '');
 
+export const createsCluster = (step: RemedyStep): boolean =>
+  replacesData(step) && step.command.words[0] === 'rescue';
+
+export const changesMembers = ({ command }: RemedyStep): boolean => command.words[0] === 'member';
+
 export const changesState = (step: RemedyStep): boolean =>
   replacesData(step) || (step.changes ?? []).length > 0;
 
@@ -44,7 +49,7 @@ export function isEtcdLeftStopped({ remedy: { steps }, step }: Journal): boolean
 
 /** True if an interrupted repair has built a new cluster, and the remaining steps start it. */
 export const isNewClusterPending = ({ remedy }: Journal, remaining: readonly RemedyStep[]): boolean =>
-  remedy.steps.some((step) => replacesData(step) && step.command.words[0] === 'rescue') &&
+  remedy.steps.some(createsCluster) &&
   !remaining.some(replacesData) &&
   remaining.some(({ etcd }) => etcd === 'starts');
 

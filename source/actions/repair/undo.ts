@@ -9,7 +9,7 @@ import type { KeptData } from '../plans/plan.js';
 import type { Journal } from './journal.js';
 import { listChanged, locateCopy } from './kept-files.js';
 import type { RemedyStep } from './remedy.js';
-import { replacesData } from './resume.js';
+import { changesMembers, replacesData } from './resume.js';
 
 export interface Progress {
   /** The number of steps that have begun. */
@@ -46,9 +46,7 @@ const oldClusterWarning =
 export function findUndo(journal: Journal, progress: Progress): Undo | undefined {
   const { remedy, keptData } = journal;
   const begun = remedy.steps.slice(0, progress.begunSteps);
-  const caveat = begun.some(({ command }) => command.words[0] === 'member')
-    ? ' (the member list stays changed)'
-    : '';
+  const caveat = begun.some(changesMembers) ? ' (the member list stays changed)' : '';
   if (!progress.isDataReplaced) {
     const restores = restoreFiles(journal, begun, progress.files);
     const isEdited = listChanged(begun).some(

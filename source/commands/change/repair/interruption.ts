@@ -3,7 +3,7 @@
 import type { RunResult } from '../../../actions/plans/run.js';
 import { formatChoices } from '../../../actions/repair/choices.js';
 import { type Journal, removeJournal } from '../../../actions/repair/journal.js';
-import { replacesData } from '../../../actions/repair/resume.js';
+import { changesMembers, replacesData } from '../../../actions/repair/resume.js';
 import type { RepairOutcome } from '../../../actions/repair/screen.js';
 import { listBegunSteps } from '../../../actions/repair/start-again.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
@@ -56,7 +56,7 @@ export async function reportInterruption(
   const start = hasFailed ? await startAgain(session, journal, run) : undefined;
   const isStarted = start !== undefined && start.obstacle === undefined;
   // A start does not bring back the members that a restore has removed.
-  const isUndone = isStarted && !listBegunSteps(journal).some(({ command }) => command.words[0] === 'member');
+  const isUndone = isStarted && !listBegunSteps(journal).some(changesMembers);
   if (isUndone) {
     await removeJournal(invocation.io.env).catch(() => undefined);
   }

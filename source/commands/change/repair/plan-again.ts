@@ -20,10 +20,11 @@ export async function preparePlanAgain(
   const hashes = await hashFiles(steps, before.host);
   return async () => {
     const now = { ...(await session.diagnose()), directory: journal.directory };
+    const unfinished = isResumed ? await examineUnfinished(session, journal, now) : undefined;
     const reason =
       explainRecovery(steps, before, now) ??
       explainFileChange(hashes, await hashFiles(steps, now.host)) ??
-      (isResumed ? (await examineUnfinished(session, journal, now)).stale : undefined);
+      unfinished?.stale;
     if (reason !== undefined) {
       return { kind: 'needless', reason };
     }
@@ -38,7 +39,7 @@ export async function preparePlanAgain(
     if ('kind' in remedy) {
       return remedy;
     }
-    const { plan } = await planJournal(session, { journal: { ...journal, remedy }, isResumed }, now, gaps);
+    const { plan } = await planJournal(session, { ...journal, remedy }, unfinished?.remaining, now, gaps);
     return { kind: 'plan', plan };
   };
 }

@@ -18,7 +18,12 @@ export async function examineUnfinished(
   journal: Journal,
   diagnosis: RemedyContext,
 ): Promise<{ readonly remaining: readonly RemedyStep[]; readonly stale: string | undefined }> {
-  const remaining = await listStepsToResume(session, journal, diagnosis);
+  const remaining = await omitNeedlessRestarts(
+    journal,
+    await listRemainingSteps(journal, session),
+    diagnosis,
+    session.invocation.io.now(),
+  );
   const stale = explainStale(journal, remaining, {
     choices: diagnosis.choices,
     isHealthy: listBreaks(diagnosis.findings).length === 0,
@@ -29,23 +34,16 @@ export async function examineUnfinished(
   return { remaining, stale };
 }
 
-const listStepsToResume = async (session: RepairSession, journal: Journal, diagnosis: RemedyContext) =>
-  omitNeedlessRestarts(
-    journal,
-    await listRemainingSteps(journal, session),
-    diagnosis,
-    session.invocation.io.now(),
-  );
-
+/** @param remaining the steps from `examineUnfinished`, if the repair is resumed */
 export async function planJournal(
   session: RepairSession,
-  { journal, isResumed }: Pick<Repair, 'journal' | 'isResumed'>,
+  journal: Journal,
+  remaining: readonly RemedyStep[] | undefined,
   diagnosis: RemedyContext,
   checks: readonly PlanCheck[],
 ): Promise<PlannedRepair> {
-  const steps = await (isResumed
-    ? listStepsToResume(session, journal, diagnosis)
-    : listRemainingSteps(journal, session));
+  const isResumed = remaining !== undefined;
+  const steps = remaining ?? (await listRemainingSteps(journal, session));
   const preview = await session.preview(journal, steps);
   const repair = { journal: addKeptData(journal, preview), isResumed, steps, preview };
   const login = await session.checkLogin(repair, diagnosis);

@@ -9,7 +9,7 @@ import { checkGaps, listOpenGaps, refuseGaps } from '../../../actions/repair/gap
 import { lockRepairs } from '../../../actions/repair/host-lock.js';
 import { type Journal, readJournal, removeJournal } from '../../../actions/repair/journal.js';
 import { keepFiles, listFilesToKeep } from '../../../actions/repair/kept-files.js';
-import type { Choices, RemedyContext, RepairContext } from '../../../actions/repair/remedy.js';
+import type { Choices, RemedyContext, RemedyStep, RepairContext } from '../../../actions/repair/remedy.js';
 import { isNewClusterPending } from '../../../actions/repair/resume.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { isOnWorker } from '../../../etcd/connect/connection-error.js';
@@ -97,7 +97,7 @@ async function repair(
       ...doubts,
       ...(earlier === undefined || journal === earlier ? [] : [cautionCheck(replaces)]),
     ],
-    resumed,
+    (journal) => (journal === resumed ? remaining : undefined),
   );
   const refusal = refuseGaps(diagnosis, planned?.plan.confirmation);
   // With gaps, "nothing to repair" is not proven. Scripts with --yes rely on the outcome `refused`.
@@ -180,17 +180,12 @@ async function planFirst(
   diagnosis: RemedyContext,
   journals: readonly Journal[],
   checkJournal: (journal: Journal) => readonly PlanCheck[],
-  resumed: Journal | undefined,
+  findRemaining: (journal: Journal) => readonly RemedyStep[] | undefined,
 ): Promise<PlannedRepair | undefined> {
   const plans = [];
   for (const journal of journals) {
     const checks = [checkProcess(session.invocation), ...checkJournal(journal)];
-    const planned = await planJournal(
-      session,
-      { journal, isResumed: journal === resumed },
-      diagnosis,
-      checks,
-    );
+    const planned = await planJournal(session, journal, findRemaining(journal), diagnosis, checks);
     if (canRun(planned.plan)) {
       return planned;
     }

@@ -16,6 +16,7 @@ import type {
   RepairContext,
 } from '../../../actions/repair/remedy.js';
 import { findPreviewedStep, planRepair, type Repair } from '../../../actions/repair/repair-plan.js';
+import { changesMembers } from '../../../actions/repair/resume.js';
 import type { RepairPorts } from '../../../actions/repair/run-step.js';
 import { findWaitObstacle } from '../../../actions/repair/wait-obstacle.js';
 import { openHost } from '../../../host/host-files.js';
@@ -94,8 +95,9 @@ export class RepairSession {
   /** Checks the login for the member changes that no preview covers. Without a quorum, etcd serves no login. */
   async checkLogin({ steps, preview }: Repair, { etcd }: RemedyContext): Promise<readonly PlanCheck[]> {
     const isPreviewed = preview !== undefined && preview.step.command.words[0] !== 'rescue';
-    const changesMembers = steps.some(({ command }) => command.words[0] === 'member');
-    return changesMembers && !isPreviewed && (hasQuorum(etcd) || findLoginRefusal(etcd) !== undefined)
+    return steps.some(changesMembers) &&
+      !isPreviewed &&
+      (hasQuorum(etcd) || findLoginRefusal(etcd) !== undefined)
       ? withClient(this.request, (client) => checkRootRole({ client, signal: this.request.io.signal }))
       : [];
   }
