@@ -47,7 +47,7 @@ export async function requireOwnCluster(invocation: ConnectionRequest): Promise<
     }
     if (findHostEtcd(probe) === undefined) {
       throw new ExpectedError(
-        `nothing shows that ${contextName} is the cluster of this host, so nothing was done: run repair on a member’s host, without --endpoints, ETCDCTL_ENDPOINTS or a context`,
+        `nothing shows that ${contextName} is the cluster of this host, so nothing was done: run repair on a member’s host, without --endpoints, ETCDCTL_ENDPOINTS, ETCDCTL_DISCOVERY_SRV or a context`,
       );
     }
   });
