@@ -21,6 +21,11 @@ export interface Programs {
   readonly units: readonly string[];
 }
 
+export interface RunningPrograms extends Programs {
+  /** The programs whose state could not be read. */
+  readonly unknown?: Programs;
+}
+
 export interface Journal {
   readonly remedy: Remedy;
   /** Undefined if a flag such as `--from` started the repair on a cluster without a problem. */
@@ -35,7 +40,7 @@ export interface Journal {
   /** The location of the old data, if a step replaces the data. */
   readonly keptData?: KeptData | undefined;
   /** The programs that ran before the first step. Journals before 0.5.0 lack it. */
-  readonly ranBefore?: Programs | undefined;
+  readonly ranBefore?: RunningPrograms | undefined;
   /** The index of the first step that is not known to be done. */
   readonly step: number;
   readonly hasFailed: boolean;

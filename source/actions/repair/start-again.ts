@@ -1,7 +1,7 @@
 /** Decides what a repair starts again if it fails before it has replaced any data. */
 
 import { supervisorOf } from '../../etcd/distributions/registry.js';
-import { listStoppedUnits, startUnits } from '../../etcd/distributions/steps/units.js';
+import { formatUnits, listStoppedUnits, startUnits } from '../../etcd/distributions/steps/units.js';
 import { findDownMember } from '../../triage/etcd/down-member.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findHostEtcd } from '../../triage/etcd/host.js';
@@ -16,13 +16,25 @@ export const listBegunSteps = ({ remedy, step }: Journal): readonly RemedyStep[]
   remedy.steps.slice(0, step + 1);
 
 /** Lists the programs that ran before the repair, and that its steps have stopped without starting them again. */
-export function findStoppedPrograms(journal: Journal): Programs | undefined {
-  const { ranBefore, remedy, step } = journal;
-  if (ranBefore === undefined || remedy.steps.slice(0, step).some(({ etcd }) => etcd === 'starts')) {
+export const findStoppedPrograms = (journal: Journal): Programs | undefined =>
+  filterStopped(journal, journal.ranBefore);
+
+/** Returns a clause that follows "because", if a program may have been stopped on purpose before the repair. */
+export function explainUnknownPrograms(journal: Journal): string | undefined {
+  const unknown = filterStopped(journal, journal.ranBefore?.unknown);
+  return (
+    unknown &&
+    `it is unknown whether ${formatUnits([...(unknown.hasEtcd ? ['etcd'] : []), ...unknown.units])} ran before the repair`
+  );
+}
+
+function filterStopped(journal: Journal, programs: Programs | undefined): Programs | undefined {
+  const { remedy, step } = journal;
+  if (programs === undefined || remedy.steps.slice(0, step).some(({ etcd }) => etcd === 'starts')) {
     return undefined;
   }
-  const hasEtcd = ranBefore.hasEtcd && isEtcdLeftStopped(journal);
-  const units = listStoppedUnits(listBegunSteps(journal)).filter((unit) => ranBefore.units.includes(unit));
+  const hasEtcd = programs.hasEtcd && isEtcdLeftStopped(journal);
+  const units = listStoppedUnits(listBegunSteps(journal)).filter((unit) => programs.units.includes(unit));
   return hasEtcd || units.length > 0 ? { hasEtcd, units } : undefined;
 }
 

@@ -62,7 +62,7 @@ export function findUndo(journal: Journal, progress: Progress): Undo | undefined
     const warning = journal.choices.joinUrl === undefined ? '' : oldClusterWarning;
     return commands.length === 0 ? undefined : { text: warning + text + caveat, commands };
   }
-  const place = describeKeptData(journal);
+  const place = `The old data is kept in ${nameKeptData(journal)}`;
   if (keptData?.canReturn !== true) {
     return {
       text: `${place}. There is no way back, because the member cannot start on its old data`,
@@ -85,13 +85,11 @@ export function findUndo(journal: Journal, progress: Progress): Undo | undefined
   };
 }
 
-function describeKeptData({ keptData }: Journal): string {
-  const place =
-    keptData === undefined
-      ? 'a directory before-* in the data directory'
-      : join(keptData.data, keptData.name);
-  return `The old data is kept in ${safeText(place)}`;
-}
+/** Names the directory to which a replacement moves the old data, as safe text. */
+export const nameKeptData = ({ keptData }: Journal): string =>
+  keptData === undefined
+    ? 'a directory before-* in the data directory'
+    : safeText(join(keptData.data, keptData.name));
 
 const stopsEtcd = ({ etcd }: RemedyStep): boolean => etcd === 'stops';
 

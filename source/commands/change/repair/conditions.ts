@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { findRescuedRevision } from '../../../../node-core/formats/membership/rescued-cluster.js';
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import type { Condition } from '../../../actions/repair/remedy.js';
 import { isDatabaseLocked } from '../../../actions/rescue/data-in-use.js';
 import { findConfiguredMember } from '../../../actions/rescue/local-member.js';
@@ -12,8 +13,9 @@ import { findMember } from '../../../etcd/connect/discovery/discover.js';
 import { type HostFiles, openHost } from '../../../host/host-files.js';
 import { HostReader } from '../../../host/host-reader.js';
 import { readWithQuorum } from '../../../triage/collect/evidence.js';
+import type { ProbeResult } from '../../../triage/etcd/evidence.js';
 import { readHostData } from '../../../triage/host-probes/membership/known-members.js';
-import { readIds } from '../../../triage/host-probes/membership/stored-ids.js';
+import { observeIds, readIds } from '../../../triage/host-probes/membership/stored-ids.js';
 import { readApiAccess } from '../../../triage/kubernetes/host/api-server/access.js';
 import { probeReadiness } from '../../../triage/kubernetes/host/api-server/readiness.js';
 import { readKubernetesHost } from '../../../triage/kubernetes/host/read-host.js';
@@ -25,6 +27,7 @@ import { acceptsConnections } from '../../shared/reachability.js';
 /** A program that is starting accepts connections before it responds. */
 const probeTimeoutMs = 2_500;
 
+/** Rejects if the state cannot be read. */
 export async function checkCondition(condition: Condition, request: ConnectionRequest): Promise<boolean> {
   const host = openHost(request.io.env);
   switch (condition.kind) {
@@ -52,9 +55,11 @@ async function isDataReplaced(
   host: HostFiles,
 ): Promise<boolean> {
   const etcd = await findMember(host);
-  const ids = etcd && (await readIds(host, etcd));
+  if (etcd === undefined) {
+    throw new ExpectedError('this host’s files describe no member');
+  }
+  const ids = requireKnown(await observeIds(host, etcd));
   if (
-    etcd === undefined ||
     ids === undefined ||
     (hexId(ids.clusterId) === before.clusterId && hexId(ids.memberId) === before.memberId)
   ) {
@@ -63,11 +68,15 @@ async function isDataReplaced(
   if (findRescuedRevision(ids.clusterId) !== undefined) {
     return true;
   }
-  const stored = await readHostData(host, etcd);
-  return (
-    stored?.known === true &&
-    !stored.value?.members.some(({ id, isLearner }) => id === ids.memberId && !isLearner)
-  );
+  const stored = requireKnown(await readHostData(host, etcd));
+  return !stored?.members.some(({ id, isLearner }) => id === ids.memberId && !isLearner);
+}
+
+function requireKnown<T>(result: ProbeResult<T>): T {
+  if (!result.known) {
+    throw new ExpectedError(result.why.message);
+  }
+  return result.value;
 }
 
 async function isEtcdRunning(host: HostFiles): Promise<boolean> {

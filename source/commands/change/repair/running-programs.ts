@@ -1,27 +1,34 @@
 /** Reads which of the programs that a repair stops are running on this host. */
 
-import type { Journal, Programs } from '../../../actions/repair/journal.js';
+import type { Journal, RunningPrograms } from '../../../actions/repair/journal.js';
 import { isEtcdLeftStopped } from '../../../actions/repair/resume.js';
 import { listBegunSteps } from '../../../actions/repair/start-again.js';
-import { filterAsync } from '../../../base/collections.js';
 import { findMember } from '../../../etcd/connect/discovery/discover.js';
 import { formatUnits, listStoppedUnits } from '../../../etcd/distributions/steps/units.js';
 import { openHost } from '../../../host/host-files.js';
 import { readUnitActivity } from '../../../host/units.js';
 import type { RepairSession } from './session.js';
 
-async function isInactive({ invocation }: RepairSession, unit: string): Promise<boolean> {
-  return (await readUnitActivity(openHost(invocation.io.env), unit))?.isActive === false;
+/** Groups the units by whether they are active. The key is undefined if that is unknown. */
+async function readUnitStates(
+  { invocation }: RepairSession,
+  units: readonly string[],
+): Promise<ReadonlyMap<boolean | undefined, readonly string[]>> {
+  const host = openHost(invocation.io.env);
+  const activities = await Promise.all(units.map((unit) => readUnitActivity(host, unit)));
+  return Map.groupBy(units, (_, index) => activities[index]?.isActive);
 }
 
-/** A unit whose state is unknown counts as running. */
-export async function readRunningPrograms(session: RepairSession, { remedy }: Journal): Promise<Programs> {
+export async function readRunningPrograms(
+  session: RepairSession,
+  { remedy }: Journal,
+): Promise<RunningPrograms> {
+  const hasEtcd = await session.check({ kind: 'etcd-runs' });
+  const states = await readUnitStates(session, listStoppedUnits(remedy.steps));
   return {
-    hasEtcd: await session.holds({ kind: 'etcd-runs' }),
-    units: await filterAsync(
-      listStoppedUnits(remedy.steps),
-      async (unit) => !(await isInactive(session, unit)),
-    ),
+    hasEtcd: hasEtcd === true,
+    units: states.get(true) ?? [],
+    unknown: { hasEtcd: hasEtcd === undefined, units: states.get(undefined) ?? [] },
   };
 }
 
@@ -34,9 +41,7 @@ export async function describeRunningPrograms(
   journal: Journal,
   isStartedAgain = false,
 ): Promise<string> {
-  const units = await filterAsync(listStoppedUnits(listBegunSteps(journal)), (unit) =>
-    isInactive(session, unit),
-  );
+  const units = (await readUnitStates(session, listStoppedUnits(listBegunSteps(journal)))).get(false) ?? [];
   const etcd = await describeEtcd(session, !isStartedAgain && isEtcdLeftStopped(journal));
   const clauses = [
     ...(etcd === undefined ? [] : [etcd]),

@@ -19,6 +19,7 @@ import { findPreviewedStep, planRepair, type Repair } from '../../../actions/rep
 import { changesMembers } from '../../../actions/repair/resume.js';
 import type { RepairPorts } from '../../../actions/repair/run-step.js';
 import { findWaitObstacle } from '../../../actions/repair/wait-obstacle.js';
+import { dropIfUnread } from '../../../host/failed-reads.js';
 import { openHost } from '../../../host/host-files.js';
 import type { Gap } from '../../../host/probe-budget.js';
 import { findLoginRefusal, hasQuorum } from '../../../triage/etcd/rules/quorum.js';
@@ -76,6 +77,10 @@ export class RepairSession {
 
   readonly holds = (condition: Condition): Promise<boolean> =>
     checkCondition(condition, this.request).catch(() => false);
+
+  /** Unlike `holds`, it returns undefined if a read has failed. */
+  readonly check = (condition: Condition): Promise<boolean | undefined> =>
+    dropIfUnread(() => checkCondition(condition, this.request)).catch(() => undefined);
 
   async preview(journal: Journal, steps: readonly RemedyStep[]): Promise<Repair['preview']> {
     const { directory } = journal;

@@ -10,6 +10,7 @@ import { runStep } from '../../../actions/repair/run-step.js';
 import {
   anotherClusterRuns,
   explainNoStart,
+  explainUnknownPrograms,
   findStoppedPrograms,
   listStartSteps,
 } from '../../../actions/repair/start-again.js';
@@ -24,7 +25,7 @@ import { sharesUrl } from '../../../triage/etcd/host.js';
 import { withClient } from '../../shared/connection.js';
 import { ProgressLine } from '../../shared/progress.js';
 import type { RepairSession } from './session.js';
-import { isDataReplaced } from './way-back.js';
+import { isDataReplaced, unknownData } from './way-back.js';
 
 /** The plan that has failed, with the diagnosis that it was made from. */
 export interface FailedRun {
@@ -43,8 +44,17 @@ export async function startAgain(
   run: FailedRun,
 ): Promise<StartResult> {
   const stopped = findStoppedPrograms(journal);
-  if (stopped === undefined || (await isDataReplaced(session, journal))) {
+  const unknownPrograms = explainUnknownPrograms(journal);
+  if (stopped === undefined && unknownPrograms === undefined) {
     return undefined;
+  }
+  const isReplaced = await isDataReplaced(session, journal);
+  if (isReplaced === true) {
+    return undefined;
+  }
+  const unknown = isReplaced === undefined ? unknownData : unknownPrograms;
+  if (stopped === undefined || unknown !== undefined) {
+    return { obstacle: unknown };
   }
   const line = new ProgressLine(session.invocation.io);
   line.announce('checking whether the stopped programs may start again …');

@@ -1,16 +1,28 @@
 import { findJournal, type Journal } from '../../../actions/repair/journal.js';
 import { listChanged } from '../../../actions/repair/kept-files.js';
 import { isEtcdLeftStopped, replacesData } from '../../../actions/repair/resume.js';
-import { findUndo, type Undo } from '../../../actions/repair/undo.js';
+import { findUndo, nameKeptData, type Undo } from '../../../actions/repair/undo.js';
 import { filterAsync } from '../../../base/collections.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import type { RepairSession } from './session.js';
 
-/** Reads the host, because a step may be half done. */
-export async function isDataReplaced(session: RepairSession, { remedy, step }: Journal): Promise<boolean> {
+/** Reads the host, because a step may be half done. Undefined if that read fails. */
+export async function isDataReplaced(
+  session: RepairSession,
+  { remedy, step }: Journal,
+): Promise<boolean | undefined> {
   const swap = remedy.steps.findIndex(replacesData);
   const { doneIf } = remedy.steps[swap] ?? {};
-  return swap >= 0 && (step > swap || (doneIf !== undefined && (await session.holds(doneIf))));
+  return swap >= 0 && (step > swap || (doneIf !== undefined && (await session.check(doneIf))));
+}
+
+export const unknownData = 'it is unknown whether the data of this host is already replaced';
+
+function describeData(isReplaced: boolean | undefined, journal: Journal): string {
+  if (isReplaced === undefined) {
+    return `A read has failed, so ${unknownData}. Do not use the next commands if ${nameKeptData(journal)} exists. `;
+  }
+  return isReplaced ? 'The data of this host is already replaced. ' : '';
 }
 
 /** Says where a repair has left this host, and how to go back. */
@@ -24,7 +36,11 @@ export async function adviseWayBack(session: RepairSession, journal: Journal): P
   }
   const exists = (path: string) => session.holds({ kind: 'file-exists', path });
   const files = new Set(await filterAsync(listChanged(steps), exists));
-  const undo = findUndo(journal, { begunSteps: journal.step + 1, isDataReplaced: hasNewData, files });
+  const undo = findUndo(journal, {
+    begunSteps: journal.step + 1,
+    isDataReplaced: hasNewData === true,
+    files,
+  });
   if (undo === undefined) {
     return [];
   }
@@ -32,7 +48,7 @@ export async function adviseWayBack(session: RepairSession, journal: Journal): P
   const forget = hostCommand('rm', '-f', findJournal(session.invocation.io.env));
   return [
     {
-      text: hasNewData ? `The data of this host is already replaced. ${undo.text}` : undo.text,
+      text: describeData(hasNewData, journal) + undo.text,
       commands: undo.commands.length === 0 ? [] : [...undo.commands, forget],
     },
   ];
