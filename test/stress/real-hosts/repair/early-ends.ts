@@ -2,8 +2,7 @@
 
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { eventually, eventuallySucceeds } from '../../../support/eventually.js';
-import { openCommand } from '../../../support/program/terminal.js';
+import { eventuallySucceeds } from '../../../support/eventually.js';
 import { hostTimeoutScale, type RealHost } from '../../../support/real-hosts/lab.js';
 import {
   listFindingCodes,
@@ -13,6 +12,7 @@ import {
 } from '../../../support/real-hosts/repair.js';
 import { onMaster, onThreeUnits, type RepairCase } from './case.js';
 import { manifests } from './changes.js';
+import { logIn } from './inspector.js';
 
 const backup = '/root/backup.db';
 const etcdctl = '/opt/judge/etcdctl';
@@ -24,19 +24,22 @@ async function confirmAfter(
   flags: string,
   meanwhile: () => Promise<unknown>,
 ) {
-  const terminal = openCommand(...host.loginCommand(), { columns: 200, rows: 100 });
-  t.after(() => terminal.kill());
-  const see = (text: RegExp) =>
-    eventually(`the screen has ${text}`, () => text.test(terminal.screen()), hostTimeoutScale).finally(() =>
-      t.diagnostic(terminal.screen().trimEnd()),
-    );
-  terminal.type(`sudo etcdscope repair ${flags}; echo "exit code $?"\r`);
-  await see(/to confirm/u);
+  const { press } = logIn(t, host, { columns: 200, rows: 100 });
+  await press(`sudo etcdscope repair ${flags}; echo "exit code $?"\r`, /to confirm/u);
   await meanwhile();
-  terminal.type(`${host.name}\r`);
-  await see(/exit code \d/u);
-  return terminal.screen();
+  return press(`${host.name}\r`, /exit code \d/u);
 }
+
+/** Until the kubelet has tried an edited manifest, `repair` refuses, and that refusal quotes the edit too. */
+const waitForPlan = (host: RealHost, text: string): Promise<void> =>
+  eventuallySucceeds(
+    `repair has a plan for ${text}`,
+    async () => {
+      const { code, stdout } = await host.ssh('sudo etcdscope repair --dry-run 2>&1');
+      assert.ok(code === 0 && stdout.includes(text), stdout);
+    },
+    hostTimeoutScale,
+  );
 
 const write = (host: RealHost): Promise<string> =>
   eventuallySucceeds(`${host.name} takes a write`, () => host.run(`${etcdctl} put /w x`), hostTimeoutScale);
@@ -62,6 +65,23 @@ export const earlyEndCases: readonly RepairCase[] = [
       // The refused connections turn into timeouts.
       assert.match(await confirmAfter(t, first, '--new-cluster', () => third.cutPower()), /exit code 0/u);
       await write(first);
+    },
+  ),
+
+  onMaster(
+    'manifest-edited-at-prompt',
+    'a manifest that a colleague edits at the prompt is not overwritten, and a crash loop is no change',
+    async ({ t, judge, host }) => {
+      const manifest = `${manifests}/kube-apiserver.yaml`;
+      await host.runAsRoot(`sed -i 's,^    - kube-apiserver$,&\\n    - --no-such-flag,' ${manifest}`);
+      await waitForPlan(host, 'no-such-flag');
+      const edit = () => host.runAsRoot(`echo '# a colleague was here' >> ${manifest}`);
+      assert.match(await confirmAfter(t, host, '', edit), /nothing was done.*exit code 1/su);
+      await host.run(`sudo grep -q colleague ${manifest} && sudo grep -q no-such-flag ${manifest}`);
+
+      await waitForPlan(host, 'no-such-flag');
+      assert.match(await confirmAfter(t, host, '', async () => undefined), /exit code 0/u);
+      await judge.waitUntilWorking(host);
     },
   ),
 

@@ -15,13 +15,23 @@ const recovered = /^(?!.*repair)[^✖\n]*[●▲] etcd[^✖\n]*● K(?:ubernete|
 export function logIn(t: TestContext, host: RealHost, size = { columns: 80, rows: 24 }) {
   const terminal = openCommand(...host.loginCommand(), size);
   t.after(() => terminal.kill());
-  const press = async (keys: string, expected: RegExp): Promise<void> => {
+  /** Fails at once if the command has ended, and `echo "exit code $?"` follows it. @returns the screen */
+  const press = (keys: string, expected: RegExp): Promise<string> => {
     terminal.type(keys);
-    await eventually(
-      `the screen has ${expected}`,
-      () => expected.test(terminal.screen()),
-      hostTimeoutScale,
-    ).finally(() => t.diagnostic(terminal.screen()));
+    const findScreen = (): string | undefined => {
+      const screen = terminal.screen();
+      if (expected.test(screen)) {
+        return screen;
+      }
+      assert.ok(
+        !/exit code \d/u.test(screen),
+        `the command has ended without ${expected}:\n${screen.trimEnd()}`,
+      );
+      return undefined;
+    };
+    return eventually(`the screen has ${expected}`, findScreen, hostTimeoutScale).finally(() =>
+      t.diagnostic(terminal.screen().trimEnd()),
+    );
   };
   // A plan starts only after its end was shown.
   const confirm = async (): Promise<void> => {
