@@ -32,7 +32,7 @@ const orders = {
   ],
   'source/kubernetes': ['codec', 'objects', 'encryption', 'serve', 'tail'],
   'source/keyspace': ['tree', 'search', 'storage', 'history', 'leases', 'values', 'watch'],
-  'source/triage': ['etcd', 'collect', 'host-probes', 'upgrade', 'kubernetes', 'changes', 'report'],
+  'source/triage': ['etcd', 'recent', 'collect', 'host-probes', 'upgrade', 'kubernetes', 'changes', 'report'],
   'source/triage/host-probes': [
     'membership',
     'data-directories',
@@ -132,7 +132,7 @@ module.exports = {
       {
         path: [
           '^source/(base/text|etcd/metrics|kubernetes/(codec|objects|tail)|keyspace/(tree|search|history|values))/',
-          '^source/triage/(chain|etcd|kubernetes/rules)/',
+          '^source/triage/(chain|etcd|recent|kubernetes/rules)/',
           `^source/inspector/(state|ui|keymap|${domains}/view)/|^source/inspector/${domains}/[^/]+\\.ts$`,
           '^node-core/(raft|formats/schema)/',
         ],

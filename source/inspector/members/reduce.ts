@@ -20,6 +20,7 @@ import {
 } from '../../triage/etcd/responding-members.js';
 import { nameStore } from '../../triage/etcd/sql-store/store.js';
 import { type Finding, ignoreWarnings } from '../../triage/finding.js';
+import type { RecentPast } from '../../triage/recent/recent-past.js';
 import { countFindings, worstSeverity } from '../../triage/severity.js';
 import { followRow, moveInList } from '../components/list-cursor.js';
 import type { Intent } from '../state/intent.js';
@@ -44,6 +45,7 @@ export interface MembersState {
   readonly findings: readonly Finding[];
   readonly gaps: readonly Gap[];
   readonly ignoredFindings: readonly string[];
+  readonly recent?: RecentPast;
   readonly lastBreak?: HistoryBreak;
   /** Another cluster that responds at the session's endpoints. */
   readonly foreign?: ForeignCluster | undefined;
@@ -79,7 +81,10 @@ export interface MembersState {
 
 export type MembersEvent =
   | SessionEvent
-  | Extract<Intent, { type: 'refresh-members' | 'leader-moved' | 'select-member' | 'data-compared' }>
+  | Extract<
+      Intent,
+      { type: 'refresh-members' | 'leader-moved' | 'select-member' | 'data-compared' | 'past-judged' }
+    >
   | {
       readonly type: 'probed';
       readonly judge: typeof etcdJudge;
@@ -184,6 +189,8 @@ export const reduceMembers: Reduce<MembersState, MembersEvent, MembersEffect> = 
       );
     case 'data-compared':
       return refineEvidence(state, { dataCheck: event.dataCheck });
+    case 'past-judged':
+      return step({ ...state, recent: event.past });
     case 'stores-read':
       return refineEvidence(state, { stores: event.stores });
     case 'metrics-read':

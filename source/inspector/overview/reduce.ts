@@ -49,6 +49,8 @@ export const reduceOverview: Reduce<OverviewState, OverviewEvent, OverviewEffect
       return measureIfDue({ ...state, kubernetes: event.check });
     case 'repair-advised':
       return step({ ...state, advice: event.advice, explained: event.explained });
+    case 'past-judged':
+      return step({ ...state, recent: event.past });
     case 'log-changed': {
       const changes = updateChanges(state.changes, event);
       const rates = event.isLive && event.prefix === '' ? event.rates : undefined;

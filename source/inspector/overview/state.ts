@@ -9,6 +9,7 @@ import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { mayBeHealthy } from '../../triage/etcd/responding-members.js';
 import type { Finding } from '../../triage/finding.js';
 import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
+import type { RecentPast } from '../../triage/recent/recent-past.js';
 import type { RepairAdvice } from '../../triage/repair-advice.js';
 import type { Subject } from '../keymap/subject.js';
 import type { Intent } from '../state/intent.js';
@@ -89,6 +90,7 @@ export interface OverviewState {
   readonly advice: RepairAdvice | undefined;
   /** Findings with the change that has caused them. */
   readonly explained?: readonly Finding[] | undefined;
+  readonly recent?: RecentPast;
   readonly commandFlags: CommandFlags;
   readonly usage: Usage;
   readonly staleness: Staleness;
@@ -116,7 +118,7 @@ export interface OverviewState {
 
 export type OverviewEvent =
   | SessionEvent
-  | Extract<Intent, { type: 'cluster-judged' | 'kubernetes-judged' | 'repair-advised' }>
+  | Extract<Intent, { type: 'cluster-judged' | 'kubernetes-judged' | 'repair-advised' | 'past-judged' }>
   | ({ readonly type: 'log-changed'; readonly rates?: ChangeRates | undefined } & WatchedLog)
   | { readonly type: 'usage-changed'; readonly usage: Usage }
   | { readonly type: 'usage-outdated' }

@@ -278,6 +278,12 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
         { to: 'overview', event: intent },
         { to: 'watch', event: intent },
       ];
+    case 'past-judged':
+      return [
+        { to: 'overview', event: intent },
+        { to: 'members', event: intent },
+      ];
+    case 'recent-timeline-read':
     case 'select-finding':
     case 'check-again':
       return [{ to: 'triage', event: intent }];

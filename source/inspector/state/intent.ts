@@ -4,10 +4,12 @@ import type { RunResult } from '../../actions/plans/run.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { Gap } from '../../host/probe-budget.js';
 import type { Moment } from '../../keyspace/history/moment.js';
+import type { Timeline } from '../../keyspace/history/timeline/timeline.js';
 import type { Chain } from '../../triage/chain/chain.js';
 import type { ClusterEvidence, DataCheck } from '../../triage/etcd/evidence.js';
 import type { Finding } from '../../triage/finding.js';
 import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
+import type { RecentPast } from '../../triage/recent/recent-past.js';
 import type { RepairAdvice } from '../../triage/repair-advice.js';
 import type { ObjectsQuery } from '../objects/query.js';
 
@@ -135,6 +137,10 @@ export type Intent =
       readonly chain: Chain;
       readonly gaps: readonly Gap[];
     }
+  /** The timeline of the last hour was read, or has grown. It is undefined after the history was replaced. */
+  | { readonly type: 'recent-timeline-read'; readonly timeline: Timeline | undefined }
+  /** Triage has joined its evidence and the timeline. */
+  | { readonly type: 'past-judged'; readonly past: RecentPast }
   /** The remedy or the choices of `repair`, which replace the steps of their finding. */
   | {
       readonly type: 'repair-advised';

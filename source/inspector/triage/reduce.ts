@@ -1,6 +1,7 @@
 /** State of the Triage pane: findings, the selection, and the comparison of all data. */
 
 import { clampIndex } from '../../base/text/list-window.js';
+import type { Timeline } from '../../keyspace/history/timeline/timeline.js';
 import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.js';
 import type { ClusterEvidence, DataCheck } from '../../triage/etcd/evidence.js';
 import type { Finding } from '../../triage/finding.js';
@@ -26,6 +27,7 @@ export interface TriageState extends Judgements {
   readonly cursor: number;
   /** The selected item and its `itemKey`, if `listItems` no longer has it. */
   readonly gone?: { readonly key: string; readonly item: TriageItem } | undefined;
+  readonly timeline?: Timeline | undefined;
   /** If false, the cursor follows the headline, whichever that is. */
   readonly isCursorMoved: boolean;
   /** Lines by which a finding that is longer than the pane is scrolled. */
@@ -46,7 +48,7 @@ export type Comparison =
 
 export type TriageEvent =
   | SessionEvent
-  | Extract<Intent, { type: 'cluster-judged' | 'select-finding' | 'check-again' }>
+  | Extract<Intent, { type: 'cluster-judged' | 'select-finding' | 'check-again' | 'recent-timeline-read' }>
   | { readonly type: 'cursor-moved'; readonly by: number }
   | { readonly type: 'finding-scrolled'; readonly by: number }
   | { readonly type: 'triage-resized'; readonly columns: number; readonly rows: number }
@@ -110,6 +112,8 @@ export const reduceTriage: Reduce<TriageState, TriageEvent, TriageEffect> = (sta
         shareAdvice(state, next.state),
       );
     }
+    case 'recent-timeline-read':
+      return step({ ...state, timeline: event.timeline });
     case 'cursor-moved': {
       const { cursor } = moveInList(state, event.by, listItems(state).length);
       return step({
