@@ -1,16 +1,81 @@
-import type { Row } from '../../base/text/row.js';
-import { span } from '../../base/text/rows.js';
-import type { ChangeWords } from '../../keyspace/watch/log-entry.js';
+/** Fits the description of a change into its column. It only leaves text out, so what is masked stays masked. */
 
-/** True for a change that is only bookkeeping. */
-export const isRoutine = (words: ChangeWords | undefined): boolean => words?.ratings?.[0] === 'routine';
+import { cellWidth, cutEnd, takeLastCells } from '../../base/text/cells.js';
+import type { Row, Span } from '../../base/text/row.js';
+import { rowWidth, span } from '../../base/text/rows.js';
 
-/** Draws each part of a description. Trouble has a colour, and bookkeeping is dim. */
-export const partSpans = ({ parts, ratings }: ChangeWords): Row =>
-  parts.map((part, index) => {
-    const rating = ratings?.[index];
-    return span(part, rating === 'routine' ? 'dim' : rating);
-  });
+const separator = span(' · ');
+const more = span(' …', 'dim');
 
-export const joinParts = (parts: Row): Row =>
-  parts.flatMap((part, index) => (index === 0 ? [part] : [span(' · '), part]));
+const joinParts = (parts: Row): Row => parts.flatMap((part, at) => (at === 0 ? [part] : [separator, part]));
+
+const isTrouble = ({ tone }: Span): boolean => tone === 'critical' || tone === 'warning';
+
+function rankPart({ tone }: Span): number {
+  if (tone === 'critical') {
+    return 0;
+  }
+  if (tone === 'warning') {
+    return 1;
+  }
+  return tone === 'dim' ? 3 : 2;
+}
+
+const rankParts = (parts: Row): Row => parts.toSorted((one, other) => rankPart(one) - rankPart(other));
+
+/** Returns the end of a phrase that says the most: a condition's reason, the new value, or the only value. */
+const findOutcome = (phrase: string): string | undefined =>
+  (/\(\w+\)$/u.exec(phrase) ?? /→[^→]*$/u.exec(phrase) ?? /(?<=^\S+ )\S+$/u.exec(phrase))?.[0];
+
+const readLabel = (phrase: string): string => phrase.slice(0, phrase.indexOf(' ') + 1);
+
+/** These values say nothing by themselves. */
+const needsLabel = /^→?(?:True|False|Unknown|[\d/]+)$/u;
+
+/** Cuts the old value first, and then the label: `status …→ErrImageNeverPull`. A sentence is cut at its end. */
+function cutPhrase(part: Span, width: number): string {
+  const phrase = part.text;
+  const outcome = cellWidth(phrase) > width ? findOutcome(phrase) : undefined;
+  if (outcome === undefined) {
+    return cutEnd(phrase, width);
+  }
+  const label = readLabel(phrase);
+  const left = width - cellWidth(label) - 1;
+  // The tag of an image is at its end.
+  if (cellWidth(outcome) <= left || (outcome.includes('/') && left > width / 2)) {
+    return `${label}…${takeLastCells(phrase, left)}`;
+  }
+  if (isTrouble(part) && !needsLabel.test(outcome)) {
+    return cutEnd(outcome.replaceAll(/^[→(]|\)$/gu, ''), width);
+  }
+  return cellWidth(outcome) < width ? `…${takeLastCells(phrase, width - 1)}` : cutEnd(phrase, width);
+}
+
+/** Returns the cells that a description needs to say its main point: its worst trouble, or its first part. */
+export function measureMainPart(parts: Row): number {
+  const [main] = rankParts(parts);
+  if (main === undefined) {
+    return 0;
+  }
+  const outcome = isTrouble(main) ? findOutcome(main.text) : undefined;
+  const whole = cellWidth(main.text);
+  return outcome === undefined ? whole : Math.min(whole, cellWidth(readLabel(main.text) + outcome) + 1);
+}
+
+/** Joins the parts in at most `width` cells. If not all fit, trouble comes first, and `…` stands for the rest. */
+export function fitParts(parts: Row, width: number): Row {
+  const whole = joinParts(parts);
+  const [main, ...others] = rowWidth(whole) > width ? rankParts(parts) : [];
+  if (main === undefined) {
+    return whole;
+  }
+  const row = [{ ...main, text: cutPhrase(main, width) }];
+  for (const part of others) {
+    const left = width - rowWidth(row);
+    if (rowWidth([separator, part, more]) > left) {
+      return rowWidth([more]) > left ? row : [...row, more];
+    }
+    row.push(separator, part);
+  }
+  return row;
+}

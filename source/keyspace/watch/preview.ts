@@ -6,7 +6,7 @@ import { isKubernetesProtobuf, readEncryption, readTypeMeta } from '../../kubern
 import { estimateContentBytes, isGzip, recognizeValue } from '../../kubernetes/codec/formats/recognize.js';
 import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
 import { storedType } from '../../kubernetes/codec/stored-type.js';
-import { headBytes } from './log-entry.js';
+import { headBytes, type LoggedChange } from './log-entry.js';
 
 /** Shows the beginning of a value whose change cannot be described. */
 
@@ -58,6 +58,10 @@ export function previewText(key: ByteString, head: Uint8Array, size: number, who
   }
   return toOneLine(text);
 }
+
+/** Describes the new value of a change; empty for a deletion. */
+export const previewChange = ({ key, head, size, after }: LoggedChange): string =>
+  size === undefined ? '' : previewText(key, head, size, after);
 
 const toOneLine = (text: string): string => safeText(text.replaceAll(/\s+/g, ' ').trim());
 

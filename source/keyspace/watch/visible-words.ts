@@ -6,16 +6,17 @@ import { keyText } from '../../base/text/safe-text.js';
 import { findChangedObject } from './changed-object.js';
 import { describeChange } from './describe-change.js';
 import { headBytes, type LoggedChange } from './log-entry.js';
-import { previewText } from './preview.js';
+import { previewChange } from './preview.js';
 
 export function readVisibleWords(change: LoggedChange): string {
-  const { key, head, size, after, isReplayed, writtenAfterMs } = change;
+  const { key, type, isReplayed, writtenAfterMs } = change;
   const words = describeChange(change);
   return [
     isReplayed && writtenAfterMs === undefined ? 'earlier' : '',
     // A node's key says `minions`, and a binary key is shown with escapes.
     findChangedObject(change)?.resource ?? keyText(toBytes(key.slice(0, headBytes))),
-    words?.parts.join(', ') ?? (size === undefined ? '' : previewText(key, head, size, after)),
+    type === 'deleted' ? type : '',
+    words?.parts.join(', ') ?? previewChange(change),
     words?.writer ? `by ${words.writer}` : '',
   ].join(' ');
 }

@@ -3,10 +3,9 @@ import { describe, test } from 'node:test';
 import { jsonText } from '../../../source/base/text/json-output.js';
 import { rowText, rowWidth } from '../../../source/base/text/rows.js';
 import { eventLine } from '../../../source/commands/watch/event-line.js';
+import { changeRow } from '../../../source/inspector/components/change-row.js';
 import { changeLines, changeTitle } from '../../../source/inspector/watch/view/change-dialog.js';
-import { entryRows } from '../../../source/inspector/watch/view/entry-rows.js';
 import { changeJson } from '../../../source/keyspace/watch/change-json.js';
-import { describeChange } from '../../../source/keyspace/watch/describe-change.js';
 import { findWriterOfChange } from '../../../source/keyspace/watch/incremental-filter.js';
 import type { LoggedChange } from '../../../source/keyspace/watch/log-entry.js';
 import { change } from '../../support/inspector/changes.js';
@@ -89,10 +88,9 @@ function changeOf(key: string, before: Buffer | undefined, after: Buffer | undef
 
 function assertHarmless(changed: LoggedChange, what: string, widths: readonly number[] = [20, 58, 98]): void {
   for (const columns of widths) {
-    for (const row of entryRows(changed, columns, describeChange)) {
-      assert.equal(rowWidth(row), columns, what);
-      assert.doesNotMatch(rowText(row), obeyed, what);
-    }
+    const row = changeRow(changed, columns);
+    assert.equal(rowWidth(row), columns, what);
+    assert.doesNotMatch(rowText(row), obeyed, what);
     for (const flags of [{ isRevealed: false }, { isRevealed: true }]) {
       const dialog = { kind: 'change', number: 0, change: changed, showsManagers: true, ...flags } as const;
       for (const row of [changeTitle(dialog), ...changeLines(dialog, { columns, rows: 20 })]) {
@@ -162,10 +160,7 @@ describe('hostile changes', () => {
         showsManagers: true,
         isRevealed: false,
       } as const;
-      const shown = [
-        ...entryRows(changed, 118, describeChange),
-        ...changeLines(dialog, { columns: 98, rows: 20 }),
-      ].map(rowText);
+      const shown = [changeRow(changed, 118), ...changeLines(dialog, { columns: 98, rows: 20 })].map(rowText);
       const told = jsonText(changeJson(changed, { showsSecrets: false, isDecoded: true }), 0);
       assert.doesNotMatch(
         `${shown.join('\n')}${told}${eventLine(changed, true)}`,

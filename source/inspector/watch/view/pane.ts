@@ -1,16 +1,17 @@
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
 import { cellWidth, cutMiddle } from '../../../base/text/cells.js';
 import { byteSize, clockTime, formatCount, formatNumber, perSecond } from '../../../base/text/quantities.js';
-import type { Row, Span } from '../../../base/text/row.js';
+import type { Row } from '../../../base/text/row.js';
 import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
-import { describeChange } from '../../../keyspace/watch/describe-change.js';
 import type { LogEntry } from '../../../keyspace/watch/log-entry.js';
 import { nameScope } from '../../../keyspace/watch/pod-scope.js';
 import type { LogEntries } from '../../../keyspace/watch/watch-log.js';
 import { explainNoMatch } from '../../../kubernetes/objects/list-filter.js';
-import { summarizeReset } from '../../components/mark-row.js';
+import { changeRow } from '../../components/change-row.js';
+import { markRow, summarizeReset } from '../../components/mark-row.js';
 import { messageLines } from '../../components/message-lines.js';
+import { nameSpans, nameWidth, shortKeyName } from '../../components/name-spans.js';
 import type { DialogModel, PaneContent, PaneLine, PaneModel, PaneSize } from '../../components/pane-model.js';
 import { createFilterHandler, createTypingHandler, filterField } from '../../components/text-field.js';
 import { titleRoom } from '../../components/title-room.js';
@@ -19,8 +20,6 @@ import { changeRate, countFolded, type WatchEvent, type WatchState } from '../st
 import { watchBindings } from './bindings.js';
 import { changeLines, changeTitle } from './change-dialog.js';
 import { changeBindings, noiseBindings, topBindings } from './dialog-bindings.js';
-import { entryRows } from './entry-rows.js';
-import { nameSpans, nameWidth, shortKeyName } from './key-name.js';
 import { noiseLines, noiseTitle } from './noise-dialog.js';
 import { findWatchSubject } from './subject.js';
 import { tailContent } from './tail-content.js';
@@ -141,6 +140,7 @@ function noteRow(state: WatchState): Row {
   const { changes } = countFolded(state);
   const filtered = incrementalFilter?.filtered ?? 0;
   const parts = [
+    'newest last',
     ...(rate === undefined ? [] : [perSecond(rate)]),
     keptText(log),
     ...(changes === 0 ? [] : [`${formatNumber(changes)} folded`]),
@@ -179,41 +179,34 @@ function noMatchLines({ incrementalFilter, filter }: WatchState, size: PaneSize)
     : messageLines(explainNoMatch(filter.text, hidden, 'change', true), 'dim', size.columns);
 }
 
-/** Returns the last lines that fit, with the selected line among them. An entry can have several lines. */
+/** Returns the last lines that fit, or the lines from the selected line on if it would be left out. */
 function fitLines(lines: readonly PaneLine[], rows: number): readonly PaneLine[] {
   const selected = lines.findIndex((line) => line.selected === true);
-  const end = selected < 0 ? lines.length : Math.min(lines.length, Math.max(selected + rows, rows));
-  return lines.slice(Math.max(0, end - rows), end);
+  const top = Math.max(0, Math.min(lines.length - rows, selected < 0 ? lines.length : selected));
+  return lines.slice(top, top + rows);
 }
 
-/**
- * In a flood only the sign of a change, its one bold span, keeps its colour. Every row is new in each frame,
- * and each colour is more text to send to the terminal.
- */
-const keepSignColour = ({ text, tone, bold }: Span): Span => span(text, bold === true ? tone : undefined);
-
 /** The rows of the last frame by entry, because a move of the cursor or a tick leaves most of them as they are. */
-const drawn = new WeakMap<LogEntries, { columns: number; changes: ReadonlyMap<number, readonly Row[]> }>();
+const drawn = new WeakMap<LogEntries, { columns: number; changes: ReadonlyMap<number, Row> }>();
 
 function createEntryDrawer(
   log: LogEntries,
   columns: number,
   isLegible: boolean,
-): (number: number, entry: LogEntry) => readonly Row[] {
+): (number: number, entry: LogEntry) => Row {
   const last = drawn.get(log);
-  const changes = new Map<number, readonly Row[]>();
+  const changes = new Map<number, Row>();
   drawn.set(log, { columns, changes });
   return (number, entry) => {
     if (entry.kind !== 'change') {
-      return entryRows(entry, columns, describeChange);
+      return markRow(entry, columns);
     }
     if (!isLegible) {
-      return entryRows(entry, columns, () => undefined).map((row) => row.map(keepSignColour));
+      return changeRow(entry, columns, { isFleeting: true });
     }
-    const rows =
-      (last?.columns === columns && last.changes.get(number)) || entryRows(entry, columns, describeChange);
-    changes.set(number, rows);
-    return rows;
+    const row = (last?.columns === columns && last.changes.get(number)) || changeRow(entry, columns);
+    changes.set(number, row);
+    return row;
   };
 }
 
@@ -229,12 +222,8 @@ function logLines(state: WatchState, size: PaneSize): readonly PaneLine[] {
     if (entry === undefined) {
       return [];
     }
-    const isSelected = state.pause?.selected === number;
-    return drawEntry(number, entry).map((row, index) => ({
-      key: `${number} ${entry.kind} ${index}`,
-      row,
-      selected: isSelected && index === 0,
-    }));
+    const selected = state.pause?.selected === number;
+    return [{ key: `${number} ${entry.kind}`, row: drawEntry(number, entry), selected }];
   });
   const hasChange = shown.some((number) => log.peek(number)?.kind === 'change');
   // A paused or short window can lack changes that the log has.

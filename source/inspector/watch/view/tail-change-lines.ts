@@ -3,16 +3,18 @@ import { clockTime } from '../../../base/text/quantities.js';
 import type { Row, Span } from '../../../base/text/row.js';
 import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
-import { describeChange } from '../../../keyspace/watch/describe-change.js';
-import type { LogEntry } from '../../../keyspace/watch/log-entry.js';
+import { findIdentifyingValue } from '../../../keyspace/watch/changed-object.js';
+import type { LogEntry, LoggedChange } from '../../../keyspace/watch/log-entry.js';
 import type { LogExcerpt } from '../../../keyspace/watch/log-excerpt.js';
-import { nameScope } from '../../../keyspace/watch/pod-scope.js';
+import { nameScope, type PodScope } from '../../../keyspace/watch/pod-scope.js';
+import { changeRow } from '../../components/change-row.js';
+import type { KeyName } from '../../components/key-name.js';
+import { markRow } from '../../components/mark-row.js';
+import { shortKeyName } from '../../components/name-spans.js';
 import type { PaneLine, PaneSize } from '../../components/pane-model.js';
 import type { WatchState } from '../state.js';
 import { isTailNarrowed } from '../tail.js';
-import { briefRow } from './brief-row.js';
-import { entryRows } from './entry-rows.js';
-import { foldRepeats } from './fold-repeats.js';
+import { foldRepeats, maskPodSuffix, type Repeats } from './fold-repeats.js';
 
 function headingRow(title: Row, hint: Row, columns: number): Row {
   const right = rowWidth([...title, ...hint]) + 5 <= columns ? [span(' '), ...hint] : [];
@@ -26,23 +28,42 @@ function headingRow(title: Row, hint: Row, columns: number): Row {
 
 const hintRow = (key: string, text: string): Row => [span(key, 'accent'), span(` ${text}`, 'dim')];
 
-/** Each entry belongs to one excerpt, so only a new width or count changes its rows. */
-const drawnEntries = new WeakMap<LogEntry, { readonly shape: string; readonly rows: readonly Row[] }>();
+const namespaceColumnsMin = 100;
 
-const excerptRows = ({ entries, scope }: LogExcerpt, count: number, columns: number): readonly Row[] =>
-  foldRepeats(entries, count).flatMap((repeats) => {
-    const { entry } = repeats;
-    const shape = `${columns} ${repeats.count}`;
-    const drawn = drawnEntries.get(entry);
-    if (drawn?.shape === shape) {
-      return drawn.rows;
+/** Leaves out what the heading says already: that these are pods, and their namespace. */
+function nameChange(
+  change: LoggedChange,
+  { isOfSiblings }: Repeats,
+  scope: PodScope,
+  columns: number,
+): KeyName {
+  const { resource, name } = isOfSiblings
+    ? shortKeyName(maskPodSuffix(change.key))
+    : shortKeyName(change.key, findIdentifyingValue(change));
+  const hasNamespace = scope.namespace === undefined && columns >= namespaceColumnsMin;
+  return {
+    resource: resource === 'pods' ? undefined : resource,
+    name: hasNamespace ? name : name.slice(name.indexOf('/') + 1),
+  };
+}
+
+/** Each entry belongs to one excerpt, so only a new width or count changes its row. */
+const drawnChanges = new WeakMap<LogEntry, { readonly shape: string; readonly row: Row }>();
+
+const excerptRows = ({ entries, scope }: LogExcerpt, rows: number, columns: number): readonly Row[] =>
+  foldRepeats(entries, rows).map((repeats) => {
+    const { entry, count } = repeats;
+    if (entry.kind !== 'change') {
+      return markRow(entry, columns);
     }
-    const rows =
-      entry.kind === 'change'
-        ? [briefRow(entry, scope, columns, repeats)]
-        : entryRows(entry, columns, describeChange);
-    drawnEntries.set(entry, { shape, rows });
-    return rows;
+    const shape = `${columns} ${count}`;
+    const drawn = drawnChanges.get(entry);
+    if (drawn?.shape === shape) {
+      return drawn.row;
+    }
+    const row = changeRow(entry, columns, { name: nameChange(entry, repeats, scope, columns), count });
+    drawnChanges.set(entry, { shape, row });
+    return row;
   });
 
 /** Says why no change is listed. Empty if there are changes. */
@@ -74,6 +95,8 @@ export function tailChangeLines(state: WatchState, { rows, columns }: PaneSize):
     span(name, 'accent', true),
     span(' ─ ', 'accent'),
     span(nameScope(scope)),
+    span(' ─ ', 'accent'),
+    span('newest last', 'dim'),
   ];
   const limit = span(`▲ Only keys below ${keyText(toBytes(state.prefix))} are watched.  `, 'warning');
   const isNarrowed = isTailNarrowed(state.tail);

@@ -301,7 +301,7 @@ describe('noise', () => {
   });
 });
 
-describe('entries of several lines', () => {
+describe('changes with long descriptions', () => {
   const size = { columns: 58, rows: 4 };
   const crashed = (restarts: number): Uint8Array =>
     Buffer.from(
@@ -319,7 +319,7 @@ describe('entries of several lines', () => {
     watchPane.view(state, size, { nowMs: 0 }).lines.map(({ row, selected }) => {
       const text = rowText(row)
         .trim()
-        .replace(/^\d\d:\d\d:\d\d {2}/, '');
+        .replace(/^\d\d:\d\d:\d\d /, '');
       return selected === true ? `❯ ${text}` : text;
     });
 
@@ -332,7 +332,7 @@ describe('entries of several lines', () => {
     watch.send({ type: 'watch-ticked', log: watch.log, stream: { kind: 'live' } });
     const live = lines(watch.state());
     assert.equal(live.length, 4);
-    assert.match(live.at(-1) ?? '', /restarts 4/);
+    assert.match(live.at(-1) ?? '', /^\+ pods a\/4 +ImagePullBackOff/);
     watch.send({ type: 'pause-toggled' }, { type: 'log-moved', by: -2 });
     const paused = lines(watch.state());
     assert.equal(paused.filter((line) => line.startsWith('❯')).length, 1);

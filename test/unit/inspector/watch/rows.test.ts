@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { rowText, rowWidth } from '../../../../source/base/text/rows.js';
-import { entryRows, type WordsOf } from '../../../../source/inspector/watch/view/entry-rows.js';
-import { nameSpans } from '../../../../source/inspector/watch/view/key-name.js';
-import type { LogEntry, LoggedChange } from '../../../../source/keyspace/watch/log-entry.js';
+import { changeRow } from '../../../../source/inspector/components/change-row.js';
+import { markRow } from '../../../../source/inspector/components/mark-row.js';
+import { nameSpans } from '../../../../source/inspector/components/name-spans.js';
+import type { ChangeWords, LogEntry, LoggedChange } from '../../../../source/keyspace/watch/log-entry.js';
 import { previewText } from '../../../../source/keyspace/watch/preview.js';
 import { change } from '../../../support/inspector/changes.js';
 
@@ -14,16 +15,17 @@ function put(key: string, value: string | Uint8Array, revision = 29_253_467): Lo
   return { ...change(key, revision), atMs, size: head.length, head };
 }
 
-const noWords = (): undefined => undefined;
-const text = (entry: LogEntry, width: number, wordsOf: WordsOf = noWords): string =>
-  entryRows(entry, width, wordsOf).map(rowText).join('\n');
+const text = (entry: LogEntry, width: number): string =>
+  rowText(entry.kind === 'change' ? changeRow(entry, width) : markRow(entry, width));
+
+const say = (base: LoggedChange, words: ChangeWords): LoggedChange => ({
+  ...base,
+  notes: { described: { words } },
+});
 
 describe('a line of the log', () => {
   const pod = put('/registry/pods/default/web-1', '{"kind":"Pod"}');
-  const saying = (writer: string, ...parts: readonly string[]): WordsOf => {
-    return () => ({ parts, writer });
-  };
-  const words = saying('kubelet', 'phase Pending→Running', 'ready 0/1→1/1');
+  const words = { parts: ['phase Pending→Running', 'ready 0/1→1/1'], writer: 'kubelet' };
 
   test('abbreviates a kind as kubectl does, if it has no room', () => {
     const name = { resource: 'replicasets', name: 'web-66f59b6cb' };
@@ -32,45 +34,67 @@ describe('a line of the log', () => {
   });
 
   test('says what happened, and who did it', () => {
-    assert.equal(
-      text(pod, 130, words),
-      '10:42:05.118  ~ pods default/web-1                    phase Pending→Running · ready 0/1→1/1  by kubelet           14 B  29,253,467',
+    assert.match(
+      text(say(pod, words), 180),
+      /^ 10:42:05\.118 ~ pods default\/web-1 +phase Pending→Running · ready 0\/1→1\/1 +by kubelet +14 B +29,253,467$/u,
     );
-    assert.equal(
-      text(pod, 76, saying('scheduler', 'node –→n2')),
-      '10:42:05.118  ~ pods default/web-1       node –→n2  by scheduler            ',
+    assert.match(
+      text(say(pod, words), 76),
+      /^ 10:42:05 ~ pods default\/web-1 +phase Pending→Running … +by kubelet/u,
     );
-    assert.equal(text(pod, 36, words), '10:42:05  ~ pods default/web-1      ');
+    assert.match(text(say(pod, words), 36), /^ 10:42:05 ~ pods default\/web-1 +$/u);
   });
 
-  test('says below the name what does not fit beside it, in two lines at most', () => {
-    assert.deepEqual(text(pod, 58, words).split('\n'), [
-      '10:42:05  ~ pods default/web-1                            ',
-      '            phase Pending→Running · ready 0/1→1/1         ',
-      '            by kubelet                                    ',
-    ]);
-    const many = saying('kubelet', ...Array.from({ length: 20 }, (_, index) => `part ${index}`));
-    const lines = text(pod, 58, many).split('\n');
-    assert.equal(lines.length, 3);
-    assert.equal(lines[1], '            part 0 · part 1 · part 2 · part 3 · part 4    ');
-    assert.match(lines[2] ?? '', /^ {12}part 5 · .*…$/);
+  test('has its columns at the same places in every row', () => {
+    const changes = [pod, put(`/${'long'.repeat(30)}`, 'v'), { ...pod, isReplayed: true } as const];
+    for (const width of [76, 96, 116, 136, 196]) {
+      const lines = changes.map((each, at) =>
+        text(say(each, { parts: ['node n1'], writer: 'w'.repeat(1 + 20 * at) }), width),
+      );
+      for (const word of ['~', 'node n1', 'by w']) {
+        const places = new Set(lines.map((line) => line.indexOf(word)));
+        assert.ok(places.size === 1 && !places.has(-1), lines.join('\n'));
+      }
+    }
   });
 
-  test('cuts no kind as long as its name leaves room for it', () => {
-    const deployment = put('/registry/deployments/shop/cart', '{}');
-    const [line = ''] = text(deployment, 58, saying('', 'ready 1/2→2/2')).split('\n');
-    assert.match(line, /deployments shop\/cart +ready 1\/2→2\/2/u);
+  test('keeps the reason of trouble, before routine words and the writer', () => {
+    for (const [part, reason] of [
+      ['status ContainerCreating→ErrImageNeverPull', 'ErrImageNeverPull'],
+      ['status Init:0/1→Init:CreateContainerConfigError', 'Init:CreateContainerConfigError'],
+      ['status CreateContainerConfigError', 'CreateContainerConfigError'],
+      ['Available True→False (MinimumReplicasUnavailable)', 'MinimumReplicasUnavailable'],
+    ] as const) {
+      const parts = ['image registry.example/web:1.4', 'restarts 1→2', part];
+      const failing = say(pod, { parts, ratings: [undefined, 'warning', 'critical'], writer: 'kubelet' });
+      for (let width = 76; width < 200; width += 1) {
+        assert.ok(text(failing, width).includes(reason), text(failing, width));
+      }
+    }
+  });
+
+  test('keeps the tag of an image, the suffix of a pod and the last digits of a revision', () => {
+    const long = put(
+      '/registry/pods/production/storefront-567776b684-gw7f5',
+      '{"kind":"Pod"}',
+      12_000_345_678,
+    );
+    const rollout = say(long, { parts: ['image registry.example/shop/storefront:1.4.2→1.5.0'], writer: '' });
+    assert.match(text(rollout, 76), /storefront…gw7f5 +image .*:1\.4\.2→1\.5\.0/u);
+    for (const width of [116, 136, 196]) {
+      assert.match(text(rollout, width), /345,678$/u);
+    }
   });
 
   test('shows the beginning of the value where it cannot be said in words', () => {
-    const line = text(put('/config/limits', '{\n  "rate": 200\n}'), 130);
+    const line = text(put('/config/limits', '{\n  "rate": 200\n}'), 180);
     assert.match(line, /~ \/config\/limits +\{ "rate": 200 \} +17 B +29,253,467$/);
   });
 
   test('marks creation and deletion by a sign', () => {
-    assert.match(text({ ...put('k', 'v'), type: 'created' }, 80), /^10:42:05\.118 {2}\+ k/);
+    assert.match(text({ ...put('k', 'v'), type: 'created' }, 80), /^ 10:42:05 \+ k/);
     const deleted: LoggedChange = { ...put('k', ''), type: 'deleted', size: undefined };
-    assert.match(text(deleted, 100), /− k {30,}29,253,467$/);
+    assert.match(text(deleted, 116), /− k +deleted +29,253,467$/);
   });
 
   test('fills its width exactly, whatever the key is', () => {
@@ -83,8 +107,8 @@ describe('a line of the log', () => {
     ];
     for (const key of keys) {
       for (const width of [20, 36, 44, 54, 80, 116, 200]) {
-        const wordsOf = width % 4 === 0 ? words : noWords;
-        for (const row of entryRows(put(Buffer.from(key).toString('latin1'), 'v'), width, wordsOf)) {
+        const plain = put(Buffer.from(key).toString('latin1'), 'v');
+        for (const row of [plain, say(plain, words)].map((each) => changeRow(each, width))) {
           assert.equal(rowWidth(row), width, `${JSON.stringify(key)} at ${width}`);
           assert.doesNotMatch(rowText(row), /[\x00-\x1f\x7f-\x9f]/);
         }

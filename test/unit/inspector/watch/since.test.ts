@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { rowText } from '../../../../source/base/text/rows.js';
+import { changeRow } from '../../../../source/inspector/components/change-row.js';
+import { markRow } from '../../../../source/inspector/components/mark-row.js';
 import { initialTime, reduceTime } from '../../../../source/inspector/time/reduce.js';
 import { reduceWatch } from '../../../../source/inspector/watch/reduce.js';
 import { initialWatch } from '../../../../source/inspector/watch/state.js';
-import { entryRows } from '../../../../source/inspector/watch/view/entry-rows.js';
-import type { LogEntry } from '../../../../source/keyspace/watch/log-entry.js';
 import { logLimits } from '../../../../source/keyspace/watch/watch-log.js';
 import { change } from '../../../support/inspector/changes.js';
 
@@ -46,12 +46,8 @@ describe('the log from a moment on', () => {
   });
 
   test('gives no time to what happened before', () => {
-    const line = (entry: LogEntry): string =>
-      entryRows(entry, 80, () => undefined)
-        .map(rowText)
-        .join('\n');
-    assert.match(line({ ...change('/k', 7), isReplayed: true }), /^earlier {7}~ \/k/);
+    assert.match(rowText(changeRow({ ...change('/k', 7), isReplayed: true }, 80)), /^ earlier +~ \/k/);
     const mark = { kind: 'started', atMs: 0, revision: 1_500, endpoint: 'e', since: 1_000 } as const;
-    assert.match(line(mark), /^┄┄ watching from rev 1,000 on, up to rev 1,500 read again ┄┄/);
+    assert.match(rowText(markRow(mark, 80)), /^┄┄ watching from rev 1,000 on, up to rev 1,500 read again ┄┄/);
   });
 });

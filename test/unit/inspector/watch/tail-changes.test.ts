@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { entryRows } from '../../../../source/inspector/watch/view/entry-rows.js';
-import { describeChange } from '../../../../source/keyspace/watch/describe-change.js';
+import { changeRow } from '../../../../source/inspector/components/change-row.js';
 import type { LoggedChange } from '../../../../source/keyspace/watch/log-entry.js';
 import { beginExcerpt, extendExcerpt } from '../../../../source/keyspace/watch/log-excerpt.js';
 import { isInScope, type PodScope } from '../../../../source/keyspace/watch/pod-scope.js';
@@ -69,8 +68,7 @@ test('an excerpt has the newest changes of its scope, also after the log has dro
 });
 
 test('trouble has a colour, a usual start has none, and bookkeeping is one dim line', () => {
-  const draw = (before: StoredValue, after: StoredValue) =>
-    entryRows(write(after, before), 76, describeChange);
+  const draw = (before: StoredValue, after: StoredValue) => changeRow(write(after, before), 200);
   const [pending, starting, ready, crashing] = [
     { phase: 'Pending' },
     waitingStatus(0),
@@ -84,7 +82,7 @@ test('trouble has a colour, a usual start has none, and bookkeeping is one dim l
     [crashing, ready, '0/1→1/1', 'ok'],
     [pending, starting, 'ContainerCreating', 'plain'],
   ] as const) {
-    const spans = draw(replica('web-a1-x', 1_000, before), replica('web-a1-x', 1_000, after)).flat();
+    const spans = draw(replica('web-a1-x', 1_000, before), replica('web-a1-x', 1_000, after));
     assert.deepEqual(
       spans.filter(({ text }) => text.includes(word)).map((each) => each.tone ?? 'plain'),
       [tone],
@@ -93,7 +91,7 @@ test('trouble has a colour, a usual start has none, and bookkeeping is one dim l
   }
   const observe = (observedGeneration: number) => deployment('web', 'web:1', 1, {}, { observedGeneration });
   assert.deepEqual(
-    draw(observe(1), observe(2)).map((row) => row.map(({ tone }) => tone)),
-    [['dim']],
+    draw(observe(1), observe(2)).map(({ tone }) => tone),
+    ['dim'],
   );
 });

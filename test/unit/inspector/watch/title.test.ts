@@ -23,7 +23,7 @@ describe('the title of the log', () => {
   test('cuts a followed name in its middle, and shows both ends', () => {
     assert.match(
       title({ filter: { ...showAll, followed } }),
-      /^everything ─ live ─ only pods sho.*…\S*x2x7k$/,
+      /^everything ─ live ─ only pods s.*checkout…x2x7k$/,
     );
   });
 

@@ -1,17 +1,9 @@
 import { toBytes } from '../../../../base/bytes/byte-string.js';
-import { cellWidth, fit, fitMiddle } from '../../../../base/text/cells.js';
 import { clockTime } from '../../../../base/text/quantities.js';
-import type { Row } from '../../../../base/text/row.js';
-import { rowWidth, span, spreadRow } from '../../../../base/text/rows.js';
 import { keyText, safeText } from '../../../../base/text/safe-text.js';
-import { findIdentifyingValue } from '../../../../keyspace/watch/changed-object.js';
-import { describeChange } from '../../../../keyspace/watch/describe-change.js';
-import { isGap, type LoggedChange, type LoggedMark } from '../../../../keyspace/watch/log-entry.js';
-import { previewText } from '../../../../keyspace/watch/preview.js';
+import { isGap, type LoggedMark } from '../../../../keyspace/watch/log-entry.js';
 import { nameStore } from '../../../../triage/etcd/sql-store/store.js';
-import { changeSigns } from '../../../components/change-signs.js';
-import { joinParts, partSpans } from '../../../components/change-words.js';
-import { keyName } from '../../../components/key-name.js';
+import { changeRow } from '../../../components/change-row.js';
 import { markRow } from '../../../components/mark-row.js';
 import type { ScreenRoom } from '../../../components/screen-room.js';
 import { isCutOff, type LatestChanges, type OverviewState } from '../../state.js';
@@ -36,10 +28,15 @@ export function changesTile(state: OverviewState, room: ScreenRoom): Tile {
   return {
     name: 'Changes',
     summary: describeStream(state, items.length > 0),
-    note: kubernetes.kind === 'judged' ? 'leases are hidden' : undefined,
+    note: describeList(items.length > 1, kubernetes.kind === 'judged'),
     link: watchLink,
     items,
   };
+}
+
+function describeList(hasOrder: boolean, hasKubernetes: boolean): string | undefined {
+  const notes = [...(hasOrder ? ['newest first'] : []), ...(hasKubernetes ? ['leases are hidden'] : [])];
+  return notes.join(' · ') || undefined;
 }
 
 function listChanges(
@@ -113,28 +110,4 @@ function describeSilence({ log }: LatestChanges): string {
   const first = log.at(log.first);
   const since = first?.kind === 'started' ? `since ${clockTime(first.atMs)}` : 'lately';
   return `, none ${since}`;
-}
-
-/** No screen shows more, and etcd takes keys of a megabyte. */
-const keyBytesMax = 1_024;
-
-function changeRow(change: LoggedChange, width: number): Row {
-  const { key, head, size, type, atMs, isReplayed } = change;
-  const [sign, tone] = changeSigns[type];
-  const { resource, name } = keyName(key.slice(0, keyBytesMax), findIdentifyingValue(change));
-  const words = describeChange(change);
-  const preview = words !== undefined || size === undefined ? '' : previewText(key, head, size, change.after);
-  const kind =
-    resource === undefined ? '' : `${fit(resource, width < 100 ? Math.min(11, resource.length) : 11)} `;
-  const nameWidth = Math.max(22, Math.min(56, Math.floor(width * 0.38))) - cellWidth(kind);
-  const row = [
-    span(isReplayed === true ? '' : `${clockTime(atMs)} `, 'dim'),
-    span(`${sign} `, tone, true),
-    span(kind, 'dim'),
-    span(`${fitMiddle(name, nameWidth)}  `, 'key'),
-    ...(words === undefined ? [] : joinParts(partSpans(words))),
-    span(preview, 'dim'),
-  ];
-  const writer = words?.writer ? [span(` by ${words.writer}`, 'dim')] : [];
-  return writer.length > 0 && rowWidth([...row, ...writer]) < width ? spreadRow(row, writer, width) : row;
 }
