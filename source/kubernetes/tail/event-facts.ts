@@ -10,6 +10,10 @@ export interface EventFacts extends Explanation {
   readonly subject: string;
   /** Distinguishes a pod from an earlier pod with the same name. Empty if the event has none. */
   readonly uid: string;
+  /** The container that it is about. Empty if it names none. */
+  readonly container: string;
+  /** The first and the last time of an event that repeats. */
+  readonly firstMs: number;
   readonly atMs: number;
 }
 
@@ -40,11 +44,14 @@ export function readEvent(key: string, namespace: string, event: KubeMap): Event
   if (!explains) {
     return undefined;
   }
+  const { first, last } = readEventTimes(event);
   return {
     key,
     subject: objectId(kind, kind === 'Node' ? '' : namespace, textAt(event, 'involvedObject', 'name')),
     uid: textAt(event, 'involvedObject', 'uid'),
-    atMs: Date.parse(readEventTimes(event).last) || 0,
+    container: /\{(.*)\}$/u.exec(textAt(event, 'involvedObject', 'fieldPath'))?.[1] ?? '',
+    firstMs: Date.parse(first || last) || 0,
+    atMs: Date.parse(last) || 0,
     reason,
     message,
   };

@@ -87,7 +87,10 @@ function describeTurn(pod: PodView): string {
   if (pod.hasLeft) {
     return describeLeaving(pod);
   }
-  return pod.stage === 'ready' && pod.trouble !== undefined ? 'ready again' : '';
+  if (pod.stage !== 'ready' || pod.trouble === undefined) {
+    return '';
+  }
+  return pod.trouble.severity === 'past' ? 'ready again' : 'crash loop';
 }
 
 /** Of several pods, the latest crash and the longest wait count. */

@@ -1,3 +1,4 @@
+import { secondMs } from '../../base/text/quantities.js';
 import { type KubeMap, type KubeTree, listAt, textAt, textsAt, valueAt } from '../codec/tree.js';
 import { findAwaitedScheduler } from '../objects/awaited-scheduler.js';
 import { explainEnd, isLostByRuntime } from '../objects/lost-container.js';
@@ -31,7 +32,8 @@ export interface ContainerFacts {
   readonly hasRecovered: boolean;
   /** The start of its present run. Undefined unless it runs. */
   readonly runningMs: number | undefined;
-  readonly hasLivenessProbe: boolean;
+  /** The longest time from the first failure of its liveness probe to its end. 0 without that probe. */
+  readonly livenessKillMs: number;
   readonly waiting: Explanation | undefined;
   readonly exit: ContainerExit | undefined;
 }
@@ -58,6 +60,8 @@ export interface PodFacts extends ObjectFacts {
   /** The next step of its start. It says nothing once the pod is ready or has ended. */
   readonly awaited: StartStep;
   readonly node: string;
+  /** For the mirror of a static pod: the uid of that pod, which the kubelet's events have. */
+  readonly staticUid: string | undefined;
   /** The hash of its template, with which the name of its ReplicaSet or ControllerRevision ends. */
   readonly templateHash: string;
   /** Kubernetes' own timestamps, which have whole seconds. */
@@ -85,12 +89,15 @@ export interface PodFacts extends ObjectFacts {
 }
 
 const statusFields = ['name', 'ready', 'started', 'restartCount', 'state', 'lastState'];
+const probeFields = ['periodSeconds', 'timeoutSeconds', 'failureThreshold', 'terminationGracePeriodSeconds'];
 
 export const podFields = [
   'metadata.finalizers',
   'metadata.deletionGracePeriodSeconds',
+  'metadata.annotations.kubernetes',
+  'spec.terminationGracePeriodSeconds',
   ...['nodeName', 'restartPolicy', 'schedulerName', 'schedulingGates'].map((name) => `spec.${name}`),
-  ...['name', 'restartPolicy', 'livenessProbe.periodSeconds'].flatMap((name) => [
+  ...['name', 'restartPolicy', ...probeFields.map((name) => `livenessProbe.${name}`)].flatMap((name) => [
     `spec.containers.${name}`,
     `spec.initContainers.${name}`,
   ]),
@@ -143,6 +150,7 @@ export function readPod(base: ObjectFacts, pod: KubeMap): PodFacts {
     crashMs: Math.max(0, ...troubled.map(({ exit }) => exit?.finishedMs ?? 0)) || undefined,
     awaited: readAwaited(pod, containers),
     node: textAt(pod, 'spec', 'nodeName'),
+    staticUid: textAt(pod, 'metadata', 'annotations', 'kubernetes.io/config.hash') || undefined,
     templateHash: readTemplateHash(pod),
     reachedMs: {
       scheduled: readTransition(scheduled, 'True'),
@@ -304,13 +312,25 @@ function readContainer(
       restarts,
       hasRecovered: valueAt(status, 'ready') === true || (isSet(ended) && !hasFailed),
       runningMs: timeAt(status, 'state', 'running', 'startedAt'),
-      hasLivenessProbe: isSet(valueAt(spec, 'livenessProbe')),
+      livenessKillMs: readKillMs(pod, valueAt(spec, 'livenessProbe')),
       waiting: usualWaits.has(reason)
         ? undefined
         : { reason, message: messageAt(status, 'state', 'waiting') },
       exit: isSet(exit) ? readExit(exit) : undefined,
     },
   ];
+}
+
+/** The defaults are those of Kubernetes. The kubelet grants two more seconds after a preStop hook. */
+function readKillMs(pod: KubeMap, probe: KubeTree | undefined): number {
+  if (!isSet(probe)) {
+    return 0;
+  }
+  const attempt = Math.max(numberAt(probe, 'periodSeconds') || 10, numberAt(probe, 'timeoutSeconds'));
+  const grace =
+    numberAt(probe, 'terminationGracePeriodSeconds') ||
+    numberAt(pod, 'spec', 'terminationGracePeriodSeconds');
+  return (attempt * (numberAt(probe, 'failureThreshold') || 3) + grace + 2) * secondMs;
 }
 
 const readExit = (exit: KubeTree): ContainerExit => ({

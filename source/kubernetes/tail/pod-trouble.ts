@@ -4,6 +4,7 @@ import { hourMs, minuteMs, secondMs } from '../../base/text/quantities.js';
 import { explainAwaitedScheduler, isDefaultScheduler } from '../objects/awaited-scheduler.js';
 import type { EventFacts } from './event-facts.js';
 import type { ContainerExit, ContainerFacts, PodFacts } from './pod-facts.js';
+import { findProbeKill, isAboutContainer } from './probe-kill.js';
 
 export interface Cause {
   /** A few words that are equal for pods that fail alike: `OOMKilled, exit 137`. */
@@ -92,11 +93,27 @@ function explainFailure(pod: PodFacts, events: readonly EventFacts[], nowMs: num
 const findRestartMs = ({ exit, runningMs }: ContainerFacts): number | undefined =>
   exit && (runningMs ?? exit.finishedMs);
 
+/**
+ * A container in a crash loop is ready between its crashes. As for the kubelet's back-off, a loop is a second crash
+ * after a run of less than ten minutes. It is over once the present run has clearly outlasted that run.
+ */
+function isStillCrashing(container: ContainerFacts, nowMs: number): boolean {
+  const { exit, restarts, runningMs, hasRecovered } = container;
+  if (exit === undefined || exit.isLost) {
+    return false;
+  }
+  const { finishedMs = 0, startedMs = finishedMs } = exit;
+  const ranMs = finishedMs - startedMs;
+  const isLoop = restarts > 1 && ranMs < recentMs && runningMs !== undefined;
+  return !hasRecovered || (isLoop && nowMs - runningMs <= Math.max(graceMs, 2 * ranMs));
+}
+
 function explainRestart(pod: PodFacts, events: readonly EventFacts[], nowMs: number): Trouble | undefined {
-  const container = pod.containers.find((each) => nowMs - (findRestartMs(each) ?? 0) < recentMs);
-  // A container in a crash loop is ready between its crashes. It keeps its place meanwhile.
-  const isOver = container?.exit?.isLost === true || isOverdue(container && findRestartMs(container), nowMs);
-  return container && explainExit(pod, container, events, isOver ? 'past' : 'critical');
+  const recent = pod.containers.filter((each) => nowMs - (findRestartMs(each) ?? 0) < recentMs);
+  const crashing = recent.find((each) => isStillCrashing(each, nowMs));
+  // The row has the time of the pod's last crash, so it needs the cause of that crash.
+  const container = crashing ?? recent.find(({ exit }) => exit?.finishedMs === pod.crashMs) ?? recent[0];
+  return container && explainExit(pod, container, events, crashing ? 'critical' : 'past');
 }
 
 function explainContainers(pod: PodFacts, events: readonly EventFacts[], nowMs: number): Trouble | undefined {
@@ -113,7 +130,10 @@ function explainContainers(pod: PodFacts, events: readonly EventFacts[], nowMs: 
   }
   // The kubelet alternates between these two reasons, and only its event keeps the registry's error.
   const isPull = waiting.reason === 'ErrImagePull' || waiting.reason === 'ImagePullBackOff';
-  const pull = isPull ? events.find(({ message }) => message.startsWith('Failed to pull image')) : undefined;
+  const pull = events.find(
+    (event) =>
+      isPull && event.message.startsWith('Failed to pull image') && isAboutContainer(event, container),
+  );
   return {
     severity: 'critical',
     cause: withLabel(label, isPull ? 'ImagePullBackOff' : waiting.reason),
@@ -138,57 +158,35 @@ function explainExit(
     return { severity, restarts, ...explainLoss(exit, events) };
   }
   const kill = findProbeKill(container, exit, events);
-  const failed = kill && events.find(({ message }) => message.toLowerCase().startsWith(kill.probe));
   // `Completed` would read like a success, but this container was meant to go on.
   const ended = exit.reason === 'Completed' ? (waiting?.reason ?? 'ended') : exit.reason || 'Error';
   const reason = kill ? `${kill.probe}${kill.isProven ? '' : ' probably'} failed` : ended;
-  const code = ['', 'Error', 'Completed'].includes(exit.reason)
-    ? `exit ${exit.code}`
-    : `${ended}, exit ${exit.code}`;
-  const brief = kill ? (kill.isProven ? reason : `probably ${kill.probe}`) : code;
+  const brief = kill ? (kill.isProven ? reason : `probably ${kill.probe}`) : describeExit(exit);
   const hint = exit.code === 0 && !kill ? 'The container must keep running, so the kubelet restarts it.' : '';
   return {
     severity,
     cause: withLabel(label, `${reason}, exit ${exit.code}`),
     brief: label === '' ? brief : `${brief} in ${name}`,
-    detail: failed ? failed.message : exit.message || hint,
+    detail: kill?.message || exit.message || hint,
     restarts,
     crash: { container: name, run: runningMs === undefined ? 'latest' : 'previous' },
   };
 }
 
-/** 128 plus SIGTERM or SIGKILL, which the kubelet sends. */
-const killCodes: readonly number[] = [143, 137];
+/** A process that a signal ends has the exit code 128 plus its number. */
+const signals: ReadonlyMap<number, string> = new Map([
+  [134, 'SIGABRT'],
+  [137, 'SIGKILL'],
+  [139, 'SIGSEGV'],
+  [143, 'SIGTERM'],
+]);
 
-/** These ends have the code 137 too. The kubelet invents it for a container that it cannot find, or has removed. */
-const otherKills: readonly string[] = ['OOMKilled', 'ContainerStatusUnknown', 'RestartingAllContainers'];
-
-/**
- * After 25 events about a pod, the kubelet sends one in five minutes, so most kills have no event of their own.
- * They are inferred from the exit code, and from an earlier kill or the container's probe.
- */
-function findProbeKill(
-  { name, hasLivenessProbe }: ContainerFacts,
-  { reason, code, startedMs = 0 }: ContainerExit,
-  events: readonly EventFacts[],
-): { readonly probe: string; readonly isProven: boolean } | undefined {
-  if (otherKills.includes(reason)) {
-    return undefined;
+/** `exit 137 (SIGKILL)`, or `OOMKilled, exit 137` */
+export function describeExit({ reason, code }: Pick<ContainerExit, 'reason' | 'code'>): string {
+  if (!['', 'Error', 'Completed'].includes(reason)) {
+    return `${reason}, exit ${code}`;
   }
-  const kill = events.find(
-    ({ reason, message }) =>
-      reason === 'Killing' &&
-      ['Container', 'Init container'].some((noun) => message.startsWith(`${noun} ${name} failed `)),
-  );
-  const probe = /failed (\w+ probe)/u.exec(kill?.message ?? '')?.[1];
-  if (kill === undefined || probe === undefined) {
-    return hasLivenessProbe && killCodes.includes(code)
-      ? { probe: 'liveness probe', isProven: false }
-      : undefined;
-  }
-  const isProven = kill.atMs > startedMs;
-  // A program that handles SIGTERM exits with 0.
-  return isProven || code === 0 || killCodes.includes(code) ? { probe, isProven } : undefined;
+  return signals.has(code) ? `exit ${code} (${signals.get(code)})` : `exit ${code}`;
 }
 
 /** The runtime dates the end of a lost container to its own start. The kubelet reports a reboot once it has an API server. */

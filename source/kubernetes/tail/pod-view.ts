@@ -79,6 +79,8 @@ export class PodTally {
   /** The ready pods among them that have an earlier template. */
   oldReady = 0;
   hasLeavingPods = false;
+  /** True if a pod is ready after a recent crash that is over. */
+  hasRecoveredPods = false;
   readonly stages = new Set<PodView['stage']>();
   readonly severities = new Set<Trouble['severity']>();
   /** It has undefined if a pod has no trouble. */
@@ -103,6 +105,7 @@ export class PodTally {
     if (trouble !== undefined) {
       this.severities.add(trouble.severity);
     }
+    this.hasRecoveredPods ||= stage === 'ready' && trouble?.severity === 'past';
     this.areStatic &&= facts.owner?.kind === 'Node';
     this.changedMs = Math.max(this.changedMs, facts.sinceMs ?? 0, facts.crashMs ?? 0);
     if (stage !== 'gone') {

@@ -128,9 +128,13 @@ export class TailModel {
   }
 
   /** Returns the events about an object, newest first. */
-  findEvents(kind: string, { namespace, name, uid }: ObjectFacts): readonly EventFacts[] {
+  findEvents(
+    kind: string,
+    object: ObjectFacts & Partial<Pick<PodFacts, 'staticUid'>>,
+  ): readonly EventFacts[] {
+    const { namespace, name, uid, staticUid } = object;
     const events = this.#eventsBySubject.get(objectId(kind, namespace, name)) ?? [];
-    return events.filter((event) => event.uid === '' || event.uid === uid);
+    return events.filter((event) => event.uid === '' || event.uid === uid || event.uid === staticUid);
   }
 
   /** Events about nodes are in the namespace `default`, so a tail of another namespace finds no reboot. */

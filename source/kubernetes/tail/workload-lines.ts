@@ -108,7 +108,8 @@ const activeLinesMin = 6;
 
 /**
  * Returns a line for every workload, and below it as many lines about pods as the room allows. Each active
- * workload gets its first cause or its sum in any case, so there may be more lines than rows.
+ * workload gets its first cause or its sum in any case, and a recovered workload its crash,
+ * so there may be more lines than rows.
  */
 export function* layOutWorkloads(
   views: readonly WorkloadView[],
@@ -134,7 +135,8 @@ export function* layOutWorkloads(
   const blocks: Block[] = [];
   for (const { view, entries } of listed) {
     const wanted = listDetails(view, entries, columns);
-    const shown = isActive(view) && (isTroubled(view) || !needsSum(view)) ? Math.min(1, wanted.length) : 0;
+    const hasFirst = isActive(view) ? isTroubled(view) || !needsSum(view) : view.tally.hasRecoveredPods;
+    const shown = hasFirst ? Math.min(1, wanted.length) : 0;
     blocks.push({ head: drawHead(view, columns, moment.nowMs), wanted, isActive: isActive(view), shown });
     yield;
   }

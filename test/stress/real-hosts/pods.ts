@@ -82,6 +82,8 @@ test('the pod tail agrees with kubectl on a real kubeadm master', async (t) => {
     await see('pods bound-to-nothing', /Pending .* waits for node m9/u);
     await see('pods init-hangs', /Init:0\/1 .* wait-for-db still runs/u);
     await see('pods exits-zero', /exit 0/u);
+    // The kubelet has not throttled the events of a new pod.
+    await host.run('kubectl -n shop delete pods -l app=liveness');
     await see('pods liveness -n shop', /liveness probe failed/u);
     // As if the kubelet had throttled them.
     const deleteKills = 'kubectl -n shop delete events --field-selector reason=Killing';

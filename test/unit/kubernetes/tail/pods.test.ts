@@ -393,12 +393,10 @@ describe('a pod between two restarts', () => {
   };
 
   test('still fails after a back-off of five minutes', async () => {
-    assert.match(await draw([pod(0, {}, restarted)]), /✖.*Running +9 +5m11s ago .* exit 143, ready again/su);
-  });
-
-  test('was probably killed by its liveness probe, also without any event', async () => {
-    const containers = [{ name: 'app', livenessProbe: { periodSeconds: 8 } }];
-    assert.match(await draw([pod(0, { containers }, restarted)]), /probably liveness probe/u);
+    assert.match(
+      await draw([pod(0, {}, restarted)]),
+      /✖.*Running +9 +5m11s ago .* exit 143 \(SIGTERM\), crash loop/su,
+    );
   });
 
   test('was not killed by its probe if the kubelet has invented the exit code', async () => {
