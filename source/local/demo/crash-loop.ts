@@ -29,26 +29,36 @@ function report(
   return { ...pod, report: { ...unready, atMs, state, lastState, restartCount } };
 }
 
-/** The pod as it is when the demo starts. */
+/** The pod as it is before its first crash in the demo. */
 export const beginCrashLoop = (pod: DemoPod, nowMs: number): DemoPod =>
-  report(pod, firstRestarts, [buildKill(nowMs), buildBackOff(pod)], nowMs);
+  report(pod, firstRestarts - 1, [buildKill(nowMs - backOffMs), buildBackOff(pod)], nowMs);
+
+/** Runs the container once more, and returns the time of its end. */
+function* crash(pod: DemoPod, restarts: number, lastKillMs: number, now: Clock): Script<number> {
+  const change = (...states: readonly [ContainerState, ContainerState]) => ({
+    put: buildPod(report(pod, restarts, states, now())),
+  });
+  yield change(buildKill(lastKillMs), { running: { startedAt: formatTime(now()) } });
+  yield { waitMs: lifeMs };
+  const killMs = now();
+  yield change(buildKill(lastKillMs), buildKill(killMs));
+  yield { waitMs: 1_000 };
+  yield change(buildKill(killMs), buildBackOff(pod));
+  const message = `Back-off restarting failed container ${pod.workload.name} in pod ${namePod(pod)}`;
+  yield { put: buildEvent(pod, 'BackOff', message, now()) };
+  return killMs;
+}
+
+/** The crash before the inspector opens. */
+export function* crashFirst(pod: DemoPod, startedMs: number, now: Clock): Script {
+  yield* crash(pod, firstRestarts, startedMs - backOffMs, now);
+}
 
 export function* crashForever(pod: DemoPod, startedMs: number, now: Clock): Script {
-  let lastKill = buildKill(startedMs);
+  let killMs = startedMs;
   yield { waitMs: firstBackOffMs };
   for (let restarts = firstRestarts + 1; ; restarts += 1) {
-    const change = (...states: readonly [ContainerState, ContainerState]) => ({
-      put: buildPod(report(pod, restarts, states, now())),
-    });
-    yield change(lastKill, { running: { startedAt: formatTime(now()) } });
-    yield { waitMs: lifeMs };
-    const kill = buildKill(now());
-    yield change(lastKill, kill);
-    yield { waitMs: 1_000 };
-    yield change(kill, buildBackOff(pod));
-    const message = `Back-off restarting failed container ${pod.workload.name} in pod ${namePod(pod)}`;
-    yield { put: buildEvent(pod, 'BackOff', message, now()) };
-    lastKill = kill;
+    killMs = yield* crash(pod, restarts, killMs, now);
     yield { waitMs: backOffMs };
   }
 }

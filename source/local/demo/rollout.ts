@@ -60,7 +60,7 @@ function* startPods(workload: Workload, indices: readonly number[], now: Clock):
   }));
 }
 
-function* stopPods(pods: readonly DemoPod[], now: Clock): Script {
+export function* stopPods(pods: readonly DemoPod[], now: Clock): Script {
   const deleted = yield* advanceEach(pods, 10, (pod) => ({ ...pod, deletedMs: now() }));
   yield* deleted.map((pod) => ({
     put: buildEvent(pod, 'Killing', `Stopping container ${pod.workload.name}`, now()),
@@ -81,7 +81,7 @@ interface Release {
   readonly countedMs: number;
 }
 
-function* rollOut(old: Release, image: string, now: Clock): Script<Release> {
+export function* rollOut(old: Release, image: string, now: Clock): Script<Release> {
   const workload = { ...old.workload, image, revision: old.workload.revision + 1, revisedMs: now() };
   const { replicas, revision } = workload;
   let { countedMs } = old;

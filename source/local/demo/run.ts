@@ -3,10 +3,10 @@
 import { posix } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { allKeys, prefixEnd, toBytes } from '../../base/bytes/byte-string.js';
-import type { EtcdClient } from '../../etcd/client/api.js';
+import type { CallOptions, EtcdClient } from '../../etcd/client/api.js';
 import { demoMark } from './objects/configuration.js';
 import { type DemoEntry, deriveUid } from './objects/entry.js';
-import type { Clock, DemoStep, Script } from './script.js';
+import type { Clock, DemoStep, DemoWrite, Script } from './script.js';
 import { rolloutPrefixes, simulateCluster } from './simulation.js';
 
 const retryMs = 1_000;
@@ -35,9 +35,9 @@ export async function hasRoomForDemo(client: EtcdClient): Promise<boolean> {
   return any.kvs.length === 0 || text.startsWith(demoMark.text);
 }
 
-/** Writes the demo registry, in place of the rollouts of an earlier demo. */
+/** Writes the demo registry and its past, in place of the rollouts of an earlier demo. */
 export async function fillDemo(client: EtcdClient, now: Clock): Promise<Demo> {
-  const { entries, scripts } = simulateCluster(now);
+  const { entries, past, scripts } = simulateCluster(now);
   const isMark = ({ key }: DemoEntry): boolean => key === demoMark.key;
   const [{ id: leaseId }] = await Promise.all([
     client.lease.grant({ ttl: lockTtlSeconds }),
@@ -48,7 +48,27 @@ export async function fillDemo(client: EtcdClient, now: Clock): Promise<Demo> {
   const lock = { key: toBytes('/locks/leader-election/scheduler'), value: toBytes('node-1'), lease: leaseId };
   const others = entries.filter((entry) => !isMark(entry));
   await Promise.all([client.kv.put(lock), ...others.map((entry) => putEntry(client, entry))]);
+  await writePast(client, past);
   return { scripts, leaseId };
+}
+
+/** Each round trip syncs the WAL, so writes go out together until a key repeats. */
+async function writePast(client: EtcdClient, past: Script): Promise<void> {
+  const batch = new Map<string, DemoWrite>();
+  const flush = async (): Promise<void> => {
+    await Promise.all([...batch.values()].map((step) => write(client, step)));
+    batch.clear();
+  };
+  for (const step of past) {
+    if (!('waitMs' in step)) {
+      const key = 'put' in step ? step.put.key : step.remove;
+      if (batch.has(key)) {
+        await flush();
+      }
+      batch.set(key, step);
+    }
+  }
+  await flush();
 }
 
 /** Users may have written there, too. An object of the demo has the uid that follows from its name. */
@@ -63,7 +83,7 @@ async function removeOwnObjects(client: EtcdClient, prefix: string): Promise<voi
 async function putEntry(
   client: EtcdClient,
   { key, value, ttlSeconds }: DemoEntry,
-  options: { readonly signal?: AbortSignal } = {},
+  options: CallOptions = {},
 ): Promise<void> {
   const lease = ttlSeconds === undefined ? 0n : (await client.lease.grant({ ttl: ttlSeconds }, options)).id;
   await client.kv.put({ key: Buffer.from(key), value: Buffer.from(value), lease }, options);
@@ -115,15 +135,14 @@ async function runScript(client: EtcdClient, script: Script, signal: AbortSignal
 }
 
 async function takeStep(client: EtcdClient, step: DemoStep, signal: AbortSignal): Promise<true> {
-  if ('waitMs' in step) {
-    await pause(step.waitMs, signal);
-  } else if ('put' in step) {
-    await putEntry(client, step.put, { signal });
-  } else {
-    await client.kv.deleteRange({ key: Buffer.from(step.remove) }, { signal });
-  }
+  await ('waitMs' in step ? pause(step.waitMs, signal) : write(client, step, { signal }));
   return true;
 }
+
+const write = (client: EtcdClient, step: DemoWrite, options: CallOptions = {}): Promise<unknown> =>
+  'put' in step
+    ? putEntry(client, step.put, options)
+    : client.kv.deleteRange({ key: Buffer.from(step.remove) }, options);
 
 /** @returns false once the signal has fired. */
 const pause = (ms: number, signal: AbortSignal): Promise<boolean> =>

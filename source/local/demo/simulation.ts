@@ -1,18 +1,23 @@
-/** Invents a Kubernetes cluster: shop/web rolls out, and metrics-server crashes, which is the one finding of triage. */
+/**
+ * Invents a Kubernetes cluster: shop/web rolls out, and metrics-server crashes, which is the one finding of triage.
+ * Before that, shop/cart was rolled out and shop/coupons was deleted.
+ */
 
 import { dayMs } from '../../base/text/quantities.js';
-import { beginCrashLoop, crashForever } from './crash-loop.js';
+import { beginCrashLoop, crashFirst, crashForever } from './crash-loop.js';
 import { buildConfiguration, buildRateLimit } from './objects/configuration.js';
 import { buildHeartbeats, buildNamespaces, buildNodes } from './objects/control-plane.js';
 import { type DemoEntry, formatTime } from './objects/entry.js';
 import { buildPod, type DemoPod } from './objects/pods.js';
 import { buildDeployment, buildReplicaSet, buildService, type Workload } from './objects/workloads.js';
-import { rollOutForever } from './rollout.js';
+import { rollOut, rollOutForever, stopPods } from './rollout.js';
 import type { Clock, Script } from './script.js';
 
 export interface Simulation {
   /** The keys at the start. */
   readonly entries: readonly DemoEntry[];
+  /** The changes before the inspector opens. Its waits are skipped, so its times are the real times of its writes. */
+  readonly past: Script;
   /** They run side by side, and never end. */
   readonly scripts: readonly Script[];
 }
@@ -42,6 +47,12 @@ function buildWorkload(workload: Workload, pods: readonly DemoPod[]): DemoEntry[
   ];
 }
 
+/** The garbage collector deletes the ReplicaSet of a deleted Deployment, and then its pods. */
+function* deleteWorkload(workload: Workload, now: Clock): Script {
+  yield* buildWorkload(workload, []).map(({ key }) => ({ remove: key }));
+  yield* stopPods(listPods(workload), now);
+}
+
 function* repeat(periodMs: number, build: (round: number) => readonly DemoEntry[]): Script {
   for (let round = 1; ; round += 1) {
     yield { waitMs: periodMs };
@@ -63,24 +74,40 @@ export function simulateCluster(now: Clock): Simulation {
     1,
     600_000,
   );
+  const cart = define('shop', 'cart', 'registry.example/shop/cart:4.1.3', 2, 3 * dayMs);
+  const coupons = define('shop', 'coupons', 'registry.example/shop/coupons:0.9.1', 2, 8 * dayMs);
   const healthy = [
     web,
-    define('shop', 'cart', 'registry.example/shop/cart:4.2.0', 2, 3 * dayMs),
+    cart,
     define('shop', 'checkout', 'registry.example/shop/checkout:1.9.3', 2, 5 * dayMs),
     define('kube-system', 'coredns', 'registry.k8s.io/coredns/coredns:v1.13.1', 2, 30 * dayMs),
     define('monitoring', 'prometheus', 'quay.io/prometheus/prometheus:v3.7.0', 1, 12 * dayMs),
   ];
   const crashing = listPods(metrics).map((pod) => beginCrashLoop(pod, startedMs));
+  function* livePast(): Script {
+    const release = { workload: cart, pods: listPods(cart), countedMs: cart.revisedMs };
+    const acts = [
+      rollOut(release, 'registry.example/shop/cart:4.2.0', now),
+      ...crashing.map((pod) => crashFirst(pod, startedMs, now)),
+      deleteWorkload(coupons, now),
+    ];
+    for (const act of acts) {
+      yield* act;
+      // The renewals of Leases date the changes between them.
+      yield* buildHeartbeats(createdMs, now()).map((put) => ({ put }));
+    }
+  }
   return {
     entries: [
       ...buildNamespaces(createdMs),
       ...buildNodes(createdMs),
       ...buildConfiguration(createdMs),
       ...healthy.map(buildService),
-      ...healthy.flatMap((workload) => buildWorkload(workload, listPods(workload))),
+      ...[...healthy, coupons].flatMap((workload) => buildWorkload(workload, listPods(workload))),
       ...buildWorkload(metrics, crashing),
       ...buildHeartbeats(createdMs, startedMs),
     ],
+    past: livePast(),
     scripts: [
       rollOutForever(web, listPods(web), now),
       ...crashing.map((pod) => crashForever(pod, startedMs, now)),

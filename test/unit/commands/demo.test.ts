@@ -16,13 +16,20 @@ interface Moment {
 /** Runs the scripts on a simulated clock, and yields the keys after each write. Keys expire with their leases. */
 function* live(seconds: number): Generator<Moment> {
   let nowMs = startMs;
-  const { entries, scripts } = simulateCluster(() => nowMs);
+  const { entries, past, scripts } = simulateCluster(() => nowMs);
   const [keys, expiries] = [new Map<string, string>(), new Map<string, number>()];
   const put = ({ key, value, ttlSeconds = Number.POSITIVE_INFINITY }: DemoEntry): void => {
     keys.set(key, value);
     expiries.set(key, nowMs + ttlSeconds * 1_000);
   };
   entries.forEach(put);
+  for (const step of past) {
+    if ('put' in step) {
+      put(step.put);
+    } else if ('remove' in step) {
+      assert.ok(keys.delete(step.remove), step.remove);
+    }
+  }
   yield { nowMs, key: '', keys };
   const runs = scripts.map((script) => ({ script, dueMs: startMs }));
   while (nowMs < startMs + seconds * 1_000) {
