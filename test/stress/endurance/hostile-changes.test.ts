@@ -3,11 +3,11 @@ import { describe, test } from 'node:test';
 import { jsonText } from '../../../source/base/text/json-output.js';
 import { rowText, rowWidth } from '../../../source/base/text/rows.js';
 import { eventLine } from '../../../source/commands/watch/event-line.js';
-import { changeRow } from '../../../source/inspector/components/change-row.js';
 import { changeLines, changeTitle } from '../../../source/inspector/watch/view/change-dialog.js';
 import { changeJson } from '../../../source/keyspace/watch/change-json.js';
 import { findWriterOfChange } from '../../../source/keyspace/watch/incremental-filter.js';
 import type { LoggedChange } from '../../../source/keyspace/watch/log-entry.js';
+import { changeRow } from '../../../source/keyspace/watch/rows/change-row.js';
 import { change } from '../../support/inspector/changes.js';
 import { entry, field, int, stored } from '../../support/kubernetes/wire-writer.js';
 

@@ -7,10 +7,10 @@ import { findIdentifyingValue } from '../../../keyspace/watch/changed-object.js'
 import type { LogEntry, LoggedChange } from '../../../keyspace/watch/log-entry.js';
 import type { LogExcerpt } from '../../../keyspace/watch/log-excerpt.js';
 import { nameScope, type PodScope } from '../../../keyspace/watch/pod-scope.js';
-import { changeRow } from '../../components/change-row.js';
-import type { KeyName } from '../../components/key-name.js';
-import { markRow } from '../../components/mark-row.js';
-import { shortKeyName } from '../../components/name-spans.js';
+import { changeRow } from '../../../keyspace/watch/rows/change-row.js';
+import type { KeyName } from '../../../keyspace/watch/rows/key-name.js';
+import { markRow } from '../../../keyspace/watch/rows/mark-row.js';
+import { shortKeyName } from '../../../keyspace/watch/rows/name-spans.js';
 import type { PaneLine, PaneSize } from '../../components/pane-model.js';
 import type { WatchState } from '../state.js';
 import { isTailNarrowed } from '../tail.js';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { rowText, rowWidth } from '../../../../source/base/text/rows.js';
-import { changeRow } from '../../../../source/inspector/components/change-row.js';
-import { markRow } from '../../../../source/inspector/components/mark-row.js';
-import { nameSpans } from '../../../../source/inspector/components/name-spans.js';
 import type { ChangeWords, LogEntry, LoggedChange } from '../../../../source/keyspace/watch/log-entry.js';
 import { previewText } from '../../../../source/keyspace/watch/preview.js';
+import { changeRow } from '../../../../source/keyspace/watch/rows/change-row.js';
+import { markRow } from '../../../../source/keyspace/watch/rows/mark-row.js';
+import { nameSpans } from '../../../../source/keyspace/watch/rows/name-spans.js';
 import { change } from '../../../support/inspector/changes.js';
 
 const atMs = new Date(2026, 10, 21, 10, 42, 5, 118).getTime();

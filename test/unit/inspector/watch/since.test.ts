@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { rowText } from '../../../../source/base/text/rows.js';
-import { changeRow } from '../../../../source/inspector/components/change-row.js';
-import { markRow } from '../../../../source/inspector/components/mark-row.js';
 import { initialTime, reduceTime } from '../../../../source/inspector/time/reduce.js';
 import { reduceWatch } from '../../../../source/inspector/watch/reduce.js';
 import { initialWatch } from '../../../../source/inspector/watch/state.js';
+import { changeRow } from '../../../../source/keyspace/watch/rows/change-row.js';
+import { markRow } from '../../../../source/keyspace/watch/rows/mark-row.js';
 import { logLimits } from '../../../../source/keyspace/watch/watch-log.js';
 import { change } from '../../../support/inspector/changes.js';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { changeRow } from '../../../../source/inspector/components/change-row.js';
 import type { LoggedChange } from '../../../../source/keyspace/watch/log-entry.js';
 import { beginExcerpt, extendExcerpt } from '../../../../source/keyspace/watch/log-excerpt.js';
 import { isInScope, type PodScope } from '../../../../source/keyspace/watch/pod-scope.js';
+import { changeRow } from '../../../../source/keyspace/watch/rows/change-row.js';
 import { WatchLog } from '../../../../source/keyspace/watch/watch-log.js';
 import { change } from '../../../support/inspector/changes.js';
 import {

@@ -1,10 +1,10 @@
-import { cellWidth } from '../../base/text/cells.js';
-import { clockTime, formatNumber } from '../../base/text/quantities.js';
-import type { Row, Tone } from '../../base/text/row.js';
-import { span } from '../../base/text/rows.js';
-import { safeText } from '../../base/text/safe-text.js';
-import { type Discontinuity, describeDiscontinuity } from '../../etcd/client/continuity/discontinuity.js';
-import type { LoggedMark } from '../../keyspace/watch/log-entry.js';
+import { cellWidth } from '../../../base/text/cells.js';
+import { clockTime, formatNumber } from '../../../base/text/quantities.js';
+import type { Row, Tone } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { type Discontinuity, describeDiscontinuity } from '../../../etcd/client/continuity/discontinuity.js';
+import type { LoggedMark } from '../log-entry.js';
 
 interface MarkText {
   readonly tone: Tone;

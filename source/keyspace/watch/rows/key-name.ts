@@ -1,6 +1,6 @@
-import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
-import { keyText } from '../../base/text/safe-text.js';
-import { registryKey } from '../../kubernetes/codec/registry-key.js';
+import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
+import { keyText } from '../../../base/text/safe-text.js';
+import { registryKey } from '../../../kubernetes/codec/registry-key.js';
 
 /** The name of a key on the screen, as safe text. */
 export interface KeyName {

@@ -1,13 +1,13 @@
 /** Draws a change in one line, for every list: time, type, object, what changed, and writer. */
 
-import { cellWidth, fit, fitRight, takeLastCells } from '../../base/text/cells.js';
-import { byteSize, clockTime, clockTimeMs, formatNumber } from '../../base/text/quantities.js';
-import type { Row, Span, Tone } from '../../base/text/row.js';
-import { cutRow, fitRow, rowText, rowWidth, span } from '../../base/text/rows.js';
-import { findIdentifyingValue } from '../../keyspace/watch/changed-object.js';
-import { describeChange } from '../../keyspace/watch/describe-change.js';
-import type { ChangeWords, LoggedChange } from '../../keyspace/watch/log-entry.js';
-import { previewChange } from '../../keyspace/watch/preview.js';
+import { cellWidth, fit, fitRight, takeLastCells } from '../../../base/text/cells.js';
+import { byteSize, clockTime, clockTimeMs, formatNumber } from '../../../base/text/quantities.js';
+import type { Row, Span, Tone } from '../../../base/text/row.js';
+import { cutRow, fitRow, rowText, rowWidth, span } from '../../../base/text/rows.js';
+import { findIdentifyingValue } from '../changed-object.js';
+import { describeChange } from '../describe-change.js';
+import type { ChangeWords, LoggedChange } from '../log-entry.js';
+import { previewChange } from '../preview.js';
 import { fitParts, measureMainPart } from './change-words.js';
 import type { KeyName } from './key-name.js';
 import { nameSpans, shortKeyName } from './name-spans.js';

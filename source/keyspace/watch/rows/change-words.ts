@@ -1,8 +1,8 @@
 /** Fits the description of a change into its column. It only leaves text out, so what is masked stays masked. */
 
-import { cellWidth, cutEnd, takeLastCells } from '../../base/text/cells.js';
-import type { Row, Span } from '../../base/text/row.js';
-import { rowWidth, span } from '../../base/text/rows.js';
+import { cellWidth, cutEnd, takeLastCells } from '../../../base/text/cells.js';
+import type { Row, Span } from '../../../base/text/row.js';
+import { rowWidth, span } from '../../../base/text/rows.js';
 
 const separator = span(' · ');
 const more = span(' …', 'dim');

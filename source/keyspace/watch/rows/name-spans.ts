@@ -1,8 +1,8 @@
-import type { ByteString } from '../../base/bytes/byte-string.js';
-import { cellWidth, cutEnd, cutMiddle, fit, fitMiddle, takeCells } from '../../base/text/cells.js';
-import type { Span } from '../../base/text/row.js';
-import { span } from '../../base/text/rows.js';
-import { builtInKinds } from '../../kubernetes/objects/built-in-kinds.js';
+import type { ByteString } from '../../../base/bytes/byte-string.js';
+import { cellWidth, cutEnd, cutMiddle, fit, fitMiddle, takeCells } from '../../../base/text/cells.js';
+import type { Span } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
+import { builtInKinds } from '../../../kubernetes/objects/built-in-kinds.js';
 import { type KeyName, keyName } from './key-name.js';
 
 /** Draws the name of a key in a given width. */
