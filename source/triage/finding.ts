@@ -61,6 +61,8 @@ export interface Finding<Rule extends RuleId = RuleId> {
   readonly followsUpgrade?: true;
   /** Set for an `ok` finding about a fault that is still inside its grace period. It is not in the JSON. */
   readonly isInGrace?: true;
+  /** Set for an `ok` finding that is no good news, such as a missing protection. It is not in the JSON. */
+  readonly isNeutral?: true;
   /** Set for an `ok` finding that needs an action, so that its commands are shown. It is not in the JSON. */
   readonly awaitsOperator?: true;
   /** The file whose change explains it. */
@@ -334,6 +336,11 @@ export function reportOk(title: string, subject: string = wholeCluster): PlainVe
   return { severity: 'ok', subject, title, why: '', evidence: '', next: '' };
 }
 
+export const reportNeutral = (title: string, subject?: string): PlainVerdict => ({
+  ...reportOk(title, subject),
+  isNeutral: true,
+});
+
 /**
  * Reports a fault that is too new to be a warning.
  * @param title must include the age of the fault
@@ -349,9 +356,11 @@ export function isRemark({ severity, why }: Verdict): boolean {
   return severity === 'ok' && why !== '';
 }
 
-/** Green is only for good news, so a remark and an ignored warning get a neutral sign. */
+/** Green is only for good news, so a remark, a neutral fact and an ignored warning get a neutral sign. */
 export const findSign = (finding: Finding): ReturnType<typeof severitySign> =>
-  isRemark(finding) || finding.ignored ? { text: '•', tone: 'plain' } : severitySign(finding.severity);
+  isRemark(finding) || finding.ignored || finding.isNeutral
+    ? { text: '•', tone: 'plain' }
+    : severitySign(finding.severity);
 
 export function reportUnknown(
   title: string,

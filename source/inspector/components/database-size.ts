@@ -17,7 +17,8 @@ export function findFullest(evidence: ClusterEvidence): RespondingMember | undef
 
 /** `ratio` is the used share of the quota. */
 export interface Size {
-  readonly severity: Severity;
+  /** Left out for a size that is neither good nor bad. */
+  readonly severity?: Severity;
   readonly text: string;
   readonly ratio?: number;
 }
@@ -40,7 +41,7 @@ export function describeSize({ evidence, file, findings }: SizeFacts): Size {
     return { severity: 'unknown', text };
   }
   if (file !== undefined) {
-    return { severity: 'ok', text: byteSize(fullest.status.dbSize) };
+    return { text: byteSize(fullest.status.dbSize) };
   }
   return evidence.sqlStore === undefined
     ? compareWithQuota(fullest, hasAlarm(evidence, 'NOSPACE'))
@@ -57,7 +58,7 @@ function compareWithQuota(member: RespondingMember, hasNoSpace: boolean): Size {
   if (use === undefined) {
     const isOff = quota.kind === 'none';
     const text = `${alarm}${byteSize(dbSize)}, ${isOff ? 'no quota' : 'quota unknown'}`;
-    return { severity: hasNoSpace ? 'critical' : isOff ? 'ok' : 'unknown', text };
+    return isOff && !hasNoSpace ? { text } : { severity: hasNoSpace ? 'critical' : 'unknown', text };
   }
   const { bytes, ratio, assumed } = use;
   const severity = hasNoSpace || ratio >= fullRatio ? 'critical' : ratio >= quotaWarning ? 'warning' : 'ok';

@@ -23,6 +23,7 @@ export function findingJson(
     program: _program,
     object: _object,
     isInGrace: _isInGrace,
+    isNeutral: _isNeutral,
     awaitsOperator: _awaitsOperator,
     suspects: _suspects,
     followsUpgrade: _followsUpgrade,

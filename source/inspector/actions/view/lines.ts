@@ -53,7 +53,8 @@ function headingRow(name: string, summary: Row, width: number): Row {
 
 function spaceRows({ evidence, findings, space }: ActionsState, width: number): readonly Row[] {
   const { severity, text } = describeSize({ evidence, findings, file: undefined });
-  const heading = headingRow('Space', [severitySign(severity), span(` ${text} `)], width);
+  const sign = severity === undefined ? [] : [severitySign(severity), span(' ')];
+  const heading = headingRow('Space', [...sign, span(`${text} `)], width);
   return [heading, ...(evidence === undefined ? [] : spaceBarRows(evidence, space.currentKeys, width))];
 }
 

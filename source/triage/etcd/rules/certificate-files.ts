@@ -4,7 +4,14 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { CertificateFiles, DiskCertificate } from '../../../etcd/connect/discovery/disk-certificates.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { findValidityState } from '../../../host/credentials/validity.js';
-import { type Advice, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import {
+  type Advice,
+  defineRule,
+  reportNeutral,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+} from '../../finding.js';
 import { validityTraits } from '../../traits.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findHostEtcd } from '../host.js';
@@ -147,5 +154,5 @@ function judgeForbidden({ problems }: CertificateFiles): readonly Verdict<Code>[
 function summarizeFiles(certificates: readonly DiskCertificate[], nowMs: number): Verdict<Code> {
   const files = new Set(certificates.map(({ path }) => path)).size;
   const valid = `${formatCount(files, 'certificate file')} ${describeTimeLeft(certificates, nowMs)}`;
-  return reportOk(files === 0 ? 'no certificate files on this host' : valid, subject);
+  return files === 0 ? reportNeutral('no certificate files on this host', subject) : reportOk(valid, subject);
 }

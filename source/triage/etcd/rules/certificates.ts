@@ -1,7 +1,14 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import type { Validity } from '../../../host/credentials/validity.js';
-import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import {
+  buildSubject,
+  defineRule,
+  reportNeutral,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+} from '../../finding.js';
 import { validityTraits } from '../../traits.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { commandsOf, findMemberOnHost } from '../host.js';
@@ -51,7 +58,9 @@ function judgeCertificates(evidence: ClusterEvidence): readonly Verdict<Code>[] 
   }
   const isPlain = members.some(({ certificate }) => certificate.known);
   return [
-    isPlain ? reportOk('no TLS on the client port') : reportUnknown('certificates', 'no member responds'),
+    isPlain
+      ? reportNeutral('no TLS on the client port')
+      : reportUnknown('certificates', 'no member responds'),
   ];
 }
 

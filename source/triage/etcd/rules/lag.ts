@@ -1,7 +1,7 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import { defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, MemberStatus } from '../evidence.js';
 import {
   entriesPerSecond,
@@ -72,7 +72,7 @@ export function judgeRaftLag(evidence: ClusterEvidence): readonly Verdict<'membe
     }
     // Another rule reports followers that do not respond.
     return evidence.membership.known && findVoters(evidence).length === 1
-      ? [reportOk('no followers to lag')]
+      ? [reportNeutral('no followers to lag')]
       : [];
   }
   const upToDate = behind.filter(({ entries }) => entries < raftLagWarning).map(({ follower }) => follower);

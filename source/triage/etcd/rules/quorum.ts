@@ -6,7 +6,14 @@ import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { joinTexts, message, setting } from '../../../messages/message.js';
 import { onOtherHost } from '../../../messages/typed-command.js';
-import { type Advice, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import {
+  type Advice,
+  defineRule,
+  reportNeutral,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+} from '../../finding.js';
 import { findDownMember } from '../down-member.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { commandsOf, describeFirstChecks, findHostEtcd, findPeerPaths, isManagedCluster } from '../host.js';
@@ -228,7 +235,7 @@ function judgeSpare({ voters: all, responding, spare, unprobed }: Margin): Verdi
     return reportUnknown('quorum margin', `${formatCount(unprobed, 'voting member')} could not be probed`);
   }
   const margin = all === 1 ? '' : `, survives ${formatCount(spare, 'failure')}`;
-  return reportOk(`quorum ${responding}/${all}${margin}`);
+  return (spare > 0 ? reportOk : reportNeutral)(`quorum ${responding}/${all}${margin}`);
 }
 
 function describeResponding(margin: Margin): string {

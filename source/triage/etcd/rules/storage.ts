@@ -4,7 +4,14 @@ import { byteSize, formatAge, formatCount, percent } from '../../../base/text/qu
 import { defaultQuotaBytes } from '../../../etcd/distributions/installation.js';
 import { message } from '../../../messages/message.js';
 import { onExamined } from '../../../messages/typed-command.js';
-import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import {
+  buildSubject,
+  defineRule,
+  reportNeutral,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+} from '../../finding.js';
 import type { ClusterEvidence, MemberStatus } from '../evidence.js';
 import { forecastFastFill, forecastFull, type Growth, roughTime } from '../forecast.js';
 import { commandsOf } from '../host.js';
@@ -225,7 +232,7 @@ function summarizeQuota(all: readonly RespondingMember[], soonest: SoonFull | un
     .flatMap((responding) => measureQuotaUse(responding) ?? [])
     .toSorted((one, other) => other.ratio - one.ratio || Number(one.assumed) - Number(other.assumed));
   return fullest === undefined
-    ? reportOk('no quota set')
+    ? reportNeutral('no quota set')
     : reportOk(`quota ${percent(fullest.ratio)} of ${quotaText(fullest)}${forecastText(soonest)}`);
 }
 
