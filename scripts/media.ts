@@ -156,7 +156,7 @@ async function selectMember(terminal: Terminal, wanted: RegExp): Promise<void> {
 /** Waits for one bar after the other, because a single wait has a time limit. */
 async function awaitBars(terminal: Terminal, count: number): Promise<void> {
   for (let bars = 1; bars <= count; bars += 1) {
-    await terminal.see(new RegExp(`│ requests +\\S+ +[▁-█○]{${bars}}`, 'u'));
+    await terminal.see(new RegExp(`│ requests +\\S+ ·*[▁-█○]{${bars}}`, 'u'));
   }
 }
 
@@ -168,7 +168,7 @@ async function showGraphs(terminal: Terminal): Promise<void> {
   await awaitBars(terminal, 10);
   await selectMember(terminal, /❯.* leader /u);
   terminal.type('K');
-  await terminal.see('leadership moved');
+  await terminal.see(/E election/u);
   terminal.type('s');
   await terminal.see('3 of 3 members responding');
   await awaitBars(terminal, 35);

@@ -26,7 +26,7 @@ const signs: Readonly<Record<string, string>> = {
   ...mapCharacters('…', '~'),
   ...mapCharacters('·□', '.'),
   ...mapCharacters('░', '-'),
-  ...mapCharacters('▒', '='),
+  ...mapCharacters('▒═', '='),
   ...mapCharacters('▁', '_'),
   ...mapCharacters('▂▃', '.'),
   ...mapCharacters('▄▅', ':'),

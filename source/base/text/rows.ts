@@ -51,3 +51,17 @@ export function spreadRow(left: Row, right: Row, width: number): Row {
   const gap = rightCut.length > 0 && room > 0 ? 1 : 0;
   return [...fitRow(left, room - gap), ...(gap === 1 ? [{ text: ' ' }] : []), ...rightCut];
 }
+
+/** Joins neighbours of the same tone, because each span costs an escape sequence. */
+export function joinSpans(cells: Row): Row {
+  const joined: Span[] = [];
+  for (const cell of cells) {
+    const last = joined.at(-1);
+    if (last !== undefined && last.tone === cell.tone && last.bold === cell.bold) {
+      joined[joined.length - 1] = { ...last, text: last.text + cell.text };
+    } else {
+      joined.push(cell);
+    }
+  }
+  return joined;
+}

@@ -481,7 +481,7 @@ function describeNewLeader(
     : { type: 'notify', tone: isOwn === true ? 'ok' : 'warning', text: `${name} was elected leader` };
 }
 
-export const changeTexts = {
+const changeTexts = {
   lost: 'no longer responds',
   strayed: 'now belongs to another cluster',
   back: 'responds again',

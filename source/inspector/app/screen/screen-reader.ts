@@ -43,7 +43,8 @@ function formatSpoken(text: string): string {
     .trim()
     .replace(/^• /u, '')
     .replaceAll(/(?<=^| )[▸▾▲◆✖•](?= |$)/g, (sign) => signWords[sign] ?? sign)
-    .replaceAll(/(?<=^| )[●○▁-▏░▒┄─■□·]+(?: |$)/g, '')
+    .replaceAll(/(?<= )[○▁-█■═─×·RSE]{20,}(?= |$)/g, '')
+    .replaceAll(/(?<=^| )[●○▁-▏░▒┄─═■□·]+(?: |$)/g, '')
     .trim()
     .replaceAll(/ {2,}/g, ', ');
 }

@@ -1,11 +1,11 @@
 import { listWindow } from '../../../base/text/list-window.js';
 import { duration, formatAge, unknownText } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
-import { span } from '../../../base/text/rows.js';
+import { rowWidth, span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/etcd/evidence.js';
 import { chooseFigures } from '../../../triage/etcd/measured-members.js';
-import { memberLabel } from '../../../triage/etcd/responding-members.js';
+import { labelOf, memberLabel } from '../../../triage/etcd/responding-members.js';
 import { describeNoMembers } from '../../../triage/etcd/sql-store/store.js';
 import { markGone, withGoneRow } from '../../components/list-cursor.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
@@ -17,11 +17,12 @@ import type { ShownFile } from '../../state/session.js';
 import { findReplacingCluster, findSelectedMember, type MembersEvent, type MembersState } from '../reduce.js';
 import { addBinding, explainNoMembers } from './changes.js';
 import { detailRows } from './details.js';
-import { factRows, respondingText } from './facts.js';
+import { eventRows, factRows, pastRows, respondingText } from './facts.js';
 import { drillsBinding } from './own/bindings.js';
 import { ownDialog } from './own/dialogs.js';
 import { describeDrillKey, drillRows } from './own/drill.js';
 import { cutRows } from './own/processes.js';
+import { formatSince } from './past/since.js';
 import { memberCells } from './table.js';
 
 const bindings: readonly Binding<MembersState, MembersEvent>[] = [
@@ -67,7 +68,7 @@ export const membersPane: PaneModel<MembersState, MembersEvent> = {
 function view(state: MembersState, size: PaneSize, context: ViewContext): PaneContent {
   const { evidence, file } = state;
   if (file !== undefined) {
-    return { title: [span('a file', 'dim')], lines: fileLines(file) };
+    return { title: [span('a file', 'dim')], lines: fileLines(file, eventRows(state, size.rows)) };
   }
   if (evidence === undefined) {
     return { title: [span('loading', 'dim')], lines: [] };
@@ -78,10 +79,29 @@ function view(state: MembersState, size: PaneSize, context: ViewContext): PaneCo
   }
   const subject = findReplacingCluster(state) === undefined ? '' : 'of the earlier cluster: ';
   return {
-    title: [span(subject + respondingText(evidence) + describePeriod(findSelectedMember(state)), 'dim')],
-    note: noteRow(evidence, context.nowMs),
+    title: titleRow(subject + respondingText(evidence), state, evidence, size.columns),
+    note: noteRow(evidence, describePeriod(findSelectedMember(state)), context.nowMs),
     lines: paneLines(state, evidence, size, context),
   };
+}
+
+/** The name of the pane and the ends of the border. */
+const borderWidth = 12;
+
+/** The leader's name is left out where it would cut the time. */
+function titleRow(
+  responding: string,
+  { recent }: MembersState,
+  evidence: ClusterEvidence,
+  width: number,
+): Row {
+  if (recent?.leader === undefined) {
+    return [span(responding, 'dim')];
+  }
+  const start = span(`${responding}; `, 'dim');
+  const since = `leader ${formatSince(recent.leader.since, recent.toMs)}`;
+  const named = [start, span(`${labelOf(evidence, recent.leader.id)} ${since}`)];
+  return rowWidth(named) <= width - borderWidth ? named : [start, span(since)];
 }
 
 /** The table's FSYNC covers more time than the newest value of its graph, so the two can differ much. */
@@ -89,24 +109,25 @@ function describePeriod(member: MemberEvidence | undefined): string {
   const metrics = member?.metrics.known === true ? member.metrics.value : undefined;
   const period = metrics && chooseFigures(metrics, metrics.walFsync)?.period;
   const time = period === 'recent' ? `of the last ${formatAge(metrics?.recentMs ?? 0)}` : 'since the start';
-  return period === undefined ? '' : `; FSYNC is the p99 ${time}`;
+  return period === undefined ? '' : `FSYNC is the p99 ${time}; `;
 }
 
 /** Names the members of the file's cluster, which show what the file is a backup of. */
-function fileLines({ members }: ShownFile): readonly PaneLine[] {
+function fileLines({ members }: ShownFile, events: readonly Row[]): readonly PaneLine[] {
   const names = members.map(({ name, peerUrls }) => [
     span(`  ${safeText(name === '' ? unknownText : name)}  `),
     span(safeText(peerUrls.join(', ')), 'dim'),
   ]);
   const text =
     members.length === 0 ? 'A file has no members to query.' : 'The cluster of this file had these members:';
-  return [[span(text)], ...names].map((row, at) => ({ key: `file ${at}`, row }));
+  const past = events.length === 0 ? [] : [[], [span('Their last events, the newest first:')], ...events];
+  return [[span(text)], ...names, ...past].map((row, at) => ({ key: `file ${at}`, row }));
 }
 
-function noteRow({ durationMs, probedAtMs }: ClusterEvidence, nowMs: number): Row {
+function noteRow({ durationMs, probedAtMs }: ClusterEvidence, period: string, nowMs: number): Row {
   const ageMs = Math.max(0, nowMs - probedAtMs - durationMs);
   const age = ageMs < 5_000 ? 'just now' : `${formatAge(ageMs)} ago`;
-  return [span(`probed ${age}, responded in ${duration(durationMs)}`, 'dim')];
+  return [span(`${period}probed ${age}, responded in ${duration(durationMs)}`, 'dim')];
 }
 
 const headingRows = 1;
@@ -121,15 +142,29 @@ function paneLines(
 ): readonly PaneLine[] {
   const tableRoom = Math.max(1, rows - headingRows - belowMin);
   const table = tableLines(state, evidence, nowMs, columns, tableRoom);
-  const selected = findSelectedMember(state);
-  const cuts = cutRows(state.own, columns);
-  const below =
-    state.own?.drill !== undefined
-      ? drillRows(state.own.drill, { columns, rows: rows - table.length })
-      : state.showsDetails && selected !== undefined
-        ? detailRows(evidence, selected, columns, nowMs)
-        : [...cuts, ...factRows(state, evidence, { columns, rows: rows - table.length - cuts.length })];
+  const below = belowRows(state, evidence, { columns, rows: rows - table.length }, nowMs);
   return [...table, ...below.map((row, index) => ({ key: `below-${index}`, row }))];
+}
+
+/** The longest step of a drill has this many rows. */
+const drillRowsMax = 16;
+
+function belowRows(
+  state: MembersState,
+  evidence: ClusterEvidence,
+  { columns, rows }: PaneSize,
+  nowMs: number,
+): readonly Row[] {
+  const selected = findSelectedMember(state);
+  if (state.own?.drill !== undefined) {
+    const lanes = pastRows(state, { columns, rows: rows - drillRowsMax });
+    return [...lanes, ...drillRows(state.own.drill, { columns, rows: rows - lanes.length })];
+  }
+  if (state.showsDetails && selected !== undefined) {
+    return detailRows(evidence, selected, columns, nowMs);
+  }
+  const cuts = cutRows(state.own, columns);
+  return [...cuts, ...factRows(state, evidence, { columns, rows: rows - cuts.length })];
 }
 
 const changeShownMs = 1_000;

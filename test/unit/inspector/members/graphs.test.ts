@@ -61,13 +61,13 @@ function withLoad(
 
 test('graphs show the rates of the last interval, and a missing metric is unknown', () =>
   withLoad({ rows: 50 }, async ({ frame }) => {
-    assert.match(frame, /requests +120\/s +█+ 120\/s/u);
+    assert.match(frame, /requests +120\/s [·.]*█+ 120\/s/u);
     assert.match(frame, /Range +100\/s.*\n.*Put +20\/s/u);
     assert.match(frame, /failures +2\/s/u);
     assert.match(frame, /client traffic +6\.0 MB\/s/u);
     assert.match(frame, /CPU +40 %/u);
     assert.match(frame, /commit p99 +idle/u);
-    assert.match(frame, /watchers +unknown +○+ +unknown/u);
+    assert.match(frame, /watchers +unknown ·*○+ +unknown/u);
   }));
 
 for (const [columns, rows, environment] of [
@@ -83,7 +83,7 @@ for (const [columns, rows, environment] of [
       await screen.advance(8_000);
       client.values['etcd_disk_backend_defrag_duration_seconds_count'] = 3;
       await screen.advance(8_000);
-      assert.match(screen.frame, /requests +120\/s +[█#]+[○?]{1,2}[█#]+ 120\/s/u);
+      assert.match(screen.frame, /requests +120\/s [·.]*[█#]+[○?]{1,2}[█#]+ 120\/s/u);
       assert.match(screen.frame, / R [─-]+ C [─-]+ D /u);
       if (columns <= 120) {
         assertGolden(screen, `members-graphs-${columns}x${rows}`);
@@ -99,7 +99,7 @@ test('a member that does not respond keeps its history, and the overview counts 
     await screen.press('4', 'G');
     silence(client, 'm3');
     await screen.advance(6_000);
-    assert.match(screen.frame, /requests +120\/s +█+○+ unknown/u);
+    assert.match(screen.frame, /requests +120\/s [·.]*█+○+ unknown/u);
     assert.match(screen.frame, /most requests: m1, 120\/s/u);
     await screen.press('0');
     assert.match(screen.frame, /Load ─ 2 of 3 members.*requests \S+ +240\/s/su);
@@ -128,7 +128,7 @@ test('the graphs have no gap while every response takes five seconds', () =>
     slowDown(screen, client, 5_000);
     for (let count = 0; count < 8; count += 1) {
       await screen.advance(10_000);
-      assert.match(screen.frame, /requests +120\/s +█+ 120\/s/u);
+      assert.match(screen.frame, /requests +120\/s [·.]*█+ 120\/s/u);
     }
     assert.match(screen.frame, / 10:43:\d\d +│/u, screen.frame);
   }));
@@ -137,7 +137,7 @@ test('the graphs of a member that hangs turn unknown within a minute', () =>
   withLoad({}, async (screen, client) => {
     slowDown(screen, client, 3_600_000);
     await screen.advance(60_000);
-    assert.match(screen.frame, /requests +120\/s +█+○+ unknown/u);
+    assert.match(screen.frame, /requests +120\/s [·.]*█+○+ unknown/u);
   }));
 
 test('at 80×24 each graph is at least two rows high, and the axis marks the bar of a full minute', () =>
@@ -147,7 +147,7 @@ test('at 80×24 each graph is at least two rows high, and the axis marks the bar
     client.startedMs = screen.clock.nowMs();
     await screen.advance(20_000);
     const rowOf = (text: string): number => screen.lines.findIndex((line) => line.includes(text));
-    const rows = ['Load of m1', '│ requests', '│ client traffic', '│ fsync p99', '│ CPU'].map(rowOf);
+    const rows = ['Load of m1', '│ requests', '│ fsync p99'].map(rowOf);
     for (const [index, row] of rows.slice(1).entries()) {
       assert.ok(row - (rows[index] ?? row) >= 2, screen.frame);
     }
@@ -178,8 +178,8 @@ test('metrics are read often only while the pane has the focus', () =>
 test('a screen reader gets the figures without the bars', () =>
   withLoad({ environment: { INK_SCREEN_READER: 'true' }, rows: 60 }, async ({ frame }) => {
     assert.match(frame, /^requests, 120\/s, 120\/s/mu);
-    assert.match(frame, /^failures 2\/s Internal, commit p99 idle, memory 621 MB/mu);
-    assert.doesNotMatch(frame, /[▁-█─○]/u);
+    assert.match(frame, /^failures 2\/s Internal, .*commit p99 idle/mu);
+    assert.doesNotMatch(frame, /[▁-█─○·═■]/u);
   }));
 
 test('refusals become a warning within 26 s in any pane, and the warning ends with them', () =>

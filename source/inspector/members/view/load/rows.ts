@@ -3,7 +3,7 @@
 import { fit, fitRight } from '../../../../base/text/cells.js';
 import { clockTime, drawBarCell, perSecond } from '../../../../base/text/quantities.js';
 import type { Row, Span, Tone } from '../../../../base/text/row.js';
-import { cutRow, rowWidth, span } from '../../../../base/text/rows.js';
+import { cutRow, joinSpans, rowWidth, span } from '../../../../base/text/rows.js';
 import { severitySign } from '../../../../base/text/severity-sign.js';
 import { describeFailures } from '../../../../etcd/metrics/failure-codes.js';
 import type { LoadEvent, LoadFigures } from '../../../../etcd/metrics/load-history.js';
@@ -43,12 +43,17 @@ interface Widths {
 export function loadRows(evidence: ClusterEvidence, member: MemberEvidence, size: PaneSize): readonly Row[] {
   const { loadSamples: samples = [], metrics } = member;
   const title = `Load of ${memberLabel(member)}`;
-  if (evidence.isProxied === true || size.rows <= frameRows) {
+  if (evidence.isProxied === true || size.rows <= 0) {
     return [];
   }
   if (samples.length === 0) {
     const text = isMeasurable(member) ? 'measuring' : `unknown: ${findFailure(metrics) ?? ''}`;
     return [cutRow([span(`${title}  `, 'plain', true), span(text, 'dim')], size.columns)];
+  }
+  if (size.rows <= frameRows) {
+    const { graphs, omitted } = chooseGraphs(samples, evidence.members.length > 1, 1);
+    const start = [span(title, 'plain', true)];
+    return [addFigures(start, [...graphs, ...omitted], samples.at(-1)?.figures, size.columns)];
   }
   const peak = size.columns < peakColumnsMin ? 0 : figureWidth;
   const widths = { peak, bars: Math.max(1, size.columns - labelWidth - peak - figureWidth - 2) };
@@ -186,7 +191,7 @@ function graphRows(graph: SizedGraph, columns: readonly TimeColumn[], widths: Wi
   return Array.from({ length: height }, (_, line) => {
     const row = height - 1 - line;
     const bars = joinSpans([
-      span(' '.repeat(1 + widths.bars - values.length)),
+      span(` ${(row === 0 ? '·' : ' ').repeat(widths.bars - values.length)}`, 'dim'),
       ...values.map((value) => drawCell(value, row)),
     ]);
     return row > 0
@@ -198,18 +203,4 @@ function graphRows(graph: SizedGraph, columns: readonly TimeColumn[], widths: Wi
           drawFigure(now, 'plain', (text) => ` ${fit(text, figureWidth)}`),
         ];
   });
-}
-
-/** Joins neighbours of the same tone, because each span costs an escape sequence. */
-function joinSpans(cells: Row): Row {
-  const joined: Span[] = [];
-  for (const cell of cells) {
-    const last = joined.at(-1);
-    if (last !== undefined && last.tone === cell.tone) {
-      joined[joined.length - 1] = { ...last, text: last.text + cell.text };
-    } else {
-      joined.push(cell);
-    }
-  }
-  return joined;
 }
