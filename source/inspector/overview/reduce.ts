@@ -129,7 +129,8 @@ const changesMax = 100;
 /** Returns the same object if only noise came, so that the renewal of a lease draws no frame. */
 function updateChanges(before: LatestChanges | undefined, watched: WatchedLog): LatestChanges {
   const { log, prefix, only, isLive, problem } = watched;
-  const same = before?.log === log ? before : undefined;
+  // A log that has got earlier entries is read again.
+  const same = before?.log === log && before.first <= log.first ? before : undefined;
   const folds = same?.folds ?? chooseFolds(prefix);
   const known = same?.numbers ?? [];
   const added: number[] = [];
@@ -142,5 +143,6 @@ function updateChanges(before: LatestChanges | undefined, watched: WatchedLog): 
   if (added.length === 0 && same?.isLive === isLive && same.problem === problem && same.only === only) {
     return same;
   }
-  return { log, prefix, only, isLive, problem, folds, numbers: [...added, ...known].slice(0, changesMax) };
+  const numbers = [...added, ...known].slice(0, changesMax);
+  return { log, prefix, only, isLive, problem, folds, first: log.first, numbers };
 }

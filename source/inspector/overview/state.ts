@@ -59,6 +59,8 @@ export interface WatchedLog {
 export interface LatestChanges extends WatchedLog {
   /** The rules whose changes are noise. */
   readonly folds: ReadonlySet<string>;
+  /** The number of the log's first entry when it was read. */
+  readonly first: number;
   /** Numbers of the last entries in the log that are no noise, newest first. */
   readonly numbers: readonly number[];
 }

@@ -237,6 +237,7 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
     case 'suggest-action':
       return [{ to: 'actions', event: intent }];
     case 'undelete-wanted':
+    case 'incident-wanted':
       return [{ to: 'undelete', event: intent }];
     case 'reveal-key':
     case 'row-wanted':

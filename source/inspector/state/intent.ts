@@ -4,7 +4,7 @@ import type { RunResult } from '../../actions/plans/run.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { Gap } from '../../host/probe-budget.js';
 import type { Moment } from '../../keyspace/history/moment.js';
-import type { Timeline } from '../../keyspace/history/timeline/timeline.js';
+import type { IncidentMark, Timeline } from '../../keyspace/history/timeline/timeline.js';
 import type { Chain } from '../../triage/chain/chain.js';
 import type { ClusterEvidence, DataCheck } from '../../triage/etcd/evidence.js';
 import type { Finding } from '../../triage/finding.js';
@@ -163,6 +163,13 @@ export type Intent =
       readonly revision: number | undefined;
       /** A value that the key had. It shows whether an API server keeps the key. */
       readonly value: Uint8Array | undefined;
+    }
+  /** Offer to bring back an incident. With `showsKeys` its keys are listed at once. */
+  | {
+      readonly type: 'incident-wanted';
+      readonly mark: IncidentMark;
+      readonly nowMs: number;
+      readonly showsKeys: boolean;
     }
   /** Begin an action on a key or a prefix. A new key gets `key` as its beginning. */
   | {

@@ -9,7 +9,7 @@ import { followRow, moveInList } from '../components/list-cursor.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';
-import { listChoices, type UndeleteChoice } from './choices.js';
+import { listChoices, toIncidentChoice, type UndeleteChoice } from './choices.js';
 
 export type UndeleteDialog =
   /** The recent incidents follow the other choices. `note` says how far they were read. */
@@ -50,7 +50,7 @@ export interface UndeleteState {
 
 export type UndeleteEvent =
   | SessionEvent
-  | Extract<Intent, { type: 'undelete-wanted' }>
+  | Extract<Intent, { type: 'undelete-wanted' | 'incident-wanted' }>
   | { readonly type: 'cursor-moved'; readonly by: number }
   | { readonly type: 'incidents-read'; readonly choices: readonly UndeleteChoice[]; readonly note: string }
   /** The chosen keys are looked for, or a large search is agreed to. */
@@ -118,6 +118,11 @@ export const reduceUndelete: Reduce<UndeleteState, UndeleteEvent, UndeleteEffect
       return step({ ...state, isPast: event.moment !== undefined });
     case 'undelete-wanted':
       return beginChoice(state, listChoices(event));
+    case 'incident-wanted': {
+      const choice = toIncidentChoice(event.mark, event.nowMs);
+      // The list of choices reads the incident again, and may find more of it than the last hour has.
+      return event.showsKeys ? findDeleted(state, choice, false) : beginChoice(state, [choice]);
+    }
     case 'incidents-read':
       return dialog?.kind === 'choosing'
         ? showDialog(state, { ...replaceIncidents(dialog, event.choices), note: event.note })
@@ -231,6 +236,7 @@ type ShownEvent = Exclude<
   | {
       readonly type:
         | 'undelete-wanted'
+        | 'incident-wanted'
         | 'incidents-read'
         | 'cursor-moved'
         | 'search-wanted'

@@ -9,7 +9,8 @@ import { isCutOff, type OverviewRoom, type OverviewState } from '../state.js';
 import { type Place, placeFindingsAlone, placeTiles, type TileId } from './layout.js';
 import { type Item, labelWidth, markStaleTile, statementRow, type Tile } from './tile.js';
 import { busiestTile } from './tiles/busiest.js';
-import { changesTile, findHeldChange } from './tiles/changes.js';
+import { changesTile, findHeldKey } from './tiles/changes.js';
+import { eventKeyPrefix } from './tiles/events.js';
 import { findingsTile } from './tiles/findings.js';
 import { keysTile } from './tiles/keys.js';
 import { loadTile } from './tiles/load.js';
@@ -50,16 +51,17 @@ const findTileAge = ({ staleness, downSinceMs }: OverviewState, id: TileId): num
 
 const made = new WeakMap<OverviewState['findings'], { state: OverviewState; tiles: Map<string, Tile> }>();
 
-/** Cached, because most new states only have another change or another selection. */
+/** Cached, because most new states only have another change, past or another selection. */
 function getTile(state: OverviewState, id: TileId, room: ScreenRoom): Tile {
   const known = made.get(state.findings);
   const isSame = (field: keyof OverviewState): boolean =>
-    field === 'changes' || field === 'selected' || state[field] === known?.state[field];
+    field === 'changes' || field === 'recent' || field === 'selected' || state[field] === known?.state[field];
   const fields = Object.keys(state) as (keyof OverviewState)[];
   const tiles = known !== undefined && fields.every(isSame) ? known.tiles : new Map<string, Tile>();
   if (
     known?.state.changes !== state.changes ||
-    findHeldChange(state) !== (known && findHeldChange(known.state))
+    known?.state.recent !== state.recent ||
+    findHeldKey(state) !== (known && findHeldKey(known.state))
   ) {
     for (const outdated of tiles.keys().filter((each) => each.startsWith('changes '))) {
       tiles.delete(outdated);
@@ -77,12 +79,15 @@ const fillEmpty = (tile: Tile): Tile =>
 
 const foldedIds = ['members', 'space', 'keys', 'pods', 'changes'] as const;
 
+/** Rows for what happened before an outage, whose explanation gets the others. */
+const outageRows = 3;
+
 /** Without room for tiles, each becomes one row below the findings, and the changes get the rest. */
 function foldTiles(state: OverviewState, { columns, rows }: ScreenRoom): Tile {
   const ids = isCutOff(state) ? (['members', 'changes'] as const) : foldedIds;
   const findings = getTile(state, 'findings', {
     columns,
-    rows: isCutOff(state) ? rows : Math.max(2, rows - ids.length),
+    rows: Math.max(2, rows - ids.length - (isCutOff(state) ? outageRows : 0)),
   });
   const free = Math.max(0, rows - ids.length - sumOf(findings.items, (item) => item.rows.length));
   const folded = ids.flatMap((id): readonly Item[] => {
@@ -120,7 +125,8 @@ function placeCursor(state: OverviewState, placed: Omit<PlacedTile, 'selected'>)
   const found = tile.items.find((item) => isChosen(state, item));
   const { index = 0, row = [], subject = {} } = state.selected?.chosen ?? {};
   const hasSubject = (subject.key ?? subject.directory ?? subject.member ?? subject.finding) !== undefined;
-  if (found !== undefined || !hasSubject || placed.id !== state.selected?.tile) {
+  const isKept = hasSubject || state.selected?.key.startsWith(eventKeyPrefix) === true;
+  if (found !== undefined || !isKept || placed.id !== state.selected?.tile) {
     return { ...placed, selected: found ?? tile.items[0] };
   }
   const gone: Item = {

@@ -20,7 +20,7 @@ export const overviewBindings: readonly Binding<OverviewState, OverviewEvent>[] 
   {
     keys: ['return'],
     action: 'overview.open',
-    description: 'show the selected finding, member, directory, node, pod or change in its pane',
+    description: 'show the selected finding, member, directory, node, pod, event or change in its pane',
     hint: (state) => findSelected(state)?.link.hint,
     run: (state) => [{ type: 'link-followed', intents: findSelected(state)?.link.intents ?? [] }],
   },
@@ -47,9 +47,10 @@ export const overviewBindings: readonly Binding<OverviewState, OverviewEvent>[] 
     action: 'overview.undelete',
     changes: 'cluster',
     target: 'none',
-    description: 'list the recent deletions by incident, and bring one back',
-    isOffered: ({ file }) => file === undefined,
-    run: () => [{ type: 'link-followed', intents: [undeleteAnywhere] }],
+    description: 'bring back the selected deletion or incident, or else choose from the recent incidents',
+    hint: (state) => findSelected(state)?.undelete && 'undelete',
+    isOffered: (state) => state.file === undefined || findSelected(state)?.undelete !== undefined,
+    run: (state) => [{ type: 'link-followed', intents: [findSelected(state)?.undelete ?? undeleteAnywhere] }],
   },
   {
     keys: ['r'],

@@ -23,7 +23,7 @@ interface DashboardProps extends PaneSlotProps {
 }
 
 /** The border of a tile names the shortcuts that open or repair its selected item. */
-const itemKeys = [keyLabel('return'), 'R', 'l', 'd', 'y', 'o', 'b'];
+const itemKeys = [keyLabel('return'), 'R', 'u', 'l', 'd', 'y', 'o', 'b'];
 
 /** Only overdue figures have ages, so that the passing of time draws no frame. */
 export function Dashboard({ columns, rows, isFocused, selectHints }: DashboardProps): ReactNode {
@@ -76,7 +76,9 @@ function noteRow(placed: PlacedTile, hints: readonly Hint[]): Row {
   const hidden = tile.items.length - listShown(placed).length;
   const more = hidden > 0 ? [span(`${hidden} more${selected ? '  ' : ''}`, 'plain', true)] : [];
   if (selected === undefined) {
-    return hidden > 0 || tile.note === undefined ? more : [span(tile.note, 'dim')];
+    const noted = [...more, span(`${hidden > 0 ? '  ' : ''}${tile.note}`, 'dim')];
+    const isCut = hidden > 0 && rowWidth(noted) > paneRoom(placed).columns - 2;
+    return tile.note === undefined || isCut ? more : noted;
   }
   return [...more, ...hintsRow(hints, paneRoom(placed).columns - 2 - rowWidth(more))];
 }

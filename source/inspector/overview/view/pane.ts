@@ -11,7 +11,7 @@ export const overviewPane: PaneModel<OverviewState, OverviewEvent> = {
   bindings: overviewBindings,
   view: overviewContent,
   subject: findOverviewSubject,
-  footer: ['return', 'R', 'p', 'b', 'l', 'd', 'y'],
+  footer: ['return', 'R', 'u', 'p', 'b', 'l', 'd', 'y'],
   typing: () => null,
   createResizeEvent: (size, screen) => ({
     type: 'overview-resized',

@@ -7,6 +7,7 @@ import type { PaneLine } from '../../components/pane-model.js';
 import type { ScreenRoom } from '../../components/screen-room.js';
 import { dimRow, markStaleRow } from '../../components/stale.js';
 import type { Subject } from '../../keymap/subject.js';
+import type { Intent } from '../../state/intent.js';
 import type { Link } from './links.js';
 
 export interface Item {
@@ -17,6 +18,10 @@ export interface Item {
   readonly cursorRow?: number;
   readonly link: Link;
   readonly subject?: Subject;
+  /** Brings back what the item shows as deleted. */
+  readonly undelete?: Intent | undefined;
+  /** True for an event of the past, which does not become stale. */
+  readonly isEvent?: boolean;
 }
 
 export interface Statement {
@@ -93,6 +98,6 @@ export function markStaleTile(tile: Tile, ageMs: number | undefined): Tile {
         ...tile,
         ageMs,
         title: markStaleRow(titleRow(tile), ageMs),
-        items: tile.items.map((item) => ({ ...item, rows: item.rows.map(dimRow) })),
+        items: tile.items.map((item) => (item.isEvent ? item : { ...item, rows: item.rows.map(dimRow) })),
       };
 }

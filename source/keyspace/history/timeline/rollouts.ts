@@ -100,7 +100,7 @@ async function describeWrite(
     const change = { images, previous: readImages(findTemplate(before)), writer: findWriter(before, after) };
     return isSameTree(findTemplate(before), findTemplate(after))
       ? undefined
-      : { ...range, ...describeRollout(place, change), command: suggestDiff(key, false, range) };
+      : { ...range, ...describeRollout(place, change), key, command: suggestDiff(key, false, range) };
   }
   // A workload at rest was last written before the history begins. Its controller keeps the old template.
   const version = await findRunningVersion(after, place, revision, ports);
@@ -109,7 +109,7 @@ async function describeWrite(
     return undefined;
   }
   const change = { images, previous: old, writer: readTemplateWriter(after)?.name };
-  return { ...range, ...describeRollout(place, change), command: ['history', ...spellKey(key)] };
+  return { ...range, ...describeRollout(place, change), key, command: ['history', ...spellKey(key)] };
 }
 
 /**

@@ -1,5 +1,6 @@
 /** What happened in a cluster, and when: the changes that a history has, without their values. */
 
+import type { ByteString } from '../../../base/bytes/byte-string.js';
 import type { RevisionClock } from '../revision-clock.js';
 import type { Incident } from './incidents/incident.js';
 
@@ -67,6 +68,8 @@ export interface UntimedMark extends RevisionRange {
   /** Safe text. */
   readonly text: string;
   readonly facts: MarkFacts;
+  /** The workload of a rollout. */
+  readonly key?: ByteString;
   /** The arguments of an etcdscope command that shows more. */
   readonly command?: readonly string[] | undefined;
 }

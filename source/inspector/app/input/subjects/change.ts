@@ -1,3 +1,4 @@
+import { createUndeleteIntent } from '../../../components/undelete-intent.js';
 import { advise } from '../../../keymap/refusal.js';
 import { type SubjectAction, send } from './action.js';
 
@@ -20,16 +21,6 @@ export const changeActions: readonly SubjectAction[] = [
         ]
       );
     },
-    run: ({ subject: { change } }) =>
-      change === undefined
-        ? []
-        : send({
-            type: 'undelete-wanted',
-            key: change.key,
-            isDirectory: false,
-            deletedAt: change.revision,
-            value: change.before,
-            revision: undefined,
-          }),
+    run: ({ subject: { change } }) => (change === undefined ? [] : send(createUndeleteIntent(change))),
   },
 ];

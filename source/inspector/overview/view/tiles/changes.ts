@@ -1,16 +1,21 @@
 import { toBytes } from '../../../../base/bytes/byte-string.js';
-import { clockTime } from '../../../../base/text/quantities.js';
+import { clockTime, formatNumber } from '../../../../base/text/quantities.js';
 import { keyText, safeText } from '../../../../base/text/safe-text.js';
+import { describeChange } from '../../../../keyspace/watch/describe-change.js';
 import { isGap, type LoggedMark } from '../../../../keyspace/watch/log-entry.js';
 import { changeRow } from '../../../../keyspace/watch/rows/change-row.js';
 import { markRow } from '../../../../keyspace/watch/rows/mark-row.js';
 import { nameStore } from '../../../../triage/etcd/sql-store/store.js';
 import type { ScreenRoom } from '../../../components/screen-room.js';
+import { createUndeleteIntent } from '../../../components/undelete-intent.js';
 import { isCutOff, type LatestChanges, type OverviewState } from '../../state.js';
 import { watchLink } from '../links.js';
 import type { Item, Statement, Tile } from '../tile.js';
+import { listEventItems } from './events.js';
 
 const keyPrefix = 'change ';
+/** The share of the rows that events leave to the changes. */
+const changesShare = 0.4;
 
 /** The items of the last frame, because reading and describing a change is costly. */
 const drawn = new WeakMap<
@@ -18,47 +23,61 @@ const drawn = new WeakMap<
   { width: number; gap: LoggedMark | undefined; items: ReadonlyMap<number, Item> }
 >();
 
-export const findHeldChange = ({ selected }: OverviewState): number | undefined =>
-  selected?.key.startsWith(keyPrefix) ? Number(selected.key.slice(keyPrefix.length)) : undefined;
+export const findHeldKey = ({ selected }: OverviewState): string | undefined =>
+  selected?.tile === 'changes' || selected?.tile === 'findings' ? selected.key : undefined;
 
-/** The newest change comes first. The selected change stays, however many come after it. */
+/** Lists the most important events, the changes, and then the events without room. Each part has its newest first. */
 export function changesTile(state: OverviewState, room: ScreenRoom): Tile {
-  const { changes, kubernetes } = state;
-  const items = changes === undefined ? [] : listChanges(changes, findHeldChange(state), room);
+  const { changes, recent, kubernetes } = state;
+  const heldKey = findHeldKey(state);
+  const held = heldKey?.startsWith(keyPrefix) ? Number(heldKey.slice(keyPrefix.length)) : undefined;
+  const eventRows = Math.min(recent?.events.length ?? 0, room.rows - Math.floor(room.rows * changesShare));
+  // The selected change has a row even in the smallest tile.
+  const changeRoom = { ...room, rows: Math.max(room.rows - eventRows, held === undefined ? 0 : 1) };
+  const listed = changes === undefined ? [] : listChanges(changes, held, changeRoom);
+  const { first = [], others = [] } = recent
+    ? listEventItems(recent, room.rows - listed.length, heldKey)
+    : {};
+  const items = [...first, ...listed, ...others];
+  const notes = [items.length > 1 && 'newest first', kubernetes.kind === 'judged' && 'leases are hidden'];
   return {
     name: 'Changes',
     summary: describeStream(state, items.length > 0),
-    note: describeList(items.length > 1, kubernetes.kind === 'judged'),
+    note: notes.filter(Boolean).join(' · ') || undefined,
     link: watchLink,
     items,
   };
 }
 
-function describeList(hasOrder: boolean, hasKubernetes: boolean): string | undefined {
-  const notes = [...(hasOrder ? ['newest first'] : []), ...(hasKubernetes ? ['leases are hidden'] : [])];
-  return notes.join(' · ') || undefined;
-}
+const isRoutine = ({ subject }: Item): boolean =>
+  subject?.change !== undefined && describeChange(subject.change)?.ratings?.[0] === 'routine';
 
+/** The selected change stays, however many come after it. Heartbeats are listed only if there is nothing else. */
 function listChanges(
   { log, numbers }: LatestChanges,
   held: number | undefined,
   { columns: width, rows }: ScreenRoom,
 ): readonly Item[] {
   const known = drawn.get(log);
-  const items = new Map<number, Item>();
+  const read = new Map<number, Item>();
+  const shown = new Map<number, Item>();
   for (const number of held === undefined ? numbers : [held, ...numbers]) {
-    if (items.size >= rows) {
+    if (shown.size >= rows) {
       break;
     }
     const item =
       (known?.width === width && known.gap === log.lastGap && known.items.get(number)) ||
       createItem(log, number, width);
     if (item !== undefined) {
-      items.set(number, item);
+      read.set(number, item);
+    }
+    if (item !== undefined && (number === held || !isRoutine(item))) {
+      shown.set(number, item);
     }
   }
-  drawn.set(log, { width, gap: log.lastGap, items });
-  return [...items].toSorted(([one], [other]) => other - one).map(([, item]) => item);
+  drawn.set(log, { width, gap: log.lastGap, items: read });
+  const items = [...shown.values()].every(isRoutine) ? [...read].slice(0, rows) : [...shown];
+  return items.toSorted(([one], [other]) => other - one).map(([, item]) => item);
 }
 
 function createItem(log: LatestChanges['log'], number: number, width: number): Item | undefined {
@@ -76,17 +95,20 @@ function createItem(log: LatestChanges['log'], number: number, width: number): I
         rows: [changeRow(change, width)],
         link,
         subject: { change, key: change.key },
+        undelete:
+          change.type === 'deleted' && !change.isBeforeBreak ? createUndeleteIntent(change) : undefined,
       }
     : undefined;
 }
 
-function describeStream(state: OverviewState, hasChanges: boolean): Statement {
+function describeStream(state: OverviewState, hasItems: boolean): Statement {
   const { changes, file } = state;
   if (isCutOff(state)) {
-    return {
-      severity: 'unknown',
-      text: `${hasChanges ? '' : 'unknown: '}${nameStore(state.evidence)} does not respond`,
-    };
+    const silence = `${nameStore(state.evidence)} does not respond`;
+    const text = hasItems
+      ? [silence, describeReach(state)].filter(Boolean).join('; ')
+      : `unknown: ${silence}`;
+    return { severity: 'unknown', text };
   }
   if (changes?.isLive !== true) {
     const problem = changes?.problem;
@@ -98,16 +120,33 @@ function describeStream(state: OverviewState, hasChanges: boolean): Statement {
   const limit = changes.only === undefined ? '' : `, only ${changes.only}`;
   const scope = changes.prefix === '' ? limit : ` below ${keyText(toBytes(changes.prefix))}`;
   if (file !== undefined) {
-    return {
-      severity: 'ok',
-      text: `${hasChanges ? 'the last ones in' : 'none at the end of'} the file${scope}`,
-    };
+    return { text: `${hasItems ? 'the last ones in' : 'none at the end of'} the file${scope}` };
   }
-  return { severity: 'ok', text: `live${scope}${hasChanges ? '' : describeSilence(changes)}` };
+  const reach = hasItems ? describeReach(state) : `none ${describeLogStart(changes) ?? 'lately'}`;
+  return { severity: 'ok', text: [`live${scope}`, reach].filter(Boolean).join(', ') };
 }
 
-function describeSilence({ log }: LatestChanges): string {
+/** Says how far back the history was read for events. Metrics can show an earlier start of a member. */
+function describeReach({ recent, changes }: OverviewState): string | undefined {
+  const times = (recent?.sources ?? []).flatMap(({ kind, fromMs }) =>
+    kind === 'wal' || kind === 'history' ? (fromMs ?? []) : [],
+  );
+  if (recent === undefined || times.length === 0) {
+    return changes && describeLogStart(changes);
+  }
+  const fromMs = Math.min(...times);
+  return fromMs <= recent.fromMs ? 'the last hour' : `since ~${clockTime(fromMs)}`;
+}
+
+function describeLogStart({ log }: LatestChanges): string | undefined {
   const first = log.at(log.first);
-  const since = first?.kind === 'started' ? `since ${clockTime(first.atMs)}` : 'lately';
-  return `, none ${since}`;
+  if (first?.kind === 'started') {
+    return first.since === undefined
+      ? `since ${clockTime(first.atMs)}`
+      : `since rev ${formatNumber(first.since)}`;
+  }
+  if (first?.kind !== 'change') {
+    return undefined;
+  }
+  return first.isReplayed ? `since rev ${formatNumber(first.revision)}` : `since ${clockTime(first.atMs)}`;
 }

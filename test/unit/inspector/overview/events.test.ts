@@ -1,0 +1,148 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { clockTime, minuteMs } from '../../../../source/base/text/quantities.js';
+import { rowText } from '../../../../source/base/text/rows.js';
+import { reduceOverview } from '../../../../source/inspector/overview/reduce.js';
+import {
+  initialOverview,
+  type OverviewEvent,
+  type OverviewState,
+} from '../../../../source/inspector/overview/state.js';
+import { arrange, findSelected, listShown } from '../../../../source/inspector/overview/view/arrange.js';
+import { overviewBindings } from '../../../../source/inspector/overview/view/bindings.js';
+import { titleRow } from '../../../../source/inspector/overview/view/tile.js';
+import { initialUndelete, reduceUndelete } from '../../../../source/inspector/undelete/reduce.js';
+import type { LoggedChange } from '../../../../source/keyspace/watch/log-entry.js';
+import { WatchLog } from '../../../../source/keyspace/watch/watch-log.js';
+import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
+import { buildEtcdChain, judgeCluster } from '../../../../source/triage/etcd/judge.js';
+import type { RecentEvent } from '../../../../source/triage/recent/recent-past.js';
+import { clusterOf, memberId, membersOf, silentMember } from '../../../support/triage/cluster-evidence.js';
+import { eventAgo, killedLeader, pastEndMs, pastOf } from '../../../support/triage/recent-pasts.js';
+
+const reduceAll = (state: OverviewState, ...events: readonly OverviewEvent[]): OverviewState =>
+  events.reduce((before, event) => reduceOverview(before, event).state, state);
+
+function open(evidence: ClusterEvidence = clusterOf(membersOf(3))): OverviewState {
+  const findings = judgeCluster(evidence);
+  return reduceAll(
+    initialOverview,
+    { type: 'overview-resized', room: { columns: 76, rows: 19, screenRows: 24 } },
+    { type: 'cluster-judged', evidence, findings, chain: buildEtcdChain(evidence, findings), gaps: [] },
+  );
+}
+
+const judge = (...events: readonly RecentEvent[]): OverviewEvent => ({
+  type: 'past-judged',
+  past: pastOf({ events }),
+});
+
+function logChanges(type: LoggedChange['type'], ...keys: readonly string[]): OverviewEvent {
+  const log = new WatchLog();
+  for (const [index, key] of keys.entries()) {
+    const absent = { now: undefined, was: undefined, size: undefined, before: undefined, after: undefined };
+    const change = {
+      type,
+      key,
+      atMs: pastEndMs,
+      revision: 100 + index,
+      head: new Uint8Array(),
+      noise: undefined,
+    };
+    log.push({ kind: 'change', ...change, ...absent, notes: {} });
+  }
+  return { type: 'log-changed', log, prefix: '', isLive: true, problem: undefined };
+}
+
+function deletion(revision: number, ageMs: number): RecentEvent {
+  const event = eventAgo('incident', `keys of rev ${revision} were deleted`, ageMs);
+  const range = { fromRevision: revision, toRevision: revision };
+  const incident = { ...range, cause: 'request', deletions: [] } as const;
+  return {
+    ...event,
+    mark: { ...range, kind: 'deletion', text: event.text, time: event.time, facts: {}, incident },
+  };
+}
+
+const readScreen = (state: OverviewState): string =>
+  arrange(state)
+    .flatMap((placed) => [titleRow(placed.tile), ...listShown(placed).flatMap(({ rows }) => rows)])
+    .map(rowText)
+    .join('\n');
+
+const listIntents = (state: OverviewState, key: string) =>
+  overviewBindings
+    .find(({ keys }) => keys.includes(key))
+    ?.run(state)
+    .flatMap((event) => reduceOverview(state, event).intents);
+
+const readSelected = (state: OverviewState): string => rowText(findSelected(state)?.rows[0] ?? []);
+
+function select(start: OverviewState, wanted: RegExp): OverviewState {
+  let state = start;
+  for (let step = 0; step < 40 && !wanted.test(readSelected(state)); step += 1) {
+    state = reduceAll(
+      state,
+      ...(overviewBindings.find(({ keys }) => keys.includes('down'))?.run(state) ?? []),
+    );
+  }
+  assert.match(readSelected(state), wanted);
+  return state;
+}
+
+test('at 80×24 a crash loop and rollouts hide neither a deletion nor the live changes', () => {
+  const rollouts = [9, 8, 7].map((age) => eventAgo('rollout', `rollout ${age}`, age * 1_000));
+  const restarts = [6, 5, 4, 3, 2].map((age) => eventAgo('restart', 'm1 restarted', age * minuteMs, 1));
+  const before = reduceAll(open(), logChanges('created', '/a', '/b', '/c'));
+  const state = reduceAll(before, judge(deletion(7, 50 * minuteMs), ...restarts, ...rollouts));
+  assert.match(
+    readScreen(state),
+    /the last hour\n.*m1 restarted\n.*\n.*rev 7 were deleted\n.*\/c .*\n.*\/b /u,
+  );
+  const listPlaces = (each: OverviewState) => arrange(each).map(({ id, top, rows }) => [id, top, rows]);
+  assert.deepEqual(listPlaces(state), listPlaces(before));
+  select(state, /rollout 9/u);
+});
+
+test('the events show while etcd is down, also at 80×24', () => {
+  const down = open(clusterOf([1, 2, 3].map((each) => silentMember(each))));
+  const stop = { ...eventAgo('stop', 'm1 stopped', 5_000, 1), cause: 'out of memory' };
+  assert.match(readScreen(reduceAll(down, judge(stop))), /m1 stopped: out of memory/u);
+});
+
+test('an estimated time is marked, and none is invented', () => {
+  const at = (earliestMs?: number, latestMs?: number): string =>
+    readScreen(reduceAll(open(), judge({ ...deletion(7, 0), time: { earliestMs, latestMs } })));
+  assert.ok(at(pastEndMs, pastEndMs).includes(` ${clockTime(pastEndMs)} ▲`));
+  assert.ok(at(pastEndMs - 9_000, pastEndMs).includes(`~${clockTime(pastEndMs - 9_000)} ▲`));
+  assert.match(at(undefined, pastEndMs), /– ▲ .*deleted before \d/u);
+  assert.match(at(), /– ▲ .*deleted$/mu);
+});
+
+test('the selection stays on an event whose time is corrected, and return shows its member', () => {
+  const selected = select(reduceAll(open(), judge(...killedLeader.events)), /m1 restarted/u);
+  const later = [
+    eventAgo('restart', 'm1 restarted', 31_500, 1),
+    eventAgo('restart', 'm1 restarted again', 0, 1),
+  ];
+  const state = reduceAll(selected, judge(...later));
+  assert.match(readSelected(state), /m1 restarted$/u);
+  assert.deepEqual(listIntents(state, 'return'), [
+    { type: 'select-member', id: memberId(1) },
+    { type: 'focus', pane: 'members' },
+  ]);
+});
+
+test('u offers the selected incident, and never the incident that has taken its row', () => {
+  const selected = select(reduceAll(open(), judge(deletion(7, minuteMs))), /rev 7/u);
+  const offer = (state: OverviewState) => {
+    const [intent] = listIntents(state, 'u') ?? [];
+    assert.ok(intent?.type === 'incident-wanted' || intent?.type === 'undelete-wanted');
+    const { dialog } = reduceUndelete(initialUndelete, intent).state;
+    const target = dialog?.kind === 'choosing' ? dialog.choices[dialog.cursor]?.target : undefined;
+    return target?.kind === 'incident' ? target.incident.fromRevision : target?.kind;
+  };
+  assert.equal(offer(reduceAll(selected, judge(deletion(7, minuteMs), deletion(9, 0)))), 7);
+  assert.equal(offer(reduceAll(selected, judge(deletion(9, 0)))), 'prefix');
+  assert.equal(offer(select(reduceAll(open(), logChanges('deleted', '/a')), /\/a/u)), 'key');
+});
