@@ -3,6 +3,7 @@ import { fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import { chooseFolds, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
 import { findLastShown, findNextShown, IncrementalFilter } from '../../keyspace/watch/incremental-filter.js';
+import { findLogEnd } from '../../keyspace/watch/log-position.js';
 import { unnamed } from '../../keyspace/watch/rates.js';
 import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
 import { isLoadDimension, type LoadDimension } from '../../triage/report/load-table.js';
@@ -179,6 +180,27 @@ function selectChange(state: WatchState, number: number): WatchStep {
   return { ...shown, state: selectEntry(shown.state, Math.max(number, state.log?.first ?? 0)) };
 }
 
+const markersMax = 100;
+
+/** Ends a pause, because the marker is at the end of the live log. */
+function addMarker(state: WatchState): WatchState {
+  const { log, markers, nowMs } = state;
+  return log === undefined
+    ? state
+    : { ...state, pause: undefined, markers: [...markers, findLogEnd(log, nowMs)].slice(-markersMax) };
+}
+
+/** Only hides the changes. The log keeps them, for Overview and for `esc`. */
+function clearList(state: WatchState): WatchStep {
+  const { log, filter, nowMs } = state;
+  return log === undefined
+    ? step(state)
+    : applyFilter(
+        { ...state, pause: undefined, markers: [] },
+        { ...filter, cleared: findLogEnd(log, nowMs) },
+      );
+}
+
 function toggleFolds({ filter, prefix }: WatchState): ReadonlySet<string> {
   return filter.folds.size > 0 ? showAll.folds : chooseFolds(prefix);
 }
@@ -345,10 +367,11 @@ const addSearchRequest = (next: WatchStep): WatchStep =>
 
 /** The list of changes keeps the scope of the tail. From all pods, it returns to what it has listed before. */
 function carryScope(state: WatchState, isNarrowed: boolean): WatchStep {
+  const { folds, cleared } = state.filter;
   const scope = findScopes(state)[isNarrowed ? 'selected' : 'whole'];
   return (scope.namespace ?? scope.filter) === undefined
     ? step(state)
-    : applyFilter({ ...state, pause: undefined }, { ...showAll, folds: state.filter.folds, scope });
+    : applyFilter({ ...state, pause: undefined }, { ...showAll, folds, cleared, scope });
 }
 
 const dropScope = (state: WatchState): WatchStep =>
@@ -417,7 +440,10 @@ const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect>
     case 'watch-widened':
       return state.prefix === '' ? dropScope(state) : watchPrefix(state, '');
     case 'watch-since':
-      return openWatch(state, state.prefix, { revision: event.revision, newest: event.newest });
+      return openWatch({ ...state, filter: { ...state.filter, cleared: undefined } }, state.prefix, {
+        revision: event.revision,
+        newest: event.newest,
+      });
     case 'kubernetes-judged': {
       const { check } = event;
       const hasKubernetes =
@@ -451,8 +477,14 @@ const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect>
     case 'filter-cleared':
       return applyFilter(
         { ...settleSelection(state), typed: undefined, problem: undefined },
-        { ...showAll, folds: state.filter.folds, scope: state.filter.scope },
+        { ...showAll, folds: state.filter.folds, scope: state.filter.scope, cleared: state.filter.cleared },
       );
+    case 'marker-added':
+      return step(addMarker(state));
+    case 'list-cleared':
+      return clearList(state);
+    case 'list-restored':
+      return applyFilter(state, { ...state.filter, cleared: undefined });
     case 'types-cycled':
       return applyFilter(state, { ...state.filter, types: nextTypes[state.filter.types] });
     case 'folds-toggled':

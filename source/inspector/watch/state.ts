@@ -3,6 +3,7 @@ import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.j
 import { chooseFolds, isFolding, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
 import type { parseTerms } from '../../keyspace/watch/filter-terms.js';
 import type { IncrementalFilter } from '../../keyspace/watch/incremental-filter.js';
+import type { LogPosition } from '../../keyspace/watch/log-position.js';
 import type { PodScope } from '../../keyspace/watch/pod-scope.js';
 import type { ChangeRates } from '../../keyspace/watch/rates.js';
 import type { FrozenLog, LogEntries, WatchLogView } from '../../keyspace/watch/watch-log.js';
@@ -64,6 +65,8 @@ export interface WatchState {
   /** Undefined while the log follows the newest change. */
   readonly pause: WatchPause | undefined;
   readonly filter: WatchFilter;
+  /** The marker lines that the operator has added, oldest first. */
+  readonly markers: readonly LogPosition[];
   /** Arrives with the log, because loading the regular expression engine would delay the first frame. */
   readonly parseTerms?: typeof parseTerms;
   /** The filter's text while its field is open. */
@@ -106,6 +109,9 @@ export type WatchEvent =
   | { readonly type: 'filter-typed'; readonly text: string }
   | { readonly type: 'filter-entered' }
   | { readonly type: 'filter-cleared' }
+  | { readonly type: 'marker-added' }
+  | { readonly type: 'list-cleared' }
+  | { readonly type: 'list-restored' }
   | { readonly type: 'watch-widened' }
   | { readonly type: 'types-cycled' }
   | { readonly type: 'follow-toggled' }
@@ -170,6 +176,7 @@ export const initialWatch: WatchState = {
   stream: { kind: 'starting' },
   pause: undefined,
   filter: { ...showAll, folds: chooseFolds('') },
+  markers: [],
   typed: undefined,
   textBeforeTyping: '',
   problem: undefined,

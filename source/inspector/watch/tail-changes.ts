@@ -8,6 +8,7 @@ import {
 } from '../../keyspace/watch/log-excerpt.js';
 import type { PodScope } from '../../keyspace/watch/pod-scope.js';
 import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
+import { listNodeTerms, splitFilter } from '../../kubernetes/objects/list-filter.js';
 import { isTailNarrowed, selectedTailLine, type TailState } from './tail.js';
 
 export interface TailChanges {
@@ -30,18 +31,25 @@ interface TailPane {
 
 /**
  * Returns the scopes of the selected line and of the tail. An opened workload or a filter narrows the tail to one
- * workload. A filter that matches no workload, such as `kubelet`, applies to the changes.
+ * workload. A filter that matches no workload, such as `kubelet`, applies to the changes. So does `node:n1`.
  */
 export function findScopes(state: TailPane): { readonly selected: PodScope; readonly whole: PodScope } {
-  const { namespace, opened, filter } = state.tail;
+  const { namespace, opened, filter, cursor } = state.tail;
+  const nodes = listNodeTerms(filter);
+  const onNodes = nodes.length > 0 ? { filter: nodes.join(' ') } : {};
+  const isWhole = opened === undefined && nodes.length === splitFilter(filter).length;
+  const whole = { namespace, ...onNodes };
+  if (isWhole && nodes.length > 0 && cursor.line === undefined) {
+    return { selected: whole, whole };
+  }
   const { workload: view, objectKey } = selectedTailLine(state.tail, state) ?? {};
   const own: PodScope = view
-    ? { namespace: view.namespace, workload: view.workload ?? 'none' }
+    ? { namespace: view.namespace, workload: view.workload ?? 'none', ...onNodes }
     : { namespace, ...(filter !== '' && { filter }) };
   const isPod = objectKey !== undefined && objectKey !== view?.facts?.key;
   return {
     selected: isPod ? { namespace: own.namespace, podKey: objectKey } : own,
-    whole: opened === undefined && filter === '' ? { namespace } : own,
+    whole: isWhole ? whole : own,
   };
 }
 

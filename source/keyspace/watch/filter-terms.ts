@@ -4,6 +4,8 @@ import { KeyPattern, PatternError } from '../../base/bytes/key-pattern.js';
 import type { KubeMap } from '../../kubernetes/codec/tree.js';
 import { builtInKinds } from '../../kubernetes/objects/built-in-kinds.js';
 import {
+  isNodeWord,
+  isOnNode,
   type ListTerm,
   type Parsed,
   parseListTerm,
@@ -23,6 +25,8 @@ export interface ChangeReader {
   readonly wordsOf: (change: LoggedChange) => string;
   /** True if the word is the time, the size or the revision of the change. */
   readonly hasFigure?: (change: LoggedChange, word: string) => boolean;
+  /** Returns the node of the object. Without it, as in the command `watch`, `node:a` is only a word. */
+  readonly nodeOf?: (change: LoggedChange) => string;
   /** Returns the labels of the object before and after the change; empty if the values are not objects. */
   readonly labelsOf: (change: LoggedChange) => readonly KubeMap[];
 }
@@ -65,8 +69,10 @@ function toTextTerm({ words, labels }: ListTerm): Pick<FilterTerm, 'holds' | 're
   const tests = words.map((word): FilterTerm['holds'] => {
     const inKey = bytesOf(word);
     const foldCase = (where: string) => (ignoresCase(word) ? where.toLowerCase() : where);
+    const asksNode = isNodeWord(word);
     return (change, read) =>
       foldCase(change.key).includes(inKey) ||
+      (asksNode && isOnNode(word, read.nodeOf?.(change) ?? '')) ||
       read.hasFigure?.(change, word) === true ||
       foldCase(read.wordsOf(change)).includes(word);
   });

@@ -5,6 +5,7 @@ import { likelyRegistryKey } from '../../kubernetes/codec/registry-key.js';
 import { storedType } from '../../kubernetes/codec/stored-type.js';
 import type { ChangeReader, FilterTerm } from './filter-terms.js';
 import type { LogEntry, LoggedChange } from './log-entry.js';
+import type { LogPosition } from './log-position.js';
 import { isInScope, type PodScope } from './pod-scope.js';
 
 /** Decides which entries the log shows: the filter, the followed key, and the rules that fold noise. */
@@ -20,6 +21,8 @@ export interface WatchFilter {
   readonly followed: ByteString | undefined;
   /** Set if the list was opened from a part of the pod tail. */
   readonly scope?: PodScope | undefined;
+  /** Set after "clear", which hides the changes before this position. */
+  readonly cleared?: LogPosition | undefined;
   /** Ids of noise rules whose changes are only counted. */
   readonly folds: ReadonlySet<string>;
   /**

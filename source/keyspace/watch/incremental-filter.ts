@@ -1,17 +1,19 @@
 import { describeValue } from '../../kubernetes/codec/describe.js';
 import { findWriterOfValues } from '../../kubernetes/codec/writer-scan.js';
 import { labelFields, readLabels } from '../../kubernetes/objects/selectors.js';
+import { findNodeOfChange } from './changed-object.js';
 import { describeChange } from './describe-change.js';
 import { isFiltering, isFolded, judgeEntry, type WatchFilter } from './filter.js';
 import type { ChangeReader } from './filter-terms.js';
 import type { LoggedChange } from './log-entry.js';
+import { isCleared } from './log-position.js';
 import { estimateCost, mayBeInScope } from './pod-scope.js';
 import { hasFigure, readVisibleWords } from './visible-words.js';
 import type { LogEntries } from './watch-log.js';
 
 /** Applies a filter to the log a part at a time, so that the keyboard never waits for it. */
 
-const marks = { shown: 1, filtered: 2, folded: 3, unchecked: 4 } as const;
+const marks = { shown: 1, filtered: 2, folded: 3, unchecked: 4, cleared: 5 } as const;
 
 /**
  * The maximum cost of one pass over the log, in bytes read and steps of patterns. That is about 5 ms. The
@@ -178,11 +180,15 @@ export class IncrementalFilter {
     if (isFolded(this.#log.noiseAt(number), this.#filter)) {
       return 'folded';
     }
-    const entry = isFiltering(this.#filter) ? this.#log.peek(number) : undefined;
+    const { scope, cleared } = this.#filter;
+    const entry = cleared || isFiltering(this.#filter) ? this.#log.peek(number) : undefined;
     if (entry === undefined) {
       return 'shown';
     }
-    const { scope } = this.#filter;
+    if (isCleared(entry, cleared)) {
+      this.#cost += readCost;
+      return 'cleared';
+    }
     const isCandidate = scope !== undefined && entry.kind === 'change' && mayBeInScope(entry.key, scope);
     this.#cost += isCandidate ? entryCost * estimateCost(scope) : readCost;
     return judgeEntry(entry, this.#filter, this.#read);
@@ -202,6 +208,10 @@ export class IncrementalFilter {
       return readVisibleWords(change);
     },
     hasFigure,
+    nodeOf: (change) => {
+      this.#cost += valueBytes(change);
+      return findNodeOfChange(change);
+    },
     labelsOf: (change) => {
       this.#cost += valueBytes(change);
       return readChange.labelsOf(change);

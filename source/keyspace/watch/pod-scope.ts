@@ -4,10 +4,10 @@ import { safeText } from '../../base/text/safe-text.js';
 import { describeValue } from '../../kubernetes/codec/describe.js';
 import { selectFields } from '../../kubernetes/codec/field-selection.js';
 import type { KubeMap } from '../../kubernetes/codec/tree.js';
-import { createRowTest } from '../../kubernetes/objects/list-filter.js';
+import { createRowTest, listNodeTerms } from '../../kubernetes/objects/list-filter.js';
 import { readLabels } from '../../kubernetes/objects/selectors.js';
 import { type ObjectName, readOwner } from '../../kubernetes/tail/object-facts.js';
-import { findChangedObject } from './changed-object.js';
+import { findChangedObject, findNodeOfChange } from './changed-object.js';
 import type { LoggedChange } from './log-entry.js';
 import { readVisibleWords } from './visible-words.js';
 
@@ -17,14 +17,15 @@ export interface PodScope {
   /** `none` for the pods that have no workload. */
   readonly workload?: ObjectName | 'none';
   readonly podKey?: ByteString;
-  /** A filter for the words of the changes, in place of a workload. */
+  /** A filter for the words of the changes, in place of a workload. With a workload, it names only nodes. */
   readonly filter?: string;
 }
 
 /** Returns safe text, such as `pods of shop` or `shop/web`. */
-export function nameScope({ namespace, workload, podKey, filter }: PodScope): string {
+export function nameScope({ filter, ...scope }: PodScope): string {
+  const { namespace, workload, podKey } = scope;
   if (filter !== undefined) {
-    return `${nameScope({ namespace })} /${safeText(filter)}`;
+    return `${nameScope(scope)} /${safeText(filter)}`;
   }
   if (podKey !== undefined) {
     return safeText(`pod ${podKey.slice(podKey.lastIndexOf('/') + 1)}`);
@@ -60,10 +61,12 @@ const ownerFields = selectFields(['metadata.ownerReferences', 'metadata.labels']
 
 function hasWords(change: LoggedChange, filter: string): boolean {
   const time = /\d:\d/u.test(filter) ? clockTime(change.atMs) : '';
-  return createRowTest(
-    filter,
-    true,
-  )(`${time} ${change.key} ${change.type} ${readVisibleWords(change)}`.toLowerCase());
+  const node = listNodeTerms(filter).length > 0 ? findNodeOfChange(change) : '';
+  return createRowTest(filter, true)(
+    `${time} ${change.key} ${change.type} ${readVisibleWords(change)}`.toLowerCase(),
+    undefined,
+    node,
+  );
 }
 
 /** Returns the cost of `isInScope` for a change that passes `mayBeInScope`, in calls of that quick test. */
@@ -75,8 +78,11 @@ export function estimateCost({ workload, filter }: PodScope): number {
 export function isInScope(change: LoggedChange, scope: PodScope): boolean {
   const place = mayBeInScope(change.key, scope) ? findChangedObject(change) : undefined;
   const { workload, filter } = scope;
-  if (place === undefined || workload === undefined) {
-    return place !== undefined && (filter === undefined || hasWords(change, filter));
+  if (place === undefined || (filter !== undefined && !hasWords(change, filter))) {
+    return false;
+  }
+  if (workload === undefined) {
+    return true;
   }
   const value = change.after ?? change.before;
   const object = value && describeValue(value, ownerFields);

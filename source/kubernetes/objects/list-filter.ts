@@ -74,16 +74,36 @@ export function parseListFilter(text: string, hasLabels: boolean): Parsed<ListTe
   }
 }
 
-/** Tests a row by its text in lower case, and by its labels if they are known. */
-export type RowTest = (text: string, labels?: KubeMap) => boolean;
+const nodePrefix = 'node:';
+
+export const isNodeWord = (word: string): boolean => word.startsWith(nodePrefix);
+
+/** True if a word such as `node:n1,n2` names the node, with or without its domain. `n1` does not name `n10`. */
+export function isOnNode(word: string, node: string): boolean {
+  if (node === '' || !isNodeWord(word)) {
+    return false;
+  }
+  const names = word.slice(nodePrefix.length).split(',');
+  return word === nodePrefix || names.some((name) => node === name || node.startsWith(`${name}.`));
+}
+
+/** Returns the conditions of a filter that are only about nodes. */
+export const listNodeTerms = (filter: string): readonly string[] =>
+  splitFilter(filter).filter((typed) => typed.replace(/^[!-]/u, '').split('|').every(isNodeWord));
+
+/** Tests a row by its text in lower case, and by its labels and its node if they are known. */
+export type RowTest = (text: string, labels?: KubeMap, node?: string) => boolean;
 
 /** An invalid filter matches no row; `explainNoMatch` says why. */
 export function createRowTest(filter: string, hasLabels: boolean): RowTest {
   const { terms } = parseListFilter(filter, hasLabels);
-  return (text, labels) =>
+  return (text, labels, node = '') =>
     terms?.every((term) => {
       const isLabelled = labels !== undefined && term.labels?.(labels) === true;
-      return (isLabelled || term.words.some((word) => text.includes(word))) !== term.isNegated;
+      return (
+        (isLabelled || term.words.some((word) => text.includes(word) || isOnNode(word, node))) !==
+        term.isNegated
+      );
     }) === true;
 }
 

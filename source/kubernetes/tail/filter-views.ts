@@ -49,7 +49,7 @@ export function* filterViews(
   for (const view of views) {
     const own = readWorkloadWords(view, moment.nowMs).toLowerCase();
     const pods = yield* filterInSteps(view.pods, (pod) =>
-      matches(`${own} ${readPodWords(view, pod, moment).toLowerCase()}`, pod.facts.labels),
+      matches(`${own} ${readPodWords(view, pod, moment).toLowerCase()}`, pod.facts.labels, pod.facts.node),
     );
     if (view.pods.length === 0 ? matches(own, view.facts?.labels) : pods.length > 0) {
       found.push({ ...view, pods, tally: yield* tallyPods(pods) });

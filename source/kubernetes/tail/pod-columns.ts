@@ -1,7 +1,7 @@
 /** The columns of the tail's pods: their texts, their widths, and their rows. */
 
 import { filterInSteps, type Steps, visitInSteps } from '../../base/steps.js';
-import { cellWidth, cutMiddle, fit, fitMiddle, wrap } from '../../base/text/cells.js';
+import { cellWidth, cutEnd, cutMiddle, fit, fitMiddle, wrap } from '../../base/text/cells.js';
 import { formatAge } from '../../base/text/quantities.js';
 import type { Row, Span, Tone } from '../../base/text/row.js';
 import { fitRow, rowWidth, span, spreadRow } from '../../base/text/rows.js';
@@ -236,6 +236,8 @@ export interface DrawnCells {
   readonly rows: readonly Row[];
   /** The part of the message that has no room in these rows. */
   readonly message: string;
+  /** Replaces the last row if the rest of the message gets no line. */
+  readonly crowded?: Row | undefined;
 }
 
 export const indent = span('      ');
@@ -261,23 +263,35 @@ export function drawCells(cells: Cells, columns: Columns): DrawnCells {
     return addCause([...first, gap], cells, crash && cells.crash, columns.total);
   }
   const node = columns.node === 0 && cells.node !== '' ? `on ${cells.node}` : '';
-  const { rows, message } = addCause([indent], cells, `${crash} ${node}`.trim(), columns.total);
-  return { rows: [first, ...rows], message };
+  const { rows, ...rest } = addCause([indent], cells, `${crash} ${node}`.trim(), columns.total);
+  return { rows: [first, ...rows], ...rest };
 }
+
+/** The beginning of a message in fewer cells says nothing. */
+const messageWidthMin = 19;
+
+/** Leaves out quoted names first, because the words around them say what is wrong. */
+const cutMessage = (message: string, width: number): string =>
+  cutEnd(cellWidth(message) > width ? message.replaceAll(/"[^\s"]{12,}"/gu, '"…"') : message, width);
 
 /** @param note the texts of the columns that have no room */
 function addCause(lead: Row, { cause, message }: Cells, note: string, total: number): DrawnCells {
   const noted = note === '' ? [] : [span(` · ${note}`, 'dim')];
   if (cause.text === '') {
     const [start = ''] = wrap(message, total - rowWidth([...lead, ...noted]));
-    return { rows: [[...lead, span(start), ...noted]], message: message.slice(start.length).trimStart() };
+    const rest = message.slice(start.length).trimStart();
+    const crowded = rest === '' ? undefined : [...lead, span(cutMessage(message, total - rowWidth(lead)))];
+    return { rows: [[...lead, span(start), ...noted]], message: rest, crowded };
   }
   const row = [...lead, cause, ...(rowWidth([...lead, cause, ...noted]) > total ? [] : noted)];
   if (rowWidth([...lead, cause]) > total) {
     return { rows: [row], message: message === '' ? cause.text : `${cause.text}: ${message}` };
   }
   const whole = [...row, gap, span(message, 'dim')];
-  return message === '' || rowWidth(whole) > total
-    ? { rows: [row], message }
-    : { rows: [whole], message: '' };
+  if (message === '' || rowWidth(whole) <= total) {
+    return { rows: [message === '' ? row : whole], message: '' };
+  }
+  const room = total - rowWidth([...row, gap]);
+  const crowded = room < messageWidthMin ? undefined : [...row, gap, span(message, 'dim')];
+  return { rows: [row], message, crowded };
 }

@@ -86,7 +86,7 @@ interface Detail {
   readonly lines: readonly TailLine[];
   /** Its place among the details of its workload. */
   readonly order: number;
-  /** Replaces `lines` if the next detail has no room: it has the beginning of that detail's message. */
+  /** Replaces `lines` if the next detail has no room: it shows that the message is cut. */
   readonly crowded?: readonly TailLine[] | undefined;
 }
 
@@ -330,7 +330,11 @@ function listDetails(view: WorkloadView, entries: readonly Entry[], columns: Col
     .flatMap((entry, index) => {
       const { lines, crowded, message } = drawEntry(view, entry, columns);
       const below = entry.isTrouble ? drawMessage(view, entry, message, columns.total, messageLinesMax) : [];
-      return [{ lines, crowded }, ...below.map((line) => ({ lines: [line] }))].map((detail, depth) => ({
+      const continued = below.map((line, at) => ({
+        lines: [line],
+        crowded: at < below.length - 1 ? [{ ...line, row: [...line.row, span(' …', 'dim')] }] : undefined,
+      }));
+      return [{ lines, crowded }, ...continued].map((detail, depth) => ({
         ...detail,
         order: index * 10 + depth,
         priority: entry.isTrouble ? depth : 10,
@@ -368,15 +372,12 @@ function* pickNews(pods: readonly PodView[], most: number): Steps<readonly PodVi
   );
 }
 
-/** The beginning of a message in fewer cells says nothing. */
-const noteWidthMin = 20;
-
 function drawEntry(
   workload: WorkloadView,
   { key, objectKey, goneKey, cells, logLine }: Entry,
   columns: Columns,
 ) {
-  const { rows, message } = drawCells(cells, columns);
+  const { rows, message, crowded } = drawCells(cells, columns);
   const log = logLine === undefined ? [] : [[indent, span('log ', 'dim'), span(logLine)]];
   const toLines = (some: readonly Row[]): readonly TailLine[] =>
     [...some, ...log].map((row, index) => ({
@@ -386,10 +387,7 @@ function drawEntry(
       objectKey,
       goneKey,
     }));
-  const last = rows.at(-1) ?? [];
-  const hasRoom = message !== '' && columns.total - rowWidth(last) > noteWidthMin;
-  const crowded = hasRoom ? toLines(rows.with(-1, [...last, gap, span(message, 'dim')])) : undefined;
-  return { lines: toLines(rows), crowded, message };
+  return { lines: toLines(rows), crowded: crowded && toLines(rows.with(-1, crowded)), message };
 }
 
 function drawMessage(

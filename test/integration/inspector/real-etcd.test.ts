@@ -85,7 +85,7 @@ for (const version of oldestAndNewest) {
     shell.type('3');
     await shell.see(/~ pods default\/web-1 +status Running→Succeeded/u);
     await etcd.etcdctl('del', podKey);
-    await shell.see(/− pods default\/web-1 +status Succeeded/u);
+    await shell.see(/− pods default\/web-1 +deleted · status Succeeded/u);
     await quit(shell);
   });
 

@@ -106,8 +106,7 @@ for (const version of oldestAndNewest) {
     await shell.see('status Pending→Running · ready 0/1→1/1');
     await shell.see(/Watch ─ everything ─ live ─ 2 kinds folded/u);
     await put(key, pod(3, 'Running', false, 1, 'CrashLoopBackOff'));
-    await shell.see('status Running→CrashLoopBackOff · ready 1/1→0/1');
-    await shell.see('restarts none→1  by kubelet');
+    await shell.see(/→CrashLoopBackOff.* by kubelet/u);
     await shell.until('for noise to be counted', (screen) => {
       const [, folded = '0'] = /([\d,]+) folded ─╯/u.exec(screen) ?? [];
       return Number(folded.replaceAll(',', '')) > 300;
@@ -117,6 +116,7 @@ for (const version of oldestAndNewest) {
     shell.type('\r');
     const detail = await shell.see(/pods shop\/cart-7 ─ changed at rev/u);
     assert.match(detail, /paused \+/u);
+    await shell.see('status Running→CrashLoopBackOff · ready 1/1→0/1 · restarts none→1');
     await shell.see(/by +kubelet, according to managedFields/u);
     await shell.see(/~ status\.containerStatuses\[cart\]\.ready {2}true → false/u);
     await shell.see('CrashLoopBackOff');

@@ -81,7 +81,7 @@ for (const version of oldestAndNewest) {
     await shell.see(/earlier +~ \/app\/kept +as it was→is/u);
     await shell.see(/earlier +− \/app\/dropped/u);
     await etcd.etcdctl('put', '/app/later', 'y');
-    await shell.see(/\d\d:\d\d:\d\d\.\d{3} +~ \/app\/later +x→y/u);
+    await shell.see(/ \d\d:\d\d:\d\d +~ \/app\/later +x→y/u);
     shell.type('1');
 
     shell.type(':at -4\r');
@@ -132,7 +132,7 @@ for (const version of oldestAndNewest) {
     await shell.see(/>\d\d:\d\d.* ~ \/app\/kept +as it was→is/u);
     await shell.see(/− \/app\/lost/u);
     await etcd.etcdctl('put', '/app/later', 'y');
-    await shell.see(/\d\d:\d\d:\d\d\.\d{3} +\+ \/app\/later/u);
+    await shell.see(/ \d\d:\d\d:\d\d +\+ \/app\/later/u);
     shell.type('\x03');
     assert.equal(await shell.backInShell(), 0);
   });

@@ -93,13 +93,27 @@ export const watchBindings: readonly Binding<WatchState, WatchEvent>[] = [
     keys: ['/'],
     action: 'watch.filter',
     description:
-      'filter: word, !exclude, this|that, -l app=web; the list of changes also takes kind:pods, ns:shop, type:delete, by:kubelet and re:^/a',
+      'filter: word, !exclude, this|that, -l app=web, node:n1; the list of changes also takes kind:pods, ns:shop, type:delete, by:kubelet and re:^/a',
     hint: 'filter',
     run: ({ tail }) => [
       tail.isShown
         ? { type: 'tail-filter-typed', text: tail.filter, isTyping: true }
         : { type: 'filter-begun' },
     ],
+  },
+  {
+    keys: ['m'],
+    action: 'watch.marker',
+    description: 'add a marker line below the newest change',
+    hint: 'marker',
+    run: () => [{ type: 'marker-added' }],
+  },
+  {
+    keys: ['C'],
+    action: 'watch.clear',
+    description: 'clear the list: hide the changes so far, until esc shows them again',
+    hint: 'clear',
+    run: () => [{ type: 'list-cleared' }],
   },
   {
     keys: ['Q'],
@@ -149,8 +163,12 @@ export const watchBindings: readonly Binding<WatchState, WatchEvent>[] = [
   {
     keys: ['escape'],
     action: 'watch.clear-filter',
-    description: 'clear the filter; in the pod tail, show the changes of all workloads again',
+    description:
+      'show the cleared changes, or clear the filter; in the pod tail, show the changes of all workloads again',
     hint: ({ tail, filter }) => {
+      if (filter.cleared) {
+        return 'show cleared';
+      }
       if (tail.isShown) {
         return tail.opened === undefined && tail.filter === '' ? 'all workloads' : 'back';
       }
@@ -158,9 +176,12 @@ export const watchBindings: readonly Binding<WatchState, WatchEvent>[] = [
     },
     disabled: ({ tail, filter }) => {
       const isNarrowed = tail.isShown ? isTailNarrowed(tail) : isFiltering(filter);
-      return isNarrowed ? undefined : 'Nothing is filtered.';
+      return isNarrowed || filter.cleared ? undefined : 'Nothing is filtered.';
     },
     run: ({ tail, filter }) => {
+      if (filter.cleared) {
+        return [{ type: 'list-restored' }];
+      }
       if (tail.isShown) {
         return [{ type: 'tail-left' }];
       }

@@ -13,6 +13,7 @@ import type { Row } from '../../../base/text/row.js';
 import { cutRow, rowText, span } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
 import { findChangedObject, findIdentifyingValue } from '../../../keyspace/watch/changed-object.js';
+import { describeChange } from '../../../keyspace/watch/describe-change.js';
 import { findWriterOfChange } from '../../../keyspace/watch/incremental-filter.js';
 import { type KeyFacts, type LoggedChange, wholeBytesMax } from '../../../keyspace/watch/log-entry.js';
 import { keyName } from '../../../keyspace/watch/rows/key-name.js';
@@ -104,6 +105,7 @@ function headRows(change: LoggedChange, columns: number): readonly Row[] {
   const facts: readonly (readonly [label: string, text: string])[] = [
     [typeWords[type], when],
     ['key', formatKey(key)],
+    ['what', describeChange(change)?.parts.join(' · ') ?? ''],
     ['by', writerText(change)],
     ['before', previousText(change)],
     ['now', type === 'deleted' ? 'gone' : factsText(now, size)],

@@ -1,10 +1,11 @@
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { describeChange } from '../../../keyspace/watch/describe-change.js';
 import type { LogEntry, LoggedChange } from '../../../keyspace/watch/log-entry.js';
+import type { Marker } from './markers.js';
 
 /** The newest of the entries that say the same. */
 export interface Repeats {
-  readonly entry: LogEntry;
+  readonly entry: LogEntry | Marker;
   count: number;
   /** True if they are about several pods, whose names differ only after the last dash. */
   isOfSiblings: boolean;
@@ -28,9 +29,9 @@ function identifyRepeat(change: LoggedChange): string | undefined {
 
 /**
  * Returns the newest `count` lines, oldest first. A line counts its repeats back to the first line, so that no more
- * changes are described than are shown. Nothing is folded across a mark, such as a gap.
+ * changes are described than are shown. Nothing is folded across a gap or a marker.
  */
-export function foldRepeats(entries: readonly LogEntry[], count: number): readonly Repeats[] {
+export function foldRepeats(entries: readonly (LogEntry | Marker)[], count: number): readonly Repeats[] {
   const lines: Repeats[] = [];
   const known = new Map<string | undefined, Repeats & { readonly entry: LoggedChange }>();
   for (const entry of entries.toReversed()) {

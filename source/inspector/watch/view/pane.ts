@@ -4,6 +4,7 @@ import { byteSize, clockTime, formatCount, formatNumber, perSecond } from '../..
 import type { Row } from '../../../base/text/row.js';
 import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
+import { findNextShown } from '../../../keyspace/watch/incremental-filter.js';
 import type { LogEntry } from '../../../keyspace/watch/log-entry.js';
 import { nameScope } from '../../../keyspace/watch/pod-scope.js';
 import { changeRow } from '../../../keyspace/watch/rows/change-row.js';
@@ -20,6 +21,7 @@ import { changeRate, countFolded, type WatchEvent, type WatchState } from '../st
 import { watchBindings } from './bindings.js';
 import { changeLines, changeTitle } from './change-dialog.js';
 import { changeBindings, noiseBindings, topBindings } from './dialog-bindings.js';
+import { clearedSpans, insertMarkers, markerRow, placeMarkers } from './markers.js';
 import { noiseLines, noiseTitle } from './noise-dialog.js';
 import { findWatchSubject } from './subject.js';
 import { tailContent } from './tail-content.js';
@@ -97,7 +99,7 @@ const watchedMin = 12;
  * Draws the title. The state of the stream is never cut. The watched prefix is cut first, then the filter.
  */
 function titleRow(state: WatchState, columns: number): Row {
-  const status = [separator, ...streamSpans(state), ...typesSpans(state)];
+  const status = [separator, ...streamSpans(state), ...typesSpans(state), ...clearedSpans(state)];
   const behind = behindSpans(state);
   const room = titleRoom('Watch', columns) - rowWidth(status) - rowWidth(behind);
   const whole = nameListed(state);
@@ -110,7 +112,7 @@ function titleRow(state: WatchState, columns: number): Row {
 }
 
 /** Examples of the terms that only Watch has, shown while the text field is empty. */
-const filterHelp = 'also kind:pods ns:shop type:delete by:kubelet re:^/a';
+const filterHelp = 'also kind:pods ns:shop node:n1 type:delete by:kubelet re:^/a';
 
 /** Says how much the log keeps: `last 8,211 of 20,000 (16 MB)`. Its entries and bytes are limited. */
 function keptText({ first, next, changes, bytes }: NonNullable<WatchState['log']>): string {
@@ -210,6 +212,36 @@ function createEntryDrawer(
   };
 }
 
+/** Adds the markers that are inside the window. */
+function addMarkerLines(
+  state: WatchState,
+  shown: readonly number[],
+  lines: readonly PaneLine[],
+  columns: number,
+): readonly PaneLine[] {
+  const { log, incrementalFilter } = listedLog(state);
+  if (
+    log === undefined ||
+    incrementalFilter === undefined ||
+    (state.markers.length === 0 && !state.filter.cleared)
+  ) {
+    return lines;
+  }
+  // The entries next to the window show whether a marker is at its edge, or beyond it.
+  const above = findNextShown(incrementalFilter, (shown[0] ?? log.first) - 1, -1);
+  const below = findNextShown(incrementalFilter, (shown.at(-1) ?? log.next) + 1, 1);
+  const entries = [above, ...shown, below].flatMap((number) =>
+    number === undefined ? [] : (log.peek(number) ?? []),
+  );
+  const markers = placeMarkers(state, entries)
+    .map((marker) => ({ ...marker, index: marker.index - (above === undefined ? 0 : 1) }))
+    .filter(({ index }) => index >= 0 && index <= lines.length);
+  return insertMarkers(lines, markers, (marker, at) => ({
+    key: `marker ${at}`,
+    row: markerRow(marker, columns),
+  }));
+}
+
 function logLines(state: WatchState, size: PaneSize): readonly PaneLine[] {
   const shown = shownEntries(state);
   const { log } = listedLog(state);
@@ -217,7 +249,7 @@ function logLines(state: WatchState, size: PaneSize): readonly PaneLine[] {
     return [];
   }
   const drawEntry = createEntryDrawer(log, size.columns, isReadable(state, shown));
-  const lines = shown.flatMap((number): readonly PaneLine[] => {
+  const entryLines = shown.flatMap((number): readonly PaneLine[] => {
     const entry = log.peek(number);
     if (entry === undefined) {
       return [];
@@ -225,6 +257,7 @@ function logLines(state: WatchState, size: PaneSize): readonly PaneLine[] {
     const selected = state.pause?.selected === number;
     return [{ key: `${number} ${entry.kind}`, row: drawEntry(number, entry), selected }];
   });
+  const lines = addMarkerLines(state, shown, entryLines, size.columns);
   const hasChange = shown.some((number) => log.peek(number)?.kind === 'change');
   // A paused or short window can lack changes that the log has.
   const isEmpty = !hasChange && state.pause === undefined && shown.length < size.rows;

@@ -6,6 +6,7 @@ import { keyText, safeText } from '../../../base/text/safe-text.js';
 import { findIdentifyingValue } from '../../../keyspace/watch/changed-object.js';
 import type { LogEntry, LoggedChange } from '../../../keyspace/watch/log-entry.js';
 import type { LogExcerpt } from '../../../keyspace/watch/log-excerpt.js';
+import { isCleared } from '../../../keyspace/watch/log-position.js';
 import { nameScope, type PodScope } from '../../../keyspace/watch/pod-scope.js';
 import { changeRow } from '../../../keyspace/watch/rows/change-row.js';
 import type { KeyName } from '../../../keyspace/watch/rows/key-name.js';
@@ -15,6 +16,7 @@ import type { PaneLine, PaneSize } from '../../components/pane-model.js';
 import type { WatchState } from '../state.js';
 import { isTailNarrowed } from '../tail.js';
 import { foldRepeats, maskPodSuffix, type Repeats } from './fold-repeats.js';
+import { clearedSpans, insertMarkers, type Marker, markerRow, placeMarkers } from './markers.js';
 
 function headingRow(title: Row, hint: Row, columns: number): Row {
   const right = rowWidth([...title, ...hint]) + 5 <= columns ? [span(' '), ...hint] : [];
@@ -50,9 +52,22 @@ function nameChange(
 /** Each entry belongs to one excerpt, so only a new width or count changes its row. */
 const drawnChanges = new WeakMap<LogEntry, { readonly shape: string; readonly row: Row }>();
 
-const excerptRows = ({ entries, scope }: LogExcerpt, rows: number, columns: number): readonly Row[] =>
+function listEntries(state: WatchState, { entries }: LogExcerpt): readonly (LogEntry | Marker)[] {
+  const kept = entries.filter((entry) => !isCleared(entry, state.filter.cleared));
+  return insertMarkers<LogEntry | Marker>(kept, placeMarkers(state, kept), (marker) => marker);
+}
+
+const excerptRows = (
+  entries: readonly (LogEntry | Marker)[],
+  scope: PodScope,
+  rows: number,
+  columns: number,
+): readonly Row[] =>
   foldRepeats(entries, rows).map((repeats) => {
     const { entry, count } = repeats;
+    if (entry.kind === 'marker') {
+      return markerRow(entry, columns);
+    }
     if (entry.kind !== 'change') {
       return markRow(entry, columns);
     }
@@ -97,6 +112,7 @@ export function tailChangeLines(state: WatchState, { rows, columns }: PaneSize):
     span(nameScope(scope)),
     span(' ─ ', 'accent'),
     span('newest last', 'dim'),
+    ...clearedSpans(state),
   ];
   const limit = span(`▲ Only keys below ${keyText(toBytes(state.prefix))} are watched.  `, 'warning');
   const isNarrowed = isTailNarrowed(state.tail);
@@ -106,21 +122,21 @@ export function tailChangeLines(state: WatchState, { rows, columns }: PaneSize):
     headingRow(title('Changes', selected), hints, columns),
     ...(state.prefix === '' ? [] : [[limit, ...hintRow('W', 'watch all')]]),
   ];
+  const top = [...head, ...(selected.entries.length === 0 ? [[explainNoChanges(state)]] : [])];
   const own = [
-    ...head,
-    ...(selected.entries.length === 0
-      ? [[explainNoChanges(state)]]
-      : excerptRows(selected, rows - head.length, columns)),
+    ...top,
+    ...excerptRows(listEntries(state, selected), selected.scope, rows - top.length, columns),
   ];
   const gap = rows - own.length >= spaciousRows ? [[]] : [];
   const left = rows - own.length - gap.length;
+  const otherEntries = others === undefined ? [] : listEntries(state, others);
   const rest =
-    others === undefined || others.entries.length === 0 || left < otherRowsMin
+    others === undefined || otherEntries.every(({ kind }) => kind === 'marker') || left < otherRowsMin
       ? []
       : [
           ...gap,
           headingRow(title('Other changes', others), hintRow('p', 'open'), columns),
-          ...excerptRows(others, left - 1, columns),
+          ...excerptRows(otherEntries, others.scope, left - 1, columns),
         ];
   return [
     ...own.map((row, at) => ({ key: `change ${at}`, row, shortcut })),

@@ -301,6 +301,43 @@ describe('noise', () => {
   });
 });
 
+describe('markers and clear', () => {
+  const size = { columns: 76, rows: 4 };
+  const list = (state: WatchState): string =>
+    watchPane
+      .view(state, size, { nowMs: 0 })
+      .lines.map(
+        ({ row, selected }) =>
+          `${selected ? '❯' : ''}${/\/k\/\d+|marker|cleared|lost/u.exec(rowText(row))?.[0]}`,
+      )
+      .join(' ');
+
+  test('a marker stays between its changes, and never hides the selected change', () => {
+    const watch = watching(6);
+    watch.send({ type: 'marker-added' });
+    assert.equal(list(watch.push(2)), '/k/5 marker /k/6 /k/7');
+    assert.equal(list(watch.send({ type: 'log-moved', by: -3 })), '❯/k/4 /k/5 marker /k/6');
+    assert.equal(list(watch.send({ type: 'log-moved', by: -4 })), '❯/k/0 /k/1 /k/2 /k/3');
+    watch.send({ type: 'log-followed' });
+    assert.equal(list(watch.push(3)), '/k/7 /k/8 /k/9 /k/10');
+  });
+
+  test('clear hides the changes so far, but no gap, and the log keeps them', () => {
+    const watch = watching(2);
+    watch.log.pushHole({ kind: 'hole', atMs: 0, fromRevision: 2, toRevision: 2 });
+    watch.send({ type: 'list-cleared' });
+    assert.equal(list(watch.push(1)), 'lost cleared /k/3');
+    assert.equal(list(watch.send({ type: 'list-restored' })), '/k/0 /k/1 lost /k/3');
+  });
+
+  test('clear hides no later change whose revision is lower, as after a restore', () => {
+    const watch = watching(6);
+    watch.send({ type: 'list-cleared' });
+    watch.log.push({ ...change('/k/2', 2), atMs: 1 });
+    assert.equal(list(watch.push(0)), 'cleared /k/2');
+  });
+});
+
 describe('changes with long descriptions', () => {
   const size = { columns: 58, rows: 4 };
   const crashed = (restarts: number): Uint8Array =>

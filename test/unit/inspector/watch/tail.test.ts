@@ -7,7 +7,14 @@ import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { type Screen, startMs, withScreen } from '../../../support/inspector/harness.js';
-import { crashingStatus, readyStatus, replica, stuckRollout } from '../../../support/kubernetes/workloads.js';
+import {
+  crashingStatus,
+  readyStatus,
+  replica,
+  storeObject,
+  stuckRollout,
+  waitingStatus,
+} from '../../../support/kubernetes/workloads.js';
 
 const see = (screen: Screen, pattern: RegExp): Promise<unknown> =>
   eventually(`the screen shows ${pattern}`, async () => {
@@ -47,6 +54,58 @@ describe('the view by workload', () => {
       assert.match(screen.frame, /hides \d+ pods: nothing matches/u);
       await screen.press('escape', 'w');
       assert.match(screen.frame, /~ .*web-7d9f-p8qq/u);
+    });
+  });
+
+  test('filters pods and changes by node, marks the changes, and clears them', async () => {
+    const { key: oldKey, value: old } = replica('web-7d9f-old', 0, readyStatus(0));
+    const client = new FakeClient({ ...demoCluster, keys: { [oldKey]: old } }).up();
+    await withScreen({ client }, async (screen) => {
+      const create = (name: string, nodeName: string): void => {
+        const { key, value } = storeObject(
+          'Pod',
+          name,
+          startMs,
+          {},
+          { spec: { nodeName }, status: waitingStatus(startMs) },
+        );
+        client.write(key, value, screen.clock.nowMs());
+      };
+      await screen.press('3', 'w');
+      await see(screen, /shop\/web.*Changes ─/su);
+      create('near', 'n1');
+      create('far', 'n10');
+      await see(screen, /Changes ─.*\+ near.*\+ far/su);
+      await screen.press('/', ...'node:n1', '\r', 'm');
+      create('next', 'n1');
+      await see(screen, /^(?!.*far).*Changes ─.*\+ near.*━ marker.*\+ next/su);
+      await screen.press('C');
+      await see(screen, /^(?!.*\+ ne).*earlier changes are hidden/su);
+      await screen.press('0');
+      await see(screen, /\+ pods shop\/next/u);
+      await screen.press('3', 'escape');
+      await see(screen, /^(?!.*far).*\+ near.*\+ next/su);
+    });
+  });
+
+  test('shows that the message of a cause is cut, if it gets no further line', async () => {
+    const message =
+      'Container image "registry.example/shop/storefront:1.1" is not present with pull policy of Never';
+    const state = { waiting: { reason: 'ErrImageNeverPull', message } };
+    const status = { phase: 'Pending', containerStatuses: [{ name: 'app', state }] };
+    const keys = Object.fromEntries(
+      Array.from({ length: 12 }, (_, at) => {
+        const metadata = { name: 'storefront-567776b684-gw7f5', namespace: `team-${at}`, uid: `${at}` };
+        const spec = { nodeName: 'm1', containers: [{ name: 'app' }] };
+        const pod = JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata, spec, status });
+        return [`/registry/pods/${metadata.namespace}/${metadata.name}`, pod];
+      }),
+    );
+    await withScreen({ client: new FakeClient({ ...demoCluster, keys }).up() }, async (screen) => {
+      await screen.press('3', 'w');
+      await see(screen, /ErrImageNeverPull/u);
+      assert.match(screen.frame, /ErrImageNeverPull.*Container image.*…/u);
+      assert.doesNotMatch(screen.frame, /Container image +[·│](?!.*\n.*is not present)/u);
     });
   });
 

@@ -55,6 +55,23 @@ function sieveOf(log: WatchLog, filter: WatchFilter): IncrementalFilter {
   return incrementalFilter;
 }
 
+test('node: finds the pods of a node in Watch, and is only text for the command watch', () => {
+  const onNode = (nodeName: string, type: LoggedChange['type'] = 'created'): LoggedChange => {
+    const value = Buffer.from(JSON.stringify({ apiVersion: 'v1', kind: 'Pod', spec: { nodeName } }));
+    const values = type === 'deleted' ? { before: value } : { head: value, after: value };
+    return { ...change('/registry/pods/shop/web', 1, type), ...values };
+  };
+  const changes = [onNode('a'), onNode('ab'), onNode('a.example', 'deleted'), change('/locks/node:a', 2)];
+  const find = (text: string) => findLastShown(sieveOf(logOf(...changes), filterOf(text)), 3, 4);
+  assert.deepEqual(find('node:a'), [0, 2, 3]);
+  assert.deepEqual(find('!node:a'), [1]);
+  assert.deepEqual(find('node:ab,c'), [1]);
+  assert.deepEqual(
+    changes.map((each) => passes(each, filterOf('node:a'))),
+    [false, false, false, true],
+  );
+});
+
 test('Watch finds every word of a row, and the command watch only keys and descriptions', () => {
   const before = pod('Pending', ['kubelet', 1]);
   const written = {
