@@ -20,6 +20,7 @@ interface Found {
   readonly step: number;
   readonly rows: readonly number[];
   readonly isBlind: boolean;
+  readonly omittedChanges?: number;
 }
 
 export async function listChanges(
@@ -37,7 +38,7 @@ export async function listChanges(
         nextRevision = facts.low.get(item.step + 1);
         break;
       }
-      page.add(item);
+      page.add(limitRows(facts, item, request.revisionLimit));
     } else {
       const fromRevision =
         holes.at(-1)?.toRevision === item.fromRevision - 1 ? holes.pop()?.fromRevision : undefined;
@@ -45,6 +46,17 @@ export async function listChanges(
     }
   }
   return { revisions: await page.finish(signal), holes, nextRevision };
+}
+
+/** Keeps both ends, which show the prefix that the keys share. */
+function limitRows(facts: Facts, found: Found, limit = Number.POSITIVE_INFINITY): Found {
+  const { rows } = found;
+  if (rows.length <= limit) {
+    return found;
+  }
+  const half = Math.ceil(limit / 2);
+  const omittedChanges = rows.slice(half, -half).filter((row) => facts.isChange.get(row) === yes).length;
+  return { ...found, rows: [...rows.slice(0, half), ...rows.slice(-half)], omittedChanges };
 }
 
 /**
@@ -182,7 +194,7 @@ class Page {
     for (const [at, row] of lacking.entries()) {
       this.#versions.set(row, versions[at]);
     }
-    return this.#found.map(({ step, rows, isBlind }) => {
+    return this.#found.map(({ step, rows, isBlind, omittedChanges = 0 }) => {
       const blindRange = isBlind ? findDeletedRange(program, step) : undefined;
       const changes = rows.map((row) => this.#describeChange(row)).filter((change) => change !== undefined);
       const logged = {
@@ -192,6 +204,7 @@ class Page {
         isLeaseEnd: program.kind.get(program.firstOp.get(step)) === Op.revoke,
         changes,
         isComplete: !isBlind && changes.length === rows.length,
+        ...(omittedChanges > 0 && { omittedChanges }),
       };
       return blindRange === undefined ? logged : { ...logged, blindRange };
     });

@@ -88,6 +88,8 @@ export interface LoggedRevision {
   readonly isComplete: boolean;
   /** A range that the revision has deleted, if that may have had keys which the WAL never names. */
   readonly blindRange?: KeyRange;
+  /** The number of changes that `revisionLimit` has left out. */
+  readonly omittedChanges?: number;
 }
 
 export interface ChangesRequest {
@@ -101,6 +103,8 @@ export interface ChangesRequest {
   readonly values: 'keys' | 'none' | 'new' | 'both';
   /** Ends the page after about this many changes, if it does not end earlier. */
   readonly limit?: number;
+  /** A revision with more changes has only its first and its last changes, this many together. */
+  readonly revisionLimit?: number;
   /** True to read no older entries for what the page lacks. It may then have more holes and unknown values. */
   readonly isPreview?: boolean;
 }

@@ -9,6 +9,7 @@ import {
 } from '../../base/bytes/byte-string.js';
 import type { EtcdClient, WatchMessage, WatchOptions } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
+import type { KeySpan } from '../../etcd/client/granted-keys.js';
 import { isDenied } from '../../etcd/client/read-failure.js';
 import { sendsProgressReliably } from '../../etcd/client/watch-fixes.js';
 
@@ -22,6 +23,8 @@ export interface RevisionSpan {
 export interface KeyRanges {
   readonly prefixes: readonly ByteString[];
   readonly keys: readonly ByteString[];
+  /** Ranges of any other form. */
+  readonly spans?: readonly KeySpan[];
 }
 
 export interface ReplayRequest extends RevisionSpan, Pick<WatchOptions, 'prevKv' | 'filters'> {
@@ -91,13 +94,17 @@ const toRange = (prefix: ByteString) => ({ key: rangeStart(prefix), rangeEnd: ra
 export const listWatchRanges = ({
   prefixes,
   keys,
+  spans = [],
 }: KeyRanges): readonly Pick<WatchOptions, 'key' | 'rangeEnd'>[] => [
   ...prefixes.map(toRange),
   ...keys.map((key) => ({ key: toBytes(key) })),
+  ...spans.map(({ from, to }) => ({ key: rangeStart(from), rangeEnd: rangeEnd(to) })),
 ];
 
-export const isInRanges = ({ prefixes, keys }: KeyRanges, key: ByteString): boolean =>
-  keys.includes(key) || prefixes.some((prefix) => key.startsWith(prefix));
+export const isInRanges = ({ prefixes, keys, spans = [] }: KeyRanges, key: ByteString): boolean =>
+  keys.includes(key) ||
+  prefixes.some((prefix) => key.startsWith(prefix)) ||
+  spans.some(({ from, to }) => from <= key && key < to);
 
 /** Returns the revision up to which a message completes the changes, or 0. */
 export function findReachedRevision(message: WatchMessage): number {

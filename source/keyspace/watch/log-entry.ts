@@ -70,6 +70,19 @@ export interface LoggedChange {
   readonly notes: ChangeNotes;
 }
 
+/** The first entry of a log that has earlier changes. It says how far back they go. */
+export interface LogEdge {
+  readonly kind: 'edge';
+  /** The time at which the changes were read. */
+  readonly atMs: number;
+  /** The log has the changes after this revision. */
+  readonly revision: number;
+  /** The estimated time of that revision. Undefined without a clock. */
+  readonly sinceMs: number | undefined;
+  /** A clause that says why no older changes can be read. Undefined if they can. */
+  readonly limit: string | undefined;
+}
+
 /** An event of the watch itself. */
 export type LoggedMark =
   | {
@@ -81,8 +94,9 @@ export type LoggedMark =
       /** The revision from which earlier changes are read again. */
       readonly since?: number;
     }
-  /** A remark about the changes that come from the write-ahead log. */
-  | { readonly kind: 'history'; readonly atMs: number; readonly text: string }
+  /** A remark about the changes that come from the write-ahead log. It is folded with the changes of the rule `noise`. */
+  | { readonly kind: 'history'; readonly atMs: number; readonly text: string; readonly noise?: string }
+  | LogEdge
   | { readonly kind: 'reset'; readonly atMs: number; readonly discontinuity: Discontinuity }
   | { readonly kind: 'cut'; readonly atMs: number; readonly reason: string }
   | {

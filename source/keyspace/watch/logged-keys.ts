@@ -34,7 +34,7 @@ export class LoggedKeys {
     // A log that has dropped entries lacks a part of its oldest second.
     this.#sinceMs = Math.max(
       nowMs - (ratesKeptSeconds + 1) * 1_000,
-      log.first === 0 ? oldestMs : Math.ceil(oldestMs / 1_000) * 1_000,
+      log.hasDropped ? Math.ceil(oldestMs / 1_000) * 1_000 : oldestMs,
     );
     this.#keys = new KeyRates(this.#sinceMs);
   }

@@ -109,6 +109,22 @@ function withRecord(value: Uint8Array, record: SavedRecord | undefined): Uint8Ar
   return value;
 }
 
+const copyValue = (value: Uint8Array | undefined): Uint8Array | undefined =>
+  value && withRecord(new Uint8Array(value), saveRecord(value));
+
+/** Returns a change that keeps no message in memory. */
+export function copyChange(change: LoggedChange): LoggedChange {
+  const after = copyValue(change.after);
+  return {
+    ...change,
+    now: change.now && readFacts(change.now),
+    was: change.was && readFacts(change.was),
+    head: after?.subarray(0, headBytes) ?? new Uint8Array(change.head),
+    before: copyValue(change.before),
+    after,
+  };
+}
+
 /** Makes an object of a packed change. `bytes` holds its key and values. */
 function unpack(packed: PackedChange, bytes: Uint8Array): LoggedChange {
   const { keyBytes, beforeBytes, isWhole } = packed;

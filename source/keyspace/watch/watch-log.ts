@@ -1,5 +1,5 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
-import type { LogEntry, LoggedChange, LoggedMark } from './log-entry.js';
+import type { LogEdge, LogEntry, LoggedChange, LoggedMark } from './log-entry.js';
 import { isGap } from './log-entry.js';
 import { countBytes, PackedChanges } from './packed-changes.js';
 
@@ -14,7 +14,7 @@ export interface LogLimits {
 
 export const logLimits: LogLimits = { entries: 10_000, bytes: 16_000_000 };
 
-/** Entries are numbered from 0 on, and keep their numbers when the oldest are dropped. */
+/** Entries keep their numbers when the oldest are dropped, and when earlier entries are put before them. */
 export interface LogEntries {
   /** The number of the oldest entry that is kept; equals `next` if there is none. */
   readonly first: number;
@@ -51,11 +51,17 @@ export interface WatchLogView extends LogEntries {
   readonly noise: ReadonlyMap<string, number>;
   /** The newest gap, even if its entry was dropped. */
   readonly lastGap: LoggedMark | undefined;
+  /** True if the oldest entries were dropped to make room. */
+  readonly hasDropped: boolean;
+  /** Says how far back the log goes. Undefined until earlier changes were read, and once entries were dropped. */
+  readonly edge: LogEdge | undefined;
   /** Returns the key of a change without reading the rest of it; undefined for a mark. */
   keyAt(number: number): ByteString | undefined;
   /** Keeps the present entries. An entry is copied only when the log drops it, so this takes no time. */
   freeze(): FrozenLog;
 }
+
+const findNoise = (entry: LogEntry): string | undefined => ('noise' in entry ? entry.noise : undefined);
 
 /**
  * A ring buffer with bounded memory. It is mutable and copies the bytes that it keeps, so that a flood of
@@ -66,8 +72,11 @@ export class WatchLog implements WatchLogView {
   readonly #packed: PackedChanges;
   /** Marks by their numbers. All other entries are changes. */
   readonly #marks = new Map<number, LoggedMark>();
-  #first = 0;
-  #next = 0;
+  /** The changes that were put before the packed changes, by their numbers. */
+  readonly #earlier = new Map<number, LoggedChange>();
+  #first: number;
+  #next: number;
+  #hasDropped = false;
   #changes = 0;
   #replayed = 0;
   readonly #noise = new Map<string, number>();
@@ -78,7 +87,10 @@ export class WatchLog implements WatchLogView {
   /** For each frozen log: its `next`, and the entries that were dropped since, oldest first. */
   readonly #frozen = new Set<{ readonly next: number; readonly dropped: (LogEntry | undefined)[] }>();
 
-  constructor(limits: LogLimits = logLimits) {
+  /** @param first the number of the first entry, which is also the most entries that can be put before it */
+  constructor(limits: LogLimits = logLimits, first = 0) {
+    this.#first = first;
+    this.#next = first;
     this.#limits = limits;
     this.#packed = new PackedChanges(limits.bytes);
   }
@@ -115,10 +127,32 @@ export class WatchLog implements WatchLogView {
     return this.#lastGap;
   }
 
+  get hasDropped(): boolean {
+    return this.#hasDropped;
+  }
+
+  get edge(): LogEdge | undefined {
+    const mark = this.#marks.get(this.#first);
+    return mark?.kind === 'edge' ? mark : undefined;
+  }
+
+  /** The room for earlier entries, which replace the edge. */
+  get room(): LogLimits {
+    const free = Math.min(this.#first, this.#limits.entries - (this.#next - this.#first));
+    return {
+      entries: this.#hasDropped ? 0 : free + (this.edge === undefined ? 0 : 1),
+      bytes: this.#limits.bytes - this.#bytes,
+    };
+  }
+
   at(number: number): LogEntry | undefined {
-    return this.#has(number)
-      ? (this.#marks.get(number) ?? this.#flagBreak(number, this.#packed.read(this.#slot(number))))
-      : undefined;
+    if (!this.#has(number)) {
+      return undefined;
+    }
+    return (
+      this.#marks.get(number) ??
+      this.#flagBreak(number, this.#earlier.get(number) ?? this.#packed.read(this.#slot(number)))
+    );
   }
 
   #flagBreak(number: number, entry: LogEntry | undefined): LogEntry | undefined {
@@ -126,17 +160,23 @@ export class WatchLog implements WatchLogView {
   }
 
   peek(number: number): LogEntry | undefined {
-    return this.#has(number) ? (this.#marks.get(number) ?? this.#packed.peek(this.#slot(number))) : undefined;
-  }
-
-  noiseAt(number: number): string | undefined {
-    return this.#has(number) && !this.#marks.has(number)
-      ? this.#packed.noiseAt(this.#slot(number))
+    return this.#has(number)
+      ? (this.#marks.get(number) ?? this.#earlier.get(number) ?? this.#packed.peek(this.#slot(number)))
       : undefined;
   }
 
+  noiseAt(number: number): string | undefined {
+    const unpacked = this.#marks.get(number) ?? this.#earlier.get(number);
+    if (unpacked !== undefined) {
+      return findNoise(unpacked);
+    }
+    return this.#has(number) ? this.#packed.noiseAt(this.#slot(number)) : undefined;
+  }
+
   keyAt(number: number): ByteString | undefined {
-    return this.#has(number) && !this.#marks.has(number) ? this.#packed.keyAt(this.#slot(number)) : undefined;
+    return this.#has(number) && !this.#marks.has(number)
+      ? (this.#earlier.get(number)?.key ?? this.#packed.keyAt(this.#slot(number)))
+      : undefined;
   }
 
   freeze(): FrozenLog {
@@ -153,19 +193,46 @@ export class WatchLog implements WatchLogView {
       peek: (number) => dropped[number - first] ?? (number < next ? this.peek(number) : undefined),
       noiseAt: (number) => {
         const entry = dropped[number - first];
-        return entry?.kind === 'change' ? entry.noise : number < next ? this.noiseAt(number) : undefined;
+        if (entry !== undefined) {
+          return findNoise(entry);
+        }
+        return number < next ? this.noiseAt(number) : undefined;
       },
       release: () => this.#frozen.delete(frozen),
     };
   }
 
-  /** Adds an entry. It copies values, whose memory may be overwritten afterwards. */
-  push(entry: LogEntry): void {
+  /**
+   * Puts entries, oldest first, in the place of the edge. They must fit into `room`, and the log keeps them as they are.
+   * A filter or a frozen log from before does not know them.
+   */
+  prepend(entries: readonly LogEntry[]): void {
+    if (this.edge !== undefined) {
+      this.#marks.delete(this.#first);
+      this.#first += 1;
+    }
+    for (const entry of entries.toReversed()) {
+      this.#first -= 1;
+      if (entry.kind === 'change') {
+        this.#earlier.set(this.#first, entry);
+        this.#bytes += countBytes(entry);
+        this.#count(entry, true);
+      } else {
+        this.#marks.set(this.#first, entry);
+      }
+    }
+  }
+
+  /**
+   * Adds an entry. It copies values, whose memory may be overwritten afterwards.
+   * @param isEarlier true for a change that happened before the watch began, even if its time is known
+   */
+  push(entry: LogEntry, isEarlier = false): void {
     const bytes = entry.kind === 'change' ? countBytes(entry) : 0;
     this.#makeRoom(bytes);
     if (entry.kind === 'change') {
       this.#packed.write(this.#slot(this.#next), entry);
-      this.#count(entry);
+      this.#count(entry, isEarlier);
     } else {
       this.#marks.set(this.#next, entry);
       this.#lastGap = isGap(entry) ? entry : this.#lastGap;
@@ -177,9 +244,9 @@ export class WatchLog implements WatchLogView {
     this.#bytes += bytes;
   }
 
-  #count({ noise, isReplayed }: LoggedChange): void {
+  #count({ noise, isReplayed }: LoggedChange, isEarlier: boolean): void {
     this.#changes += 1;
-    if (isReplayed === true) {
+    if (isEarlier || isReplayed === true) {
       this.#replayed += 1;
     }
     if (noise !== undefined) {
@@ -223,10 +290,19 @@ export class WatchLog implements WatchLogView {
           dropped.push(this.at(this.#first));
         }
       }
-      if (!this.#marks.delete(this.#first)) {
-        this.#bytes -= this.#packed.release(this.#slot(this.#first));
-      }
+      this.#bytes -= this.#release(this.#first);
       this.#first += 1;
+      this.#hasDropped = true;
     }
+  }
+
+  /** @returns the bytes that the entry took */
+  #release(number: number): number {
+    const earlier = this.#earlier.get(number);
+    if (earlier !== undefined) {
+      this.#earlier.delete(number);
+      return countBytes(earlier);
+    }
+    return this.#marks.delete(number) ? 0 : this.#packed.release(this.#slot(number));
   }
 }

@@ -13,6 +13,8 @@ import { findSources, type LogPlace } from './sources.js';
 export interface HistoryRequest extends Pick<Invocation, 'flags' | 'io'> {
   /** True if the command rebuilds a moment from one backup of `--backups`, so that its history downloads no others. */
   readonly choosesBase?: boolean;
+  /** True to use no backup. */
+  readonly skipsBackups?: boolean;
 }
 
 export interface HistoryAttempt {
@@ -26,7 +28,7 @@ export interface HistoryAttempt {
 export function openHistory(
   place: LogPlace,
   storedClient: EtcdClient,
-  { flags, io, choosesBase }: HistoryRequest,
+  { flags, io, choosesBase, skipsBackups = false }: HistoryRequest,
   onWarning: (sentence: string) => void,
 ): HistoryAttempt {
   const fetcher = fetcherOf({ flags, io });
@@ -36,11 +38,11 @@ export function openHistory(
   });
   const history = new ThreadedHistory(
     storedClient,
-    async (signal) =>
-      backups.fetch(
-        await findSources(place, storedClient, flags, { environment: io.env, signal, fetcher }),
-        signal,
-      ),
+    async (signal) => {
+      const ports = { environment: io.env, signal, fetcher, skipsBackups };
+      const found = await findSources(place, storedClient, flags, ports);
+      return backups.fetch(skipsBackups ? { ...found, backups: undefined } : found, signal);
+    },
     (backup) => backups.reportFault(backup),
   );
   const close = (): Promise<void> => {

@@ -50,5 +50,6 @@ export function createHistoryOpener(place: LogPlace, invocation: HistoryRequest)
   const onWarning: OpenHistory['onWarning'] = (next) => {
     listener = next;
   };
-  return Object.assign(open, { prepare, onWarning, close, getDiscontinuity: () => discontinuity });
+  const fork = () => createHistoryOpener(place, { ...invocation, skipsBackups: true });
+  return Object.assign(open, { fork, prepare, onWarning, close, getDiscontinuity: () => discontinuity });
 }

@@ -40,7 +40,7 @@ export type LogPlace =
   /** Members that this program has started. */
   | { readonly kind: 'own'; readonly dataDirectories: readonly string[] };
 
-type Ports = Pick<RescuePorts, 'environment' | 'signal' | 'fetcher'>;
+type Ports = Pick<RescuePorts, 'environment' | 'signal' | 'fetcher'> & { readonly skipsBackups?: boolean };
 
 /** The backups are not local files yet. Undefined for a snapshot. */
 export type FoundSources = Omit<LogSources, 'backups'> & { readonly backups: FoundBackups | undefined };
@@ -54,7 +54,7 @@ export async function findSources(
   flags: FlagValues,
   ports: Ports,
 ): Promise<FoundSources> {
-  const named = parseTextFlag(flags, backupsFlag.name);
+  const named = ports.skipsBackups ? undefined : parseTextFlag(flags, backupsFlag.name);
   if (place.kind === 'stopped') {
     return refuseRenumbered(place.salvage) ?? describeServed(place.walDirectory, place.backups);
   }
@@ -73,7 +73,7 @@ export async function findSources(
     place.kind === 'own'
       ? [place.dataDirectories.map((data) => locateWal(data))]
       : findHostLogs(host, member, waitMs),
-    findClusterBackups(client, named, ports, member),
+    ports.skipsBackups ? undefined : findClusterBackups(client, named, ports, member),
   ]);
   const user = process.geteuid?.() === 0 ? '' : ' with sudo';
   const absence = searches.some((found) => found === undefined)

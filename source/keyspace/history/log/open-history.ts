@@ -20,6 +20,11 @@ export interface OpenHistory {
   readonly onWarning?: (listener: (sentence: string) => void) => void;
   /** Returns the last discontinuity after which the WAL is read again. */
   readonly getDiscontinuity?: () => Discontinuity | undefined;
+  /**
+   * Returns an opener for a read that nobody has asked for. Its history has its own thread, and no backups, which may
+   * have to be downloaded or unpacked. The caller closes it.
+   */
+  readonly fork?: () => OpenHistory;
   /** Closes the history with its connection. A later call opens another. */
   readonly close?: () => Promise<void>;
 }

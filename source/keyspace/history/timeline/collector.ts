@@ -76,8 +76,8 @@ export class TimelineCollector {
     for await (const page of reader.readPages({ prefix: '' }, range, 'none')) {
       holes.push(...page.holes);
       for (const logged of page.revisions) {
-        const { revision, changes, isLeaseEnd, blindRange } = logged;
-        counts[revision - fromRevision] = Math.max(1, changes.length);
+        const { revision, changes, isLeaseEnd, blindRange, omittedChanges = 0 } = logged;
+        counts[revision - fromRevision] = Math.max(1, changes.length + omittedChanges);
         if (changes.length === 0 && !isLeaseEnd && blindRange === undefined) {
           holes.push({ fromRevision: revision, toRevision: revision });
         }

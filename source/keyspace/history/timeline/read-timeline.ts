@@ -4,17 +4,10 @@
  */
 
 import type { Reach, ReadOptions } from '../../../../node-core/offline/history/log-history.js';
-import {
-  type ByteString,
-  prefixEnd,
-  rangeEnd,
-  rangeStart,
-  toBytes,
-} from '../../../base/bytes/byte-string.js';
+import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { minuteMs } from '../../../base/text/quantities.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
-import { findOldestReadableRevision } from '../../../etcd/client/history-edge.js';
-import { ignoreDenied, isCompacted } from '../../../etcd/client/read-failure.js';
+import { ignoreDenied } from '../../../etcd/client/read-failure.js';
 import { knownRoots, likelyRoots } from '../../../kubernetes/codec/resources.js';
 import type { OpenKeyring } from '../../../kubernetes/encryption/keyring.js';
 import { searchRegistry } from '../../search/find-registry.js';
@@ -29,6 +22,7 @@ import { findRegistryPlace, isSystemLease } from './registry-places.js';
 import { replayHistory } from './replayed-history.js';
 import { addRescueMarks, type EarlierData } from './rescue-marks.js';
 import { workloadResources } from './rollouts.js';
+import { createStoredReads } from './stored-reads.js';
 import type { Timeline, TimelineClock } from './timeline.js';
 
 export type Since = Exclude<RequestedMoment, { kind: 'now' }>;
@@ -48,6 +42,8 @@ export interface TimelinePorts {
   readonly onProgress?: ReadOptions['onProgress'];
   /** Gets the newest part, as it grows. */
   readonly onPart?: (timeline: Timeline) => void;
+  /** A history that is open already, and replaces `openHistory` and the replay. */
+  readonly opened?: OpenSource;
 }
 
 /** The first block is small, so that the last minutes are shown at once. */
@@ -58,7 +54,6 @@ const partEveryMs = 400;
 /** Every API server shows its name within this time, and an incident may have begun earlier. */
 const marginMs = minuteMs;
 const incidentMarginRevisions = 500;
-const versionsMax = 100;
 
 /**
  * @param since undefined for all that can be read
@@ -68,7 +63,7 @@ export async function readTimeline(since: Since | undefined, ports: TimelinePort
   const { signal, onProgress, onPart, reads } = ports;
   const options = { signal, onProgress };
   const { source, createCollector, reach, origin, clusterId } = await prepare(ports);
-  if (onPart !== undefined && origin.kind === 'log') {
+  if (onPart !== undefined && origin.kind === 'log' && ports.opened === undefined) {
     const changes: ChangeSource['changes'] = (request) =>
       source.changes({ ...request, isPreview: true }, options);
     onPart(await readPreview(source, createCollector({ changes }), reach.oldestRevision, options));
@@ -170,7 +165,7 @@ function findFirstRevision(start: Start, { samples, ceilings }: TimelineClock): 
 async function prepare(ports: TimelinePorts) {
   const { client, reads, registryRoot, signal, onProgress, openKeyring } = ports;
   const [log, root, list] = await Promise.all([
-    openLog(ports),
+    ports.opened ?? openLog(ports),
     searchRegistry(client, reads, { likelyRoot: registryRoot, signal }).catch(ignoreDenied),
     // The server of a file is named after the file.
     ports.isFile ? undefined : client.cluster.memberList({}, { signal }).catch(() => undefined),
@@ -181,23 +176,7 @@ async function prepare(ports: TimelinePorts) {
 
   const { source, origin, reach } =
     log instanceof NoLogError ? await replaySource(client, roots, log.message, signal) : log;
-  const readLive = async (prefix: ByteString) => {
-    const range = { key: rangeStart(prefix), rangeEnd: rangeEnd(prefixEnd(prefix)) };
-    return (await client.kv.range({ ...range, limit: versionsMax, serializable: true }, { signal })).kvs;
-  };
-  let compacted = 0;
-  const readStored = async (key: ByteString, revision: number) => {
-    const request = { key: toBytes(key), revision, serializable: true };
-    try {
-      return revision > compacted ? (await client.kv.range(request, { signal })).kvs[0] : undefined;
-    } catch (error) {
-      if (!isCompacted(error)) {
-        throw error;
-      }
-      compacted = (await findOldestReadableRevision(client, reach.newestRevision, signal)) - 1;
-      return undefined;
-    }
-  };
+  const { readLive, readStored } = createStoredReads(client, signal);
   const endMs = ports.isFile ? undefined : reads.nowMs();
   const createCollector = (changes: Pick<ChangeSource, 'changes'>) =>
     new TimelineCollector({
@@ -216,7 +195,7 @@ async function prepare(ports: TimelinePorts) {
   return { source, createCollector, reach, origin, clusterId: list?.header?.clusterId };
 }
 
-interface OpenSource {
+export interface OpenSource {
   readonly source: ChangeSource;
   readonly origin: Timeline['origin'];
   readonly reach: Reach;

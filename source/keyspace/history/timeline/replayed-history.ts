@@ -56,7 +56,8 @@ export async function replayHistory(
   return { source, isCut: after > readable };
 }
 
-class ChangeCollector implements ReplayCollector {
+/** Keeps replayed changes in memory, and serves them as a WAL does. */
+export class ChangeCollector implements ReplayCollector {
   /** Set by a compaction during the replay. */
   compactedRevision = 0;
   readonly #needsValue: (key: ByteString) => boolean;
@@ -78,17 +79,15 @@ class ChangeCollector implements ReplayCollector {
   }
 
   addEvents(events: readonly Event[]): void {
-    for (const event of events) {
-      this.#record(event);
+    for (const { kv, type } of events) {
+      if (kv !== undefined) {
+        this.add(fromBytes(kv.key), kv, type);
+      }
     }
   }
 
   /** Copies the bytes, because a view would keep the whole message in memory. */
-  #record({ type, kv: sent }: Event): void {
-    if (sent === undefined) {
-      return;
-    }
-    const key = fromBytes(sent.key);
+  add(key: ByteString, sent: KeyValue, type: Event['type']): void {
     const keepsValue = this.#valueBytes < valueBytesMax || this.#needsValue(key);
     const kv = {
       ...sent,

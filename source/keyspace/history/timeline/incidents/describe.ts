@@ -64,7 +64,7 @@ function collectFacts(
     .flatMap(([kind, own]) => (kind === undefined ? [] : [{ kind: formatKey(kind), count: own.length }]))
     .sort((one, other) => other.count - one.count || (one.kind < other.kind ? -1 : 1));
   return {
-    count: contents.length,
+    count: contents.reduce((sum, { omitted = 0 }) => sum + 1 + omitted, 0),
     isAtLeast: hasHole || unnamedPrefix !== undefined,
     prefix: formatKey(prefix),
     kinds,

@@ -14,6 +14,8 @@ export interface Deletion {
   /** True if nobody misses the key, such as a pod of a Deployment or a released lock. */
   readonly isRoutine: boolean;
   readonly isLeaseEnd: boolean;
+  /** The number of further keys of this request that were not read. Only a request's last deletion has it. */
+  readonly omitted?: number;
   /** Undefined if the value was not read, or is lost. */
   readonly relations?: Relations | undefined;
 }

@@ -25,7 +25,7 @@ interface ObjectChange {
 }
 
 /** Objects of these resources expire constantly. */
-const expiringResources = ['events', 'masterleases', 'peerserverleases'];
+export const expiringResources = ['events', 'masterleases', 'peerserverleases'];
 
 /** Most deletions are of pods with a name from `generateName`, and their values are not worth reading. */
 const hasGeneratedName = ({ resource, name }: RegistryPlace): boolean =>
@@ -55,7 +55,7 @@ export class DeletionReader {
     key: ByteString,
     place: RegistryPlace | undefined,
   ): void {
-    const { revision, isLeaseEnd } = logged;
+    const { revision, isLeaseEnd, omittedChanges, changes } = logged;
     if (!change.isDeletion) {
       if (place !== undefined && findContainer(place) !== undefined) {
         this.#writes.push({ key, place, revision });
@@ -63,7 +63,8 @@ export class DeletionReader {
       return;
     }
     const previous = typeof change.previous === 'string' ? undefined : change.previous;
-    const deletion = { key, place, revision, fromRevision: revision, isLeaseEnd };
+    const rest = omittedChanges !== undefined && change === changes.at(-1) && { omitted: omittedChanges };
+    const deletion = { key, place, revision, fromRevision: revision, isLeaseEnd, ...rest };
     if (place === undefined) {
       const isRoutine = isLeaseEnd || (previous?.lease ?? 0n) !== 0n;
       this.#deletions.push({ ...deletion, writtenAt: previous?.modRevision ?? 0, isRoutine });

@@ -1,0 +1,196 @@
+/**
+ * The newest history of a cluster, for a read that nobody has asked for. It prefers the WAL, which costs etcd little.
+ * One bounded replay adds what the WAL lacks, or replaces it.
+ */
+
+import type {
+  ChangesPage,
+  ChangesRequest,
+  LoggedRevision,
+  Reach,
+} from '../../../../node-core/offline/history/log-history.js';
+import { allKeys, type ByteString } from '../../../base/bytes/byte-string.js';
+import { formatNumber } from '../../../base/text/quantities.js';
+import { findOldestReadableRevision } from '../../../etcd/client/history-edge.js';
+import { likelyRoots } from '../../../kubernetes/codec/resources.js';
+import { createDecryptingClient } from '../../../kubernetes/encryption/decrypting-client.js';
+import type { OpenKeyring } from '../../../kubernetes/encryption/keyring.js';
+import { unaskedKeysMax } from '../../tree/budget.js';
+import type { OpenHistory } from '../log/open-history.js';
+import { NoLogError, Past } from '../log/past.js';
+import { findLeaseClock } from '../moment-clocks.js';
+import type { ChangeSource } from '../timeline/change-reader.js';
+import type { Timeline } from '../timeline/timeline.js';
+import { type BoundedReplay, type ReplayPorts, replayBounded } from './bounded-replay.js';
+
+export interface RecentPorts extends ReplayPorts {
+  readonly openHistory: OpenHistory | undefined;
+  readonly openKeyring: OpenKeyring | undefined;
+  /** The `--etcd-prefix` of this host's API server. */
+  readonly registryRoot: string | undefined;
+  /** True to replay no watch. Without a WAL, the source then has no revision. */
+  readonly isWalOnly?: boolean;
+}
+
+/** The main thread takes a page of this size in a few milliseconds. */
+const pageChanges = 1_000;
+
+/** Its methods reject with an EtcdError, or with a NoLogError if the WAL fails after it was opened. */
+export class RecentSource implements ChangeSource {
+  readonly ports: RecentPorts;
+  readonly newest: number;
+  /** The key of a Kubernetes Lease whose renewals show the time. */
+  lease: ByteString | undefined;
+  readonly #opener: OpenHistory | undefined;
+  #wal: Past | undefined;
+  /** A sentence that says why the WAL is not used. */
+  #walAbsence = '';
+  #stored: Promise<number> | undefined;
+  #replay: Promise<BoundedReplay> | undefined;
+  /** Why the history ends, once `reach` has met its end. */
+  #limit: string | undefined;
+
+  private constructor(newest: number, ports: RecentPorts) {
+    this.newest = newest;
+    this.ports = ports;
+    this.#opener = ports.openHistory?.fork?.();
+  }
+
+  /** Runs `work` on the history up to a revision, and then ends the thread of the WAL. */
+  static async use<T>(newest: number, ports: RecentPorts, work: (source: RecentSource) => Promise<T>): Promise<T> {
+    const source = new RecentSource(newest, ports);
+    const close = (): void => void source.#opener?.close?.();
+    ports.signal.addEventListener('abort', close, { once: true });
+    try {
+      await source.#open();
+      return await work(source);
+    } finally {
+      ports.signal.removeEventListener('abort', close);
+      close();
+    }
+  }
+
+  get origin(): Timeline['origin'] {
+    return this.#wal === undefined ? { kind: 'cluster', reason: this.#walAbsence, isCut: false } : { kind: 'log' };
+  }
+
+  /** A clause that says why `reach` goes back no further. Undefined until it has met that end. */
+  get limit(): string | undefined {
+    return this.#limit;
+  }
+
+  async #open(): Promise<void> {
+    const { client, openKeyring, registryRoot, signal } = this.ports;
+    const decrypting = createDecryptingClient(client, openKeyring);
+    this.lease = await findLeaseClock(decrypting, likelyRoots(registryRoot), { signal });
+    try {
+      await this.#requireCheapWal();
+      signal.throwIfAborted();
+      const wal = new Past(client, this.#opener, {});
+      await wal.readReach(Number.MAX_SAFE_INTEGER, signal);
+      this.#wal = wal;
+    } catch (error) {
+      if (!(error instanceof NoLogError)) {
+        throw error;
+      }
+      this.#walAbsence = error.message;
+    }
+  }
+
+  /** The WAL is checked against the names of all live keys, which etcd has to list. */
+  async #requireCheapWal(): Promise<void> {
+    const { client, spans, knownKeys, signal } = this.ports;
+    if (spans !== undefined) {
+      throw new NoLogError('The write-ahead log is checked against all keys, which this user may not read.');
+    }
+    if (this.#opener === undefined || !(await client.readCapabilities({ signal })).hasRaft) {
+      throw new NoLogError('No write-ahead log is known for this connection.');
+    }
+    const counting = { ...allKeys, countOnly: true, serializable: true };
+    const keys = knownKeys ?? (await client.kv.range(counting, { signal })).count;
+    if (keys > unaskedKeysMax) {
+      throw new NoLogError(`The write-ahead log is not read unasked with ${formatNumber(keys)} keys.`);
+    }
+  }
+
+  /** Returns the oldest revision at which etcd still reads keys. */
+  findStored(): Promise<number> {
+    this.#stored ??= findOldestReadableRevision(this.ports.client, this.newest, this.ports.signal);
+    return this.#stored;
+  }
+
+  /** Replays once, and only if etcd still has a revision that is needed. */
+  async #replayFor(revision: number): Promise<BoundedReplay | undefined> {
+    if (this.ports.isWalOnly === true) {
+      return undefined;
+    }
+    const after = await this.findStored();
+    if (revision <= after) {
+      return undefined;
+    }
+    this.#replay ??= replayBounded({ after, newest: this.newest }, this.ports);
+    return await this.#replay;
+  }
+
+  async reach(revision: number): Promise<Reach> {
+    const wanted = Math.max(1, Math.min(revision, this.newest));
+    const logged = await this.#wal?.reachBack(wanted, this.ports.signal);
+    let oldestRevision = Math.min(this.newest, logged?.oldestRevision ?? this.newest);
+    if (oldestRevision > wanted) {
+      const replay = await this.#replayFor(oldestRevision);
+      const isOfWal = logged !== undefined && oldestRevision < (replay?.after ?? (await this.findStored()));
+      oldestRevision = Math.min(oldestRevision, replay?.after ?? oldestRevision);
+      const compacted = isOfWal ? 'older changes are compacted, and not in the WAL' : 'older changes are compacted';
+      this.#limit = oldestRevision > wanted ? (replay?.reason ?? compacted) : this.#limit;
+    }
+    return { oldestRevision, newestRevision: this.newest, isWhole: oldestRevision > wanted, base: undefined };
+  }
+
+  async changes(request: ChangesRequest): Promise<ChangesPage> {
+    const page = await this.#readWal(request);
+    const lacking = page.revisions.filter((logged) => this.#isLacking(logged));
+    const last = Math.max(0, lacking.at(-1)?.revision ?? 0, page.holes.at(-1)?.toRevision ?? 0);
+    const replay = last === 0 ? undefined : await this.#replayFor(last);
+    if (replay === undefined || last <= replay.after) {
+      return page;
+    }
+    const { after } = replay;
+    const fromRevision = Math.max(request.fromRevision, after + 1);
+    const toRevision = Math.min(last, fromRevision + pageChanges - 1);
+    const proven = new Map(page.revisions.map((logged) => [logged.revision, logged]));
+    const replayed = replay.changes
+      .select({ ...request, fromRevision, toRevision })
+      .map((logged) => chooseRevision(proven.get(logged.revision), logged));
+    return {
+      revisions: [...page.revisions.filter(({ revision }) => revision <= after), ...replayed],
+      holes: page.holes
+        .filter((hole) => hole.fromRevision <= after)
+        .map((hole) => ({ ...hole, toRevision: Math.min(after, hole.toRevision) })),
+      nextRevision: toRevision < request.toRevision ? toRevision + 1 : undefined,
+    };
+  }
+
+  /** Kubernetes' Events end with leases that are older than what is read of the WAL. They are worth no replay. */
+  #isLacking({ isComplete, isLeaseEnd }: LoggedRevision): boolean {
+    return !isComplete && !(isLeaseEnd && this.lease !== undefined);
+  }
+
+  async #readWal(request: ChangesRequest): Promise<ChangesPage> {
+    const { fromRevision, toRevision } = request;
+    const bounded = { limit: pageChanges, revisionLimit: pageChanges, ...request, isPreview: true };
+    const page = await this.#wal?.read((wal, options) => wal.changes(bounded, options), this.ports.signal);
+    return page ?? { revisions: [], holes: [{ fromRevision, toRevision }], nextRevision: undefined };
+  }
+
+  async marks(fromRevision: number): ReturnType<ChangeSource['marks']> {
+    return (await this.#wal?.read((wal, options) => wal.marks(fromRevision, options), this.ports.signal)) ?? [];
+  }
+}
+
+/** Only the WAL knows the writer, and whether a lease has ended. */
+function chooseRevision(proven: LoggedRevision | undefined, replayed: LoggedRevision): LoggedRevision {
+  if (proven === undefined) {
+    return replayed;
+  }
+  return proven.isComplete ? proven : { ...replayed, user: proven.user, isLeaseEnd: proven.isLeaseEnd };
+}

@@ -1,0 +1,74 @@
+import { hourMs } from '../../../base/text/quantities.js';
+import { readNewestRevision } from '../find-moment.js';
+import type { ChangeSource } from '../timeline/change-reader.js';
+import { readTimeline, type TimelinePorts } from '../timeline/read-timeline.js';
+import type { Timeline } from '../timeline/timeline.js';
+import { type RecentPorts, RecentSource } from './recent-source.js';
+
+type Ports = Pick<TimelinePorts, 'reads' | 'isFile' | 'onPart'>;
+
+/** About 50 minutes of a cluster with 100 nodes. */
+const changesMax = 40_000;
+
+/**
+ * Reads the hour before `endMs`, or its newest part on a busy cluster.
+ * @throws EtcdError, NoLogError
+ */
+export async function readRecentTimeline(recent: RecentSource, endMs: number, ports: Ports): Promise<Timeline> {
+  let floor = recent.newest - changesMax;
+  let changeCount = 0;
+  const source: ChangeSource = {
+    async reach(revision) {
+      const reach = await recent.reach(Math.max(revision, floor));
+      return { ...reach, oldestRevision: Math.max(reach.oldestRevision, floor) };
+    },
+    async changes(request) {
+      const page = await recent.changes(request);
+      for (const { changes } of request.values === 'none' ? page.revisions : []) {
+        changeCount += changes.length;
+      }
+      // A transaction changes many keys. The block that is being read is the last one then.
+      floor = changeCount > changesMax ? Math.max(floor, request.toRevision) : floor;
+      return page;
+    },
+    marks: (revision) => recent.marks(revision),
+  };
+  const reach = await recent.reach(recent.newest);
+  const timeline = await readTimeline(
+    { kind: 'time', atMs: endMs - hourMs },
+    { ...recent.ports, ...ports, apiServerName: undefined, opened: { source, origin: recent.origin, reach } },
+  );
+  // The names of the API servers may be in revisions that were not read.
+  return {
+    ...timeline,
+    isAtBeginning: timeline.isAtBeginning && timeline.fromRevision > floor + 1,
+    marks: timeline.marks.filter(({ kind }) => kind !== 'bypass'),
+    writers: undefined,
+  };
+}
+
+/**
+ * Reads the last hour from this host's WAL, and replays no watch. If the signal ends first, it returns the newest part.
+ * Undefined without a WAL, and if no part was read in time.
+ * @throws EtcdError, NoLogError
+ */
+export async function readWalTimeline(
+  ports: Omit<RecentPorts, 'isWalOnly' | 'spans'> & Omit<Ports, 'onPart'>,
+): Promise<Timeline | undefined> {
+  const { reads, isFile, signal } = ports;
+  let part: Timeline | undefined;
+  const onPart = (timeline: Timeline): void => {
+    part = timeline;
+  };
+  try {
+    const newest = await readNewestRevision(ports);
+    return await RecentSource.use(newest, { ...ports, isWalOnly: true }, async (source) =>
+      source.origin.kind === 'log' ? readRecentTimeline(source, reads.nowMs(), { reads, isFile, onPart }) : undefined,
+    );
+  } catch (error) {
+    if (signal.aborted) {
+      return part;
+    }
+    throw error;
+  }
+}
