@@ -268,6 +268,7 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
         { to: 'actions', event: intent },
         { to: 'time', event: intent },
         { to: 'contexts', event: intent },
+        { to: 'watch', event: intent },
       ];
     case 'repair-advised':
       return [

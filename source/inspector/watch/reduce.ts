@@ -6,6 +6,7 @@ import { findLastShown, findNextShown, IncrementalFilter } from '../../keyspace/
 import { findLogEnd } from '../../keyspace/watch/log-position.js';
 import { unnamed } from '../../keyspace/watch/rates.js';
 import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
+import { findKeyCount } from '../../triage/etcd/responding-members.js';
 import { isLoadDimension, type LoadDimension } from '../../triage/report/load-table.js';
 import type { Intent } from '../state/intent.js';
 import { type Reduce, type Step, step } from '../state/step.js';
@@ -53,23 +54,7 @@ type WatchStep = Step<WatchState, WatchEffect>;
 /** Seconds over which the rate is measured. */
 const rateSeconds = 5;
 
-/** Number of revisions before the end of a file that its log shows. */
-const fileRevisions = 1_000;
-
-/** Returns where the log of a file begins. Undefined for a live cluster, whose log shows new changes. */
-function findLastChanges({ file }: WatchState): LogBeginning | undefined {
-  if (file?.kind !== 'read' || file.firstRevision > file.newest.revision) {
-    return undefined;
-  }
-  const newest = file.newest.revision;
-  return { revision: Math.max(file.firstRevision, newest - fileRevisions + 1), newest };
-}
-
-const openWatch = (
-  state: WatchState,
-  prefix: ByteString,
-  since: LogBeginning | undefined = findLastChanges(state),
-): WatchStep =>
+const openWatch = (state: WatchState, prefix: ByteString, since?: LogBeginning): WatchStep =>
   step({ ...state, prefix, stream: { kind: 'starting' }, pause: undefined, samples: [], dialog: undefined }, [
     { type: 'open-watch', prefix, since },
   ]);
@@ -126,6 +111,48 @@ function attachLog(
   return filterLog({ ...state, ...attached, pause: undefined, version: state.version + 1 }, (next) =>
     isReplacement ? keepPlace(state, next) : next,
   );
+}
+
+function allowPast(next: WatchStep, knownKeys?: number): WatchStep {
+  return next.state.isPastAllowed
+    ? next
+    : step({ ...next.state, isPastAllowed: true }, [...next.effects, { type: 'read-past', knownKeys }]);
+}
+
+/** The past is read after the first verdict, so that the verdict does not wait for it. */
+const takeVerdict = (
+  state: WatchState,
+  { chain, evidence }: Extract<Intent, { type: 'cluster-judged' }>,
+): WatchStep => (chain.length === 0 ? step(state) : allowPast(step(state), findKeyCount(evidence)));
+
+/** A file has no verdict to wait for. */
+function openSession(state: WatchState, file: WatchState['file']): WatchStep {
+  const opened = openWatch({ ...state, file }, state.prefix);
+  return file?.kind === 'read' ? allowPast(opened) : opened;
+}
+
+/** The number of the old edge now belongs to another entry, so all that was derived from the log is made again. */
+function extendLog(state: WatchState, log: WatchLogView): WatchStep {
+  const { pause, filter } = state;
+  if (log !== state.log) {
+    return step(state);
+  }
+  const extended = { ...state, tailChanges: undefined, version: state.version + 1 };
+  return applyFilter(
+    pause === undefined ? extended : { ...extended, pause: { ...pause, log: log.freeze() } },
+    filter,
+  );
+}
+
+/** A move beyond the oldest entry asks for earlier changes. */
+function moveInLog(state: WatchState, by: number): WatchStep {
+  const moved = moveSelection(state, by);
+  const { pause, log } = moved;
+  const isAtTop =
+    by < 0 &&
+    pause !== undefined &&
+    findNextShown(pause.incrementalFilter, pause.selected - 1, -1) === undefined;
+  return step(moved, isAtTop && log?.hasDropped === false ? [{ type: 'read-earlier' }] : []);
 }
 
 /** Applies a new filter to the whole log. */
@@ -419,10 +446,10 @@ const reduceLogOrTail: Reduce<WatchState, WatchEvent, WatchEffect> = (state, eve
 const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect> = (state, event) => {
   switch (event.type) {
     case 'session-started':
-      return openWatch({ ...state, file: event.facts.file }, state.prefix);
+      return openSession(state, event.facts.file);
     case 'file-changed':
       return state.file?.kind === 'unread' && event.file.kind === 'read'
-        ? openWatch({ ...state, file: event.file }, state.prefix)
+        ? openSession(state, event.file)
         : step(state);
     case 'history-reset':
       return withTail(
@@ -444,6 +471,12 @@ const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect>
         revision: event.revision,
         newest: event.newest,
       });
+    case 'cluster-judged':
+      return takeVerdict(state, event);
+    case 'timeline-read':
+      return step(state, [], [{ type: 'recent-timeline-read', timeline: event.timeline }]);
+    case 'watch-extended':
+      return extendLog(state, event.log);
     case 'kubernetes-judged': {
       const { check } = event;
       const hasKubernetes =
@@ -463,7 +496,7 @@ const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect>
     case 'log-moved':
       return state.tail.isShown
         ? reduceTailEvent(state, { ...event, type: 'tail-moved' })
-        : step(moveSelection(state, event.by));
+        : moveInLog(state, event.by);
     case 'select-change':
       return selectChange(state, event.number);
     case 'log-followed':

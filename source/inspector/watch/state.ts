@@ -1,5 +1,6 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.js';
+import type { Timeline } from '../../keyspace/history/timeline/timeline.js';
 import { chooseFolds, isFolding, showAll, type WatchFilter } from '../../keyspace/watch/filter.js';
 import type { parseTerms } from '../../keyspace/watch/filter-terms.js';
 import type { IncrementalFilter } from '../../keyspace/watch/incremental-filter.js';
@@ -82,13 +83,18 @@ export interface WatchState {
   readonly rows: number;
   readonly columns: number;
   readonly hasKubernetes: boolean;
+  /** True from the first verdict on, for which the read of the past waits. */
+  readonly isPastAllowed: boolean;
   readonly tail: TailState;
   readonly tailChanges: TailChanges | undefined;
 }
 
 export type WatchEvent =
   | SessionEvent
-  | Extract<Intent, { type: 'watch-prefix' | 'watch-since' | 'select-change' | 'kubernetes-judged' }>
+  | Extract<
+      Intent,
+      { type: 'watch-prefix' | 'watch-since' | 'select-change' | 'cluster-judged' | 'kubernetes-judged' }
+    >
   | TailEvent
   | {
       readonly type: 'watch-opened';
@@ -101,6 +107,9 @@ export type WatchEvent =
     }
   /** The log or its stream changed. Sent at most ten times a second. */
   | { readonly type: 'watch-ticked'; readonly log: WatchLogView; readonly stream: WatchStream }
+  /** The log has got earlier entries in the place of its edge. */
+  | { readonly type: 'watch-extended'; readonly log: WatchLogView }
+  | { readonly type: 'timeline-read'; readonly timeline: Timeline }
   | { readonly type: 'watch-resized'; readonly rows: number; readonly columns: number }
   | { readonly type: 'pause-toggled' }
   | { readonly type: 'log-moved'; readonly by: number }
@@ -148,9 +157,13 @@ export interface LogBeginning {
 export type WatchEffect =
   | TailEffect
   /**
-   * Opens a watch. `since` is the beginning of earlier changes to read again; undefined for new changes only.
+   * Opens a watch. `since` is the beginning of earlier changes to read again; undefined for new changes after the recent past.
    */
   | { readonly type: 'open-watch'; readonly prefix: ByteString; readonly since: LogBeginning | undefined }
+  /** Starts the read of the recent past. `knownKeys` is the number of keys, if the metrics have it. */
+  | { readonly type: 'read-past'; readonly knownKeys: number | undefined }
+  /** Reads more changes before the first entry of the log. */
+  | { readonly type: 'read-earlier' }
   /** Starts to sample the load, or stops if `by` is undefined. */
   | { readonly type: 'sample-load'; readonly by: LoadDimension | undefined }
   /** Entries still wait for the filter, because one pass has a limited cost: tick again soon. */
@@ -186,6 +199,7 @@ export const initialWatch: WatchState = {
   rows: 1,
   columns: 80,
   hasKubernetes: false,
+  isPastAllowed: false,
   tail: initialTail,
   tailChanges: undefined,
 };

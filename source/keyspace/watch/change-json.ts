@@ -122,6 +122,10 @@ export function markJson(mark: LoggedMark): Json {
       return { type: 'created', time, revision: mark.revision, endpoint: mark.endpoint };
     case 'history':
       return { type: 'history', time, note: mark.text };
+    case 'edge': {
+      const limit = mark.limit === undefined ? '' : `: ${mark.limit}`;
+      return { type: 'history', time, note: `the changes begin after revision ${mark.revision}${limit}` };
+    }
     case 'reset': {
       const { kind: continuity, seenRevision, revision } = mark.discontinuity;
       return { type: 'reset', time, continuity, seenRevision, revision };

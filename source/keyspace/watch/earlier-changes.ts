@@ -91,7 +91,10 @@ class EarlierReader {
     const entries = await this.#date(this.#entries.toReversed());
     const oldest = entries.find((entry) => entry.kind === 'change');
     const sinceMs = this.#clock.findFirstAfter(this.#after) ?? oldest?.writtenAfterMs;
-    return { entries, edge: { kind: 'edge', atMs: this.#request.nowMs, revision: this.#after, sinceMs, limit } };
+    return {
+      entries,
+      edge: { kind: 'edge', atMs: this.#request.nowMs, revision: this.#after, sinceMs, limit },
+    };
   }
 
   /** @returns why no older changes can be read, if that is so */
@@ -107,7 +110,10 @@ class EarlierReader {
       if (oldestRevision >= this.#after) {
         return this.#source.limit;
       }
-      const block = { fromRevision: Math.max(this.#after - size, oldestRevision) + 1, toRevision: this.#after };
+      const block = {
+        fromRevision: Math.max(this.#after - size, oldestRevision) + 1,
+        toRevision: this.#after,
+      };
       await this.#clock.read(block);
       for (const group of (await this.#readBlock(block)).toReversed()) {
         if (!this.#take(group)) {
@@ -141,7 +147,12 @@ class EarlierReader {
         counts.bytes += measure(entry);
         counts.shown += noise === undefined ? 1 : 0;
       } else if (counts.folded === foldedMax + 1) {
-        this.#entries.push({ kind: 'history', atMs: nowMs, text: 'older folded changes are left out', noise });
+        this.#entries.push({
+          kind: 'history',
+          atMs: nowMs,
+          text: 'older folded changes are left out',
+          noise,
+        });
       }
     }
     return true;
@@ -159,7 +170,11 @@ class EarlierReader {
       ].sort((one, other) => one.revision - other.revision);
       groups.push(...added);
       bytes += added.reduce((sum, group) => sum + group.bytes, 0);
-      for (let group = groups[emptied]; group !== undefined && bytes > limits.bytes; group = groups[emptied]) {
+      for (
+        let group = groups[emptied];
+        group !== undefined && bytes > limits.bytes;
+        group = groups[emptied]
+      ) {
         bytes -= group.bytes;
         groups[emptied] = { ...group, entries: [], bytes: Number.POSITIVE_INFINITY };
         emptied += 1;
@@ -171,7 +186,11 @@ class EarlierReader {
 
   #markHole({ fromRevision, toRevision }: RevisionRange): Group {
     const text = `revs ${formatNumber(fromRevision)} to ${formatNumber(toRevision)} are missing: the WAL does not prove them`;
-    return { revision: toRevision, entries: [{ kind: 'history', atMs: this.#request.nowMs, text }], bytes: 0 };
+    return {
+      revision: toRevision,
+      entries: [{ kind: 'history', atMs: this.#request.nowMs, text }],
+      bytes: 0,
+    };
   }
 
   async #convert(revisions: readonly LoggedRevision[]): Promise<readonly Group[]> {
@@ -220,7 +239,9 @@ class EarlierReader {
     const { client, signal } = this.#source.ports;
     const counts = this.#counts;
     const stored = events.length === 0 ? 0 : await this.#source.findStored();
-    const open = events.filter(({ kv }) => kv && kv.modRevision > stored && !this.#isFoldedKey(fromBytes(kv.key)));
+    const open = events.filter(
+      ({ kv }) => kv && kv.modRevision > stored && !this.#isFoldedKey(fromBytes(kv.key)),
+    );
     const addTo = async (event: Event): Promise<void> => {
       const { key = new Uint8Array(), modRevision = 0 } = event.kv ?? {};
       const response = await client.kv
@@ -230,7 +251,11 @@ class EarlierReader {
       counts.previous += 1;
       counts.previousBytes += event.prevKv?.value.length ?? 0;
     };
-    while (open.length > 0 && counts.previous < previousReads.count && counts.previousBytes < previousReads.bytes) {
+    while (
+      open.length > 0 &&
+      counts.previous < previousReads.count &&
+      counts.previousBytes < previousReads.bytes
+    ) {
       await Promise.all(open.splice(0, previousReads.atOnce).map(addTo));
     }
   }

@@ -93,6 +93,8 @@ export type LoggedMark =
       readonly endpoint: string;
       /** The revision from which earlier changes are read again. */
       readonly since?: number;
+      /** True if no change follows, because a file is shown. */
+      readonly isFile?: true;
     }
   /** A remark about the changes that come from the write-ahead log. It is folded with the changes of the rule `noise`. */
   | { readonly kind: 'history'; readonly atMs: number; readonly text: string; readonly noise?: string }

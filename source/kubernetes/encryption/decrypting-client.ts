@@ -89,7 +89,11 @@ const waitingMax = 256;
 
 const hasEncryptedValue = (kv: KeyValue | undefined): boolean => kv !== undefined && isEncrypted(kv.value);
 
-export async function decryptInPlace(kvs: readonly KeyValue[], open: Open, signal?: AbortSignal): Promise<void> {
+export async function decryptInPlace(
+  kvs: readonly KeyValue[],
+  open: Open,
+  signal?: AbortSignal,
+): Promise<void> {
   if (!kvs.some(hasEncryptedValue)) {
     return;
   }

@@ -10,7 +10,12 @@ import { isMasterLeaseKey, registryKey } from '../../kubernetes/codec/registry-k
 import type { ClusterEvidence, MemberStatus, ProbeResult } from '../etcd/evidence.js';
 import { fastFillMs, mayFillFast, measureRecentGrowth } from '../etcd/forecast.js';
 import { findValue } from '../etcd/probe-result.js';
-import { findRespondingMembers, listStatuses, type RespondingMember } from '../etcd/responding-members.js';
+import {
+  findKeyCount,
+  findRespondingMembers,
+  listStatuses,
+  type RespondingMember,
+} from '../etcd/responding-members.js';
 import { measureQuotaUse } from '../etcd/rules/storage.js';
 import {
   type BusyKey,
@@ -65,10 +70,7 @@ class RecentTally {
 export async function readRecentWrites(ports: WritePorts, evidence: ClusterEvidence): Promise<Result> {
   const [status] = listStatuses(evidence).toSorted((one, other) => other.revision - one.revision);
   const canRead = evidence.quorumRead.known && evidence.sqlStore === undefined && !ports.client.isPrivate;
-  const keys = Math.max(
-    0,
-    ...evidence.members.map(({ metrics }) => (metrics?.known && metrics.value.readings.at(-1)?.keys) || 0),
-  );
+  const keys = findKeyCount(evidence) ?? 0;
   return status && canRead ? captureResult(replayWrites(ports, status, keys)) : undefined;
 }
 

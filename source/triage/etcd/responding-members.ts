@@ -219,3 +219,10 @@ export const newestRevision = (evidence: ClusterEvidence): number =>
  */
 export const isFromSnapshot = (evidence: ClusterEvidence): boolean =>
   listStatuses(evidence).some(({ revision, raftIndex }) => raftIndex > 0 && revision > raftIndex + 1);
+
+/** Returns the highest number of keys in the members' metrics. Undefined if no metrics have a key. */
+export const findKeyCount = ({ members }: ClusterEvidence): number | undefined =>
+  Math.max(
+    0,
+    ...members.map(({ metrics }) => (metrics?.known && metrics.value.readings.at(-1)?.keys) || 0),
+  ) || undefined;

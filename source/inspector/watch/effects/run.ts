@@ -8,9 +8,9 @@ import { GapTally } from '../../../keyspace/history/log/gap-tally.js';
 import { countChange } from '../../../keyspace/watch/count-change.js';
 import { parseTerms } from '../../../keyspace/watch/filter-terms.js';
 import { type LoggedMark, wholeBytesMax } from '../../../keyspace/watch/log-entry.js';
-import { markReplayed, toLoggedChange } from '../../../keyspace/watch/logged-change.js';
+import { toLoggedChange } from '../../../keyspace/watch/logged-change.js';
 import { ChangeRates } from '../../../keyspace/watch/rates.js';
-import { WatchLog } from '../../../keyspace/watch/watch-log.js';
+import { logLimits, WatchLog } from '../../../keyspace/watch/watch-log.js';
 import { WriterBudget } from '../../../keyspace/watch/writer-budget.js';
 import { createDecryptingClient } from '../../../kubernetes/encryption/decrypting-client.js';
 import { changeFeed } from '../../effects/change-feed.js';
@@ -18,11 +18,14 @@ import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import { getSessionPast } from '../../effects/past.js';
 import { perSession } from '../../effects/per-session.js';
 import { getReadableKeys } from '../../effects/readable-keys.js';
+import { getRecentPast } from '../../effects/recent-past.js';
 import type { Services } from '../../effects/services.js';
 import { sharedTicks } from '../../effects/shared-ticks.js';
+import { getListingPorts } from '../../keys/effects/run.js';
 import type { RunEffect } from '../../state/step.js';
 import type { LogBeginning, WatchEffect, WatchEvent, WatchStream } from '../state.js';
 import { exportLog } from './export-log.js';
+import { getKnownTimes, LogPast } from './log-past.js';
 import { sampleLoad } from './sample-load.js';
 import { spreadMessages } from './spread-messages.js';
 import { TailRun } from './tail-run.js';
@@ -43,10 +46,13 @@ class LoggedWatch {
   readonly #services: Services;
   readonly #dispatch: Dispatch;
   readonly #ticks: ReturnType<typeof sharedTicks>;
-  readonly #log = new WatchLog();
+  readonly #log = new WatchLog(logLimits, logLimits.entries);
   readonly #rates: ChangeRates;
   readonly #budget = new WriterBudget();
+  #prefix: OpenWatch['prefix'] = '';
   #since: LogBeginning | undefined;
+  /** Undefined until the watch is created. */
+  #past: LogPast | undefined;
   #stream: WatchStream = { kind: 'starting' };
   #wasLive = false;
   #isOnFeed = false;
@@ -72,6 +78,7 @@ class LoggedWatch {
 
   open(effect: OpenWatch, replaced?: LoggedWatch): void {
     const { prefix, since } = effect;
+    this.#prefix = prefix;
     this.#since = since;
     this.#replaced = replaced && { watch: replaced, prefix };
     if (replaced === undefined) {
@@ -169,6 +176,8 @@ class LoggedWatch {
 
   close(): void {
     this.#isClosed = true;
+    this.#past?.end();
+    getKnownTimes(this.#services).remember(this.#log);
     this.#successor?.close();
     this.#cancelWatch();
     this.#ticks.cancel(this.#tick);
@@ -227,12 +236,16 @@ class LoggedWatch {
       return;
     }
     if (change.revision <= (this.#since?.newest ?? 0)) {
-      this.#log.push(markReplayed(change, writtenAfterMs));
+      this.#log.push(getKnownTimes(this.#services).date(change, writtenAfterMs), true);
       return;
     }
     // Count first, so that the log also keeps a writer that was found.
     countChange(this.#rates, change, this.#budget);
     this.#log.push(change);
+  }
+
+  readEarlier(): void {
+    this.#past?.readMore();
   }
 
   /** Schedules another tick without new messages. */
@@ -244,6 +257,8 @@ class LoggedWatch {
     this.#log.push({ kind: 'reset', atMs, discontinuity });
     this.#isReset = true;
     if (discontinuity.kind === 'broken') {
+      getKnownTimes(this.#services).forget();
+      this.#past?.end('the history was replaced since');
       this.#since = undefined;
       this.#completion = undefined;
       this.#successor?.close();
@@ -258,15 +273,32 @@ class LoggedWatch {
           : this.#started(revision, endpoint, atMs),
       );
     }
+    if (this.#wasLive) {
+      this.#past?.retry();
+    } else {
+      this.#openPast(revision);
+    }
     this.#isReset = false;
     this.#stream = { kind: 'live' };
     this.#wasLive = true;
   }
 
+  #openPast(revision: number): void {
+    const since = this.#since;
+    const beginning = { prefix: this.#prefix, after: since === undefined ? revision : since.revision - 1 };
+    this.#past = new LogPast(this.#services, this.#log, beginning, () => {
+      this.#dispatch({ type: 'watch-extended', log: this.#log });
+      this.lookAgain();
+    });
+    if (since === undefined) {
+      this.#past.readLastHour();
+    }
+  }
+
   #started(revision: number, endpoint: string, atMs: number): LoggedMark {
     const since = this.#since;
     if (since === undefined) {
-      return { kind: 'started', atMs, revision, endpoint };
+      return { kind: 'started', atMs, revision, endpoint, ...(this.#services.isFile && { isFile: true }) };
     }
     return { kind: 'started', atMs, revision: since.newest, endpoint, since: since.revision };
   }
@@ -301,6 +333,16 @@ export const runWatchEffect: RunEffect<WatchEffect, WatchEvent, Services> = (eff
       open.current?.close();
       open.current = new LoggedWatch(services, dispatch);
       open.current.open(effect);
+      break;
+    case 'read-past':
+      getRecentPast(services).start({
+        reads: getListingPorts(services),
+        knownKeys: effect.knownKeys,
+        onTimeline: (timeline) => dispatch({ type: 'timeline-read', timeline }),
+      });
+      break;
+    case 'read-earlier':
+      open.current?.readEarlier();
       break;
     case 'show-tail':
       if (open.tail === undefined || open.tail.hasFailed || open.tail.namespace !== effect.namespace) {

@@ -115,9 +115,10 @@ function titleRow(state: WatchState, columns: number): Row {
 const filterHelp = 'also kind:pods ns:shop node:n1 type:delete by:kubelet re:^/a';
 
 /** Says how much the log keeps: `last 8,211 of 20,000 (16 MB)`. Its entries and bytes are limited. */
-function keptText({ first, next, changes, bytes }: NonNullable<WatchState['log']>): string {
-  if (first === 0) {
-    return formatCount(changes, 'change');
+function keptText({ first, next, changes, bytes, hasDropped, edge }: NonNullable<WatchState['log']>): string {
+  if (!hasDropped) {
+    const since = edge?.sinceMs === undefined ? '' : ` since about ${clockTime(edge.sinceMs).slice(0, 5)}`;
+    return `${formatCount(changes, 'change')}${since}`;
   }
   return `last ${formatNumber(next - first)} of ${formatNumber(changes)} (${byteSize(bytes)})`;
 }

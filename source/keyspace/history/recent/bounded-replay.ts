@@ -38,11 +38,13 @@ const largeBytes = 100_000_000;
 const bytesMax = 8_000_000;
 
 /** A revision has up to 1.5 MB, and its size is known only after etcd has loaded it. */
-function chooseAllowance(usedBytes: number): Allowance {
+function chooseAllowance(usedBytes: number, isPrivate: boolean): Allowance {
   if (usedBytes <= tinyBytes) {
     return { revisionsMax: unaskedChangesMax };
   }
-  return usedBytes <= largeBytes ? { revisionsMax: 8_000, stepMax: 2_000 } : { revisionsMax: 1_000, stepMax: 128 };
+  return usedBytes <= largeBytes || isPrivate
+    ? { revisionsMax: 8_000, stepMax: 2_000 }
+    : { revisionsMax: 1_000, stepMax: 128 };
 }
 
 /**
@@ -55,7 +57,7 @@ export async function replayBounded(span: RevisionSpan, ports: ReplayPorts): Pro
   const { hasRaft } = await client.readCapabilities({ signal });
   const status = await client.maintenance.status({ signal, unexplained: true }).catch(ignoreDenied);
   const usedBytes = (status && findBytesInUse(status, hasRaft)) || Number.POSITIVE_INFINITY;
-  const { revisionsMax, stepMax } = chooseAllowance(usedBytes);
+  const { revisionsMax, stepMax } = chooseAllowance(usedBytes, client.isPrivate === true);
   const allowed = { after: Math.max(span.after, newest - revisionsMax), newest };
   const hasWriters = hasRaft && client.isPrivate !== true;
   const limit = stepMax !== undefined && hasWriters ? await limitByKeys(allowed, ports) : allowed;
@@ -76,7 +78,7 @@ export async function replayBounded(span: RevisionSpan, ports: ReplayPorts): Pro
     return { changes: tally, after };
   }
   const reason = after === limit.after && 'reason' in limit ? limit.reason : undefined;
-  const usual = `a replay of more than ${formatNumber(newest - after)} revisions may delay writes`;
+  const usual = `a replay of more than ${formatNumber(newest - after)} revisions ${client.isPrivate ? 'takes long' : 'may delay writes'}`;
   return { changes: tally, after, reason: reason ?? usual };
 }
 

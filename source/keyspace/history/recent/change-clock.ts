@@ -61,7 +61,11 @@ export class ChangeClock {
     if (beforeMs !== undefined && afterMs !== undefined && afterMs - beforeMs <= closeMs) {
       this.#lastMs = beforeMs;
     } else {
-      this.#lastMs = Math.max(this.#lastMs, beforeMs ?? 0, Math.min(afterMs ?? Infinity, readOwnTime(change)));
+      this.#lastMs = Math.max(
+        this.#lastMs,
+        beforeMs ?? 0,
+        Math.min(afterMs ?? Infinity, readOwnTime(change)),
+      );
     }
     return this.#lastMs || undefined;
   }

@@ -11,7 +11,11 @@ import { findContainer } from '../timeline/incidents/containers.js';
 import { markIncidents } from '../timeline/incidents/describe.js';
 import { groupIncidents } from '../timeline/incidents/group.js';
 import type { DeletionHistory } from '../timeline/incidents/incident.js';
-import { type DeletionPorts, DeletionReader, expiringResources } from '../timeline/incidents/read-deletions.js';
+import {
+  type DeletionPorts,
+  DeletionReader,
+  expiringResources,
+} from '../timeline/incidents/read-deletions.js';
 import { findRegistryPlace, type RegistryPlace } from '../timeline/registry-places.js';
 import { type RolloutPorts, readRollouts, workloadResources } from '../timeline/rollouts.js';
 import { boundRevisions } from '../timeline/time-bounds.js';
@@ -31,7 +35,8 @@ const valueBytesMax = 4_000_000;
 const revisionLimit = 1_000;
 
 /** Only the keys of these resources are parsed for each put, because parsing is slow in a flood. */
-const markedPuts = /\/(?:deployments|statefulsets|daemonsets|namespaces|customresourcedefinitions)\/|sh\.helm\.release/u;
+const markedPuts =
+  /\/(?:deployments|statefulsets|daemonsets|namespaces|customresourcedefinitions)\/|\.v\d+$/u;
 
 export class LiveMarks {
   readonly #ports: LivePorts;
@@ -40,6 +45,7 @@ export class LiveMarks {
   #history: DeletionHistory = { deletions: [], writes: [], unnamed: [] };
   #rollouts: readonly TimelineMark[] = [];
   #samples: readonly RevisionSample[] = [];
+  #lastTexts = '';
 
   constructor(ports: LivePorts) {
     this.#ports = ports;
@@ -79,7 +85,11 @@ export class LiveMarks {
       noted = { revision: kv.modRevision, atMs, changes: [], omittedChanges: 0 };
       this.#noted.push(noted);
     }
-    const change = { isDeletion, kv: this.#copy(kv), previous: isCreation(kv) ? 'absent' : 'unknown' } as const;
+    const change = {
+      isDeletion,
+      kv: this.#copy(kv),
+      previous: isCreation(kv) ? 'absent' : 'unknown',
+    } as const;
     if (noted.changes.length < revisionLimit) {
       this.#size.changes += 1;
       noted.changes.push(prevKv === undefined ? change : { ...change, previous: this.#copy(prevKv) });
@@ -98,10 +108,11 @@ export class LiveMarks {
   }
 
   /**
-   * Returns the timeline with all that was noted after its end. Calls must not overlap.
+   * Returns the timeline with all that was noted after its end, or undefined if its marks stay the same. Calls must not
+   * overlap.
    * @throws EtcdError
    */
-  async update(past: Timeline, nowMs: number): Promise<Timeline> {
+  async update(past: Timeline, nowMs: number): Promise<Timeline | undefined> {
     const noted = this.#noted.filter(({ revision }) => revision > past.toRevision);
     this.#noted = [];
     this.#size = { changes: 0, bytes: 0 };
@@ -110,11 +121,25 @@ export class LiveMarks {
       .sort((one, other) => one.revision - other.revision)
       .slice(-changesMax);
     this.#samples = samples;
-    const clock: TimelineClock = { ...past.clock, samples, floors: [], ceilings: [], jumps: [], source: 'objects' };
+    const clock: TimelineClock = {
+      ...past.clock,
+      samples,
+      floors: [],
+      ceilings: [],
+      jumps: [],
+      source: 'objects',
+    };
     await this.#read(noted, clock);
     const incidents = markIncidents(groupIncidents(this.#history, clock), { clock, holes: [], endMs: nowMs });
-    const added = [...this.#rollouts, ...incidents].sort((one, other) => one.fromRevision - other.fromRevision);
-    return { ...past, marks: [...past.marks, ...added] };
+    const added = [...this.#rollouts, ...incidents].sort(
+      (one, other) => one.fromRevision - other.fromRevision,
+    );
+    const texts = added
+      .map(({ fromRevision, toRevision, text }) => `${fromRevision} ${toRevision} ${text}`)
+      .join();
+    const isSame = texts === this.#lastTexts;
+    this.#lastTexts = texts;
+    return isSame ? undefined : { ...past, marks: [...past.marks, ...added] };
   }
 
   async #read(noted: readonly NotedRevision[], clock: TimelineClock): Promise<void> {
@@ -127,14 +152,20 @@ export class LiveMarks {
         changes: async (request) => ({
           revisions: revisions
             .filter(({ revision }) => revision >= request.fromRevision && revision <= request.toRevision)
-            .map((logged) => ({ ...logged, changes: logged.changes.filter(({ kv }) => isInRange(kv.key, request)) })),
+            .map((logged) => ({
+              ...logged,
+              changes: logged.changes.filter(({ kv }) => isInRange(kv.key, request)),
+            })),
           holes: [],
           nextRevision: undefined,
         }),
       },
       {},
     );
-    const range = { fromRevision: clock.samples[0]?.revision ?? Infinity, toRevision: clock.samples.at(-1)?.revision ?? 0 };
+    const range = {
+      fromRevision: clock.samples[0]?.revision ?? Infinity,
+      toRevision: clock.samples.at(-1)?.revision ?? 0,
+    };
     const ports = { ...this.#ports, reader, newestRevision: range.toRevision };
     const deletions = new DeletionReader(ports);
     const directories = new Set<ByteString>();

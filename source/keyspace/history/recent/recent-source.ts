@@ -57,7 +57,11 @@ export class RecentSource implements ChangeSource {
   }
 
   /** Runs `work` on the history up to a revision, and then ends the thread of the WAL. */
-  static async use<T>(newest: number, ports: RecentPorts, work: (source: RecentSource) => Promise<T>): Promise<T> {
+  static async use<T>(
+    newest: number,
+    ports: RecentPorts,
+    work: (source: RecentSource) => Promise<T>,
+  ): Promise<T> {
     const source = new RecentSource(newest, ports);
     const close = (): void => void source.#opener?.close?.();
     ports.signal.addEventListener('abort', close, { once: true });
@@ -71,7 +75,9 @@ export class RecentSource implements ChangeSource {
   }
 
   get origin(): Timeline['origin'] {
-    return this.#wal === undefined ? { kind: 'cluster', reason: this.#walAbsence, isCut: false } : { kind: 'log' };
+    return this.#wal === undefined
+      ? { kind: 'cluster', reason: this.#walAbsence, isCut: false }
+      : { kind: 'log' };
   }
 
   /** A clause that says why `reach` goes back no further. Undefined until it has met that end. */
@@ -140,7 +146,9 @@ export class RecentSource implements ChangeSource {
       const replay = await this.#replayFor(oldestRevision);
       const isOfWal = logged !== undefined && oldestRevision < (replay?.after ?? (await this.findStored()));
       oldestRevision = Math.min(oldestRevision, replay?.after ?? oldestRevision);
-      const compacted = isOfWal ? 'older changes are compacted, and not in the WAL' : 'older changes are compacted';
+      const compacted = isOfWal
+        ? 'older changes are compacted, and not in the WAL'
+        : 'older changes are compacted';
       this.#limit = oldestRevision > wanted ? (replay?.reason ?? compacted) : this.#limit;
     }
     return { oldestRevision, newestRevision: this.newest, isWhole: oldestRevision > wanted, base: undefined };
@@ -183,7 +191,9 @@ export class RecentSource implements ChangeSource {
   }
 
   async marks(fromRevision: number): ReturnType<ChangeSource['marks']> {
-    return (await this.#wal?.read((wal, options) => wal.marks(fromRevision, options), this.ports.signal)) ?? [];
+    return (
+      (await this.#wal?.read((wal, options) => wal.marks(fromRevision, options), this.ports.signal)) ?? []
+    );
   }
 }
 

@@ -14,7 +14,11 @@ const changesMax = 40_000;
  * Reads the hour before `endMs`, or its newest part on a busy cluster.
  * @throws EtcdError, NoLogError
  */
-export async function readRecentTimeline(recent: RecentSource, endMs: number, ports: Ports): Promise<Timeline> {
+export async function readRecentTimeline(
+  recent: RecentSource,
+  endMs: number,
+  ports: Ports,
+): Promise<Timeline> {
   let floor = recent.newest - changesMax;
   let changeCount = 0;
   const source: ChangeSource = {
@@ -63,7 +67,9 @@ export async function readWalTimeline(
   try {
     const newest = await readNewestRevision(ports);
     return await RecentSource.use(newest, { ...ports, isWalOnly: true }, async (source) =>
-      source.origin.kind === 'log' ? readRecentTimeline(source, reads.nowMs(), { reads, isFile, onPart }) : undefined,
+      source.origin.kind === 'log'
+        ? readRecentTimeline(source, reads.nowMs(), { reads, isFile, onPart })
+        : undefined,
     );
   } catch (error) {
     if (signal.aborted) {

@@ -1,4 +1,10 @@
-import { type ByteString, prefixEnd, rangeEnd, rangeStart, toBytes } from '../../../base/bytes/byte-string.js';
+import {
+  type ByteString,
+  prefixEnd,
+  rangeEnd,
+  rangeStart,
+  toBytes,
+} from '../../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { findOldestReadableRevision } from '../../../etcd/client/history-edge.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
@@ -9,7 +15,10 @@ import type { RolloutPorts } from './rollouts.js';
 const versionsMax = 100;
 
 /** Reads from etcd the values that a history lacks. */
-export function createStoredReads(client: EtcdClient, signal: AbortSignal): Pick<RolloutPorts, 'readLive'> & Pick<DeletionPorts, 'readStored'> {
+export function createStoredReads(
+  client: EtcdClient,
+  signal: AbortSignal,
+): Pick<RolloutPorts, 'readLive'> & Pick<DeletionPorts, 'readStored'> {
   const readLive = async (prefix: ByteString) => {
     const range = { key: rangeStart(prefix), rangeEnd: rangeEnd(prefixEnd(prefix)) };
     return (await client.kv.range({ ...range, limit: versionsMax, serializable: true }, { signal })).kvs;

@@ -4,7 +4,7 @@ import type { Row, Tone } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { type Discontinuity, describeDiscontinuity } from '../../../etcd/client/continuity/discontinuity.js';
-import type { LoggedMark } from '../log-entry.js';
+import type { LogEdge, LoggedMark } from '../log-entry.js';
 
 interface MarkText {
   readonly tone: Tone;
@@ -14,7 +14,22 @@ interface MarkText {
 
 const hostOf = (endpoint: string): string => endpoint.replace(/^https?:\/\//, '');
 
-function startedTexts({ since, revision }: Extract<LoggedMark, { kind: 'started' }>): readonly string[] {
+function edgeTexts({ revision, sinceMs, limit }: LogEdge): readonly string[] {
+  const time = sinceMs === undefined ? '' : `about ${clockTime(sinceMs).slice(0, 5)}, `;
+  const reach = `back to ${time}rev ${formatNumber(revision + 1)}`;
+  return limit === undefined
+    ? [`${reach}; scroll up in Watch for more`, reach]
+    : [`${reach}: ${limit}`, limit];
+}
+
+function startedTexts({
+  since,
+  revision,
+  isFile,
+}: Extract<LoggedMark, { kind: 'started' }>): readonly string[] {
+  if (isFile === true) {
+    return [`the file ends at rev ${formatNumber(revision)}`];
+  }
   if (since === undefined) {
     return [`watching from rev ${formatNumber(revision + 1)} on`];
   }
@@ -37,6 +52,8 @@ function markText(mark: LoggedMark): MarkText {
   switch (mark.kind) {
     case 'started':
       return { tone: 'dim', texts: startedTexts(mark) };
+    case 'edge':
+      return { tone: 'dim', texts: edgeTexts(mark) };
     case 'history':
       return { tone: 'accent', texts: [mark.text] };
     case 'reset': {
