@@ -89,7 +89,7 @@ describe('the watch effect', () => {
     const told = [put('k', Uint8Array.of(1)), fresh];
     client.tell({ kind: 'events', revision: 10, events: told, receivedMs: 0 });
     await everybodyHeard();
-    const entries = [0, 1, 2].map((number) => log().at(number));
+    const entries = [0, 1, 2].map((number) => log().at(log().first + number));
     assert.deepEqual(
       entries.map((each) =>
         each?.kind === 'started' ? each.since : each?.kind === 'change' && each.isReplayed,
@@ -111,7 +111,7 @@ describe('the watch effect', () => {
     const message = Buffer.alloc(100_000, 7);
     client.tell({ kind: 'events', revision: 9, events: [put('k', message.subarray(10), 1)], receivedMs: 5 });
     message.fill(0);
-    const entry = log().at(0);
+    const entry = log().at(log().first);
     assert.ok(entry?.kind === 'change');
     assert.deepEqual([entry.type, entry.size, entry.head.length, entry.head[0]], ['created', 99_990, 256, 7]);
     assert.notEqual(entry.head.buffer, message.buffer);
@@ -125,7 +125,7 @@ describe('the watch effect', () => {
     const prevKv = KeyValue.create({ key: event.kv?.key ?? Buffer.of(), value: message.subarray(0, 9) });
     client.tell({ kind: 'events', revision: 9, events: [{ ...event, prevKv }], receivedMs: 5 });
     message.fill(0);
-    const entry = log().at(0);
+    const entry = log().at(log().first);
     assert.ok(entry?.kind === 'change');
     assert.equal(Buffer.from(entry.before ?? []).toString(), 'old value');
     assert.equal(Buffer.from(entry.after ?? []).toString(), 'new value');
@@ -137,7 +137,7 @@ describe('the watch effect', () => {
     open('');
     const events = [put('/registry/leases/kube-node-lease/n1', Uint8Array.of(1))];
     client.tell({ kind: 'events', revision: 9, events, receivedMs: 5 });
-    const entry = log().at(0);
+    const entry = log().at(log().first);
     assert.ok(entry?.kind === 'change');
     assert.equal(entry.noise, 'leases');
   });
@@ -172,7 +172,7 @@ describe('the watch effect', () => {
       client.tell({ kind: 'events', revision: 9, events: [put(key, Uint8Array.of(1))], receivedMs: 0 });
     }
     advance(1_000);
-    assert.equal(before.next, 0);
+    assert.equal(before.next, before.first);
     assert.deepEqual(kinds(), ['change']);
   });
 });
