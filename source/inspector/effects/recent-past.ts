@@ -28,7 +28,7 @@ export interface RecentStart {
   onTimeline(timeline: Timeline): void;
 }
 
-export interface ChangesJob extends Omit<EarlierRequest, 'nowMs' | 'pause'> {
+export interface ChangesJob extends Omit<EarlierRequest, 'pause'> {
   onRead(changes: EarlierChanges): void;
   /** @param reason a clause */
   onFailure(reason: string): void;
@@ -110,9 +110,7 @@ class RecentPastReader {
       const { spans } = getReadableKeys(this.#services);
       const ports = { client, openHistory, openKeyring, registryRoot, signal, knownKeys, spans };
       await RecentSource.use(newest, ports, async (source) => {
-        job?.onRead(
-          await readEarlierChanges(source, { ...job, nowMs: this.#services.nowMs(), pause: reads.pause }),
-        );
+        job?.onRead(await readEarlierChanges(source, { ...job, pause: reads.pause }));
         job = undefined;
         await this.#readTimeline(source, start);
       });

@@ -22,6 +22,8 @@ export class LogPast {
   readonly #log: WatchLog;
   readonly #prefix: ByteString;
   readonly #onExtended: () => void;
+  /** Earlier entries get this time, so that the times of the entries ascend. */
+  readonly #openedMs: number;
   /** The log has the changes after this revision. */
   #after: number;
   #phase: 'idle' | 'reading' | 'failed' | 'ended' = 'idle';
@@ -37,6 +39,7 @@ export class LogPast {
     this.#prefix = beginning.prefix;
     this.#after = beginning.after;
     this.#onExtended = onExtended;
+    this.#openedMs = services.nowMs();
   }
 
   readLastHour(): void {
@@ -72,6 +75,7 @@ export class LogPast {
       prefix: this.#prefix,
       count: changesAtOnce,
       spanMs,
+      nowMs: this.#openedMs,
       limits: {
         entries: Math.min(room.entries, readLimits.entries),
         bytes: Math.min(room.bytes, readLimits.bytes),
@@ -129,7 +133,7 @@ export class LogPast {
       log.prepend([
         {
           kind: 'edge',
-          atMs: this.#services.nowMs(),
+          atMs: this.#openedMs,
           revision: this.#after,
           sinceMs: log.edge?.sinceMs,
           limit,
