@@ -29,7 +29,7 @@ async function playStep(shell: Shell, action: RegExp, sign: RegExp): Promise<voi
 
 async function quitAfterDrill(shell: Shell, members: number): Promise<void> {
   await shell.see('The drill is over');
-  await shell.see(new RegExp(`● quorum ${members}/${members}.*● no alarms`, 'u'));
+  await shell.see(new RegExp(`[●•] quorum ${members}/${members}.*● no alarms`, 'u'));
   shell.type('\x03');
   assert.equal(await shell.backInShell(), 0);
 }
