@@ -34,6 +34,9 @@ const navigationKeys = ['return', 'escape', 'space', 'left', 'right', 'h', 'l'];
 /** These work only while a search is open, as in vi and k9s. */
 const searchActions = ['value.next-hit', 'value.previous-hit'];
 
+/** `m` adds a marker as in the logs of k9s. Elsewhere it reads more, which Watch does by scrolling. */
+const logActions = ['watch.marker'];
+
 function listMeanings(action: string): readonly (string | undefined)[] {
   const listed = Object.keys(synonyms).filter((name) => synonyms[name]?.includes(action));
   return listed.length > 0 ? listed : [action.split('.')[1]];
@@ -46,7 +49,7 @@ describe('key bindings', () => {
       panes[id].bindings
         .filter(
           ({ action, changes }) =>
-            changes !== 'this-host' && !['members.drills', ...searchActions].includes(action),
+            changes !== 'this-host' && !['members.drills', ...searchActions, ...logActions].includes(action),
         )
         .flatMap(({ keys, action }) => keys.map((key) => ({ id, key, action }))),
     );
