@@ -31,8 +31,8 @@ function formatPoint({ earliestMs, latestMs }: TimeBounds): string | undefined {
 }
 
 /** @param dayMs a time of the present day */
-export function eventRow({ kind, text, cause, time, mark }: RecentEvent, dayMs: number): Row {
-  const [sign, tone] = signs[mark?.isMinor === true ? 'start' : kind];
+export function eventRow({ kind, text, cause, time }: RecentEvent, dayMs: number): Row {
+  const [sign, tone] = signs[kind];
   const point = formatPoint(time);
   const isBounded = point === undefined && (time.earliestMs ?? time.latestMs) !== undefined;
   return [

@@ -140,6 +140,10 @@ function describeReach({ recent, changes }: OverviewState): string | undefined {
 
 function describeLogStart({ log }: LatestChanges): string | undefined {
   const first = log.at(log.first);
+  if (first?.kind === 'edge') {
+    const { sinceMs, revision } = first;
+    return sinceMs === undefined ? `since rev ${formatNumber(revision + 1)}` : `since ~${clockTime(sinceMs)}`;
+  }
   if (first?.kind === 'started') {
     return first.since === undefined
       ? `since ${clockTime(first.atMs)}`

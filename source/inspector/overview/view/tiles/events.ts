@@ -19,7 +19,6 @@ const ranks: Readonly<Record<RecentEvent['kind'], number>> = {
   start: 2,
   rollout: 2,
 };
-const minorRank = 4;
 
 export const eventKeyPrefix = 'event ';
 
@@ -34,14 +33,14 @@ export function listEventItems(
   heldKey: string | undefined,
 ): { readonly first: readonly Item[]; readonly others: readonly Item[] } {
   const events = past.events.toReversed();
-  const byKind = Map.groupBy(events, ({ kind, mark }) => (mark?.isMinor === true ? 'minor' : kind));
+  const byKind = Map.groupBy(events, ({ kind }) => kind);
   const chosen = new Set(
     [...byKind]
       .flatMap(([kind, all]) =>
         all.map((event, newer) => ({
           event,
           newer,
-          rank: newer + (kind === 'minor' ? minorRank : ranks[kind]),
+          rank: newer + ranks[kind],
         })),
       )
       .toSorted((one, other) => one.rank - other.rank || one.newer - other.newer)
