@@ -44,8 +44,8 @@ export function insertMarkers<Line>(
 }
 
 export function markerRow({ text }: Marker, columns: number): Row {
-  const start = `━━ ${text} `;
-  return [span(start + '━'.repeat(Math.max(0, columns - cellWidth(start))), 'accent')];
+  const start = `══ ${text} `;
+  return [span(start + '═'.repeat(Math.max(0, columns - cellWidth(start))), 'accent')];
 }
 
 /** Stays in the title when the line of the "clear" has scrolled away. */

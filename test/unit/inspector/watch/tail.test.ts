@@ -78,7 +78,7 @@ describe('the view by workload', () => {
       await see(screen, /Changes ─.*\+ near.*\+ far/su);
       await screen.press('/', ...'node:n1', '\r', 'm');
       create('next', 'n1');
-      await see(screen, /^(?!.*far).*Changes ─.*\+ near.*━ marker.*\+ next/su);
+      await see(screen, /^(?!.*far).*Changes ─.*\+ near.*═ marker.*\+ next/su);
       await screen.press('C');
       await see(screen, /^(?!.*\+ ne).*earlier changes are hidden/su);
       await screen.press('0');
