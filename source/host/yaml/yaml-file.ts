@@ -1,5 +1,6 @@
 import { textOfFile } from '../../../node-core/shared/text-file.js';
-import { type HostFiles, oncePerHost } from '../host-files.js';
+import { oncePerRun } from '../../base/current-run.js';
+import type { HostFiles } from '../host-files.js';
 import type { YamlValue } from './yaml-value.js';
 
 export interface YamlFile {
@@ -20,12 +21,20 @@ export async function loadYamlFile(host: HostFiles, path: string, word = ''): Pr
     (bytes): YamlFile => ({ path, text: textOfFile(bytes), document: null }),
     (readError: unknown): YamlFile => ({ path, text: '', document: null, readError }),
   );
-  return file.text === '' || !file.text.includes(word) ? file : parseOnce(host, file);
+  return file.text === '' || !file.text.includes(word) ? file : parseOnce(file);
 }
 
-const parseOnce = oncePerHost(parseFile, ({ path }) => path);
+const getParsedFiles = oncePerRun(() => new Map<string, { text: string; parsed: Promise<YamlFile> }>());
 
-async function parseFile(_host: HostFiles, file: YamlFile): Promise<YamlFile> {
+/** The inspector reads the same manifests several times a minute. They are parsed again only if they have changed. */
+function parseOnce(file: YamlFile): Promise<YamlFile> {
+  const known = getParsedFiles().get(file.path);
+  const parsed = known?.text === file.text ? known.parsed : parseFile(file);
+  getParsedFiles().set(file.path, { text: file.text, parsed });
+  return parsed;
+}
+
+async function parseFile(file: YamlFile): Promise<YamlFile> {
   const { parseYaml, YamlError } = await import('./read-yaml.js');
   try {
     return { ...file, document: parseYaml(file.text) };
