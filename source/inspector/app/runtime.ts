@@ -55,6 +55,12 @@ const idleAfterMs = 20_000;
 /** While idle, the clock is at most this old. Probes of a quiet cluster come a little more often. */
 const idleRedrawMs = 6_000;
 
+/** The domains that every change reaches, and the panes that show them. Value previews a directory of Keys. */
+const showingPanes: Partial<Record<keyof AppState, readonly PaneId[]>> = {
+  keys: ['keys', 'value'],
+  watch: ['watch'],
+};
+
 /**
  * Holds the state, applies events in the order they come, and runs their effects. It is synchronous: when
  * `dispatch` returns, the state is up to date and the listeners have been called. An event that is dispatched
@@ -168,6 +174,7 @@ export class Runtime {
       return;
     }
     this.#isDispatching = true;
+    const before = this.#state;
     try {
       this.#drain();
     } catch (error) {
@@ -178,7 +185,7 @@ export class Runtime {
     } finally {
       this.#isDispatching = false;
     }
-    if (!isSilent) {
+    if (!isSilent && !(this.#canSkipFrame(this.#services.nowMs()) && this.#isUnseen(before))) {
       this.#notify();
     }
   }
@@ -316,7 +323,7 @@ export class Runtime {
       const nowMs = this.#services.nowMs();
       this.#receive(
         { event: { to: 'all', event: { type: 'second-passed', nowMs } } },
-        this.#canSkipFrame(nowMs),
+        this.#isStarting || this.#canSkipFrame(nowMs),
       );
       this.#waitForSecond();
     });
@@ -334,6 +341,17 @@ export class Runtime {
       connection.kind === 'ready' &&
       dialog.title === undefined &&
       toast === undefined;
-    return this.#isStarting || (isIdle && nowMs - this.#notifiedMs < idleRedrawMs);
+    return isIdle && nowMs - this.#notifiedMs < idleRedrawMs;
+  }
+
+  /**
+   * True if only hidden panes have taken note of the watch, as they do for each renewal of a lease. A frame would then
+   * only advance the clock.
+   */
+  #isUnseen(before: AppState): boolean {
+    const state = this.#state;
+    return (Object.keys(state) as (keyof AppState)[]).every(
+      (id) => state[id] === before[id] || showingPanes[id]?.includes(state.ui.focus) === false,
+    );
   }
 }

@@ -24,13 +24,18 @@ test('a change in one pane does not recompute the others', async (context) => {
   });
 });
 
-/** Returns how far the clock on the screen is behind, in seconds, after each of the next seconds. */
+/** Returns how far the clock on the screen is behind, in seconds. */
+function readClockLag(screen: Screen): number {
+  const shown = Number(/:(\d\d)$/u.exec(screen.lines[0] ?? '')?.[1]);
+  return (new Date(screen.clock.nowMs()).getSeconds() - shown + 60) % 60;
+}
+
+/** Returns the lag after each of the next seconds. */
 async function measureClockLag(screen: Screen, seconds: number): Promise<readonly number[]> {
   const lags: number[] = [];
   for (let second = 0; second < seconds; second += 1) {
     await screen.advance(1_000);
-    const shown = Number(/:(\d\d)$/u.exec(screen.lines[0] ?? '')?.[1]);
-    lags.push((new Date(screen.clock.nowMs()).getSeconds() - shown + 60) % 60);
+    lags.push(readClockLag(screen));
   }
   return lags;
 }
@@ -43,6 +48,27 @@ test('an idle screen is drawn every few seconds, and every second again after a 
     assert.ok(lags.filter((lag) => lag === 0).length <= 5, `${lags}`);
     await screen.press('down');
     assert.deepEqual(await measureClockLag(screen, 6), [0, 0, 0, 0, 0, 0]);
+  });
+});
+
+test('a change that only hidden panes show draws no idle screen, and another change does at once', async () => {
+  const client = new FakeClient(demoCluster).up();
+  await withScreen({ client, columns: 120, rows: 40 }, async (screen) => {
+    const renewLease = () => client.write('/registry/leases/kube-system/a', 'holder', screen.clock.nowMs());
+    renewLease();
+    await screen.press('0');
+    await screen.advance(30_000);
+    const lags: number[] = [];
+    for (let second = 0; second < 10; second += 1) {
+      await screen.advance(1_000);
+      renewLease();
+      await screen.advance(0);
+      lags.push(readClockLag(screen));
+    }
+    assert.ok(lags.filter((lag) => lag === 0).length <= 6, `${lags}`);
+    client.write('/a-new-key', 'value', screen.clock.nowMs());
+    await screen.advance(100);
+    assert.match(screen.lines.join('\n'), /a-new-key/u);
   });
 });
 
