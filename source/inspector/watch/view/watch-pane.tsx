@@ -11,7 +11,14 @@ import { explainNoChanges } from './tail-change-lines.js';
 function pickVisible(state: WatchState): object {
   if (state.tail.isShown) {
     const { selected, others } = state.tailChanges ?? {};
-    const changes = [selected?.scope, selected?.entries, others?.scope, others?.entries];
+    const changes = [
+      selected?.scope,
+      selected?.entries,
+      others?.scope,
+      others?.entries,
+      state.markers,
+      state.filter.cleared,
+    ];
     return { ...changes, tail: state.tail, prefix: state.prefix, reason: explainNoChanges(state).text };
   }
   const { nowMs: _now, samples: _samples, dialog: _dialog, ...visible } = state;

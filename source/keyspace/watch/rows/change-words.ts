@@ -32,9 +32,24 @@ const readLabel = (phrase: string): string => phrase.slice(0, phrase.indexOf(' '
 /** These values say nothing by themselves. */
 const needsLabel = /^→?(?:True|False|Unknown|[\d/]+)$/u;
 
+/** Kubernetes names its states with a capital, such as `Running`. A part of such a name says nothing. */
+const oldState = /(?<=^\S+ )[A-Z][\w:/]*(?=→)/u;
+
+/** Returns the forms of a part that still say its point, from long to short. */
+function listShortForms(part: Span): readonly string[] {
+  const outcome = isTrouble(part) ? findOutcome(part.text) : undefined;
+  const hasReason = outcome !== undefined && !needsLabel.test(outcome);
+  return [
+    part.text,
+    part.text.replace(oldState, '…'),
+    ...(hasReason ? [outcome.replaceAll(/^[→(]|\)$/gu, '')] : []),
+  ];
+}
+
 /** Cuts the old value first, and then the label: `status …→ErrImageNeverPull`. A sentence is cut at its end. */
 function cutPhrase(part: Span, width: number): string {
-  const phrase = part.text;
+  const forms = listShortForms(part);
+  const phrase = forms.find((form) => cellWidth(form) <= width) ?? forms.at(-1) ?? '';
   const outcome = cellWidth(phrase) > width ? findOutcome(phrase) : undefined;
   if (outcome === undefined) {
     return cutEnd(phrase, width);
@@ -45,21 +60,13 @@ function cutPhrase(part: Span, width: number): string {
   if (cellWidth(outcome) <= left || (outcome.includes('/') && left > width / 2)) {
     return `${label}…${takeLastCells(phrase, left)}`;
   }
-  if (isTrouble(part) && !needsLabel.test(outcome)) {
-    return cutEnd(outcome.replaceAll(/^[→(]|\)$/gu, ''), width);
-  }
   return cellWidth(outcome) < width ? `…${takeLastCells(phrase, width - 1)}` : cutEnd(phrase, width);
 }
 
 /** Returns the cells that a description needs to say its main point: its worst trouble, or its first part. */
 export function measureMainPart(parts: Row): number {
   const [main] = rankParts(parts);
-  if (main === undefined) {
-    return 0;
-  }
-  const outcome = isTrouble(main) ? findOutcome(main.text) : undefined;
-  const whole = cellWidth(main.text);
-  return outcome === undefined ? whole : Math.min(whole, cellWidth(readLabel(main.text) + outcome) + 1);
+  return main === undefined ? 0 : Math.min(...listShortForms(main).map(cellWidth));
 }
 
 /** Joins the parts in at most `width` cells. If not all fit, trouble comes first, and `…` stands for the rest. */

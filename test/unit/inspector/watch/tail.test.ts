@@ -80,7 +80,7 @@ describe('the view by workload', () => {
       create('next', 'n1');
       await see(screen, /^(?!.*far).*Changes ─.*\+ near.*═ marker.*\+ next/su);
       await screen.press('C');
-      await see(screen, /^(?!.*\+ ne).*earlier changes are hidden/su);
+      assert.match(screen.frame, /^(?!.*\+ ne).*earlier changes are hidden/su);
       await screen.press('0');
       await see(screen, /\+ pods shop\/next/u);
       await screen.press('3', 'escape');
