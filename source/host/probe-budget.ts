@@ -39,6 +39,10 @@ export async function collectGaps<T>(
   return { value, gaps: [...gaps] };
 }
 
+/** Runs a probe that no finding depends on, so that it leaves no gap. */
+export const ignoreGaps = <T>(probe: () => Promise<T>): Promise<T> =>
+  scopes.run({ scale: readScale(), gaps: [] }, probe);
+
 export const noteGap = (gap: Gap): void => void scopes.getStore()?.gaps.push(gap);
 
 /** Says what is unknown, as a clause of safe text. Names four probes at most. */

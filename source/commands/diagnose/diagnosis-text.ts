@@ -17,6 +17,8 @@ import { type Finding, isRemark, joinUnknown } from '../../triage/finding.js';
 import type { KubernetesEvidence } from '../../triage/kubernetes/evidence.js';
 import { summarizeWork } from '../../triage/kubernetes/work-summary.js';
 import { isPassed } from '../../triage/passed-checks.js';
+import type { RecentPast } from '../../triage/recent/recent-past.js';
+import { pastSign, summarizePast } from '../../triage/recent/summarize-past.js';
 import type { RepairAdvice } from '../../triage/repair-advice.js';
 import { countFindings, isProblem } from '../../triage/severity.js';
 import {
@@ -40,6 +42,7 @@ export interface DiagnosisView {
   readonly durationMs: number;
   /** The source of the line about nodes and pods. */
   readonly work?: KubernetesEvidence | undefined;
+  readonly recent?: { readonly past: RecentPast; readonly nowMs: number } | undefined;
   /** The objects that were read. */
   readonly cost?: string | undefined;
   /** The last line, if the exit code does not cover the headline. */
@@ -64,6 +67,7 @@ export function listAll(view: DiagnosisView, { columns }: Screen): readonly stri
   return [
     ...listTop(view, headline, columns, false),
     ...listWork(view, columns),
+    ...listPast(view, columns),
     ...findings
       .filter((finding) => finding !== headline)
       .toSorted((a, b) => Number(isPassed(a)) - Number(isPassed(b)))
@@ -96,10 +100,12 @@ export function listMain(view: DiagnosisView, { columns, rows }: Screen): readon
   const optional = [...new Set([...urgent, ...problems, ...unknown, ...notes])];
   const describeNote = (note: Finding): string => noteText(note, commandFlags, columns);
   let shown: ReadonlyMap<Finding, string> = new Map(urgent.map((each) => [each, describeNote(each)]));
-  const addedRows = countRows([...listWork(view, columns), ...shown.values()], columns);
+  let past = headline === undefined ? listPast(view, columns) : [];
+  const addedRows = countRows([...listWork(view, columns), ...past, ...shown.values()], columns);
   const layOut = (top: readonly string[]): readonly string[] => [
     ...top,
     ...listWork(view, columns),
+    ...past,
     ...optional.flatMap((finding) => shown.get(finding) ?? []),
     ...listBottom(
       view,
@@ -123,6 +129,13 @@ export function listMain(view: DiagnosisView, { columns, rows }: Screen): readon
   };
   for (const finding of problems) {
     tryToShow(finding, titleText(finding, columns));
+  }
+  // Below a headline, the past gets the rows that the titles of the problems have left.
+  for (let count = listPast(view, columns).length; headline !== undefined && count >= 0; count -= 1) {
+    past = listPast(view, columns, count);
+    if (fits(top)) {
+      break;
+    }
   }
   for (const finding of [...problems.filter((each) => shown.has(each)), ...unknown]) {
     tryToShow(finding, findingText(finding, commandFlags, columns, { advice, isBrief: true }));
@@ -171,6 +184,13 @@ function listWork({ diagnosis, work, commandFlags }: DiagnosisView, columns = In
   const line = `${margin}${summary}: ${command}`;
   return cellWidth(line) <= columns ? [line] : [`${margin}${summary}:`, margin + margin + command];
 }
+
+const listPast = ({ recent }: DiagnosisView, columns = Infinity, count?: number): readonly string[] =>
+  recent === undefined
+    ? []
+    : summarizePast(recent.past, recent.nowMs, columns - margin.length, count).map(
+        (line) => `${pastSign} ${line}`,
+      );
 
 function listBottom(
   { diagnosis, ignored, cost, exitNote }: DiagnosisView,

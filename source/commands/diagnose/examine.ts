@@ -36,6 +36,8 @@ export interface Examination {
   readonly omitsEtcdRisks?: boolean;
   /** The time for the objects of Kubernetes at the first attempt. Undefined to wait for them. */
   readonly objectsTimeoutMs?: number | undefined;
+  /** Gets the first probe of each attempt, so that other reads can run next to the remaining probes. */
+  readonly onFirstProbe?: ((evidence: ClusterEvidence) => void) | undefined;
   /** Selects the gaps that are worth another attempt. */
   readonly listGaps?: (examined: Examined) => readonly Gap[];
 }
@@ -139,6 +141,7 @@ async function observe(examination: Examination, scale: number): Promise<Omit<Ob
     mayProbeOnce: examination.omitsEtcdRisks === true,
     onFirstProbe(first, isOnlyProbe) {
       recall?.start(first);
+      examination.onFirstProbe?.(first);
       isProbedOnce = isOnlyProbe;
       // The other probes mostly wait. A survey of all values would distort the latency that they measure.
       asking = depth === 'brief' || isOnlyProbe ? askKubernetes(first) : undefined;

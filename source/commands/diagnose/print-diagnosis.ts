@@ -14,6 +14,7 @@ import { describeFindings } from '../shared/output/findings.js';
 import type { Printer } from '../shared/output/printer.js';
 import { linesText } from '../shared/output/write.js';
 import { type DiagnosisView, listAll, listMain } from './diagnosis-text.js';
+import { recentJson } from './recent-json.js';
 
 /** The part of a diagnosis that programs get. Each command keeps the scope with which it was released. */
 interface Scope extends Judgement {
@@ -36,7 +37,12 @@ export function printDiagnosis(
   const view = { ...given, cost, durationMs: performance.now() - currentRun().startMs };
   const remedy = advice && adviceJson(advice, commandFlags);
   return printer.print({
-    ...describeFindings(findings, verdict, commandFlags, { chain: chainJson(chain), remedy, ...fields }),
+    ...describeFindings(findings, verdict, commandFlags, {
+      chain: chainJson(chain),
+      remedy,
+      recent: given.recent && recentJson(given.recent.past),
+      ...fields,
+    }),
     text: () => linesText((flags.has('all') ? listAll : listMain)(view, io.stdout)),
   });
 }

@@ -24,8 +24,10 @@ import { createPrinter } from '../shared/output/printer.js';
 import { findLostOutput } from '../shared/process-io.js';
 import { ignoreFlag, triageExitCodes, uncheckedExitCode } from '../shared/triage-exit-codes.js';
 import { checkData, dataFlag } from './check-data.js';
+import type { DiagnosisView } from './diagnosis-text.js';
 import { type Examination, examineCluster } from './examine.js';
 import { askRepair, printDiagnosis } from './print-diagnosis.js';
+import { createPastReader } from './read-past.js';
 
 export const triageCommand: Command = {
   name: 'triage',
@@ -136,6 +138,9 @@ async function chooseFiles(name: string, isAgreed: boolean, io: CommandIo): Prom
  */
 const objectsTimeouts = { terminal: 1.6, pipe: 0.6 } as const;
 
+const isTextWanted = ({ flags }: Invocation): boolean =>
+  (flags.get(formatFlag.name) ?? 'simple') === 'simple';
+
 /** Monitors get the verdict about etcd, so JSON and tables do not read Kubernetes unless it is asked for. */
 function examine(given: Omit<Examination, 'depth'>): Promise<Examined> {
   const { flags, io } = given.invocation;
@@ -143,7 +148,7 @@ function examine(given: Omit<Examination, 'depth'>): Promise<Examined> {
     return examineCluster({ ...given, depth: 'full' });
   }
   const isTerminal = io.stdout.isTTY === true;
-  const isText = (flags.get(formatFlag.name) ?? 'simple') === 'simple';
+  const isText = isTextWanted(given.invocation);
   return examineCluster({
     ...given,
     depth: isText ? 'brief' : 'none',
@@ -168,14 +173,20 @@ async function showTriage(
   ignored: readonly string[],
 ): Promise<number> {
   const { flags, io } = invocation;
-  const { observations } = await examine({ client, target, invocation, ignored });
+  const past = createPastReader(client, target, invocation);
+  // Monitors call often, so the WAL is read only where Kubernetes is read too.
+  const onFirstProbe = flags.has('kubernetes') || isTextWanted(invocation) ? past.start : undefined;
+  const { observations } = await examine({ client, target, invocation, ignored, onFirstProbe }).catch(
+    past.cancel,
+  );
+  const recent = await past.finish(observations);
   const probed = observations.etcd;
   const dataCheck = flags.has('data') ? await checkData(client, probed, flags.has('yes'), io) : undefined;
   const evidence = { ...probed, dataCheck };
   const isMissed = flags.has('kubernetes') && observations.kubernetes.known && !observations.kubernetes.value;
   const kubernetes = isMissed ? buildProbeFailure('failed', noObjectsMessage) : observations.kubernetes;
   const examined = diagnose({ ...observations, etcd: evidence, kubernetes }, ignored);
-  const code = await printVerdict(examined, target, invocation, ignored);
+  const code = await printVerdict({ ...examined, recent }, target, invocation, ignored);
   const connection = { source: target.source, endpoints: target.options.endpoints };
   const subject = {
     evidence,
@@ -191,7 +202,7 @@ async function showTriage(
 
 /** The text is about etcd and Kubernetes. Without `--kubernetes`, the verdict and the exit code describe etcd alone. */
 async function printVerdict(
-  examined: Examined,
+  examined: Examined & Pick<DiagnosisView, 'recent'>,
   { commandFlags }: ConnectionTarget,
   invocation: Invocation,
   ignored: readonly string[],
@@ -209,6 +220,7 @@ async function printVerdict(
     subjects: { store, hasKubernetes: ofKubernetes !== undefined },
     commandFlags,
     ignored,
+    recent: examined.recent,
     work: findKubernetes(observations),
     kubernetes: hasBoth ? findKubernetes(observations) : undefined,
     exitNote:

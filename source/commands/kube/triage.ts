@@ -25,6 +25,7 @@ import { worseSeverity } from '../../triage/severity.js';
 import { examineCluster } from '../diagnose/examine.js';
 import { createObjectPorts } from '../diagnose/open-registry.js';
 import { askRepair, printDiagnosis } from '../diagnose/print-diagnosis.js';
+import { createPastReader } from '../diagnose/read-past.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { readIgnoredNames } from '../shared/ignored-findings.js';
@@ -97,7 +98,10 @@ function parseMoment({ flags, io }: Invocation): number | undefined {
 
 async function showPresent(run: Run): Promise<number> {
   const { invocation, ignored } = run;
-  const { observations } = await examineCluster({ ...run, depth: 'full', omitsEtcdRisks: true });
+  const past = createPastReader(run.client, run.target, invocation);
+  const examination = { ...run, depth: 'full', omitsEtcdRisks: true, onFirstProbe: past.start } as const;
+  const { observations } = await examineCluster(examination).catch(past.cancel);
+  const recent = await past.finish(observations);
   const { etcd, kubernetes } = observations;
   const observed = findKubernetes(observations);
   if (observed === undefined) {
@@ -115,6 +119,7 @@ async function showPresent(run: Run): Promise<number> {
   const view = {
     ...createView(run, diagnosis, evidence),
     advice: await askRepair(examined, invocation.io),
+    recent,
     exitNote: isEtcdWorse
       ? `The exit code describes Kubernetes. triage --kubernetes includes ${nameStore(etcd)}.`
       : undefined,
@@ -151,7 +156,7 @@ export function focusOnKubernetes({ ofEtcd, ofKubernetes, observations }: Examin
 const stopsKubernetes = ({ link, severity }: Finding): boolean =>
   severity === 'critical' && (link === 'membership' || link === 'consensus');
 
-/** Only `--since` lets triage read the WAL. */
+/** Only `--since` lets triage judge the writers in the WAL. */
 async function checkWriters({ client, target, invocation: { flags, io } }: Run) {
   const since = parseTimeFlag(flags, 'since', io.now());
   return since && (await import('../shared/timeline.js')).checkWriters(since, client, target, io);

@@ -282,10 +282,15 @@ export interface EtcdClient {
    * Reads the text of `/metrics` at the URL of a member, or at one of its `--listen-metrics-urls`. No other call
    * is needed before, and none waits for it.
    */
-  metricsPage(url: string, options?: Pick<CallOptions, 'signal' | 'timeoutMs'>): Promise<string>;
+  metricsPage(url: string, options?: MetricsCallOptions): Promise<string>;
   /** Returns the endpoint in use if its member had no leader when the client connected. Sends no request. */
   findCutOffEndpoint?(): Endpoint | undefined;
   /** Wall time since when the connection to this endpoint has lasted. undefined without one. */
   connectedSinceMs(endpoint: Endpoint): number | undefined;
   close(): void;
+}
+
+export interface MetricsCallOptions extends Pick<CallOptions, 'signal' | 'timeoutMs'> {
+  /** Gets the header `Date` of the response: the member's clock, rounded down to a second, or NaN. */
+  readonly onDate?: ((dateMs: number) => void) | undefined;
 }

@@ -12,7 +12,15 @@ import {
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { debugLog } from '../../base/debug/debug-log.js';
 import type { ConnectOptions } from '../connect/options.js';
-import type { CallOptions, ClusterApi, Endpoint, EtcdClient, LeaseApi, MaintenanceApi } from './api.js';
+import type {
+  CallOptions,
+  ClusterApi,
+  Endpoint,
+  EtcdClient,
+  LeaseApi,
+  MaintenanceApi,
+  MetricsCallOptions,
+} from './api.js';
 import { type Attempt, attemptExchange, attemptUnaryCall } from './attempt.js';
 import { authApi } from './auth.js';
 import { openBulkConnection } from './bulk-connection.js';
@@ -173,8 +181,8 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
       const token = await caller.tokens.getToken(await pool.pick({ endpoint, signal }));
       return dialer.openBulkConnection(endpoint, token, signal);
     },
-    metricsPage: (url, { timeoutMs = commandTimeoutMs, signal } = {}) =>
-      dialer.metricsPage(url, timeoutMs, signal),
+    metricsPage: (url, { timeoutMs = commandTimeoutMs, ...options } = {}) =>
+      dialer.metricsPage(url, timeoutMs, options),
     findCutOffEndpoint: () => pool.findCutOffEndpoint(),
     connectedSinceMs: (endpoint) => pool.connectedSinceMs(endpoint),
     close: () => {
@@ -251,8 +259,8 @@ class Dialer {
     throw (await this.#diagnose(address)) ?? connectError(address, { reason: 'closed' });
   }
 
-  async metricsPage(url: string, timeoutMs: number, signal: AbortSignal | undefined): Promise<string> {
-    return readMetricsPage({ address: parseEndpoint(url), secure: this.#secure, timeoutMs }, signal);
+  async metricsPage(url: string, timeoutMs: number, { signal, onDate }: MetricsCallOptions): Promise<string> {
+    return readMetricsPage({ address: parseEndpoint(url), secure: this.#secure, timeoutMs, onDate }, signal);
   }
 
   #addressOf(endpoint: Endpoint): EndpointAddress {

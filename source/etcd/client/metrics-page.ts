@@ -7,12 +7,13 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { readStream } from '../../../node-core/shared/read-stream.js';
 import { connectVerified } from '../../../node-core/shared/trust/handshake.js';
 import { debugLog, msSince } from '../../base/debug/debug-log.js';
+import type { MetricsCallOptions } from './api.js';
 import { dialOptions, type EndpointAddress } from './endpoint-address.js';
 import { EtcdError, type EtcdErrorKind } from './errors.js';
 import { sanitizeText } from './sanitize-text.js';
 import { handshakeOptions, type SecureConnection } from './secure-connection.js';
 
-export interface MetricsPageOptions {
+export interface MetricsPageOptions extends Pick<MetricsCallOptions, 'onDate'> {
   readonly address: EndpointAddress;
   readonly secure: SecureConnection;
   /** The time limit from the connection to the last byte. */
@@ -28,7 +29,7 @@ const mebibytesMax = 8;
  * @throws EtcdError whose message begins with the URL
  */
 export async function readMetricsPage(
-  { address, secure, timeoutMs }: MetricsPageOptions,
+  { address, secure, timeoutMs, onDate }: MetricsPageOptions,
   signal: AbortSignal | undefined,
 ): Promise<string> {
   const url = `${address.endpoint.replace(/\/$/u, '')}/metrics`;
@@ -47,6 +48,7 @@ export async function readMetricsPage(
   request.end();
   try {
     const [response] = (await once(request, 'response')) as [IncomingMessage];
+    onDate?.(Date.parse(response.headers.date ?? ''));
     const text = await readText(response);
     debugLog?.event('http', { url, ms: msSince(startMs), received: Buffer.byteLength(text), outcome: 'ok' });
     return text;

@@ -13,6 +13,8 @@ export interface MetricsReading {
   readonly memberId: bigint | undefined;
   /** Wall time by the member's clock, in milliseconds. */
   readonly startedAtMs: number | undefined;
+  /** How far the member's clock is ahead of this host's clock. Undefined unless the two provably differ. */
+  readonly clockAheadMs?: number | undefined;
   readonly walFsync: Histogram | undefined;
   readonly backendCommit: Histogram | undefined;
   readonly peers: readonly PeerReading[];

@@ -64,8 +64,12 @@ export function parseEntry(line: LogLine): Entry {
 
 function parseText(text: string): Entry {
   const entry = parseZap(text) ?? parseCapnslog(text) ?? parseKlog(text) ?? parseLogrus(text);
-  return entry ?? { message: text, atMs: undefined, kind: 'plain' };
+  return entry ?? { message: text, atMs: parseRaftTime(text), kind: 'plain' };
 }
+
+/** Raft's lines in etcd 3.4 begin like `raft2026/12/26 10:42:07 INFO: `. */
+const parseRaftTime = (text: string): number | undefined =>
+  text.startsWith('raft') ? parseTime(text.slice(4, 23).replaceAll('/', '-')) : undefined;
 
 const isErrorLevel = (level: unknown): boolean =>
   /^(?:[WE]|warn|warning|error)$/u.test(typeof level === 'string' ? level : '');

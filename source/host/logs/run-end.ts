@@ -2,10 +2,12 @@
 
 import type { Entry } from './entry.js';
 
-export type RunEnd = {
+export type RunEnd = EndReason & {
   /** The line of systemd that says so. */
   readonly entry: Entry;
-} & (
+};
+
+export type EndReason =
   | {
       /** `planned`: somebody has stopped or restarted the unit. */
       readonly reason: 'planned' | 'start-timeout' | 'time-limit' | 'watchdog' | 'oom-kill';
@@ -13,8 +15,7 @@ export type RunEnd = {
   /** The signal's name has no `SIG`. systemd has not sent it. */
   | { readonly reason: 'signal'; readonly signal: string }
   /** systemd also reports an end by SIGTERM as code 0. */
-  | { readonly reason: 'exit'; readonly code: number }
-);
+  | { readonly reason: 'exit'; readonly code: number };
 
 const reasons = [
   // Not `Stopped`, which systemd also writes before it restarts a unit that has failed.
@@ -65,7 +66,7 @@ function parseEnd(entry: Entry): RunEnd | undefined {
 }
 
 /** Returns a clause such as "it was killed by SIGKILL". Safe text. */
-export function describeRunEnd(end: RunEnd): string {
+export function describeRunEnd(end: EndReason): string {
   switch (end.reason) {
     case 'planned':
       return 'it was stopped on request';

@@ -7,6 +7,9 @@ import type { ClusterEvidence, DataCheck } from '../../triage/etcd/evidence.js';
 import type { Finding } from '../../triage/finding.js';
 import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
 import type { Examined } from '../../triage/observations.js';
+import { judgeFilePast, judgePast } from '../../triage/recent/judge-past.js';
+import { addProbe, type ProbedSightings } from '../../triage/recent/probed-sightings.js';
+import type { RecentPast } from '../../triage/recent/recent-past.js';
 import type { RepairAdvice } from '../../triage/repair-advice.js';
 import { isProblem, worseSeverity, worstSeverity } from '../../triage/severity.js';
 import { chooseRepair, listAdvisedCommands } from '../components/finding-shortcuts.js';
@@ -27,7 +30,10 @@ export interface TriageState extends Judgements {
   readonly cursor: number;
   /** The selected item and its `itemKey`, if `listItems` no longer has it. */
   readonly gone?: { readonly key: string; readonly item: TriageItem } | undefined;
+  /** The last hour, and its sources other than the evidence. */
+  readonly recent?: RecentPast | undefined;
   readonly timeline?: Timeline | undefined;
+  readonly probed?: ProbedSightings;
   /** If false, the cursor follows the headline, whichever that is. */
   readonly isCursorMoved: boolean;
   /** Lines by which a finding that is longer than the pane is scrolled. */
@@ -105,15 +111,20 @@ export const reduceTriage: Reduce<TriageState, TriageEvent, TriageEffect> = (sta
   switch (event.type) {
     case 'cluster-judged': {
       const { evidence, findings, chain, gaps } = event;
-      const next = askRepair(keepView(state, { ...state, evidence, findings, chain, gaps }));
+      const probed = addProbe(state.probed, evidence);
+      const next = askRepair(
+        keepView(state, renewPast({ ...state, evidence, findings, chain, gaps, probed })),
+      );
       return step(
         next.state,
         [...followKubernetes(next.state), ...next.effects],
-        shareAdvice(state, next.state),
+        [...shareAdvice(state, next.state), ...sharePast(next.state)],
       );
     }
-    case 'recent-timeline-read':
-      return step({ ...state, timeline: event.timeline });
+    case 'recent-timeline-read': {
+      const next = renewPast({ ...state, timeline: event.timeline });
+      return step(next, [], sharePast(next));
+    }
     case 'cursor-moved': {
       const { cursor } = moveInList(state, event.by, listItems(state).length);
       return step({
@@ -236,6 +247,18 @@ const shareAdvice = (before: TriageState, next: TriageState): readonly Intent[] 
   (before.advice ?? next.advice) === undefined
     ? []
     : [{ type: 'repair-advised', advice: selectAdvice(next), explained: next.advice?.explained }];
+
+function renewPast(state: TriageState): TriageState {
+  const { evidence, timeline, probed, kubernetes, isFile } = state;
+  if (evidence === undefined || isFile) {
+    return { ...state, recent: evidence && timeline && judgeFilePast(timeline, evidence.probedAtMs) };
+  }
+  const mirrorPods = kubernetes.kind === 'judged' ? kubernetes.evidence.controlPlanePods : undefined;
+  return { ...state, recent: judgePast({ evidence, probed, timeline, mirrorPods }) };
+}
+
+const sharePast = ({ recent }: TriageState): readonly Intent[] =>
+  recent === undefined ? [] : [{ type: 'past-judged', past: recent }];
 
 function followKubernetes(state: TriageState): readonly TriageEffect[] {
   const examined = selectDiagnosis(state);

@@ -11,6 +11,7 @@ import type { LogEvidence } from '../etcd/log-evidence.js';
 import type { BrokenPath, PeerPaths } from '../etcd/path-evidence.js';
 import { findValue } from '../etcd/probe-result.js';
 import { isSilent } from '../etcd/responding-members.js';
+import type { RunRecord } from '../etcd/run-evidence.js';
 import type { SplitEvidence } from '../etcd/split-evidence.js';
 import type { Examination, StartEvidence } from '../etcd/start/cause.js';
 import { settle } from './observe.js';
@@ -19,12 +20,13 @@ import { addOwnFailure } from './peer-contact.js';
 /** The facts in this host's files, and the probes that find out more. */
 export type HostReport = DiscoveredHost & Pick<HostEvidence, 'sqlStore' | 'repair'> & HostProbes;
 
-/** The port that `triage/host-probes/probes.ts` implements. Only `examineHost`, `findSplit` and `readLog` may reject. */
+/** The port that `triage/host-probes/probes.ts` implements. Only `examineHost`, `findSplit`, `readLog` and `readRuns` may reject. */
 export interface HostProbes {
   /** Adds the state of the clock, the disks and the data to what the files say. */
   examineHost(evidence: ClusterEvidence, configured: HostEvidence): Promise<HostEvidence>;
   readDisks(etcd: HostEtcd): Promise<HostEvidence['disks']>;
   readLog(etcd: HostEtcd): Promise<ProbeResult<LogEvidence>>;
+  readRuns(etcd: HostEtcd): Promise<ProbeResult<RunRecord>>;
   /** Returns the function that ends the measurement. */
   startHostLoad(etcd: HostEtcd, isThorough: boolean): Promise<() => Promise<HostLoadEvidence>>;
   probePeerPaths(

@@ -6,6 +6,7 @@ import type { ClusterEvidence } from '../etcd/evidence.js';
 import { findValue } from '../etcd/probe-result.js';
 import { diskWindowMs, showsSlowness } from '../etcd/slowness/plan-measurement.js';
 import { checkHost, readHostLog, showsTrouble } from './host-checks.js';
+import { readHostRuns } from './host-runs.js';
 import { remeasureLoad, startLoadMeasurement } from './measure-load.js';
 import { readFromEachMember } from './member-reads.js';
 import type { MetricsReader } from './metrics-reader.js';
@@ -60,6 +61,12 @@ export const probes: readonly Probe[] = [
     input: 'members',
     read: async (evidence, { previous, readHost }) => ({
       hostLog: await readHostLog(evidence, previous?.hostLog, readHost),
+    }),
+  },
+  {
+    input: 'host',
+    read: async (evidence, { previous, readHost }) => ({
+      hostRuns: await readHostRuns(evidence, previous, readHost),
     }),
   },
   {

@@ -146,6 +146,17 @@ export async function requestMetrics(
   url: string,
   timeoutMs = responseTimeoutMs(client),
 ): Promise<ProbeResult<MetricsReading | undefined>> {
-  const page = await captureResult(client.metricsPage(url, { timeoutMs, signal }));
-  return page.known ? { known: true, value: readMetricsPage(page.value, nowMs()) } : page;
+  const sentMs = nowMs();
+  let clockAheadMs: number | undefined;
+  const onDate = (dateMs: number): void => {
+    // The header has whole seconds, and was written at some time during the request.
+    const [leastMs, mostMs] = [dateMs - nowMs(), dateMs + 1_000 - sentMs];
+    clockAheadMs = leastMs > 0 || mostMs < 0 ? (leastMs + mostMs) / 2 : undefined;
+  };
+  const page = await captureResult(client.metricsPage(url, { timeoutMs, signal, onDate }));
+  if (!page.known) {
+    return page;
+  }
+  const reading = readMetricsPage(page.value, nowMs());
+  return { known: true, value: reading && clockAheadMs ? { ...reading, clockAheadMs } : reading };
 }

@@ -16,6 +16,7 @@ import type { MissedListener, RepairJournal, Services } from './host-check-evide
 import type { LoadEvidence } from './load-evidence.js';
 import type { LogEvidence } from './log-evidence.js';
 import type { PeerPaths } from './path-evidence.js';
+import type { RunRecord } from './run-evidence.js';
 import type { SplitEvidence } from './split-evidence.js';
 import type { Correction, Examination, StartEvidence } from './start/cause.js';
 import type { StoreEvidence } from './store-evidence.js';
@@ -88,6 +89,8 @@ export interface ClusterEvidence {
   readonly start?: StartEvidence | undefined;
   /** The log of this host's member while it runs. */
   readonly hostLog?: (ProbeResult<LogEvidence> & { readonly readAtMs: number }) | undefined;
+  /** The supervisor's record of this host's member, whether it runs or not. */
+  readonly hostRuns?: (ProbeResult<RunRecord> & { readonly readAtMs: number }) | undefined;
   /** Undefined on a host without a member of this cluster, and until the checks have run. */
   readonly hostChecks?: HostChecks | undefined;
   /** Undefined until each member was asked, and when the cluster serves no reads. */

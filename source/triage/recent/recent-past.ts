@@ -1,6 +1,9 @@
 /** The last hour of a cluster, as far as a source proves it. All times are on this host's wall clock. */
 
+import { hourMs } from '../../base/text/quantities.js';
 import type { TimeBounds, TimelineMark } from '../../keyspace/history/timeline/timeline.js';
+
+export const recentMs = hourMs;
 
 /** The beginning of a state that lasts. With `at-least`, the state may have begun at any earlier time. */
 export interface Since {
@@ -9,9 +12,9 @@ export interface Since {
 }
 
 export interface RecentEvent {
-  /** `restart` is a start with proof of an earlier run. `stop` is the end of a run that no start has followed. */
+  /** `restart` is a start with proof of an earlier run. `stop` is an end or a silence that no start explains. */
   readonly kind: 'start' | 'restart' | 'stop' | 'election' | 'alarm' | 'membership' | 'rollout' | 'incident';
-  /** Safe text without a time, which can follow it: `m1 restarted`, `Deployment shop/web was deleted`. */
+  /** Safe text without a time, which can follow it: `m1 restarted`, `deployment shop/web deleted`. */
   readonly text: string;
   /** Safe text: why the earlier run ended, if a witness says so. */
   readonly cause?: string | undefined;
@@ -60,5 +63,7 @@ export interface RecentPast {
   readonly events: readonly RecentEvent[];
   /** In the order of the evidence's members. Empty for a file, kine and a proxy. */
   readonly members: readonly MemberPast[];
+  /** True if the cluster was created within the hour, and not from a snapshot. */
+  readonly isNew?: boolean;
   readonly leader: { readonly id: bigint; readonly since: Since } | undefined;
 }

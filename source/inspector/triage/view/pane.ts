@@ -16,6 +16,7 @@ import { listDetailLines } from '../../../triage/finding-details.js';
 import { findFindingKey } from '../../../triage/finding-targets.js';
 import type { KubernetesCheck } from '../../../triage/kubernetes/check.js';
 import { isPassed, listPassedChecks } from '../../../triage/passed-checks.js';
+import { pastSign, summarizePast } from '../../../triage/recent/summarize-past.js';
 import { countFindings } from '../../../triage/severity.js';
 import { newFault, partlyChecked, summarizeUnproven } from '../../../triage/subject-verdict.js';
 import { createShortcutAdapter } from '../../components/finding-shortcuts.js';
@@ -162,7 +163,7 @@ function view(state: TriageState, size: PaneSize, { nowMs }: ViewContext): PaneC
   return {
     title: [span(`${checks} ─ `, 'dim'), ...verdictRow(state)],
     note: [span([...cost, ageText(evidence, nowMs)].join(' ─ '), 'dim')],
-    lines: selectVisiblePart(state, size).lines,
+    lines: selectVisiblePart(state, size, nowMs).lines,
   };
 }
 
@@ -243,18 +244,19 @@ function ageText({ probedAtMs, durationMs }: ClusterEvidence, nowMs: number): st
   return ageMs < 5_000 ? 'checked just now' : `checked ${formatAge(ageMs)} ago`;
 }
 
-/** Returns the lines of each item that the cursor can select. The chain follows the headline, if there is one. */
-function itemsOf(state: TriageState, width: number): readonly (readonly PaneLine[])[] {
+/** Returns the lines of each item that the cursor can select. The chain and the past follow the headline, if there is one. */
+function itemsOf(state: TriageState, width: number, nowMs?: number): readonly (readonly PaneLine[])[] {
   const { chain, headline, consequences } = selectDiagnosis(state);
+  const context = [...chainLines(chain, width), ...pastLines(state, width, nowMs)];
   const items = listItems(state).map((item, index) => {
     const isSelected = index === state.cursor && state.gone === undefined;
     return [
-      ...(index === 0 && headline === undefined ? chainLines(chain, width) : []),
+      ...(index === 0 && headline === undefined ? context : []),
       ...(item === consequences[0] ? [consequencesHeading(consequences.length)] : []),
       ...(item === 'passed'
         ? passedLines(state, isSelected, width)
         : findingLines(item, state, isSelected, width)),
-      ...(item === headline ? chainLines(chain, width) : []),
+      ...(item === headline ? context : []),
     ];
   });
   const gone = state.gone && [
@@ -277,6 +279,14 @@ function chainLines(all: Chain, width: number): readonly PaneLine[] {
       : wrap(unchecked, width - indent.length).map((line) => [span(line, 'dim')])),
   ];
   return rows.map((row, index) => ({ key: `chain ${index}`, row: [span(indent), ...row] }));
+}
+
+function pastLines({ recent, isFile }: TriageState, width: number, nowMs?: number): readonly PaneLine[] {
+  const lines = recent && !isFile ? summarizePast(recent, nowMs ?? recent.toMs, width - indent.length) : [];
+  return lines.map((line, index) => ({
+    key: `past ${index}`,
+    row: [span(`${pastSign} `, 'dim'), span(line)],
+  }));
 }
 
 const consequencesHeading = (count: number): PaneLine => ({
@@ -373,10 +383,10 @@ interface VisiblePart {
  * Returns the lines around the selected finding. If there are earlier findings, they get the first third of
  * the room, unless the selected finding needs it.
  */
-function selectVisiblePart(state: TriageState, { columns, rows }: PaneSize): VisiblePart {
+function selectVisiblePart(state: TriageState, { columns, rows }: PaneSize, nowMs?: number): VisiblePart {
   const above = comparisonLines(state, columns);
   const room = Math.max(1, rows - above.length);
-  const items = itemsOf(state, columns);
+  const items = itemsOf(state, columns, nowMs);
   const lines = items.flat();
   const selected = items.slice(0, state.cursor).flat().length;
   const selectedEnd = selected + (items[state.cursor]?.length ?? 0);

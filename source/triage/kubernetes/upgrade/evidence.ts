@@ -3,6 +3,8 @@
  * milliseconds.
  */
 
+import type { PodRun } from '../../../host/containers/pod-runs.js';
+
 export const controlPlane = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 export const upgradedPrograms = ['etcd', ...controlPlane] as const;
 export type UpgradedProgram = (typeof upgradedPrograms)[number];
@@ -44,6 +46,8 @@ export interface ControlPlanePod {
   readonly version: Version;
   readonly createdAtMs: number;
   readonly isReady: boolean;
+  /** The last run of its container that has ended. */
+  readonly lastRun?: PodRun | undefined;
 }
 
 export const configurationFields = {

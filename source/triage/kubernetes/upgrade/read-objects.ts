@@ -1,7 +1,8 @@
 import { parseYaml, YamlError } from '../../../host/yaml/read-yaml.js';
 import { findYamlValue, itemsOf, textOf, type YamlValue } from '../../../host/yaml/yaml-value.js';
-import { type KubeMap, listAt, textAt } from '../../../kubernetes/codec/tree.js';
+import { type KubeMap, listAt, mapAt, textAt } from '../../../kubernetes/codec/tree.js';
 import type { StoredObject } from '../../../kubernetes/objects/object-source.js';
+import { numberAt } from '../../../kubernetes/objects/tables/read-fields.js';
 import { readConditions, timeAt } from '../object-evidence.js';
 import {
   type ClusterConfiguration,
@@ -20,6 +21,16 @@ export function readControlPlanePod(
   const program = upgradedPrograms.find((each) => namespace === 'kube-system' && name === `${each}-${node}`);
   const container = listAt(object, 'spec', 'containers').find((each) => textAt(each, 'name') === program);
   const version = program && parseImageVersion(program, textAt(container, 'image'));
+  const status = listAt(object, 'status', 'containerStatuses').find(
+    (each) => textAt(each, 'name') === program,
+  );
+  const ended = mapAt(status, 'lastState', 'terminated');
+  const lastRun = {
+    startMs: timeAt(ended, 'startedAt'),
+    endMs: timeAt(ended, 'finishedAt'),
+    exitCode: numberAt(ended, 'exitCode'),
+    reason: textAt(ended, 'reason'),
+  };
   return (
     program &&
     version && {
@@ -28,6 +39,7 @@ export function readControlPlanePod(
       version,
       createdAtMs: timeAt(object, 'metadata', 'creationTimestamp'),
       isReady: readConditions(object).some(({ type, status }) => type === 'Ready' && status === 'True'),
+      ...(lastRun.startMs > 0 && { lastRun }),
     }
   );
 }

@@ -1,0 +1,73 @@
+/** Gives a diagnosis its last hour. The WAL is read next to the probes, and etcd is asked to replay nothing. */
+
+import { setTimeout as pause } from 'node:timers/promises';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { ignoreGaps } from '../../host/probe-budget.js';
+import type { Timeline } from '../../keyspace/history/timeline/timeline.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { findServingOnHost } from '../../triage/etcd/host.js';
+import { findKubernetes, type Observations } from '../../triage/observations.js';
+import { judgePast } from '../../triage/recent/judge-past.js';
+import type { Invocation } from '../shared/command.js';
+import type { ConnectionTarget } from '../shared/connection.js';
+import type { DiagnosisView } from './diagnosis-text.js';
+
+interface PastReader {
+  /** Begins to read the WAL if this host's member serves. */
+  readonly start: (first: ClusterEvidence) => void;
+  /** Waits briefly for the WAL, and judges what was read. */
+  finish(observations: Observations): Promise<DiagnosisView['recent']>;
+  /** Stops reading, and throws the error. */
+  readonly cancel: (error: unknown) => never;
+}
+
+/** The WAL may delay a verdict by this share of the time that the probes took, and of `--command-timeout`. */
+const delayShares = { probes: 0.4, timeout: 0.2 } as const;
+
+/** A read that is stopped returns its newest part at once, unless it waits for a disk. */
+const lastPartMs = 100;
+
+export function createPastReader(
+  client: EtcdClient,
+  target: ConnectionTarget,
+  invocation: Invocation,
+): PastReader {
+  const { io } = invocation;
+  const stop = new AbortController();
+  const startMs = performance.now();
+  let reading: Promise<Timeline | undefined> | undefined;
+  const read = async () => {
+    const [{ readWalTimeline }, { createPacedReads }] = await Promise.all([
+      import('../../keyspace/history/recent/recent-timeline.js'),
+      import('../../keyspace/paced-reads.js'),
+    ]);
+    const { openHistory, openKeyring, registryRoot } = target;
+    const [reads, signal] = [createPacedReads(client, io), AbortSignal.any([io.signal, stop.signal])];
+    return readWalTimeline({ client, openHistory, openKeyring, registryRoot, reads, isFile: false, signal });
+  };
+  const wait = (ms: number): Promise<Timeline | undefined> =>
+    Promise.race([reading, pause(ms, undefined, { ref: false })]);
+  return {
+    start(first) {
+      if (findServingOnHost(first) !== undefined && first.quorumRead.known && first.sqlStore === undefined) {
+        // The past is only information, so a WAL that cannot be read is left out of the sources.
+        reading ??= ignoreGaps(read).catch(() => undefined);
+      }
+    },
+    async finish(observations) {
+      const delayMs = Math.min(
+        delayShares.probes * (performance.now() - startMs),
+        delayShares.timeout * client.commandTimeoutMs,
+      );
+      await wait(delayMs);
+      stop.abort();
+      const timeline = await wait(lastPartMs);
+      const mirrorPods = findKubernetes(observations)?.controlPlanePods;
+      return { past: judgePast({ evidence: observations.etcd, timeline, mirrorPods }), nowMs: io.now() };
+    },
+    cancel(error) {
+      stop.abort();
+      throw error;
+    },
+  };
+}

@@ -1,0 +1,97 @@
+/** What the supervisors, etcd's log and the WAL prove about runs and terms. */
+
+import type { PodRun } from '../../host/containers/pod-runs.js';
+import type { Timeline } from '../../keyspace/history/timeline/timeline.js';
+import type { ClusterEvidence } from '../etcd/evidence.js';
+import { findMemberOnHost } from '../etcd/host.js';
+import { findValue } from '../etcd/probe-result.js';
+import { listStatuses, memberLabel } from '../etcd/responding-members.js';
+import { describeRecordedEnd, findContainerEnd, type LoggedLeader } from '../etcd/run-evidence.js';
+import { findClockAheadMs } from './probed-sightings.js';
+import { keyOf, type SeenRun, type SeenTerm, type Sightings } from './sightings.js';
+
+/** Keeps the leaders of the present cluster. A restore begins the terms again, and keeps the members' ids. */
+function dropEarlierClusters(leaders: readonly LoggedLeader[], newestTerm: number): readonly LoggedLeader[] {
+  const first = leaders.findLastIndex(({ term, hasVoted }, index) => {
+    const earlier = leaders[index - 1]?.term ?? 0;
+    return term < earlier || (term === earlier && hasVoted);
+  });
+  const kept = leaders.slice(Math.max(0, first));
+  return kept.some(({ term }) => term > newestTerm) ? [] : kept;
+}
+
+/** The log may also hold the runs of a member that this host had before. */
+export function seeHostRecord(evidence: ClusterEvidence): Sightings {
+  const [record, member] = [findValue(evidence.hostRuns), findMemberOnHost(evidence)];
+  if (record === undefined || member === undefined) {
+    return { runs: [], terms: [] };
+  }
+  const first =
+    record.runs.findLastIndex(({ memberId }) => memberId && member.id && memberId !== member.id) + 1;
+  const own = record.runs.slice(first);
+  const runs = own.map(
+    ({ fromMs, toMs, isCut, end }, index): SeenRun => ({
+      member: keyOf(member),
+      fromMs,
+      toMs,
+      hasStart: !isCut,
+      isRestart: first === 0 && (record.restarts ?? 0) >= own.length - index,
+      cause: end && describeRecordedEnd(end),
+      // The middle of a log can be missing.
+      downUntilMs: end && !own[index + 1]?.isCut ? (own[index + 1]?.fromMs ?? Infinity) : undefined,
+    }),
+  );
+  const newestTerm = Math.max(0, ...listStatuses(evidence).map(({ term }) => term)) || Infinity;
+  const leaders = dropEarlierClusters(
+    own.flatMap((run) => run.leaders),
+    newestTerm,
+  );
+  const terms = leaders.map(({ id, term, fromMs, toMs, hasVoted }) => ({
+    term,
+    leaderId: id,
+    elected: { earliestMs: hasVoted ? fromMs : undefined, latestMs: fromMs },
+    heldUntilMs: toMs,
+  }));
+  return { runs, terms };
+}
+
+/** The last run of a master's static pod that has ended, from its mirror pod. Times are on that master's clock. */
+export interface MirroredEnd {
+  readonly program: string;
+  readonly node: string;
+  readonly lastRun?: PodRun | undefined;
+}
+
+/** kubeadm names a member after its node. */
+export function seeMirrorPods(pods: readonly MirroredEnd[], { members }: ClusterEvidence): Sightings {
+  const runs = pods.flatMap(({ program, node, lastRun }): SeenRun | [] => {
+    const member = members.find(({ name }) => name === node);
+    const end = lastRun && findContainerEnd(lastRun);
+    if (program !== 'etcd' || member === undefined || lastRun === undefined || end === undefined) {
+      return [];
+    }
+    const aheadMs = findClockAheadMs(member);
+    const span = { fromMs: lastRun.startMs - aheadMs, toMs: lastRun.endMs - aheadMs };
+    return { ...span, member: keyOf(member), hasStart: true, cause: describeRecordedEnd(end) };
+  });
+  return { runs, terms: [] };
+}
+
+/** The WAL has each start by the member's own clock, and the term of each election, but not its winner. */
+export function seeTimeline({ marks }: Timeline, { members }: Pick<ClusterEvidence, 'members'>): Sightings {
+  const runs = marks.flatMap((mark): SeenRun | [] => {
+    const { kind, facts, time } = mark;
+    if (kind !== 'start' || facts.member === undefined || time.earliestMs === undefined) {
+      return [];
+    }
+    const member = members.find((each) => memberLabel(each) === facts.member);
+    const atMs = time.earliestMs - (member ? findClockAheadMs(member) : 0);
+    return { member: member ? keyOf(member) : facts.member, fromMs: atMs, toMs: atMs, hasStart: true, mark };
+  });
+  const terms = marks.flatMap((mark): SeenTerm | [] =>
+    mark.kind === 'election' && mark.facts.term !== undefined && mark.facts.count === 1
+      ? { term: mark.facts.term, leaderId: undefined, elected: mark.time, mark }
+      : [],
+  );
+  return { runs, terms };
+}

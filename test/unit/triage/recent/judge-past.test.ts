@@ -1,0 +1,303 @@
+import assert from 'node:assert/strict';
+import type { TestContext } from 'node:test';
+import { machineHostFiles } from '../../../../source/host/host-files.js';
+import type { Timeline, TimelineMark } from '../../../../source/keyspace/history/timeline/timeline.js';
+import { requestMetrics } from '../../../../source/triage/collect/requests.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
+import { extendHistory } from '../../../../source/triage/etcd/history.js';
+import { readRunRecord } from '../../../../source/triage/host-probes/logs/run-record.js';
+import { judgePast } from '../../../../source/triage/recent/judge-past.js';
+import { addProbe } from '../../../../source/triage/recent/probed-sightings.js';
+import type { RecentPast } from '../../../../source/triage/recent/recent-past.js';
+import { summarizePast } from '../../../../source/triage/recent/summarize-past.js';
+import { writeExamplePage } from '../../../support/etcd/example-page.js';
+import { tree } from '../../../support/hosts/searching.js';
+import {
+  clusterOf,
+  healthyPage,
+  hostOf,
+  memberId,
+  membersOf,
+  observed,
+  probedAtMs,
+  silentMember,
+  statusOf,
+  withMetrics,
+} from '../../../support/triage/cluster-evidence.js';
+import {
+  criFile,
+  etcdOf,
+  type Invocation,
+  installJournal,
+  podLogs,
+  realLines,
+} from '../../../support/triage/logs/host-logs.js';
+import { test } from '../../../support/untimed-test.js';
+
+const ago = (seconds: number): number => probedAtMs - seconds * 1_000;
+const day = 86_400;
+const hex = (ordinal: number): string => memberId(ordinal).toString(16);
+const linesOf = (past: RecentPast, width?: number) => summarizePast(past, probedAtMs, width);
+const statesOf = (past: RecentPast, ordinal: number) =>
+  past.members[ordinal - 1]?.periods.map(({ state }) => state);
+
+/** A member that has run for some seconds, and has counted some leaders. */
+function running(
+  ordinal: number,
+  seconds: number,
+  { leaders = 1, leader = 1, term = 36, values = {} } = {},
+): MemberEvidence {
+  const page = {
+    startedAtSeconds: ago(seconds) / 1_000,
+    values: { etcd_server_leader_changes_seen_total: leaders, ...values },
+  };
+  const status = statusOf(ordinal, {
+    leader: memberId(leader),
+    term,
+    revision: 10,
+    connectedSinceMs: probedAtMs,
+  });
+  return { ...withMetrics(ordinal, page), status: observed(status) };
+}
+
+/** The evidence of a command, which has seen nothing before. */
+const arrive = (members: readonly MemberEvidence[], change: Partial<ClusterEvidence> = {}): ClusterEvidence =>
+  clusterOf(members, { history: extendHistory(undefined, { atMs: probedAtMs, members }), ...change });
+
+function timelineOf(
+  ...marks: readonly (Pick<TimelineMark, 'kind' | 'time'> & Partial<TimelineMark>)[]
+): Timeline {
+  const range = { fromRevision: 5, toRevision: 5 };
+  return {
+    ...range,
+    origin: { kind: 'log' },
+    isAtBeginning: false,
+    totals: new Float64Array(2),
+    holes: [],
+    clock: {
+      samples: [],
+      floors: [],
+      ceilings: [],
+      jumps: [],
+      source: 'files',
+      intervalMs: 0,
+      skew: undefined,
+    },
+    endMs: probedAtMs,
+    marks: marks.map((mark) => ({ ...range, text: '', facts: {}, ...mark })),
+    writers: undefined,
+  };
+}
+
+const between = (earliest: number, latest = earliest) => ({
+  earliestMs: ago(earliest),
+  latestMs: ago(latest),
+});
+
+test('a quiet cluster and a new cluster get no line, and nobody has restarted', () => {
+  const quiet = judgePast({ evidence: arrive([1, 2, 3].map((each) => running(each, 19 * day))) });
+  assert.deepEqual([quiet.events, linesOf(quiet)], [[], []]);
+  assert.deepEqual([statesOf(quiet, 1), statesOf(quiet, 2)], [['leader'], ['follower']]);
+  const fresh = judgePast({ evidence: arrive([1, 2, 3].map((each) => running(each, 20, { term: 2 }))) });
+  assert.deepEqual(
+    fresh.events.map(({ kind }) => kind),
+    ['start', 'start', 'start', 'election'],
+  );
+  assert.deepEqual(linesOf(fresh), []);
+});
+
+test('from another host, a start is a restart only if the peers have heard from an earlier process', () => {
+  const judge = (received: number) => {
+    const heard = { [`etcd_network_peer_received_bytes_total{From="${hex(3)}"}`]: received };
+    const sent = { [`etcd_network_peer_sent_bytes_total{To="${hex(1)}"}`]: 40_000 };
+    const members = [
+      running(1, day, { leaders: 2, values: heard }),
+      running(2, day, { leaders: 2 }),
+      running(3, 45, { values: sent }),
+    ];
+    return judgePast({ evidence: arrive(members) });
+  };
+  assert.deepEqual(linesOf(judge(39_000)), ['m3 started 45s ago']);
+  const past = judge(9_000_000);
+  assert.deepEqual(linesOf(past), ['m3 restarted 45s ago'], 'the election may be a day old');
+  assert.equal(past.leader?.since.precision, 'at-least');
+  assert.deepEqual(statesOf(past, 1), ['up', 'leader']);
+});
+
+test('the header Date corrects the start of a member whose clock is wrong', async () => {
+  const measure = async (aheadMs: number) => {
+    const metricsPage = async (_: string, options?: { onDate?: ((ms: number) => void) | undefined }) => {
+      options?.onDate?.(probedAtMs + aheadMs);
+      return writeExamplePage({ ...healthyPage(1), startedAtSeconds: (ago(600) + aheadMs) / 1_000 });
+    };
+    const ports = {
+      client: { metricsPage, commandTimeoutMs: 5_000 },
+      nowMs: () => probedAtMs + 500,
+      signal: undefined,
+    };
+    const [page, member] = [await requestMetrics(ports, 'http://m1'), running(1, 0)];
+    assert.ok(page.known && page.value && member.metrics.known);
+    const metrics = observed({ ...member.metrics.value, readings: [page.value] });
+    return judgePast({ evidence: arrive([{ ...member, metrics }]) }).members[0]?.upSince?.atMs;
+  };
+  for (const aheadMs of [0, 7_200_000, -7_200_000]) {
+    assert.equal(await measure(aheadMs), ago(600));
+  }
+});
+
+test('kine and a proxy have no members with a past', () => {
+  for (const change of [{ isProxied: true }, { sqlStore: { name: 'kine' } }]) {
+    const { events, members, leader } = judgePast({ evidence: arrive([running(1, 5)], change) });
+    assert.deepEqual([events, members, leader], [[], [], undefined]);
+  }
+});
+
+test('the WAL names no winner of a past election, and its start is the start in the metrics', () => {
+  const timeline = timelineOf(
+    { kind: 'election', time: between(900, 898), facts: { count: 1, term: 35 } },
+    { kind: 'election', time: between(50, 48), facts: { count: 1, term: 36 } },
+    { kind: 'start', time: between(41), facts: { member: 'm3' } },
+    { kind: 'deletion', time: between(11, 9), text: 'deployment shop/web deleted' },
+    { kind: 'deletion', time: { earliestMs: ago(day), latestMs: probedAtMs }, text: '/a deleted' },
+  );
+  const past = judgePast({
+    evidence: arrive([running(1, day, { leaders: 3 }), running(2, day, { leaders: 3 }), running(3, 45)]),
+    timeline,
+  });
+  assert.deepEqual(
+    past.events.filter(({ term }) => term).map((each) => each.memberId),
+    [undefined, memberId(1)],
+  );
+  assert.deepEqual(linesOf(past), [
+    'm3 started 45s ago; m1 became the leader',
+    'deployment shop/web deleted about 10s ago',
+  ]);
+});
+
+test('three lines cover three kinds of event, and a narrow line keeps its time', () => {
+  const deletions = [40, 30, 20].map(
+    (age) => ({ kind: 'deletion', time: between(age), text: `/${age}/${'x'.repeat(90)} deleted` }) as const,
+  );
+  const timeline = timelineOf(
+    { kind: 'alarm', time: between(600), text: 'alarm NOSPACE raised by member m1' },
+    ...deletions,
+  );
+  const lines = linesOf(
+    judgePast({ evidence: arrive([running(1, day), running(2, day), running(3, 300)]), timeline }),
+    60,
+  );
+  assert.deepEqual(
+    lines.map((line) => line.slice(0, 4)),
+    ['alar', 'm3 s', '/20/'],
+  );
+  assert.match(lines[2] ?? '', /^.{51}… 20s ago$/u);
+});
+
+test('the inspector keeps what it has seen of a leader that stops and returns', () => {
+  const probe = (seconds: number, members: readonly MemberEvidence[]) => {
+    const history = extendHistory(undefined, { atMs: ago(seconds), members });
+    return clusterOf(members, { probedAtMs: ago(seconds), history });
+  };
+  const later = [2, 3].map((each) => running(each, day, { leaders: 2, leader: 2, term: 37 }));
+  const evidence = probe(0, [running(1, 10, { leader: 2, term: 37 }), ...later]);
+  const probed = [
+    probe(
+      32,
+      [1, 2, 3].map((each) => running(each, day)),
+    ),
+    probe(30, [silentMember(1), ...later]),
+    probe(12, [silentMember(1), ...later]),
+    evidence,
+  ].reduce<ReturnType<typeof addProbe> | undefined>(addProbe, undefined);
+  const past = judgePast({ evidence, probed });
+  assert.deepEqual(linesOf(past), ['m1 restarted 10s ago; m2 became the leader']);
+  assert.deepEqual(statesOf(past, 1), ['leader', 'down', 'follower']);
+});
+
+const raft = (text: string): string => JSON.stringify({ level: 'info', logger: 'raft', msg: text });
+const elected = (own: number, leader: number, term: number) =>
+  raft(`raft.node: ${hex(own)} elected leader ${hex(leader)} at term ${term}`);
+const serving = realLines('3.6', 'serving').filter((line) => !line.includes('raft.node'));
+const killed = 'systemd: etcd.service: Main process exited, code=killed, status=9/KILL';
+const restarted = [
+  running(1, 45, { leader: 2 }),
+  ...[2, 3].map((each) => running(each, day, { leaders: 2, leader: 2 })),
+];
+
+async function judgeUnit(t: TestContext, runs: readonly Invocation[], members = restarted) {
+  const host = await tree(t, {});
+  await installJournal(t, host, { etcd: runs });
+  const record = await readRunRecord(
+    machineHostFiles(host.root),
+    etcdOf({ kind: 'service', unit: 'etcd' }),
+    probedAtMs,
+  );
+  return judgePast({
+    evidence: arrive(members, { host: hostOf(), hostRuns: { ...record, readAtMs: probedAtMs } }),
+  });
+}
+
+test('the journal says why the run ended, and who led before', async (t) => {
+  const past = await judgeUnit(t, [
+    { atMs: ago(50), lines: [...serving, elected(1, 1, 35), killed] },
+    { atMs: ago(45), lines: [...serving, elected(1, 2, 36)] },
+  ]);
+  assert.deepEqual(linesOf(past), ['m1 restarted 45s ago (it was killed by SIGKILL); m2 became the leader']);
+  assert.deepEqual(
+    past.events.filter(({ term }) => term).map((each) => each.memberId),
+    [memberId(1), memberId(2)],
+  );
+  assert.deepEqual(statesOf(past, 1), ['down', 'follower']);
+});
+
+test('the runs and leaders of another member in the same log prove nothing', async (t) => {
+  const past = await judgeUnit(t, [
+    { atMs: ago(50), lines: [...serving, elected(7, 7, 35), killed] },
+    { atMs: ago(45), lines: [...serving, elected(1, 2, 36)] },
+  ]);
+  assert.deepEqual(linesOf(past), ['m1 started 45s ago']);
+});
+
+test('while etcd is down, the journal says when and why it stopped', async (t) => {
+  const past = await judgeUnit(
+    t,
+    [{ atMs: ago(50), lines: [...serving, killed] }],
+    [1, 2, 3].map((each) => silentMember(each)),
+  );
+  assert.deepEqual(linesOf(past), ['m1 stopped 50s ago (it was killed by SIGKILL)']);
+  assert.deepEqual([statesOf(past, 1), statesOf(past, 2)], [['down'], []]);
+});
+
+test('a killed container has a cause only in the record of the runtime', async (t) => {
+  const id = 'a'.repeat(64);
+  const judge = async (status?: object) => {
+    const times = { StartedAt: ago(day) * 1e6, FinishedAt: ago(47) * 1e6 };
+    const { root } = await tree(t, {
+      [`${podLogs}/0.log`]: criFile(serving, ago(day)),
+      [`${podLogs}/1.log`]: criFile(serving, ago(45)),
+      [`/var/log/containers/etcd-m1_kube-system_etcd-${id}.log`]: '',
+      [`/var/lib/containerd/io.containerd.grpc.v1.cri/containers/${id}/status`]: JSON.stringify(
+        status ? { ...times, ...status } : {},
+      ),
+    });
+    const hostRuns = {
+      ...(await readRunRecord(machineHostFiles(root), etcdOf(), probedAtMs)),
+      readAtMs: probedAtMs,
+    };
+    return linesOf(judgePast({ evidence: arrive(membersOf(1), { host: hostOf(), hostRuns }) })).join();
+  };
+  assert.equal(await judge(), 'm1 restarted 45s ago');
+  assert.equal(await judge({ ExitCode: 255, Reason: 'Unknown' }), 'm1 restarted 45s ago');
+  assert.match(
+    await judge({ ExitCode: 137, Reason: 'Error' }),
+    /restarted 45s ago \(it was killed by SIGKILL\)$/u,
+  );
+  assert.match(await judge({ ExitCode: 137, Reason: 'OOMKilled' }), /lack of memory/u);
+});
+
+test('a mirror pod says why the member of another master has ended', () => {
+  const lastRun = { startMs: ago(day), endMs: ago(47), exitCode: 137, reason: 'OOMKilled' };
+  const evidence = arrive([running(1, day), running(2, day), running(3, 45)]);
+  const past = judgePast({ evidence, mirrorPods: [{ program: 'etcd', node: 'm3', lastRun }] });
+  assert.match(linesOf(past).join(), /^m3 restarted 45s ago .*lack of memory/u);
+});
