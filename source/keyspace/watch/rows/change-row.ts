@@ -5,12 +5,12 @@ import { byteSize, clockTime, clockTimeMs, formatNumber } from '../../../base/te
 import type { Row, Span, Tone } from '../../../base/text/row.js';
 import { cutRow, fitRow, rowText, rowWidth, span } from '../../../base/text/rows.js';
 import { findIdentifyingValue } from '../changed-object.js';
-import { describeChange } from '../describe-change.js';
 import type { ChangeWords, LoggedChange } from '../log-entry.js';
 import { previewChange } from '../preview.js';
 import { fitParts, measureMainPart } from './change-words.js';
 import type { KeyName } from './key-name.js';
 import { nameSpans, shortKeyName } from './name-spans.js';
+import { describeForRow } from './row-words.js';
 
 interface RowOptions {
   /** Replaces the object's name, for a list whose heading already says a part of it. */
@@ -125,7 +125,7 @@ export function changeRow(change: LoggedChange, width: number, options: RowOptio
   if (room < columns.name + wordsMin) {
     return cutRow([...lead, ...nameSpans(name, Math.max(1, room))], width);
   }
-  const words = isFleeting ? undefined : describeChange(change);
+  const words = isFleeting ? undefined : describeForRow(change);
   const repeats = count > 1 ? [span(`×${count} `, 'accent')] : [];
   const row = [
     ...lead,

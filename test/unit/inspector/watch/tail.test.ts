@@ -197,7 +197,7 @@ describe('the view by workload', () => {
         write(name, crashingStatus(startMs));
         write(name, readyStatus(startMs));
       }
-      const all = /Changes ─ all pods.*\+ cart-a1-x.*web-7d9f-\* +×9 .*CrashLoop.*web-7d9f-c +×3 /su;
+      const all = /Changes ─ all pods.*\+ cart-a1-x.*web-7d9f-\* +×9 .*OOMKilled.*web-7d9f-c +×3 /su;
       await see(screen, all);
       await screen.press('up');
       await see(screen, /Changes ─ shop\/web.*×9.*esc all workloads/su);

@@ -1,0 +1,62 @@
+/** The description of a change on a screen. Unlike the text for a pipe, it has the cause of a pod's failure. */
+
+import { safeText } from '../../../base/text/safe-text.js';
+import { describeValue, type KubeObject } from '../../../kubernetes/codec/describe.js';
+import { findChangeCause } from '../../../kubernetes/tail/change-cause.js';
+import { readWriteTime } from '../../history/log/write-time.js';
+import { type PhraseRatings, summariseObject } from '../../history/summarise-object.js';
+import { describeChange } from '../describe-change.js';
+import type { ChangeWords, LoggedChange } from '../log-entry.js';
+import { mayBeInScope } from '../pod-scope.js';
+
+function readObject(value: Uint8Array | undefined): KubeObject | undefined {
+  const described = value && describeValue(value);
+  return described?.kind === 'object' ? described : undefined;
+}
+
+/** The previous value of a pod that has long been at rest is in no WAL. Its new state is still news. */
+function describeState(after: KubeObject): ChangeWords {
+  const ratings: PhraseRatings = new Map();
+  const { words } = summariseObject(undefined, after, ratings);
+  return {
+    parts: words.map((word, at) => safeText(at === 0 ? `now ${word}` : word)),
+    ratings: words.map((word) => ratings.get(word)),
+    writer: '',
+  };
+}
+
+function addCause(change: LoggedChange, after: KubeObject, words: ChangeWords): ChangeWords {
+  const writtenMs = change.after && readWriteTime(change.after);
+  const { crash, message } = findChangeCause(readObject(change.before)?.tree, after.tree, writtenMs);
+  const ratings = words.parts.map((_, at) => words.ratings?.[at]);
+  const crashes = crash === '' ? [] : [safeText(crash)];
+  const rating = ratings.includes('critical') ? 'critical' : 'warning';
+  return {
+    parts: [...crashes, ...words.parts, ...(message === '' ? [] : [safeText(message)])],
+    ratings: [...crashes.map(() => rating), ...ratings],
+    writer: words.writer,
+  };
+}
+
+function explainUpdate(change: LoggedChange, words: ChangeWords | undefined): ChangeWords | undefined {
+  const after = readObject(change.after);
+  const known = words ?? (after && describeState(after));
+  return after?.objectKind === 'Pod' && known !== undefined ? addCause(change, after, known) : known;
+}
+
+/** By the description of a change, which the log keeps as long as the change. */
+const explained = new WeakMap<object, ChangeWords | undefined>();
+
+export function describeForRow(change: LoggedChange): ChangeWords | undefined {
+  const words = describeChange(change);
+  const { described } = change.notes;
+  const isCalm =
+    words !== undefined && !words.ratings?.some((each) => each === 'critical' || each === 'warning');
+  if (described === undefined || isCalm || change.type !== 'updated' || !mayBeInScope(change.key, {})) {
+    return words;
+  }
+  if (!explained.has(described)) {
+    explained.set(described, explainUpdate(change, words));
+  }
+  return explained.get(described);
+}
