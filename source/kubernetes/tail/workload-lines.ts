@@ -108,7 +108,7 @@ const activeLinesMin = 6;
 
 /**
  * Returns a line for every workload, and below it as many lines about pods as the room allows. Each active
- * workload gets its first cause or its sum in any case, and a recovered workload its crash,
+ * workload gets its first cause or its sum in any case, and a recovered workload its crashes,
  * so there may be more lines than rows.
  */
 export function* layOutWorkloads(
@@ -135,8 +135,7 @@ export function* layOutWorkloads(
   const blocks: Block[] = [];
   for (const { view, entries } of listed) {
     const wanted = listDetails(view, entries, columns);
-    const hasFirst = isActive(view) ? isTroubled(view) || !needsSum(view) : view.tally.hasRecoveredPods;
-    const shown = hasFirst ? Math.min(1, wanted.length) : 0;
+    const shown = Math.min(countSureDetails(view, entries), wanted.length);
     blocks.push({ head: drawHead(view, columns, moment.nowMs), wanted, isActive: isActive(view), shown });
     yield;
   }
@@ -146,6 +145,18 @@ export function* layOutWorkloads(
   const used = (yield* joinBlocks(sharing)).length;
   shareRows(sharing, shareRows(active, rows - used, activeLinesMin), rows);
   return { pinned: pinHeader(columns), lines: yield* joinBlocks(blocks) };
+}
+
+const recoveredLinesMax = 3;
+
+/** Returns the number of details that a workload gets, however few rows there are. */
+function countSureDetails(view: WorkloadView, entries: readonly Entry[]): number {
+  if (isActive(view)) {
+    return isTroubled(view) || !needsSum(view) ? 1 : 0;
+  }
+  return view.tally.hasRecoveredPods
+    ? entries.slice(0, recoveredLinesMax).filter(({ isTrouble }) => isTrouble).length
+    : 0;
 }
 
 function* joinBlocks(blocks: readonly Block[]): Steps<readonly TailLine[]> {
