@@ -6,6 +6,7 @@ import {
   hasOlderEntries,
   type LogExcerpt,
 } from '../../keyspace/watch/log-excerpt.js';
+import { isPastChange } from '../../keyspace/watch/pod-news.js';
 import type { PodScope } from '../../keyspace/watch/pod-scope.js';
 import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
 import { listNodeTerms, splitFilter } from '../../kubernetes/objects/list-filter.js';
@@ -15,6 +16,8 @@ export interface TailChanges {
   readonly log: WatchLogView;
   /** A new gap corrects earlier marks, of which the excerpts have copies. */
   readonly gap: WatchLogView['lastGap'];
+  /** Earlier changes take the place of the edge, so a new edge needs a new search. */
+  readonly edge: WatchLogView['edge'];
   readonly selected: LogExcerpt;
   /** Undefined if the selection is the whole scope. */
   readonly others: LogExcerpt | undefined;
@@ -62,6 +65,9 @@ function findListedScopes(state: TailPane): ReturnType<typeof findScopes> {
 const isSame = (one: PodScope | undefined, other: PodScope | undefined): boolean =>
   JSON.stringify(one) === JSON.stringify(other);
 
+const hasNewEdge = (known: TailChanges, { edge }: WatchLogView): boolean =>
+  edge !== undefined && edge !== known.edge;
+
 /** True if the changes need a tick although none has come. A key press leaves the search to that tick. */
 export function needsSearch(state: TailPane): boolean {
   const { tail, tailChanges: known, log } = state;
@@ -72,6 +78,7 @@ export function needsSearch(state: TailPane): boolean {
   return (
     known?.log !== log ||
     known.isSearching ||
+    hasNewEdge(known, log) ||
     (!tail.isPaused && [known.selected, known.others].some((each) => each && each.high < log.next)) ||
     !isSame(known.selected.scope, selected) ||
     !isSame((known.others ?? known.selected).scope, whole)
@@ -84,10 +91,12 @@ const readingMs = 1_000;
 
 /** True while the entries come faster than anyone reads. They then stay for a second, which also saves describing the others. */
 function isHeld({ entries }: LogExcerpt, nowMs: number): boolean {
-  const [oldestMs = 0, newestMs = 0] = [entries[0]?.atMs, entries.at(-1)?.atMs];
+  const [oldest, newestMs = 0] = [entries[0], entries.at(-1)?.atMs];
   return (
+    oldest !== undefined &&
+    !isPastChange(oldest) &&
     entries.length === entriesMax &&
-    newestMs - oldestMs < readingMs &&
+    newestMs - oldest.atMs < readingMs &&
     nowMs <= newestMs &&
     newestMs - nowMs <= 2 * readingMs
   );
@@ -100,11 +109,11 @@ export function searchChanges(state: TailPane, nowMs: number): TailChanges | und
     return undefined;
   }
   const known = tailChanges?.log === log ? tailChanges : undefined;
-  const gap = log.lastGap;
+  const { lastGap: gap, edge } = log;
+  const isValid = known !== undefined && known.gap === gap && !hasNewEdge(known, log);
   const high = tail.isPaused && known ? known.selected.high : log.next;
   const update = (last: LogExcerpt | undefined, scope: PodScope, except?: PodScope): LogExcerpt => {
-    const isKept =
-      last !== undefined && known?.gap === gap && isSame(last.scope, scope) && isSame(last.except, except);
+    const isKept = last !== undefined && isValid && isSame(last.scope, scope) && isSame(last.except, except);
     const excerpt = isKept ? last : beginExcerpt(high, scope, except);
     return isHeld(excerpt, nowMs)
       ? excerpt
@@ -117,6 +126,7 @@ export function searchChanges(state: TailPane, nowMs: number): TailChanges | und
     return {
       log,
       gap,
+      edge,
       selected,
       others: beginExcerpt(high, scopes.whole, scopes.selected),
       isSearching: false,
@@ -126,5 +136,5 @@ export function searchChanges(state: TailPane, nowMs: number): TailChanges | und
     ? undefined
     : update(known?.others, scopes.whole, scopes.selected);
   const isSearching = [selected, others].some((each) => each && hasOlderEntries(each, log, entriesMax));
-  return { log, gap, selected, others, isSearching };
+  return { log, gap, edge, selected, others, isSearching };
 }

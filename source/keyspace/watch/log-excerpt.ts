@@ -1,4 +1,5 @@
 import type { LogEntry } from './log-entry.js';
+import { createNewsTest, isPastChange, isSummarized } from './pod-news.js';
 import { estimateCost, isInScope, mayBeInScope, type PodScope } from './pod-scope.js';
 import type { WatchLogView } from './watch-log.js';
 
@@ -12,26 +13,31 @@ export interface LogExcerpt {
   /** The entries of the log from `low` up to, but not including, `high` were searched. */
   readonly low: number;
   readonly high: number;
-  /** The time of the oldest entry that was searched. */
-  readonly sinceMs: number | undefined;
+  /** The oldest entry that was searched, for its time. Its values may have been overwritten. */
+  readonly oldest: LogEntry | undefined;
 }
 
 export function beginExcerpt(at: number, scope: PodScope, except?: PodScope): LogExcerpt {
-  return { scope, except, entries: [], low: at, high: at, sinceMs: undefined };
+  return { scope, except, entries: [], low: at, high: at, oldest: undefined };
 }
 
 /** The limits of one search in keys: new entries may fill the log, and older entries can wait. */
 const costMax = { newer: 12_000, older: 4_000 };
 /** Copying an entry takes as long as testing this many keys. */
 const copyCost = 20;
+/** Judging a past change decodes both of its values. */
+const newsCost = 30;
 
 /** Searches from `high` down to `low`, until it has `count` entries. Its result has the `low` that it has reached. */
 function search(log: WatchLogView, range: LogExcerpt, count: number, limit: number): LogExcerpt {
   const { scope, except } = range;
+  const isNews = createNewsTest(range.entries);
   const isWanted = (entry: LogEntry): boolean =>
     entry.kind === 'change'
-      ? isInScope(entry, scope) && !(except && isInScope(entry, except))
-      : entry.kind !== 'started' && except === undefined;
+      ? isInScope(entry, scope) &&
+        !(except && isInScope(entry, except)) &&
+        (!isSummarized(scope) || isNews(entry))
+      : entry.kind !== 'started' && except === undefined && isNews(entry);
   const valueCost = copyCost + estimateCost(except ?? scope);
   const entries: LogEntry[] = [];
   const end = Math.max(range.low, log.first);
@@ -41,13 +47,13 @@ function search(log: WatchLogView, range: LogExcerpt, count: number, limit: numb
     const key = log.keyAt(low);
     const entry = key === undefined || mayBeInScope(key, scope) ? log.at(low) : undefined;
     if (entry !== undefined) {
-      cost += valueCost;
+      cost += valueCost + (isPastChange(entry) ? newsCost : 0);
       if (isWanted(entry)) {
         entries.unshift(entry);
       }
     }
   }
-  return { ...range, entries, low, sinceMs: log.peek(low)?.atMs };
+  return { ...range, entries, low, oldest: log.peek(low) };
 }
 
 export const hasOlderEntries = ({ entries, low }: LogExcerpt, log: WatchLogView, count: number): boolean =>
@@ -56,7 +62,7 @@ export const hasOlderEntries = ({ entries, low }: LogExcerpt, log: WatchLogView,
 const join = (older: LogExcerpt, newer: LogExcerpt): LogExcerpt => ({
   ...older,
   high: newer.high,
-  sinceMs: older.sinceMs ?? newer.sinceMs,
+  oldest: older.oldest ?? newer.oldest,
   entries: concatenate(older.entries, newer.entries),
 });
 
@@ -78,5 +84,6 @@ export function extendExcerpt(known: LogExcerpt, log: WatchLogView, high: number
     const missing = count - next.entries.length;
     return join(search(log, { ...next, low: 0, high: next.low }, missing, costMax.older), next);
   }
-  return next.entries.length > count ? { ...next, entries: next.entries.slice(-count) } : next;
+  const entries = next.entries.slice(-count);
+  return next.entries.length > count ? { ...next, entries, oldest: entries[0] } : next;
 }

@@ -1,17 +1,12 @@
 /** The lines that the operator adds to a list of changes: markers, and the place of the last "clear". */
 
-import { cellWidth } from '../../../base/text/cells.js';
 import { clockTime } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import type { LogEntry } from '../../../keyspace/watch/log-entry.js';
 import { isBefore, type LogPosition } from '../../../keyspace/watch/log-position.js';
+import type { Marker } from '../../../keyspace/watch/rows/marker-row.js';
 import type { WatchState } from '../state.js';
-
-export interface Marker {
-  readonly kind: 'marker';
-  readonly text: string;
-}
 
 /** A marker, and the number of the listed entries that are above it. */
 interface PlacedMarker extends Marker {
@@ -41,11 +36,6 @@ export function insertMarkers<Line>(
   toLine: (marker: Marker, number: number) => Line,
 ): readonly Line[] {
   return markers.reduceRight((all, marker, at) => all.toSpliced(marker.index, 0, toLine(marker, at)), lines);
-}
-
-export function markerRow({ text }: Marker, columns: number): Row {
-  const start = `══ ${text} `;
-  return [span(start + '═'.repeat(Math.max(0, columns - cellWidth(start))), 'accent')];
 }
 
 /** Stays in the title when the line of the "clear" has scrolled away. */

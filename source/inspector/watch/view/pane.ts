@@ -9,6 +9,7 @@ import type { LogEntry } from '../../../keyspace/watch/log-entry.js';
 import { nameScope } from '../../../keyspace/watch/pod-scope.js';
 import { changeRow } from '../../../keyspace/watch/rows/change-row.js';
 import { markRow, summarizeReset } from '../../../keyspace/watch/rows/mark-row.js';
+import { markerRow } from '../../../keyspace/watch/rows/marker-row.js';
 import { nameSpans, nameWidth, shortKeyName } from '../../../keyspace/watch/rows/name-spans.js';
 import type { LogEntries } from '../../../keyspace/watch/watch-log.js';
 import { explainNoMatch } from '../../../kubernetes/objects/list-filter.js';
@@ -21,7 +22,7 @@ import { changeRate, countFolded, type WatchEvent, type WatchState } from '../st
 import { watchBindings } from './bindings.js';
 import { changeLines, changeTitle } from './change-dialog.js';
 import { changeBindings, noiseBindings, topBindings } from './dialog-bindings.js';
-import { clearedSpans, insertMarkers, markerRow, placeMarkers } from './markers.js';
+import { clearedSpans, insertMarkers, placeMarkers } from './markers.js';
 import { noiseLines, noiseTitle } from './noise-dialog.js';
 import { findWatchSubject } from './subject.js';
 import { tailContent } from './tail-content.js';

@@ -1,99 +1,44 @@
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { clockTime } from '../../../base/text/quantities.js';
 import type { Row, Span } from '../../../base/text/row.js';
-import { cutRow, rowWidth, span } from '../../../base/text/rows.js';
+import { span } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
-import { findIdentifyingValue } from '../../../keyspace/watch/changed-object.js';
-import type { LogEntry, LoggedChange } from '../../../keyspace/watch/log-entry.js';
+import type { LogEntry } from '../../../keyspace/watch/log-entry.js';
 import type { LogExcerpt } from '../../../keyspace/watch/log-excerpt.js';
 import { isCleared } from '../../../keyspace/watch/log-position.js';
-import { nameScope, type PodScope } from '../../../keyspace/watch/pod-scope.js';
-import { changeRow } from '../../../keyspace/watch/rows/change-row.js';
-import type { KeyName } from '../../../keyspace/watch/rows/key-name.js';
-import { markRow } from '../../../keyspace/watch/rows/mark-row.js';
-import { shortKeyName } from '../../../keyspace/watch/rows/name-spans.js';
+import { nameScope } from '../../../keyspace/watch/pod-scope.js';
+import type { Marker } from '../../../keyspace/watch/rows/marker-row.js';
+import { describeReach, drawPodChanges, headingRow } from '../../../keyspace/watch/rows/pod-changes.js';
 import type { PaneLine, PaneSize } from '../../components/pane-model.js';
 import type { WatchState } from '../state.js';
 import { isTailNarrowed } from '../tail.js';
-import { foldRepeats, maskPodSuffix, type Repeats } from './fold-repeats.js';
-import { clearedSpans, insertMarkers, type Marker, markerRow, placeMarkers } from './markers.js';
-
-function headingRow(title: Row, hint: Row, columns: number): Row {
-  const right = rowWidth([...title, ...hint]) + 5 <= columns ? [span(' '), ...hint] : [];
-  const left = cutRow([span('─ ', 'accent'), ...title, span(' ')], columns);
-  return [
-    ...left,
-    span('─'.repeat(Math.max(0, columns - rowWidth([...left, ...right]))), 'accent'),
-    ...right,
-  ];
-}
+import { insertMarkers, placeMarkers } from './markers.js';
 
 const hintRow = (key: string, text: string): Row => [span(key, 'accent'), span(` ${text}`, 'dim')];
-
-const namespaceColumnsMin = 100;
-
-/** Leaves out what the heading says already: that these are pods, and their namespace. */
-function nameChange(
-  change: LoggedChange,
-  { isOfSiblings }: Repeats,
-  scope: PodScope,
-  columns: number,
-): KeyName {
-  const { resource, name } = isOfSiblings
-    ? shortKeyName(maskPodSuffix(change.key))
-    : shortKeyName(change.key, findIdentifyingValue(change));
-  const hasNamespace = scope.namespace === undefined && columns >= namespaceColumnsMin;
-  return {
-    resource: resource === 'pods' ? undefined : resource,
-    name: hasNamespace ? name : name.slice(name.indexOf('/') + 1),
-  };
-}
-
-/** Each entry belongs to one excerpt, so only a new width or count changes its row. */
-const drawnChanges = new WeakMap<LogEntry, { readonly shape: string; readonly row: Row }>();
 
 function listEntries(state: WatchState, { entries }: LogExcerpt): readonly (LogEntry | Marker)[] {
   const kept = entries.filter((entry) => !isCleared(entry, state.filter.cleared));
   return insertMarkers<LogEntry | Marker>(kept, placeMarkers(state, kept), (marker) => marker);
 }
 
-const excerptRows = (
-  entries: readonly (LogEntry | Marker)[],
-  scope: PodScope,
-  rows: number,
-  columns: number,
-): readonly Row[] =>
-  foldRepeats(entries, rows).map((repeats) => {
-    const { entry, count } = repeats;
-    if (entry.kind === 'marker') {
-      return markerRow(entry, columns);
-    }
-    if (entry.kind !== 'change') {
-      return markRow(entry, columns);
-    }
-    const shape = `${columns} ${count}`;
-    const drawn = drawnChanges.get(entry);
-    if (drawn?.shape === shape) {
-      return drawn.row;
-    }
-    const row = changeRow(entry, columns, { name: nameChange(entry, repeats, scope, columns), count });
-    drawnChanges.set(entry, { shape, row });
-    return row;
-  });
-
 /** Says why no change is listed. Empty if there are changes. */
 export function explainNoChanges({ stream, file, tailChanges }: WatchState): Span {
-  const { entries = [], sinceMs } = tailChanges?.selected ?? {};
-  if (entries.length > 0) {
+  const { entries = [], oldest } = tailChanges?.selected ?? {};
+  if (entries.some(({ kind }) => kind !== 'edge')) {
     return span('');
   }
   if ('reason' in stream) {
     return span(`unknown: ${safeText(stream.reason)}`, 'warning');
   }
-  if (sinceMs === undefined || tailChanges?.isSearching) {
+  if (oldest === undefined || tailChanges?.isSearching) {
     return span('searching…', 'dim');
   }
-  return span(file === undefined ? `none since ${clockTime(sinceMs)}` : 'none at the end of the file', 'dim');
+  return span(
+    file === undefined
+      ? `none ${describeReach(oldest) || `since ${clockTime(oldest.atMs)}`}`
+      : 'none at the end of the file',
+    'dim',
+  );
 }
 
 /** The other changes need a heading and two rows to be of use. */
@@ -106,26 +51,26 @@ export function tailChangeLines(state: WatchState, { rows, columns }: PaneSize):
     return [];
   }
   const { selected, others } = state.tailChanges;
-  const title = (name: string, { scope }: LogExcerpt): Row => [
-    span(name, 'accent', true),
-    span(' ─ ', 'accent'),
-    span(nameScope(scope)),
-    span(' ─ ', 'accent'),
-    span('newest last', 'dim'),
-    ...clearedSpans(state),
-  ];
+  const heading = (name: string, { scope, oldest }: LogExcerpt, hints: readonly Row[]): Row => {
+    const cleared = span(state.filter.cleared ? 'cleared' : '', 'accent');
+    const reach = cleared.text === '' ? span(describeReach(oldest), 'dim') : cleared;
+    return headingRow(name, [span(nameScope(scope)), reach, span('newest last', 'dim')], columns, hints);
+  };
   const limit = span(`▲ Only keys below ${keyText(toBytes(state.prefix))} are watched.  `, 'warning');
   const isNarrowed = isTailNarrowed(state.tail);
   const shortcut = isNarrowed ? '*' : 'p';
-  const hints = [...(isNarrowed ? [] : hintRow('↑↓', 'select a workload  ')), ...hintRow(shortcut, 'open')];
+  const open = hintRow(shortcut, 'open');
+  const selects = isNarrowed ? [] : ['select a workload  ', 'select  '];
+  const hints = [...selects.map((text) => [...hintRow('↑↓', text), ...open]), open];
   const head = [
-    headingRow(title('Changes', selected), hints, columns),
+    heading('Changes', selected, hints),
     ...(state.prefix === '' ? [] : [[limit, ...hintRow('W', 'watch all')]]),
   ];
-  const top = [...head, ...(selected.entries.length === 0 ? [[explainNoChanges(state)]] : [])];
+  const none = explainNoChanges(state);
+  const top = [...head, ...(none.text === '' ? [] : [[none]])];
   const own = [
     ...top,
-    ...excerptRows(listEntries(state, selected), selected.scope, rows - top.length, columns),
+    ...drawPodChanges(listEntries(state, selected), selected.scope, rows - top.length, columns),
   ];
   const gap = rows - own.length >= spaciousRows ? [[]] : [];
   const left = rows - own.length - gap.length;
@@ -135,8 +80,8 @@ export function tailChangeLines(state: WatchState, { rows, columns }: PaneSize):
       ? []
       : [
           ...gap,
-          headingRow(title('Other changes', others), hintRow('p', 'open'), columns),
-          ...excerptRows(otherEntries, others.scope, left - 1, columns),
+          heading('Other changes', others, [hintRow('p', 'open')]),
+          ...drawPodChanges(otherEntries, others.scope, left - 1, columns),
         ];
   return [
     ...own.map((row, at) => ({ key: `change ${at}`, row, shortcut })),

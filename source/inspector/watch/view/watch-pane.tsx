@@ -1,4 +1,5 @@
 import { memo, type ReactNode } from 'react';
+import { describeReach } from '../../../keyspace/watch/rows/pod-changes.js';
 import { areShallowEqual } from '../../components/equality.js';
 import { Pane, type PaneSlotProps } from '../../components/pane.js';
 import { paneRoom } from '../../components/screen-room.js';
@@ -18,6 +19,7 @@ function pickVisible(state: WatchState): object {
       others?.entries,
       state.markers,
       state.filter.cleared,
+      describeReach(selected?.oldest),
     ];
     return { ...changes, tail: state.tail, prefix: state.prefix, reason: explainNoChanges(state).text };
   }

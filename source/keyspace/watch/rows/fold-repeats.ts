@@ -1,7 +1,7 @@
 import type { ByteString } from '../../../base/bytes/byte-string.js';
-import { describeChange } from '../../../keyspace/watch/describe-change.js';
-import type { LogEntry, LoggedChange } from '../../../keyspace/watch/log-entry.js';
-import type { Marker } from './markers.js';
+import type { LogEntry, LoggedChange } from '../log-entry.js';
+import type { Marker } from './marker-row.js';
+import { describeForRow } from './row-words.js';
 
 /** The newest of the entries that say the same. */
 export interface Repeats {
@@ -17,8 +17,11 @@ export const maskPodSuffix = (key: ByteString): ByteString => key.replace(/-[^/-
 const restartCount = /^restarts .*/gmu;
 
 /** Pods share a line only for trouble, because a rollout is read pod by pod. Undefined for a change that is never folded. */
-function identifyRepeat(change: LoggedChange): string | undefined {
-  const words = change.type === 'updated' ? describeChange(change) : undefined;
+function identifyRepeat(change: LoggedChange, isSummary: boolean): string | undefined {
+  if (isSummary && change.isReplayed === true && change.type !== 'updated' && change.key.includes('/pods/')) {
+    return `${change.type} ${maskPodSuffix(change.key)}`;
+  }
+  const words = change.type === 'updated' ? describeForRow(change) : undefined;
   if (words === undefined) {
     return undefined;
   }
@@ -30,12 +33,17 @@ function identifyRepeat(change: LoggedChange): string | undefined {
 /**
  * Returns the newest `count` lines, oldest first. A line counts its repeats back to the first line, so that no more
  * changes are described than are shown. Nothing is folded across a gap or a marker.
+ * @param isSummary true to fold also the pods of a workload that were created or deleted in the past
  */
-export function foldRepeats(entries: readonly (LogEntry | Marker)[], count: number): readonly Repeats[] {
+export function foldRepeats(
+  entries: readonly (LogEntry | Marker)[],
+  count: number,
+  isSummary: boolean,
+): readonly Repeats[] {
   const lines: Repeats[] = [];
   const known = new Map<string | undefined, Repeats & { readonly entry: LoggedChange }>();
   for (const entry of entries.toReversed()) {
-    const id = entry.kind === 'change' ? identifyRepeat(entry) : undefined;
+    const id = entry.kind === 'change' ? identifyRepeat(entry, isSummary) : undefined;
     const newer = id === undefined ? undefined : known.get(id);
     if (newer !== undefined && entry.kind === 'change') {
       newer.count += 1;
