@@ -15,6 +15,8 @@ test('the demo opens on an overview with one finding, and says what to try', asy
   await shell.see('1 of 1 responding');
   await shell.see(/Kubernetes ▲ kube-system\/metrics-server/u);
   await shell.see(/Pods ─ ▲ 1 of \d+ unhealthy/u);
+  await shell.see(/rollout of .*shop\/cart/u);
+  await shell.see(/coupons/u);
   shell.type('p');
   await shell.see(/shop\/web.*1\.\d+\.0/u);
   shell.type('\x03');

@@ -1,7 +1,7 @@
 import type { HistoryGap } from '../objects/history-gap.js';
 import { Informer, type InformerState, type ObjectUpdate } from '../objects/informer.js';
 import type { ObjectKind } from '../objects/kind.js';
-import type { ObjectPage, ObjectSource } from '../objects/object-source.js';
+import type { ObjectChange, ObjectPage, ObjectSource } from '../objects/object-source.js';
 import { type BatchedChange, FloodBatches } from './flood-batches.js';
 import { limitOf, TailModel, type TailSelectors, tailedKinds } from './tail-model.js';
 
@@ -33,6 +33,10 @@ export interface FollowOptions {
   sleep(delayMs: number): Promise<void>;
   /** Called after each change of the model or the stream. */
   onChange(): void;
+  /** Called after each read of the present. `onChanges` then gets all changes after its revision, until the next read. */
+  onRead?(revision: number): void;
+  /** Each kind has its own watch, so only the changes of one kind are in order. */
+  onChanges?(changes: readonly ObjectChange[], receivedMs: number): void;
 }
 
 const historyGapsMax = 20;
@@ -87,7 +91,11 @@ export class TailFollower {
     return new Informer({
       ...{ source, signal, nowMs, sleep },
       ranges: tailedKinds.map((kind) => ({ kind, namespace })),
-      list: async (round) => (await this.read(round)).revision,
+      list: async (round) => {
+        const { revision } = await this.read(round);
+        this.#options.onRead?.(revision);
+        return revision;
+      },
       onUpdate: (update, { kind }) => this.#take(kind, update),
       onGap: (gap) => this.#noteGap(gap),
       onState: (state) => this.#report(toStream(state)),
@@ -210,7 +218,11 @@ export class TailFollower {
   }
 
   #take(kind: ObjectKind, update: ObjectUpdate): void {
-    if (update.kind !== 'changes' || this.#batches.get(kind)?.take(update.changes, update.receivedMs)) {
+    if (update.kind !== 'changes') {
+      return;
+    }
+    this.#options.onChanges?.(update.changes, update.receivedMs);
+    if (this.#batches.get(kind)?.take(update.changes, update.receivedMs)) {
       return;
     }
     for (const change of update.changes) {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { clientOf } from '../../support/etcd/connect.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
@@ -138,6 +139,26 @@ test('kube watch', async (t) => {
       st.after(() => shell.kill());
       assert.doesNotMatch(await shell.see(/db-1 +CrashLoopBackOff/u), /db-10/u);
     }
+  });
+
+  await t.test('begins with the last changes on a terminal, and lists each change once', async (st) => {
+    const pods = Array.from({ length: 16 }, (_, at) => storeObject('Pod', `seam${at}`, nowMs, {}, {}));
+    const gone = storeObject('Pod', 'seamgone', nowMs, {}, {});
+    st.after(() => Promise.all(pods.map(({ key }) => client.kv.deleteRange({ key: Buffer.from(key) }))));
+    await put(gone);
+    await client.kv.deleteRange({ key: Buffer.from(gone.key) });
+    const shell = openTerminal(['tail', 'pods', 'seam', '--endpoints', endpoint], { columns: 120, rows: 70 });
+    st.after(() => shell.kill());
+    // The last pod is created after the start, and the others before, during or after the first read.
+    for (const pod of pods) {
+      await (pod === pods.at(-1) ? shell.see(/Changes ─ since/u) : sleep(100));
+      await put(pod);
+    }
+    const screen = await shell.see(/\+ shop\/seam15 /u);
+    assert.deepEqual(
+      [...screen.matchAll(/([+−]) shop\/seam(\w+) /gu)].map(([, sign, name]) => `${sign}${name}`),
+      ['+gone', '−gone', ...pods.map((_, at) => `+${at}`)],
+    );
   });
 
   await t.test('is what tail pods runs in a pipe, unless the command can mean keys', async (st) => {

@@ -102,7 +102,7 @@ async function watchOnce(
       }
       return isLog
         ? printLog(objects, invocation, request)
-        : history.run(() => showWorkloads(objects.client, invocation, request));
+        : history.run(() => showWorkloads(objects, invocation, request));
     },
     rootOf(targets),
   );

@@ -5,12 +5,14 @@ import { formatCount } from '../../../base/text/quantities.js';
 import type { Row, Span, Tone } from '../../../base/text/row.js';
 import { cutRow, span } from '../../../base/text/rows.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
+import { describeReach, drawPodChanges, headingRow } from '../../../keyspace/watch/rows/pod-changes.js';
 import type { TailPicture } from '../../../kubernetes/tail/tail-picture.js';
 import type { TailLine } from '../../../kubernetes/tail/workload-lines.js';
 import { sumUpWorkloads } from '../../../kubernetes/tail/workload-words.js';
 import type { CommandIo } from '../../shared/command.js';
 import { linesText, write } from '../../shared/output/write.js';
 import { formatForeignWarning } from '../../shared/warn-of-foreign-cluster.js';
+import type { TailChanges } from './changes.js';
 
 const [home, eraseLine, eraseBelow] = ['\x1b[H', '\x1b[2K', '\x1b[J'];
 
@@ -18,11 +20,23 @@ const [home, eraseLine, eraseBelow] = ['\x1b[H', '\x1b[2K', '\x1b[J'];
 const codes: Partial<Record<Tone, number>> = {
   dim: 2,
   critical: 31,
+  removed: 31,
   ok: 32,
+  added: 32,
   warning: 35,
   accent: 36,
   changed: 36,
 };
+
+interface Subject {
+  /** The words for what is followed. */
+  readonly subject: string;
+  readonly namespace: string | undefined;
+}
+
+/** A lower screen has only the workloads. */
+const splitRowsMin = 10;
+const workloadShare = 0.6;
 
 /**
  * Redraws the view in place, as `top` does. It sets no mode of the terminal, so nothing has to be restored, and
@@ -32,14 +46,21 @@ export class TailScreen {
   readonly intervalMs = 250;
   readonly #client: Pick<EtcdClient, 'connection'>;
   readonly #io: CommandIo;
-  readonly #subject: string;
-  readonly #isOnce: boolean;
+  readonly #subject: Subject;
+  readonly #changes: TailChanges | undefined;
+  /** The most lines that the workloads have had. Their part never shrinks, so that the changes stay in place. */
+  #linesMax = 0;
   #frame: string | undefined;
 
-  /** @param isOnce true to print the whole view below the earlier output */
-  constructor(client: Pick<EtcdClient, 'connection'>, io: CommandIo, subject: string, isOnce: boolean) {
+  /** @param changes undefined to print the whole view once, below the earlier output */
+  constructor(
+    client: Pick<EtcdClient, 'connection'>,
+    io: CommandIo,
+    subject: Subject,
+    changes: TailChanges | undefined,
+  ) {
     this.#client = client;
-    this.#isOnce = isOnce;
+    this.#changes = changes;
     this.#io = io;
     this.#subject = subject;
   }
@@ -48,7 +69,7 @@ export class TailScreen {
     const { stdout } = this.#io;
     const isRead = picture.views !== undefined;
     const [columns, height] = [stdout.columns || 80, stdout.rows || 24];
-    if (this.#isOnce) {
+    if (this.#changes === undefined) {
       const { pinned, lines } = picture.layOut({ columns, rows: Number.POSITIVE_INFINITY });
       return write(stdout, linesText([...pinned, ...lines].map(({ row }) => this.#paint(row))));
     }
@@ -60,17 +81,23 @@ export class TailScreen {
     const warning = foreign === undefined ? [] : wrap(formatForeignWarning(foreign), columns);
     // The last row is the cursor's.
     const rows = Math.max(2, height - 3 - warning.length);
-    const layout = picture.layOut({ columns, rows });
+    const upperMax = rows < splitRowsMin ? rows : Math.ceil(rows * workloadShare);
+    const layout = picture.layOut({ columns, rows: upperMax });
+    const workloads = fitLines([...layout.pinned, ...layout.lines], upperMax);
+    this.#linesMax = Math.max(this.#linesMax, workloads.length);
+    const upper = Math.min(upperMax, this.#linesMax + 1);
+    const hasChanges = isRead && rows >= splitRowsMin;
     const lines = [
       [
-        span(this.#subject, 'plain', true),
+        span(this.#subject.subject, 'plain', true),
         span(' · ', 'dim'),
         picture.status,
         span(picture.isLargeRead ? ` · ${picture.cost}` : '', 'dim'),
       ],
       [span(isRead ? `${picture.summary} · Ctrl-C ends` : '', 'dim')],
       ...warning.map((line) => [span(line, 'warning')]),
-      ...fitLines([...layout.pinned, ...layout.lines], rows),
+      ...Array.from({ length: hasChanges ? upper : workloads.length }, (_, at) => workloads[at] ?? []),
+      ...(hasChanges ? this.#drawChanges(this.#changes, rows - upper, columns) : []),
     ];
     const frame = lines.map((row) => `${eraseLine}${this.#paint(cutRow(row, columns))}\n`).join('');
     if (frame !== this.#frame) {
@@ -79,6 +106,15 @@ export class TailScreen {
       this.#frame = frame;
       await write(stdout, `${scroll}${home}${frame}${eraseBelow}`);
     }
+  }
+
+  #drawChanges({ entries, hasPast }: TailChanges, rows: number, columns: number): readonly Row[] {
+    const reach = hasPast ? describeReach(entries[0]) : 'reading earlier changes';
+    const { namespace } = this.#subject;
+    return [
+      headingRow('Changes', [span(reach, 'dim'), span('newest last', 'dim')], columns),
+      ...drawPodChanges(entries, { namespace }, rows - 1, columns),
+    ];
   }
 
   #paint(row: Row): string {

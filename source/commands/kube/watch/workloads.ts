@@ -1,29 +1,23 @@
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
-import type { EtcdClient } from '../../../etcd/client/api.js';
-import type { ObjectRange, ObjectSource } from '../../../kubernetes/objects/object-source.js';
 import { type FollowOptions, TailFollower } from '../../../kubernetes/tail/follow.js';
 import { TailSelection } from '../../../kubernetes/tail/selection.js';
-import type { TailSelectors } from '../../../kubernetes/tail/tail-model.js';
 import { pacePictures, TailPicture } from '../../../kubernetes/tail/tail-picture.js';
 import type { CommandIo, Invocation } from '../../shared/command.js';
+import type { OpenObjects } from '../open-objects.js';
 import { unreadableExitCode } from '../read-objects.js';
+import { ChangeSelector, type SelectionRequest } from './change-selector.js';
+import { TailChanges } from './changes.js';
 import { TailJournal } from './journal.js';
 import { type TailPast, TailReplay } from './replay.js';
 import { TailScreen } from './screen.js';
 
-interface WorkloadsRequest {
-  readonly source: ObjectSource;
-  readonly ranges: readonly ObjectRange[];
+interface WorkloadsRequest extends SelectionRequest {
   readonly namespace: string | undefined;
-  readonly selectors: TailSelectors;
   /** The changes to print before the present. */
   readonly past: TailPast | undefined;
   /** The words for what is followed. */
   readonly subject: string;
   readonly isJson: boolean;
-  readonly excluded: readonly string[];
-  /** The requested names that may be any part of a pod's name. */
-  readonly nameParts: readonly string[];
 }
 
 interface TailOutput {
@@ -42,7 +36,7 @@ const readingMs = 50;
 
 /** Shows the view by workload until the signal is aborted. A slow reader gets fewer pictures, and nothing queues up. */
 export async function showWorkloads(
-  client: EtcdClient,
+  objects: OpenObjects,
   { io, flags }: Invocation,
   request: WorkloadsRequest,
 ): Promise<number> {
@@ -51,7 +45,11 @@ export async function showWorkloads(
   const journal = new TailJournal(io, isJson, isOnce && past === undefined);
   // A screen that is redrawn would cover the past.
   const isScreen = canRedraw(io) && !isJson && past === undefined;
-  const output: TailOutput = isScreen ? new TailScreen(client, io, request.subject, isOnce) : journal;
+  const changes =
+    isScreen && !isOnce
+      ? new TailChanges(objects, new ChangeSelector(request, flags.has('unhealthy'), true), io)
+      : undefined;
+  const output: TailOutput = isScreen ? new TailScreen(objects.client, io, request, changes) : journal;
   const targets = ranges.map(({ kind, name }) => ({
     kind: kind.kind,
     name,
@@ -67,7 +65,19 @@ export async function showWorkloads(
     onChange: () => wake(),
   };
   const replay = past && new TailReplay({ io, past, options, selection, journal });
-  const follower = new TailFollower({ ...options, earlier: await replay?.run() });
+  let pastRead: Promise<void> | undefined;
+  const follower: TailFollower = new TailFollower({
+    ...options,
+    earlier: await replay?.run(),
+    onChanges: (some, receivedMs) => changes?.take(some, receivedMs),
+    onRead: (revision) => {
+      const gap = follower.historyGaps.at(-1);
+      if (pastRead !== undefined && gap !== undefined) {
+        changes?.markGap(gap, revision);
+      }
+      pastRead ??= changes?.readPast(revision, signal).then(() => wake());
+    },
+  });
   const pause = (delayMs: number): Promise<void> =>
     sleep(delayMs, undefined, { signal }).catch(() => undefined);
   const showPictures = async (): Promise<number> => {
@@ -75,6 +85,7 @@ export async function showWorkloads(
       const changed = new Promise<void>((resolve) => {
         wake = resolve;
       });
+      await changes?.update(signal);
       const picture = new TailPicture(follower, selection, io.now());
       const tookMs = io.now() - picture.nowMs;
       await output.show(picture);
@@ -89,5 +100,6 @@ export async function showWorkloads(
   const [code] = await Promise.all(
     [showPictures(), follower.run()].map((each) => each.finally(() => ended.abort())),
   );
+  await pastRead;
   return code ?? 0;
 }
