@@ -1,10 +1,10 @@
 /** Draws an event of the recent past, for Overview and Members. */
 
 import { fitRight } from '../../base/text/cells.js';
-import { clockTime, minuteMs, secondMs, unknownText } from '../../base/text/quantities.js';
+import { clockTime, unknownText } from '../../base/text/quantities.js';
 import type { Row, Tone } from '../../base/text/row.js';
 import { span } from '../../base/text/rows.js';
-import { formatBounds } from '../../keyspace/history/timeline/time-bounds.js';
+import { formatDatedTime } from '../../keyspace/history/timeline/time-bounds.js';
 import type { TimeBounds } from '../../keyspace/history/timeline/timeline.js';
 import type { RecentEvent } from '../../triage/recent/recent-past.js';
 
@@ -22,25 +22,32 @@ const signs: Readonly<Record<RecentEvent['kind'], readonly [sign: string, tone: 
 
 const timeWidth = '~10:42:07'.length;
 
-/** `10:42:07` if it is known to the second, and `~10:42:07` to the minute. Undefined for wider bounds. */
-function formatPoint({ earliestMs, latestMs }: TimeBounds): string | undefined {
-  if (earliestMs === undefined || latestMs === undefined || latestMs - earliestMs > minuteMs) {
-    return undefined;
+/** Bounds that are this close are shown as one time. */
+const closeMs = 15_000;
+
+/** `10:42:07` is exact, `~10:42:07` an estimate, `<10:42:07` the latest and `>10:42:07` the earliest possible time. */
+function formatTime({ earliestMs = Number.NEGATIVE_INFINITY, latestMs }: TimeBounds): string {
+  if (latestMs === undefined) {
+    return Number.isFinite(earliestMs) ? `>${clockTime(earliestMs)}` : unknownText;
   }
-  return `${latestMs - earliestMs < secondMs ? '' : '~'}${clockTime(earliestMs)}`;
+  const spreadMs = latestMs - earliestMs;
+  if (spreadMs > closeMs) {
+    return `<${clockTime(latestMs)}`;
+  }
+  return `${spreadMs === 0 ? '' : '~'}${clockTime(earliestMs + spreadMs / 2)}`;
 }
 
 /** @param dayMs a time of the present day */
 export function eventRow({ kind, text, cause, time }: RecentEvent, dayMs: number): Row {
   const [sign, tone] = signs[kind];
-  const point = formatPoint(time);
-  const isBounded = point === undefined && (time.earliestMs ?? time.latestMs) !== undefined;
+  const { earliestMs, latestMs = earliestMs } = time;
+  const isSpread = earliestMs !== undefined && latestMs !== undefined && latestMs - earliestMs > closeMs;
   return [
-    span(`${fitRight(point ?? unknownText, timeWidth)} `, 'dim'),
+    span(`${fitRight(formatTime(time), timeWidth)} `, 'dim'),
     span(`${sign} `, tone),
     span(text, 'plain', true),
-    ...(isBounded ? [span(` ${formatBounds(time, dayMs)}`, 'dim')] : []),
     ...(cause === undefined ? [] : [span(`: ${cause}`)]),
+    ...(isSpread ? [span(`, not before ${formatDatedTime(earliestMs, dayMs)}`, 'dim')] : []),
   ];
 }
 

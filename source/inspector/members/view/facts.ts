@@ -19,15 +19,15 @@ import { laneRows } from './past/lanes.js';
 const graphRowsMin = 12;
 const eventRowsMax = 3;
 
-/** Draws the findings, the last hour, and the graphs of the selected member in the remaining rows. */
+/** Draws the last hour, the findings, and the graphs of the selected member in the remaining rows. */
 export function factRows(state: MembersState, evidence: ClusterEvidence, size: PaneSize): readonly Row[] {
   const { columns } = size;
-  const above = [
+  const findings = [
     ...silenceRows(evidence, columns),
     ...joinPassed(findingRows(state.findings, evidence), columns),
   ];
-  const lanes = pastRows(state, { columns, rows: size.rows - above.length });
-  const room = size.rows - above.length - lanes.length;
+  const lanes = pastRows(state, { columns, rows: size.rows - findings.length });
+  const room = size.rows - findings.length - lanes.length;
   // The events have their rows from the start, so that an event does not resize the graphs.
   const eventRoom = Math.max(0, Math.min(eventRowsMax, room - graphRowsMin));
   const selected = findSelectedMember(state);
@@ -35,7 +35,7 @@ export function factRows(state: MembersState, evidence: ClusterEvidence, size: P
     selected === undefined ? [] : loadRows(evidence, selected, { columns, rows: room - eventRoom });
   const events = eventRows(state, graphs.length > 1 ? eventRoom : Math.max(0, room - graphs.length));
   const gap = Array.from({ length: Math.max(0, eventRoom - events.length) }, () => []);
-  return [...above, ...lanes, ...events, ...gap, ...graphs].map((row) => cutRow(row, columns));
+  return [...lanes, ...events, ...gap, ...findings, ...graphs].map((row) => cutRow(row, columns));
 }
 
 /** Draws the lanes, unless the members are hidden. */

@@ -193,7 +193,7 @@ function choosingView(
     ];
   });
   const others = choices.filter(({ target }) => target.kind !== 'incident').length;
-  const heading = note === undefined ? [] : [[], [span('or a recent incident')]];
+  const heading = note === undefined || others === 0 ? [] : [[], [span('or a recent incident')]];
   const footer = [
     ...(note === undefined ? [] : paragraph(note, columns, 'dim').slice(0, 3)),
     [],

@@ -114,8 +114,9 @@ test('an estimated time is marked, and none is invented', () => {
   const at = (earliestMs?: number, latestMs?: number): string =>
     readScreen(reduceAll(open(), judge({ ...deletion(7, 0), time: { earliestMs, latestMs } })));
   assert.ok(at(pastEndMs, pastEndMs).includes(` ${clockTime(pastEndMs)} ▲`));
-  assert.ok(at(pastEndMs - 9_000, pastEndMs).includes(`~${clockTime(pastEndMs - 9_000)} ▲`));
-  assert.match(at(undefined, pastEndMs), /– ▲ .*deleted before \d/u);
+  assert.ok(at(pastEndMs - 8_000, pastEndMs).includes(`~${clockTime(pastEndMs - 4_000)} ▲`));
+  assert.ok(at(undefined, pastEndMs).includes(`<${clockTime(pastEndMs)} ▲`));
+  assert.match(at(pastEndMs - minuteMs, pastEndMs), /<\S+ ▲ .*deleted, not before \d/u);
   assert.match(at(), /– ▲ .*deleted$/mu);
 });
 

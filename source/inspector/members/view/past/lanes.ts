@@ -3,7 +3,7 @@
 import { fit, fitMiddle } from '../../../../base/text/cells.js';
 import { listWindow } from '../../../../base/text/list-window.js';
 import type { Row, Span } from '../../../../base/text/row.js';
-import { joinSpans, span } from '../../../../base/text/rows.js';
+import { joinSpans, rowWidth, span } from '../../../../base/text/rows.js';
 import type {
   MemberPast,
   MemberPeriod,
@@ -64,7 +64,7 @@ export function laneRows(past: RecentPast, cursor: number, { columns, rows }: Pa
         span(` ${uptime ?? ''}`, member.upSince === undefined ? 'critical' : 'plain'),
       ];
     }),
-    legendRow(new Set([...axis, ...lanes.flatMap(({ cells }) => cells)])),
+    legendRow(new Set([...axis, ...lanes.flatMap(({ cells }) => cells)]), columns),
   ];
 }
 
@@ -113,11 +113,10 @@ function axisRow(scale: Scale, events: readonly (Meaning | undefined)[]): Row {
   return joinSpans([...line].map((text) => (text === election.text ? election : span(text, 'dim'))));
 }
 
-const legendRow = (shown: ReadonlySet<string | undefined>): Row =>
-  Object.entries(signs)
-    .filter(([meaning]) => shown.has(meaning))
-    .flatMap(([meaning, sign], index) => [
-      span(index === 0 || shown.size <= 7 ? '  ' : ' '),
-      sign,
-      span(` ${meaning}`, 'dim'),
-    ]);
+/** Explains the signs that are drawn. */
+function legendRow(shown: ReadonlySet<string | undefined>, width: number): Row {
+  const entries = Object.entries(signs).filter(([meaning]) => shown.has(meaning));
+  const draw = (gap: string): Row =>
+    entries.flatMap(([meaning, sign]) => [span(gap), sign, span(` ${meaning}`, 'dim')]);
+  return rowWidth(draw('  ')) <= width ? draw('  ') : draw(' ');
+}

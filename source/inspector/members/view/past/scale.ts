@@ -1,5 +1,5 @@
 /**
- * The time scale of the lanes. A cell's distance from the right end is the square root of its age, because an
+ * The time scale of the lanes. A cell's distance from the right end is a root of its age, because an
  * outage and an election of the last minute would share one cell on an even scale.
  */
 
@@ -10,13 +10,16 @@ export interface Scale extends Pick<RecentPast, 'fromMs' | 'toMs'> {
   readonly cells: number;
 }
 
+/** The last minute gets a fifth of the cells. */
+const exponent = 2.5;
+
 /** Returns the time at which a cell ends. The first cell is 0. */
 export const findCellEnd = ({ fromMs, toMs, cells }: Scale, cell: number): number =>
-  toMs - (toMs - fromMs) * ((cells - 1 - cell) / cells) ** 2;
+  toMs - (toMs - fromMs) * ((cells - 1 - cell) / cells) ** exponent;
 
 /** A time outside the scale is in its first or last cell. */
 export function findCell({ fromMs, toMs, cells }: Scale, atMs: number): number {
-  const fromEnd = Math.floor(cells * Math.sqrt(Math.max(0, toMs - atMs) / (toMs - fromMs)));
+  const fromEnd = Math.floor(cells * (Math.max(0, toMs - atMs) / (toMs - fromMs)) ** (1 / exponent));
   return Math.max(0, cells - 1 - fromEnd);
 }
 
