@@ -6,12 +6,14 @@ import { severitySign } from '../../../base/text/severity-sign.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import type { EtcdRule } from '../../../triage/etcd/judge.js';
 import { measureMargin } from '../../../triage/etcd/margin.js';
+import { isMeasurable } from '../../../triage/etcd/measured-members.js';
 import { findFailure } from '../../../triage/etcd/probe-result.js';
 import { describeResponding, isInconclusive } from '../../../triage/etcd/responding-members.js';
 import { type Finding, findSign } from '../../../triage/finding.js';
 import { eventRow, isOfMembers } from '../../components/event-row.js';
 import type { PaneSize } from '../../components/pane-model.js';
 import { findSelectedMember, type MembersState } from '../reduce.js';
+import { detailRows } from './details.js';
 import { loadRows } from './load/rows.js';
 import { laneRows } from './past/lanes.js';
 
@@ -28,14 +30,21 @@ export function factRows(state: MembersState, evidence: ClusterEvidence, size: P
   ];
   const lanes = pastRows(state, { columns, rows: size.rows - findings.length });
   const room = size.rows - findings.length - lanes.length;
-  // The events have their rows from the start, so that an event does not resize the graphs.
-  const eventRoom = Math.max(0, Math.min(eventRowsMax, room - graphRowsMin));
+  // The events have their rows from the start, so that an event does not resize the graphs. A proxy has no graphs.
+  const eventRoom = Math.max(
+    0,
+    evidence.isProxied === true ? room : Math.min(eventRowsMax, room - graphRowsMin),
+  );
+  const events = eventRows(state, eventRoom);
+  const gap = Array.from({ length: lanes.length === 0 ? 0 : eventRoom - events.length }, () => []);
   const selected = findSelectedMember(state);
-  const graphs =
-    selected === undefined ? [] : loadRows(evidence, selected, { columns, rows: room - eventRoom });
-  const events = eventRows(state, graphs.length > 1 ? eventRoom : Math.max(0, room - graphs.length));
-  const gap = Array.from({ length: Math.max(0, eventRoom - events.length) }, () => []);
-  return [...lanes, ...events, ...gap, ...findings, ...graphs].map((row) => cutRow(row, columns));
+  const rows = room - events.length - gap.length;
+  const graphs = selected === undefined ? [] : loadRows(evidence, selected, { columns, rows });
+  // A member without metrics leaves the rows of its graphs to its details, which say why.
+  const hasNoLoad =
+    selected !== undefined && graphs.length > 0 && !isMeasurable(selected) && !selected.loadSamples?.length;
+  const details = hasNoLoad ? detailRows(evidence, selected, columns, evidence.probedAtMs) : [];
+  return [...lanes, ...events, ...gap, ...findings, ...graphs, ...details].map((row) => cutRow(row, columns));
 }
 
 /** Draws the lanes, unless the members are hidden. */
