@@ -1,10 +1,10 @@
-import { calendarDay, clockTime, dayMs, formatAge } from '../../../../base/text/quantities.js';
+import { calendarDay, clockTime, dayMs, formatAge, secondMs } from '../../../../base/text/quantities.js';
 import type { MemberPast, RecentPast, Since } from '../../../../triage/recent/recent-past.js';
 
-/** `since 10:42:07`, `since ~10:42:07`, `since 2026-11-21` or `for at least 45s`. */
+/** `since 10:42:07`, `since ~10:42:07`, `since 2026-11-21`, `for at least 45s`, or only `now`. */
 export function formatSince({ atMs, precision }: Since, nowMs: number): string {
   if (precision === 'at-least') {
-    return `for at least ${formatAge(nowMs - atMs)}`;
+    return nowMs - atMs < secondMs ? 'now' : `for at least ${formatAge(nowMs - atMs)}`;
   }
   if (nowMs - atMs >= dayMs) {
     return `since ${calendarDay(atMs)}`;
