@@ -31,6 +31,9 @@ const rareFields: ReadonlySet<string> = new Set([
   'Check: doubt',
   // Only systemd's journal has it.
   'Report file: start.ending',
+  // These need a supervisor, and the WAL of a master.
+  'triage: recent.events[].cause',
+  'triage: recent.events[].revision',
   // Only the files of the machine's own member have a remedy. The recorded outages check these fields.
   ...[
     '',

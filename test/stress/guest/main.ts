@@ -32,7 +32,10 @@ function play(guest: Guest, { fault, code, says, neverSays, check, remedy, proof
   console.log(report.replaceAll(/^/gmu, '    '));
   const text = report.replaceAll(/\s+/gu, ' ');
   assert.equal(/\[([a-z-]+)\]/u.exec(text.split(/ host [✔✖▲–]/u)[0] ?? '')?.[1], code);
-  assert.ok(report.split('\n').length <= (code === undefined ? 6 : 22), 'the report does not fit');
+  assert.ok(
+    report.split('\n').length <= (code === undefined ? 6 + (report.match(/^← /gmu)?.length ?? 0) : 22),
+    'the report does not fit',
+  );
   // Only --all has the steps that repair would take.
   const [full = ''] = readReport(guest, '--all').split(/\n(?=[✖▲○●•] )/u);
   for (const pattern of says) {

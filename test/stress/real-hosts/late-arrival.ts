@@ -59,7 +59,7 @@ test('triage, Overview and the tail know of a killed etcd and a deleted Deployme
       )
       .finally(show);
     terminal.type('p');
-    await terminal.see(/shop\/web-\S+.*deleted|DEL.*shop\/web-/u).finally(show);
+    await terminal.see(/web-\S+ +deleted/u).finally(show);
     assert.doesNotMatch(terminal.screen(), /liveness/u);
     terminal.kill();
   }
