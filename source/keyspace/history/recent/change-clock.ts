@@ -15,7 +15,7 @@ interface DatedChange {
   readonly after: Uint8Array | undefined;
 }
 
-/** Between two renewals that are further apart, an object's own time is worth decoding. */
+/** Between two renewals that are further apart, an object's own time is worth decoding. A pod's time always is. */
 const closeMs = 15_000;
 
 /** Finds the last known time before each change, from the renewals of a Lease and the times in objects. */
@@ -58,15 +58,11 @@ export class ChangeClock {
   date(change: DatedChange): number | undefined {
     const index = countLeading(this.#renewals, ({ revision }) => revision <= change.revision);
     const [beforeMs, afterMs] = [this.#renewals[index - 1]?.atMs, this.#renewals[index]?.atMs];
-    if (beforeMs !== undefined && afterMs !== undefined && afterMs - beforeMs <= closeMs) {
-      this.#lastMs = beforeMs;
-    } else {
-      this.#lastMs = Math.max(
-        this.#lastMs,
-        beforeMs ?? 0,
-        Math.min(afterMs ?? Infinity, readOwnTime(change)),
-      );
-    }
+    const isClose = beforeMs !== undefined && afterMs !== undefined && afterMs - beforeMs <= closeMs;
+    // A later time than the next renewal is from before a jump of the clock.
+    const lastMs = isClose && this.#lastMs > afterMs ? 0 : this.#lastMs;
+    const ownMs = isClose && !change.key.includes('/pods/') ? 0 : readOwnTime(change);
+    this.#lastMs = Math.max(lastMs, beforeMs ?? 0, Math.min(afterMs ?? Infinity, ownMs));
     return this.#lastMs || undefined;
   }
 }
