@@ -6,6 +6,7 @@ import { explainError } from '../../../base/errors/explain-error.js';
 import { hourMs } from '../../../base/text/quantities.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
+import { readNewestRevision } from '../../../keyspace/history/find-moment.js';
 import { RecentSource } from '../../../keyspace/history/recent/recent-source.js';
 import { readEarlierChanges } from '../../../keyspace/watch/earlier-changes.js';
 import { type LogEntry, type LoggedChange, wholeBytesMax } from '../../../keyspace/watch/log-entry.js';
@@ -68,7 +69,9 @@ export class TailChanges {
     const { client, target, source } = this.#objects;
     const { openHistory, openKeyring, registryRoot } = target;
     const ports = { client, openHistory, openKeyring, registryRoot, signal };
-    const { edge, entries } = await RecentSource.use(revision, ports, (recent) =>
+    // etcd loads all changes up to the present for a replay, so its limits count from there.
+    const newest = Math.max(revision, await readNewestRevision(ports));
+    const { edge, entries } = await RecentSource.use(newest, ports, (recent) =>
       readEarlierChanges(recent, {
         toRevision: revision,
         prefix: source.root,
@@ -90,7 +93,7 @@ export class TailChanges {
         news.push(entry);
       }
     }
-    return [edge, ...news.reverse()];
+    return [{ ...edge, limit: edge.limit ?? '--since goes further back' }, ...news.reverse()];
   }
 
   take(changes: readonly ObjectChange[], receivedMs: number): void {
