@@ -2,7 +2,6 @@
 
 import { explainError } from '../../../base/errors/explain-error.js';
 import { findOldestReadableRevision } from '../../../etcd/client/history-edge.js';
-import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { findMoment, readNewestRevision } from '../../../keyspace/history/find-moment.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { createDecryptingClient } from '../../../kubernetes/encryption/decrypting-client.js';
@@ -63,18 +62,9 @@ export const runTimeEffect: RunEffect<TimeEffect, TimeEvent, Services> = (effect
         onPreview: (isPreview) => sendEvent({ type: 'moment-previewed', isPreview }),
       };
       services.openHistory?.onWarning?.((text) => sendEvent({ type: 'log-warned', text }));
-      void findOldest(effect.known, services).then((oldest) => {
-        if (effect.known === undefined && mayNeedLog(oldest, services)) {
-          services.openHistory?.prepare?.();
-        }
-        sendEvent({ type: 'oldest-found', oldest });
-      });
+      void findOldest(effect.known, services).then((oldest) => sendEvent({ type: 'oldest-found', oldest }));
   }
 };
-
-/** True for a compacted cluster with a member on this host. */
-const mayNeedLog = (oldest: number | undefined, { client }: Services): boolean =>
-  oldest !== undefined && oldest > 1 && client.endpoints.some(isLoopbackUrl);
 
 async function runFindMoment(
   { wanted, clock, knownOldest }: Extract<TimeEffect, { type: 'find-moment' }>,
