@@ -28,6 +28,7 @@ import { readerPage } from './input/reader.js';
 import { findDialogExtent } from './layout/dialogs.js';
 import { type Placement, placementsFor } from './layout/layout.js';
 import { type PaneOf, panes } from './layout/panes.js';
+import { isUnseenChange } from './unseen-change.js';
 
 export type EffectRunners = {
   readonly [Id in DomainId]: {
@@ -52,14 +53,8 @@ const secondMs = 1_000;
 
 /** The inspector is idle after this time without input. */
 const idleAfterMs = 20_000;
-/** While idle, the clock is at most this old. Probes of a quiet cluster come a little more often. */
-const idleRedrawMs = 6_000;
-
-/** The domains that every change reaches, and the panes that show them. Value previews a directory of Keys. */
-const showingPanes: Partial<Record<keyof AppState, readonly PaneId[]>> = {
-  keys: ['keys', 'value'],
-  watch: ['watch'],
-};
+/** While idle, the clock and the figures are at most this old. A quiet cluster is probed at the same pace. */
+const idleRedrawMs = 5_000;
 
 /**
  * Holds the state, applies events in the order they come, and runs their effects. It is synchronous: when
@@ -121,7 +116,7 @@ export class Runtime {
   /** Runs the effects of these domains: first the waiting effects in their order, and later effects at once. */
   startEffects(runners: Partial<EffectRunners>): void {
     this.#runners = runners;
-    this.#update(this.#isStarting);
+    this.#update(() => this.#isStarting);
   }
 
   /** Switches to another cluster. The state of the old cluster is dropped, and so are its late responses. */
@@ -166,15 +161,20 @@ export class Runtime {
       return;
     }
     this.#waiting.push(next);
-    this.#update(isSilent);
+    const before = this.#state;
+    this.#update(
+      () =>
+        isSilent ||
+        (this.#canSkipFrame(this.#services.nowMs()) && isUnseenChange(before, this.#state, next.event)),
+    );
   }
 
-  #update(isSilent = false): void {
+  /** @param isSilent is asked after the events were applied */
+  #update(isSilent: () => boolean): void {
     if (this.#isDispatching || this.#isStopped) {
       return;
     }
     this.#isDispatching = true;
-    const before = this.#state;
     try {
       this.#drain();
     } catch (error) {
@@ -185,7 +185,7 @@ export class Runtime {
     } finally {
       this.#isDispatching = false;
     }
-    if (!isSilent && !(this.#canSkipFrame(this.#services.nowMs()) && this.#isUnseen(before))) {
+    if (!isSilent()) {
       this.#notify();
     }
   }
@@ -331,7 +331,7 @@ export class Runtime {
 
   /**
    * Ink draws the whole screen for any change, and one frame a second costs over 1 % of a core. So while the
-   * inspector is idle, the time alone causes no frame: clock and ages advance with the next probe or change.
+   * inspector is idle, the time alone causes no frame: clock and ages advance with the next change.
    */
   #canSkipFrame(nowMs: number): boolean {
     const { connection, dialog, toast } = this.#state.ui;
@@ -342,16 +342,5 @@ export class Runtime {
       dialog.title === undefined &&
       toast === undefined;
     return isIdle && nowMs - this.#notifiedMs < idleRedrawMs;
-  }
-
-  /**
-   * True if only hidden panes have taken note of the watch, as they do for each renewal of a lease. A frame would then
-   * only advance the clock.
-   */
-  #isUnseen(before: AppState): boolean {
-    const state = this.#state;
-    return (Object.keys(state) as (keyof AppState)[]).every(
-      (id) => state[id] === before[id] || showingPanes[id]?.includes(state.ui.focus) === false,
-    );
   }
 }

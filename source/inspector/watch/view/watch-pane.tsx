@@ -27,7 +27,7 @@ function pickVisible(state: WatchState): object {
   return { ...visible, rate: changeRate(state) };
 }
 
-const looksSame = (one: WatchState, other: WatchState): boolean =>
+export const looksSame = (one: WatchState, other: WatchState): boolean =>
   one === other || areShallowEqual(pickVisible(one), pickVisible(other));
 
 export const WatchPane = memo(function WatchPane(slot: PaneSlotProps): ReactNode {

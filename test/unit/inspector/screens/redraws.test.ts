@@ -51,7 +51,7 @@ test('an idle screen is drawn every few seconds, and every second again after a 
   });
 });
 
-test('a change that only hidden panes show draws no idle screen, and another change does at once', async () => {
+test('leases draw no idle screen, and another change does at once', async () => {
   const client = new FakeClient(demoCluster).up();
   await withScreen({ client, columns: 120, rows: 40 }, async (screen) => {
     const renewLease = () => client.write('/registry/leases/kube-system/a', 'holder', screen.clock.nowMs());
@@ -65,10 +65,30 @@ test('a change that only hidden panes show draws no idle screen, and another cha
       await screen.advance(0);
       lags.push(readClockLag(screen));
     }
-    assert.ok(lags.filter((lag) => lag === 0).length <= 6, `${lags}`);
+    assert.ok(lags.filter((lag) => lag === 0).length <= 3, `${lags}`);
     client.write('/a-new-key', 'value', screen.clock.nowMs());
     await screen.advance(100);
     assert.match(screen.lines.join('\n'), /a-new-key/u);
+  });
+});
+
+test('an idle screen shows a new verdict with the probe that finds it', async () => {
+  const client = new FakeClient(demoCluster).up();
+  await withScreen({ client, columns: 120, rows: 40 }, async (screen) => {
+    await screen.advance(30_000);
+    const probe = client.store.status.bind(client.store);
+    let isAsked = false;
+    client.store.status = (endpoint) => {
+      isAsked = true;
+      return { ...probe(endpoint), leader: 0n };
+    };
+    const before = screen.lines[0] ?? '';
+    assert.match(before, /leader \S/u);
+    while (!isAsked) {
+      client.write('/registry/leases/kube-system/a', 'holder', screen.clock.nowMs());
+      await screen.advance(100);
+    }
+    assert.match(screen.lines[0] ?? '', /no leader/iu);
   });
 });
 

@@ -1,0 +1,60 @@
+/** Decides which changes of the state are worth no frame on an idle screen. They appear with its next frame. */
+
+import type { Finding } from '../../triage/finding.js';
+import { isProblem } from '../../triage/severity.js';
+import type { AppEvent, AppState } from '../state/app.js';
+import type { PaneId } from '../state/intent.js';
+import { looksSame } from '../watch/view/watch-pane.js';
+import { describeCluster, selectStatus } from './screen/status-rows.js';
+
+/** These panes show the figures of each probe as their subject. */
+const measuringPanes: readonly PaneId[] = ['members', 'triage', 'actions'];
+
+/** The domains that each probe reaches. */
+const probedDomains: readonly string[] = ['members', 'overview', 'triage', 'actions', 'time', 'contexts'];
+
+const summarizeFinding = (finding: Finding): readonly unknown[] =>
+  isProblem(finding.severity)
+    ? [finding.severity, finding.title, finding.evidence]
+    : [finding.severity, finding.rule];
+
+/** Has the verdicts and events of a probe, without figures such as the revision. */
+function summarizeProbe(state: AppState): string {
+  const { findings, chain, gaps, recent, usage } = state.overview;
+  return JSON.stringify([
+    describeCluster(selectStatus(state)),
+    findings.map(summarizeFinding),
+    chain.map((link) => link.state),
+    gaps.length,
+    recent?.events.map(({ text, cause }) => [text, cause]),
+    usage.kind,
+  ]);
+}
+
+/** Lists the domains in which the event has only changed figures. */
+function listFigureDomains(before: AppState, after: AppState, { event }: AppEvent): readonly string[] {
+  if (measuringPanes.includes(after.ui.focus)) {
+    return [];
+  }
+  const isFigure = event.type === 'probed' || event.type === 'usage-changed';
+  return isFigure && summarizeProbe(before) === summarizeProbe(after) ? probedDomains : [];
+}
+
+/** Every change of a key reaches Keys and Watch. Value previews a directory of Keys. */
+function listHiddenDomains(before: AppState, { ui: { focus }, watch }: AppState): readonly string[] {
+  return [
+    ...(focus === 'keys' || focus === 'value' ? [] : ['keys']),
+    ...(focus === 'watch' && !looksSame(before.watch, watch) ? [] : ['watch']),
+  ];
+}
+
+/**
+ * True if the event has changed only hidden panes, or only figures. On Kubernetes that is most of them, because the
+ * renewals of leases never stop.
+ */
+export function isUnseenChange(before: AppState, after: AppState, event: AppEvent): boolean {
+  const unseen = [...listHiddenDomains(before, after), ...listFigureDomains(before, after, event)];
+  return (Object.keys(after) as (keyof AppState)[]).every(
+    (id) => after[id] === before[id] || unseen.includes(id),
+  );
+}
