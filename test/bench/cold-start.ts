@@ -6,6 +6,7 @@ import { bundle } from '../support/program/bundle.js';
 import { plainEnvironment } from '../support/program/terminal.js';
 import type { Bench, BenchRow, Goal } from './bench.js';
 import { buildProgram } from './support/build-program.js';
+import { fillWalIfWanted } from './support/full-wal.js';
 import { threadSeconds } from './support/process-usage.js';
 import { startRealEtcd } from './support/real-etcd.js';
 import { chooseRounds } from './support/rounds.js';
@@ -43,6 +44,7 @@ export const coldStart: Bench = {
     const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-bench-'));
     const etcd = await startRealEtcd('3.6');
     try {
+      await fillWalIfWanted(etcd);
       const emptyInk = await buildProgram('empty-ink.tsx', directory);
       await etcd.etcdctl('put', 'the-first-key', 'value');
       const ours = [bundle, '--endpoints', etcd.endpoints[0] ?? ''];

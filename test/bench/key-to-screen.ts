@@ -9,6 +9,7 @@ import type { RunningEtcd } from '../support/etcd/start-etcd.js';
 import { bundle } from '../support/program/bundle.js';
 import type { Bench, BenchRow, Goal } from './bench.js';
 import { buildProgram } from './support/build-program.js';
+import { fillWalIfWanted } from './support/full-wal.js';
 import { cpuSeconds, memoryUse } from './support/process-usage.js';
 import { startRealEtcd } from './support/real-etcd.js';
 import { chooseRounds } from './support/rounds.js';
@@ -52,6 +53,7 @@ export const keyToScreen: Bench = {
     const directory = await mkdtemp(path.join(tmpdir(), 'etcdscope-bench-'));
     const etcd = await startRealEtcd('3.6', ['--quota-backend-bytes=8589934592']);
     try {
+      await fillWalIfWanted(etcd);
       const endpoint = etcd.endpoints[0] ?? '';
       const [rawWriter, writer] = await Promise.all([
         buildProgram('raw-writer.ts', directory),

@@ -15,6 +15,7 @@ import { durablePuts } from './durable-puts.js';
 import { graphs } from './graphs.js';
 import { history } from './history.js';
 import { idle } from './idle.js';
+import { k9s } from './k9s.js';
 import { keyToScreen } from './key-to-screen.js';
 import { kubeEncrypted } from './kube-encrypted.js';
 import { kubeGet } from './kube-get.js';
@@ -45,6 +46,7 @@ const inspector: readonly Bench[] = [
   triage,
   decoder,
   idle,
+  k9s,
   slowLink,
   graphs,
   keyToScreen,

@@ -3,6 +3,7 @@ import { Judge } from '../support/real-hosts/judge.js';
 import { createCluster } from '../support/real-hosts/kubeadm.js';
 import { findLabObstacle, Lab, type RealHost } from '../support/real-hosts/lab.js';
 import type { Bench } from './bench.js';
+import { fillMasterWalIfWanted } from './support/full-wal.js';
 import { median } from './support/statistics.js';
 
 const rounds = 9;
@@ -24,6 +25,7 @@ export const triage: Bench = {
     const lab = cleanup.adopt(await Lab.start(masters), (started) => started.stop());
     const [host] = lab.hosts;
     await createCluster(lab);
+    await fillMasterWalIfWanted(host);
     await (await Judge.prepare(lab.hosts)).waitUntilWorking(host);
     await host.run(`sudo install /dev/stdin ${baseline}`, await readFile(program));
     for (const [command, aim] of Object.entries(aims)) {

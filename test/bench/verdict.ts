@@ -11,6 +11,7 @@ import { bundle } from '../support/program/bundle.js';
 import type { Bench, BenchRow } from './bench.js';
 import { createNodes, createPods, put } from './kube-get.js';
 import { buildProgram } from './support/build-program.js';
+import { fillWalIfWanted } from './support/full-wal.js';
 import { chooseRounds } from './support/rounds.js';
 import { median } from './support/statistics.js';
 import { WatchedScreen } from './support/watched-screen.js';
@@ -75,6 +76,7 @@ async function startCluster(cleanup: AsyncDisposableStack) {
   const client = await authority.issue({ commonName: 'operator' });
   const tls = { server, client, authorityFile: authority.certificateFile, requireClient: true };
   const etcd = cleanup.adopt(await startEtcd({ version: '3.6', members: 3, tls }), (made) => made.stop());
+  await fillWalIfWanted(etcd, tls);
   const writer = createEtcdClient(
     {
       ...localConnection(etcd.endpoints[0] ?? ''),

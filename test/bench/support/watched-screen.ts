@@ -13,10 +13,15 @@ export class WatchedScreen {
   #looks: ((arrivedMs: number) => void)[] = [];
   #bytes = 0;
 
-  constructor(args: readonly string[], variables: Readonly<Record<string, string>> = {}, rows = 40) {
+  constructor(
+    args: readonly string[],
+    variables: Readonly<Record<string, string>> = {},
+    rows = 40,
+    program = process.execPath,
+  ) {
     this.#emulator = new xterm.Terminal({ cols: columns, rows, allowProposedApi: true, scrollback: 0 });
     const env = { ...plainEnvironment(), ...variables };
-    this.#child = spawn(process.execPath, [...args], { cols: columns, rows, env });
+    this.#child = spawn(program, [...args], { cols: columns, rows, env });
     this.#ended = new Promise((resolve) => this.#child.onExit(() => resolve()));
     this.#child.onData((data) => {
       const arrivedMs = performance.now();
