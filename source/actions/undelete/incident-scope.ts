@@ -1,5 +1,6 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
-import type { Incident } from '../../keyspace/history/timeline/incidents/incident.js';
+import { InvariantError } from '../../base/errors/invariant-error.js';
+import { type Incident, isAbridged } from '../../keyspace/history/timeline/incidents/incident.js';
 import { findCommonPrefix, findTopDirectory } from '../../keyspace/history/timeline/key-commands.js';
 import type { LostScope } from './find-lost.js';
 import { findNamespaceScope } from './namespace-scope.js';
@@ -13,6 +14,9 @@ export async function findIncidentScope(
 ): Promise<LostScope> {
   if (cause === 'request' && unnamedPrefix !== undefined) {
     return { kind: 'ranges', prefixes: [unnamedPrefix], keys: [] };
+  }
+  if (isAbridged({ deletions })) {
+    throw new InvariantError('an incident must be read in full before it is restored');
   }
   const own = new Set(deletions.map(({ key }) => key));
   // The namespace also has objects that are not yet deleted, or whose deletion the WAL does not prove.

@@ -1,6 +1,9 @@
+import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
+import type { UndeleteTarget } from '../../../actions/undelete/target.js';
 import { explainError } from '../../../base/errors/explain-error.js';
-import { formatCount } from '../../../base/text/quantities.js';
+import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import type { Incident } from '../../../keyspace/history/timeline/incidents/incident.js';
 import {
   type IncidentList,
   readIncidents,
@@ -14,6 +17,22 @@ export function readSessionIncidents(services: Services, signal: AbortSignal): P
   const { client, openHistory, openKeyring, registryRoot } = services;
   const ports = { client, openHistory, openKeyring, registryRoot, signal, reads: getListingPorts(services) };
   return readIncidents({ ...ports, apiServerName: undefined, isFile: false });
+}
+
+/** @throws ExpectedError if the history no longer has the incident */
+export async function readWholeIncident(
+  { fromRevision }: Incident,
+  services: Services,
+  signal: AbortSignal,
+): Promise<UndeleteTarget> {
+  const { marks } = await readSessionIncidents(services, signal);
+  const whole = marks.find((mark) => mark.fromRevision <= fromRevision && fromRevision <= mark.toRevision);
+  if (whole === undefined) {
+    throw new ExpectedError(
+      `The history no longer lists the keys of the incident at rev ${formatNumber(fromRevision)}: restore their prefix instead.`,
+    );
+  }
+  return { kind: 'incident', incident: whole.incident };
 }
 
 /** Adds the recent incidents to the choices, or says why they cannot be read. */

@@ -10,6 +10,7 @@ import type { FoundDeletion } from '../../../actions/undelete/search-result.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { writeCallerFile } from '../../../etcd/files/caller-file.js';
+import { isAbridged } from '../../../keyspace/history/timeline/incidents/incident.js';
 import { findSudo } from '../../../local/find-sudo.js';
 import { checkPlanned } from '../../effects/check-planned.js';
 import type { Services } from '../../effects/services.js';
@@ -75,9 +76,13 @@ async function findDeleted(
   const { client, openKeyring, openHistory, environment, fetcher } = services;
   const findBackups = () => findClusterBackups(client, undefined, { environment, signal, fetcher });
   try {
+    const { target } = choice;
     const found = await searchDeleted(
       {
-        target: choice.target,
+        target:
+          target.kind === 'incident' && isAbridged(target.incident)
+            ? await (await import('./read-incidents.js')).readWholeIncident(target.incident, services, signal)
+            : target,
         revision: choice.revision,
         isAgreed,
         findsExpiring: services.isFile !== true,

@@ -80,6 +80,7 @@ export class LiveMarks {
     let noted = this.#noted.at(-1);
     if (noted?.revision !== kv.modRevision) {
       if (this.#size.changes >= changesMax) {
+        this.#omit(isDeletion);
         return;
       }
       noted = { revision: kv.modRevision, atMs, changes: [], omittedChanges: 0 };
@@ -97,6 +98,14 @@ export class LiveMarks {
       // The first and the last key show the prefix of all.
       noted.omittedChanges += 1;
       noted.changes[revisionLimit - 1] = change;
+    }
+  }
+
+  /** Counts a deletion of a flood with the last deletion that was kept. */
+  #omit(isDeletion: boolean): void {
+    const last = isDeletion ? this.#noted.findLast(({ changes }) => changes.at(-1)?.isDeletion) : undefined;
+    if (last !== undefined) {
+      last.omittedChanges += 1;
     }
   }
 

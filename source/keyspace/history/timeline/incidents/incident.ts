@@ -76,3 +76,7 @@ export interface Incident {
   /** True if the history does not show that the container is gone. */
   readonly isUnfinished?: boolean;
 }
+
+/** True if only a part of the keys was read. That is enough to describe the incident, but not to restore it. */
+export const isAbridged = ({ deletions }: Pick<Incident, 'deletions'>): boolean =>
+  deletions.some(({ omitted }) => omitted !== undefined);
