@@ -3,6 +3,7 @@ import { explainError } from '../../base/errors/explain-error.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import type { WatchMessage } from '../../etcd/client/api.js';
 import { readNewestRevision } from '../../keyspace/history/find-moment.js';
+import type { StoppedMember } from '../../keyspace/history/log/open-history.js';
 import { LiveMarks } from '../../keyspace/history/recent/live-marks.js';
 import { RecentSource } from '../../keyspace/history/recent/recent-source.js';
 import { readRecentTimeline } from '../../keyspace/history/recent/recent-timeline.js';
@@ -65,6 +66,42 @@ class RecentPastReader {
   readChanges(job: ChangesJob): void {
     this.#job = job;
     void this.#readAll();
+  }
+
+  /** Reads the past from this host's member while no member responds. It ends with the last change before the stop. */
+  async readStopped(dataDirectory: string, job: Omit<ChangesJob, 'toRevision'>): Promise<void> {
+    const { openHistory, openKeyring, registryRoot, signal, nowMs } = this.#services;
+    const start = this.#start;
+    if (start === undefined || openHistory?.serveStopped === undefined) {
+      return;
+    }
+    const { reads, onTimeline } = start;
+    let stopped: StoppedMember | undefined;
+    try {
+      stopped = await openHistory.serveStopped(dataDirectory, signal);
+      const ports = {
+        client: stopped.client,
+        openHistory: stopped.openHistory,
+        openKeyring,
+        registryRoot,
+        signal,
+      };
+      const toRevision = await readNewestRevision(ports);
+      await RecentSource.use(toRevision, ports, async (source) => {
+        job.onRead(await readEarlierChanges(source, { ...job, toRevision, pause: reads.pause }));
+        const timeline = await readRecentTimeline(source, nowMs(), { reads, isFile: true });
+        if (this.#timeline.past === undefined && !signal.aborted) {
+          onTimeline(timeline);
+        }
+      });
+    } catch (error) {
+      if (!signal.aborted) {
+        debugLog?.error('error', error);
+        job.onFailure(dropPeriod(explainError(error)));
+      }
+    } finally {
+      await stopped?.close();
+    }
   }
 
   #createTimeline() {

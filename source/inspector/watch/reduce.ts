@@ -6,11 +6,11 @@ import { findLastShown, findNextShown, IncrementalFilter } from '../../keyspace/
 import { findLogEnd } from '../../keyspace/watch/log-position.js';
 import { unnamed } from '../../keyspace/watch/rates.js';
 import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
-import { findKeyCount } from '../../triage/etcd/responding-members.js';
 import { isLoadDimension, type LoadDimension } from '../../triage/report/load-table.js';
 import type { Intent } from '../state/intent.js';
 import { type Reduce, type Step, step } from '../state/step.js';
 import { moveNoiseCursor, toggleRule } from './dialog.js';
+import { allowPast, takeVerdict } from './past.js';
 import {
   currentChange,
   currentEntry,
@@ -112,18 +112,6 @@ function attachLog(
     isReplacement ? keepPlace(state, next) : next,
   );
 }
-
-function allowPast(next: WatchStep, knownKeys?: number): WatchStep {
-  return next.state.isPastAllowed
-    ? next
-    : step({ ...next.state, isPastAllowed: true }, [...next.effects, { type: 'read-past', knownKeys }]);
-}
-
-/** The past is read after the first verdict, so that the verdict does not wait for it. */
-const takeVerdict = (
-  state: WatchState,
-  { chain, evidence }: Extract<Intent, { type: 'cluster-judged' }>,
-): WatchStep => (chain.length === 0 ? step(state) : allowPast(step(state), findKeyCount(evidence)));
 
 /** A file has no verdict to wait for. */
 function openSession(state: WatchState, file: WatchState['file']): WatchStep {

@@ -85,6 +85,7 @@ export interface WatchState {
   readonly hasKubernetes: boolean;
   /** True from the first verdict on, for which the read of the past waits. */
   readonly isPastAllowed: boolean;
+  readonly isStoppedPastRequested: boolean;
   readonly tail: TailState;
   readonly tailChanges: TailChanges | undefined;
 }
@@ -162,6 +163,8 @@ export type WatchEffect =
   | { readonly type: 'open-watch'; readonly prefix: ByteString; readonly since: LogBeginning | undefined }
   /** Starts the read of the recent past. `knownKeys` is the number of keys, if the metrics have it. */
   | { readonly type: 'read-past'; readonly knownKeys: number | undefined }
+  /** Reads the last changes from the data directory of this host's member, unless the watch has ever run. */
+  | { readonly type: 'read-stopped'; readonly dataDirectory: string }
   /** Reads more changes before the first entry of the log. */
   | { readonly type: 'read-earlier' }
   /** Starts to sample the load, or stops if `by` is undefined. */
@@ -200,6 +203,7 @@ export const initialWatch: WatchState = {
   columns: 80,
   hasKubernetes: false,
   isPastAllowed: false,
+  isStoppedPastRequested: false,
   tail: initialTail,
   tailChanges: undefined,
 };

@@ -51,5 +51,18 @@ export function createHistoryOpener(place: LogPlace, invocation: HistoryRequest)
     listener = next;
   };
   const fork = () => createHistoryOpener(place, { ...invocation, skipsBackups: true });
-  return Object.assign(open, { fork, prepare, onWarning, close, getDiscontinuity: () => discontinuity });
+  const serveStopped: OpenHistory['serveStopped'] = async (dataDirectory, signal) => {
+    const { serveStoppedMember } = await import('./stopped-member.js');
+    return serveStoppedMember(dataDirectory, { ...invocation, signal }, (served) =>
+      createHistoryOpener(served, invocation),
+    );
+  };
+  return Object.assign(open, {
+    fork,
+    serveStopped,
+    prepare,
+    onWarning,
+    close,
+    getDiscontinuity: () => discontinuity,
+  });
 }

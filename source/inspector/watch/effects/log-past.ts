@@ -143,3 +143,36 @@ export class LogPast {
     }
   }
 }
+
+/** Fills a log whose watch was never created with the last changes of this host's stopped member. */
+export function readStoppedPast(
+  services: Services,
+  request: { readonly dataDirectory: string; readonly prefix: ByteString },
+  onRead: (entries: readonly LogEntry[]) => void,
+): void {
+  const atMs = services.nowMs();
+  let isRead = false;
+  void getRecentPast(services).readStopped(request.dataDirectory, {
+    prefix: request.prefix,
+    count: changesAtOnce,
+    spanMs: hourMs,
+    limits: readLimits,
+    nowMs: atMs,
+    onRead({ edge, entries }) {
+      isRead = true;
+      const end = {
+        kind: 'history',
+        atMs,
+        text: "the data of this host's stopped member ends here",
+      } as const;
+      onRead([
+        { ...edge, limit: edge.limit ?? 'open the data directory with --file for more' },
+        ...entries,
+        end,
+      ]);
+    },
+    onFailure: (reason) =>
+      isRead ||
+      onRead([{ kind: 'history', atMs, text: `the last changes before the stop were not read: ${reason}` }]),
+  });
+}

@@ -25,7 +25,7 @@ import { getListingPorts } from '../../keys/effects/run.js';
 import type { RunEffect } from '../../state/step.js';
 import type { LogBeginning, WatchEffect, WatchEvent, WatchStream } from '../state.js';
 import { exportLog } from './export-log.js';
-import { getKnownTimes, LogPast } from './log-past.js';
+import { getKnownTimes, LogPast, readStoppedPast } from './log-past.js';
 import { sampleLoad } from './sample-load.js';
 import { spreadMessages } from './spread-messages.js';
 import { TailRun } from './tail-run.js';
@@ -55,6 +55,8 @@ class LoggedWatch {
   #past: LogPast | undefined;
   #stream: WatchStream = { kind: 'starting' };
   #wasLive = false;
+  /** True if the log has the past of a stopped member, which the cluster may not continue. */
+  #hasStoppedPast = false;
   #isOnFeed = false;
   /** True from a reset to the next `created`. The mark of the reset stands for that reconnection. */
   #isReset = false;
@@ -188,6 +190,10 @@ class LoggedWatch {
     if (this.#isClosed) {
       return;
     }
+    if (message.kind === 'created' && this.#hasStoppedPast) {
+      this.#reopen();
+      return;
+    }
     const atMs = this.#services.nowMs();
     switch (message.kind) {
       case 'created':
@@ -244,6 +250,34 @@ class LoggedWatch {
     this.#log.push(change);
   }
 
+  readStopped(dataDirectory: string): void {
+    if (this.#wasLive) {
+      return;
+    }
+    readStoppedPast(this.#services, { dataDirectory, prefix: this.#prefix }, (entries) => {
+      if (!this.#wasLive && !this.#isClosed) {
+        this.#hasStoppedPast = true;
+        this.#log.prepend(entries);
+        this.#reportExtension();
+      }
+    });
+  }
+
+  readonly #reportExtension = (): void => {
+    this.#dispatch({ type: 'watch-extended', log: this.#log });
+    this.lookAgain();
+  };
+
+  /** Begins a new log, which reads the past of the running cluster. */
+  #reopen(): void {
+    const next = new LoggedWatch(this.#services, this.#dispatch);
+    openWatches(this.#services).current = next;
+    // The feed stays open if it gets its next listener first.
+    next.open({ type: 'open-watch', prefix: this.#prefix, since: this.#since });
+    this.close();
+    getKnownTimes(this.#services).forget();
+  }
+
   readEarlier(): void {
     this.#past?.readMore();
   }
@@ -286,10 +320,7 @@ class LoggedWatch {
   #openPast(revision: number): void {
     const since = this.#since;
     const beginning = { prefix: this.#prefix, after: since === undefined ? revision : since.revision - 1 };
-    this.#past = new LogPast(this.#services, this.#log, beginning, () => {
-      this.#dispatch({ type: 'watch-extended', log: this.#log });
-      this.lookAgain();
-    });
+    this.#past = new LogPast(this.#services, this.#log, beginning, this.#reportExtension);
     if (since === undefined) {
       this.#past.readLastHour();
     }
@@ -340,6 +371,9 @@ export const runWatchEffect: RunEffect<WatchEffect, WatchEvent, Services> = (eff
         knownKeys: effect.knownKeys,
         onTimeline: (timeline) => dispatch({ type: 'timeline-read', timeline }),
       });
+      break;
+    case 'read-stopped':
+      open.current?.readStopped(effect.dataDirectory);
       break;
     case 'read-earlier':
       open.current?.readEarlier();

@@ -7,6 +7,13 @@ export interface OpenedHistory extends LogHistory {
   readonly walDirectory?: string | undefined;
 }
 
+/** A private server on the data of a member that does not run. */
+export interface StoppedMember {
+  readonly client: EtcdClient;
+  readonly openHistory: OpenHistory;
+  close(): Promise<void>;
+}
+
 /**
  * Finds the WAL of a connection's cluster. Nothing is read before the first call, and all calls get the same
  * history. `reason` is a sentence that says why there is no WAL, and what to do. It is safe text.
@@ -25,6 +32,8 @@ export interface OpenHistory {
    * have to be downloaded or unpacked. The caller closes it.
    */
   readonly fork?: () => OpenHistory;
+  /** The WAL can only be read next to a database. Rejects with a sentence if that would cost this host much. */
+  readonly serveStopped?: (dataDirectory: string, signal: AbortSignal) => Promise<StoppedMember>;
   /** Closes the history with its connection. A later call opens another. */
   readonly close?: () => Promise<void>;
 }

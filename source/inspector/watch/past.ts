@@ -1,0 +1,45 @@
+/** Decides when the recent past is read, and from where. */
+
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { findMemberOnHost } from '../../triage/etcd/host.js';
+import { findValue } from '../../triage/etcd/probe-result.js';
+import { findKeyCount, findRespondingMembers } from '../../triage/etcd/responding-members.js';
+import type { Intent } from '../state/intent.js';
+import { type Step, step } from '../state/step.js';
+import type { WatchEffect, WatchState } from './state.js';
+
+type WatchStep = Step<WatchState, WatchEffect>;
+
+export function allowPast(next: WatchStep, knownKeys?: number): WatchStep {
+  return next.state.isPastAllowed
+    ? next
+    : step({ ...next.state, isPastAllowed: true }, [...next.effects, { type: 'read-past', knownKeys }]);
+}
+
+/** The past is read after the first verdict, so that the verdict does not wait for it. */
+export function takeVerdict(
+  state: WatchState,
+  { chain, evidence }: Extract<Intent, { type: 'cluster-judged' }>,
+): WatchStep {
+  if (chain.length === 0) {
+    return step(state);
+  }
+  const next = allowPast(step(state), findKeyCount(evidence));
+  const dataDirectory = state.isStoppedPastRequested ? undefined : findStoppedData(evidence);
+  return dataDirectory === undefined
+    ? next
+    : step({ ...next.state, isStoppedPastRequested: true }, [
+        ...next.effects,
+        { type: 'read-stopped', dataDirectory },
+      ]);
+}
+
+/** Returns the data directory of this host's member if no member responds, and the disk does. */
+function findStoppedData(evidence: ClusterEvidence): string | undefined {
+  const { host } = evidence;
+  const isReadable = findValue(host?.stored) !== undefined && host?.hungDisk === undefined;
+  const isOwn = host?.isSource === true || findMemberOnHost(evidence) !== undefined;
+  return isReadable && isOwn && findRespondingMembers(evidence).length === 0
+    ? host?.etcd?.dataDirectory
+    : undefined;
+}
