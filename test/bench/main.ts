@@ -21,6 +21,7 @@ import { kubeEncrypted } from './kube-encrypted.js';
 import { kubeGet } from './kube-get.js';
 import { logins } from './logins.js';
 import { countPrefix, memoryOfKeys, startWithKeys } from './million-keys.js';
+import { openAfterDeletion } from './open-after-deletion.js';
 import { openLargeFile } from './open-file.js';
 import { podTail } from './pod-tail.js';
 import { manyKeyRanges, oneKeyRanges } from './ranges.js';
@@ -63,6 +64,7 @@ const inspector: readonly Bench[] = [
   podTail,
   kubeEncrypted,
   history,
+  openAfterDeletion,
 ];
 const server: readonly Bench[] = [
   durablePuts,
