@@ -8,9 +8,17 @@ import { Cluster } from './cluster.js';
 import { hasDialog, readBox, readHeader, readTree } from './frame.js';
 import { keys, Operator } from './operator.js';
 import type { Server } from './servers.js';
-import { type Backup, Store } from './store.js';
+import { type Backup, Store, type Write } from './store.js';
 import { findUnmarkedBox, keysView, type View, views } from './views.js';
-import { assertTrueLog, breakNotice, doubtNotice, hiddenWord, type Outage, showsWrite } from './watch-log.js';
+import {
+  assertTrueLog,
+  breakNotice,
+  doubtNotice,
+  findPastFault,
+  hiddenWord,
+  type Outage,
+  showsWrite,
+} from './watch-log.js';
 import { markKey, plainKeys, Workload } from './workload.js';
 
 export type Fault = 'no fault' | 'cut' | 'failover' | 'restore' | 'twin' | 'compacted twin';
@@ -39,7 +47,10 @@ export async function playSeed(
     const workload = new Workload(store, random);
     await workload.fill();
     const drawn = drawFaults(random, cluster.endpoints.length);
-    return await new Play({ random, cluster, store, workload }, await store.backUp()).run(faults ?? drawn);
+    return await new Play(
+      { random, openings: seededRandom(seed + 1), cluster, store, workload },
+      await store.backUp(),
+    ).run(faults ?? drawn);
   } finally {
     await cluster.stop();
   }
@@ -47,6 +58,8 @@ export async function playSeed(
 
 interface World {
   readonly random: SeededRandom;
+  /** Decides when a second inspector opens. */
+  readonly openings: SeededRandom;
   readonly cluster: Cluster;
   readonly store: Store;
   readonly workload: Workload;
@@ -62,6 +75,8 @@ class Play {
   #mark = '';
   #isWritable = false;
   #hasBroken = false;
+  /** An inspector that has opened during this round. */
+  #late: Operator | undefined;
 
   constructor(world: World, backup: Backup) {
     this.#world = world;
@@ -88,6 +103,7 @@ class Play {
         cause,
       });
     } finally {
+      await this.#late?.close();
       await operator.close();
     }
   }
@@ -114,8 +130,17 @@ class Play {
     const outage = await this.#cause(fault, () =>
       deletes ? takeSteps(random.below(2)) : operator.waitUntilRight((frame) => findUnmarkedBox(frame, view)),
     );
+    const opening = this.#world.openings.below(3);
+    const openLate = (moment: number): void => {
+      if (moment === opening) {
+        this.#steps.push('open a second inspector');
+        this.#late = new Operator(this.#world.cluster.endpoints, this.#world.cluster.directory);
+      }
+    };
+    openLate(0);
     await takeSteps(pending.length);
     await this.#closeDialogs();
+    openLate(1);
     if (deletes) {
       await operator.press(...keysView.inputs);
     }
@@ -128,8 +153,10 @@ class Play {
     this.#backup = random.chance(50) ? await store.backUp() : this.#backup;
     await operator.press('3', 'p');
     const writes = [...store.writes];
+    openLate(2);
     const rows = await this.#markLog();
     assertTrueLog(rows, writes, outage);
+    await this.#judgeLateLog(rows, writes);
     this.#judgePermission(outage.isBreak || doubtNotice.test(rows.join('\n')));
     if (this.#isWritable && !operator.frame.includes('❯')) {
       await operator.press(keys.delete);
@@ -297,6 +324,18 @@ class Play {
     store.writes.length = 0;
     const rows = readRows();
     return rows.slice(rows.findIndex((row) => row.includes(previous) && !row.includes(`${previous}→`)) + 1);
+  }
+
+  async #judgeLateLog(rows: readonly string[], writes: readonly Write[]): Promise<void> {
+    const late = this.#late ?? assert.fail();
+    await late.see(/1:Keys/u);
+    await late.press('3', '/', `!${hiddenWord}`, keys.enter);
+    await late.waitUntilRight((frame) => {
+      const fault = findPastFault(readBox(frame, 'Watch').rows, rows, writes, this.#mark);
+      return fault && `${fault}\n${frame}`;
+    });
+    this.#late = undefined;
+    await late.close();
   }
 
   #judgePermission(isUnproven: boolean): void {

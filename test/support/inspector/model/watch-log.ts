@@ -44,3 +44,37 @@ export function assertTrueLog(rows: readonly string[], writes: readonly Write[],
     );
   }
 }
+
+/** A row from its sign on, because only a change that was seen live has its time. */
+const dropTime = (row: string): string => row.replace(/^.*? (?=[+~−] )/u, '');
+
+/**
+ * Compares the rows of an inspector that has opened during a round with the rows of a watch that ran from the start.
+ * @param mark the value of the write that has ended the round
+ */
+export function findPastFault(
+  lateRows: readonly string[],
+  rows: readonly string[],
+  writes: readonly Write[],
+  mark: string,
+): string | undefined {
+  if (!lateRows.some((row) => row.includes(mark))) {
+    return 'the late log lacks the newest write';
+  }
+  const [, oldest = '0'] = /back to (?:about \S+ )?rev ([\d,]+)/u.exec(lateRows.join('\n')) ?? [];
+  const shown = writes.filter(
+    ({ key, revision }) => !key.includes(hiddenWord) && revision >= Number(oldest.replaceAll(',', '')),
+  );
+  const listRows = (all: readonly string[], write: Write) =>
+    all.filter((row) => showsWrite(row, write)).map(dropTime);
+  for (const write of shown) {
+    const [late, early] = [listRows(lateRows, write), listRows(rows, write).at(-1)];
+    if (late.length !== 1 || (early !== undefined && late[0] !== early)) {
+      return `the late log has ${JSON.stringify(late)} for ${write.key} at revision ${write.revision}, and not ${early}`;
+    }
+  }
+  const positions = shown.map((write) => lateRows.findIndex((row) => showsWrite(row, write)));
+  return positions.some((position, index) => position < (positions[index - 1] ?? 0))
+    ? 'the late log has another order'
+    : undefined;
+}

@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { rowText } from '../../../../source/base/text/rows.js';
+import type { Discontinuity } from '../../../../source/etcd/client/continuity/discontinuity.js';
 import { initialTime, reduceTime } from '../../../../source/inspector/time/reduce.js';
 import { reduceWatch } from '../../../../source/inspector/watch/reduce.js';
 import { initialWatch } from '../../../../source/inspector/watch/state.js';
+import { KnownTimes } from '../../../../source/keyspace/watch/known-times.js';
 import { changeRow } from '../../../../source/keyspace/watch/rows/change-row.js';
 import { markRow } from '../../../../source/keyspace/watch/rows/mark-row.js';
-import { logLimits } from '../../../../source/keyspace/watch/watch-log.js';
+import { logLimits, WatchLog } from '../../../../source/keyspace/watch/watch-log.js';
 import { change } from '../../../support/inspector/changes.js';
 
 const newest = 50_000;
@@ -43,6 +45,19 @@ describe('the log from a moment on', () => {
       found('now', 0).map(({ type }) => type),
       ['notify'],
     );
+  });
+
+  test('keeps the time of a change that was seen live, but not across a restore', () => {
+    const [log, known] = [new WatchLog(), new KnownTimes()];
+    const discontinuity = { kind: 'broken', seenRevision: 9, revision: 6 } as Discontinuity;
+    log.push({ ...change('/old', 8), atMs: 1_000 });
+    log.push({ kind: 'reset', atMs: 2_000, discontinuity });
+    log.push({ ...change('/k', 7), atMs: 3_000 });
+    known.remember(log);
+    const [seen, unseen] = [7, 8].map((revision) =>
+      known.date({ ...change('/k', revision), atMs: 9_000 }, undefined),
+    );
+    assert.deepEqual([seen?.atMs, seen?.isReplayed, unseen?.isReplayed], [3_000, undefined, true]);
   });
 
   test('gives no time to what happened before', () => {

@@ -22,6 +22,21 @@ describe('watch log', () => {
     assert.equal(log.at(8), undefined);
   });
 
+  test('puts earlier entries in the place of its edge, and drops them first', () => {
+    const log = new WatchLog({ entries: 5, bytes: 1_000 }, 5);
+    const edge = { kind: 'edge', atMs: 0, sinceMs: undefined, limit: undefined } as const;
+    log.push(change('live', 9));
+    log.prepend([{ ...edge, revision: 7 }, change('k8', 8)]);
+    assert.equal(log.room.entries, 3);
+    log.prepend([{ ...edge, revision: 5 }, change('k6', 6), change('k7', 7)]);
+    assert.deepEqual(keysOf(log), ['edge', 'k6', 'k7', 'k8', 'live']);
+    assert.deepEqual([log.keyAt(5), log.edge?.revision, log.replayed], ['live', 5, 3]);
+    log.push(change('k10', 10));
+    log.push(change('k11', 11));
+    assert.deepEqual(keysOf(log), ['k7', 'k8', 'live', 'k10', 'k11']);
+    assert.deepEqual([log.edge, log.hasDropped, log.room.entries], [undefined, true, 0]);
+  });
+
   test('keeps no more bytes than it may, and always the newest entry', () => {
     const log = new WatchLog({ entries: 100, bytes: 20 });
     for (let revision = 0; revision < 10; revision += 1) {
