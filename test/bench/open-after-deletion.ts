@@ -31,7 +31,7 @@ export const openAfterDeletion: Bench = {
     const [endpoint = ''] = etcd.endpoints;
     const writer = cleanup.adopt(clientOf(endpoint), (made) => made.close());
     await put(writer, createKeys());
-    await etcd.etcdctl('del', '--prefix', '/bulk/', '--command-timeout=2m');
+    await etcd.etcdctl('del', '--prefix', '/bulk/');
     // An empty directory as the host's root hides the member's process and files.
     const places = { 'with the WAL': {}, 'without the WAL': { ETCDSCOPE_ROOT: home } };
     for (const [place, variables] of Object.entries(places)) {

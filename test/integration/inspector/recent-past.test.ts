@@ -203,7 +203,7 @@ test('the past comes from kine', async (t) => {
   const kine = await startKine(root);
   t.after(() => kine.end('SIGKILL'));
   const key = bytes('/app/limit');
-  await connect(t, { endpoints: [kine.endpoint] }).kv.txn({
+  await connect(t, { endpoints: [kine.endpoint], isVerbatim: true }).kv.txn({
     compare: [Compare.create({ key, target: Compare_CompareTarget.MOD, modRevision: 0 })],
     success: [RequestOp.create({ requestPut: PutRequest.create({ key, value: bytes('250') }) })],
   });
