@@ -66,7 +66,7 @@ function listMemberLines(events: readonly RecentEvent[], { members }: RecentPast
     if (shared === undefined) {
       lines.push({
         event,
-        text: isRepeated ? `${event.text} ${count} times, last` : event.text,
+        text: isRepeated ? `${event.text} at least ${count} times, last` : event.text,
         rest,
         names,
       });
