@@ -89,10 +89,14 @@ const findValueFault: FindFault = (frame, read) => {
 
 /** Judges the rows above the newest gap. */
 const findChangesFault: FindFault = (frame, { changes, entries }) => {
+  const listed = readBox(frame, 'Changes').rows;
+  const changeRows = listed.filter((row) => !/^❯?\s*\S+ [▲•] /u.test(row));
+  if (changeRows.length === 0 && listed.some((row) => row[0] === '❯')) {
+    // The cursor is on the page with the events that had no room.
+    return undefined;
+  }
   // The selected change stays in the last row, however old it is.
-  const rows = readBox(frame, 'Changes').rows.filter(
-    (row, at, all) => at === 0 || at < all.length - 1 || row[0] !== '❯',
-  );
+  const rows = changeRows.filter((row, at, all) => at === 0 || at < all.length - 1 || row[0] !== '❯');
   const gap = rows.find((row) => row.includes('┄┄'));
   const shown = rows.slice(0, gap === undefined ? undefined : rows.indexOf(gap)).map((row) => {
     const [, sign, name = row] = /([+~−]) (?:[a-z]+ +)?(\S+)/u.exec(row) ?? [];
