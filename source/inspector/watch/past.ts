@@ -21,7 +21,8 @@ export function takeVerdict(
   state: WatchState,
   { chain, evidence }: Extract<Intent, { type: 'cluster-judged' }>,
 ): WatchStep {
-  if (chain.length === 0) {
+  // The verdict on a SQL store has no chain.
+  if (chain.length === 0 && evidence.sqlStore === undefined) {
     return step(state);
   }
   const next = allowPast(step(state), findKeyCount(evidence));
