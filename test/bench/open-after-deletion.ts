@@ -3,7 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdClient } from '../../source/etcd/client/api.js';
-import { bytes, clientOf } from '../support/etcd/connect.js';
+import { createEtcdClient } from '../../source/etcd/client/client.js';
+import { systemEnvironment } from '../../source/etcd/client/environment.js';
+import { localConnection } from '../../source/etcd/connect/options.js';
+import { bytes } from '../support/etcd/connect.js';
 import { startEtcd } from '../support/etcd/start-etcd.js';
 import { bundle } from '../support/program/bundle.js';
 import type { Bench } from './bench.js';
@@ -29,9 +32,12 @@ export const openAfterDeletion: Bench = {
     );
     const etcd = cleanup.adopt(await startEtcd({ version: '3.4' }), (made) => made.stop());
     const [endpoint = ''] = etcd.endpoints;
-    const writer = cleanup.adopt(clientOf(endpoint), (made) => made.close());
+    const writer = cleanup.adopt(
+      createEtcdClient({ ...localConnection(endpoint), commandTimeoutMs: 300_000 }, systemEnvironment),
+      (made) => made.close(),
+    );
     await put(writer, createKeys());
-    await etcd.etcdctl('del', '--prefix', '/bulk/');
+    await writer.kv.deleteRange({ key: bytes('/bulk/'), rangeEnd: bytes('/bulk0') });
     // An empty directory as the host's root hides the member's process and files.
     const places = { 'with the WAL': {}, 'without the WAL': { ETCDSCOPE_ROOT: home } };
     for (const [place, variables] of Object.entries(places)) {

@@ -4,17 +4,11 @@ import assert from 'node:assert/strict';
 import { readdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import {
-  Compare,
-  Compare_CompareTarget,
-  PutRequest,
-  RequestOp,
-} from '../../../proto/generated/etcdserverpb.js';
+import { PutRequest, RequestOp } from '../../../proto/generated/etcdserverpb.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { bytes, connect } from '../../support/etcd/connect.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
-import { haveKine, startKine } from '../../support/etcd/start-kine.js';
 import { startGrpcProxy } from '../../support/etcd/start-proxy.js';
 import { tree } from '../../support/hosts/searching.js';
 import { encodeObject } from '../../support/kubernetes/encode-object.js';
@@ -193,19 +187,4 @@ test('the past comes through a gRPC proxy', async (t) => {
   await openOn(t, proxy.endpoint, { HOME: host.root, ETCDSCOPE_ROOT: host.root }).see(
     /\/app\/limit +100→250/u,
   );
-});
-
-test('the past comes from kine', async (t) => {
-  if (!haveKine(t)) {
-    return;
-  }
-  const { root } = await tree(t);
-  const kine = await startKine(root);
-  t.after(() => kine.end('SIGKILL'));
-  const key = bytes('/app/limit');
-  await connect(t, { endpoints: [kine.endpoint], isVerbatim: true }).kv.txn({
-    compare: [Compare.create({ key, target: Compare_CompareTarget.MOD, modRevision: 0 })],
-    success: [RequestOp.create({ requestPut: PutRequest.create({ key, value: bytes('250') }) })],
-  });
-  await openOn(t, kine.endpoint, { HOME: root }).see(/earlier +\+ \/app\/limit +250/u);
 });

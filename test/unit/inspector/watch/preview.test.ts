@@ -79,7 +79,8 @@ function openSince() {
       clock.runNext(clock.nowMs() + 1_000);
     }
     const { log } = state;
-    return Array.from({ length: log?.next ?? 0 }, (_, number) => log?.at(number));
+    const { first = 0, next = 0 } = log ?? {};
+    return Array.from({ length: next - first }, (_, index) => log?.at(first + index));
   };
   send({ type: 'watch-since', revision: 10, newest: 13 });
   return { send, settle, finishLog: wholeLog.resolve, state: () => state };
