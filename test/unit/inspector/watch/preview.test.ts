@@ -103,7 +103,7 @@ test('changes are shown before their earlier values are read, and the open one g
   assert.ok(!entries.some((entry) => entry?.kind === 'hole'));
   const open = currentChange(state());
   assert.deepEqual([open?.key, Buffer.from(open?.before ?? []).toString()], ['/k12', 'old']);
-  assert.deepEqual(entries[state().pause?.selected ?? 0], open);
+  assert.deepEqual(state().log?.at(state().pause?.selected ?? 0), open);
 });
 
 test('a watch that is opened meanwhile stays on the screen', async () => {
