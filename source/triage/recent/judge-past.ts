@@ -35,7 +35,7 @@ import {
   type Span,
 } from './sightings.js';
 
-export interface PastEvidence {
+interface PastEvidence {
   readonly evidence: ClusterEvidence;
   /** All probes of the inspector, including `evidence`. */
   readonly probed?: ProbedSightings | undefined;

@@ -45,7 +45,7 @@ export interface Sightings {
 }
 
 /** Sources differ by this much about one start: the kernel gives the time of its boot in whole seconds. */
-export const startSlackMs = 2_500;
+const startSlackMs = 2_500;
 
 /** `added` may be a later sighting, or begin in the middle of a run. */
 function isSameRun(known: SeenRun, added: SeenRun): boolean {
