@@ -48,6 +48,19 @@ export function assertTrueLog(rows: readonly string[], writes: readonly Write[],
 /** A row from its sign on, because only a change that was seen live has its time. */
 const dropTime = (row: string): string => row.replace(/^.*? (?=[+~−] )/u, '');
 
+/** A window with this many rows may be full, and then lacks its older rows. */
+const fullRows = 30;
+
+/** Returns the revision from which a window must have every change: its edge, or the revision after its first row. */
+function findOldestShown(rows: readonly string[]): number {
+  const toNumber = (text = '0'): number => Number(text.replaceAll(',', ''));
+  const edge = /back to (?:about \S+ )?rev ([\d,]+)/u.exec(rows.join('\n'));
+  if (edge !== null || rows.length < fullRows) {
+    return toNumber(edge?.[1]);
+  }
+  return toNumber(/ ([\d,]+)$/mu.exec(rows.join('\n'))?.[1]) + 1;
+}
+
 /**
  * Compares the rows of an inspector that has opened during a round with the rows of a watch that ran from the start.
  * @param mark the value of the write that has ended the round
@@ -61,14 +74,16 @@ export function findPastFault(
   if (!lateRows.some((row) => row.includes(mark))) {
     return 'the late log lacks the newest write';
   }
-  const [, oldest = '0'] = /back to (?:about \S+ )?rev ([\d,]+)/u.exec(lateRows.join('\n')) ?? [];
-  const shown = writes.filter(
-    ({ key, revision }) => !key.includes(hiddenWord) && revision >= Number(oldest.replaceAll(',', '')),
+  const oldest = findOldestShown(lateRows);
+  const shown = writes.filter(({ key, revision }) => !key.includes(hiddenWord) && revision >= oldest);
+  // Before a break, the same revisions were other changes.
+  const earlyRows = rows.slice(
+    rows.findLastIndex((row) => breakNotice.test(row) || doubtNotice.test(row)) + 1,
   );
   const listRows = (all: readonly string[], write: Write) =>
     all.filter((row) => showsWrite(row, write)).map(dropTime);
   for (const write of shown) {
-    const [late, early] = [listRows(lateRows, write), listRows(rows, write).at(-1)];
+    const [late, early] = [listRows(lateRows, write), listRows(earlyRows, write).at(-1)];
     if (late.length !== 1 || (early !== undefined && late[0] !== early)) {
       return `the late log has ${JSON.stringify(late)} for ${write.key} at revision ${write.revision}, and not ${early}`;
     }
