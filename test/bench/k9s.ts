@@ -19,8 +19,8 @@ const peerCommand = 'k9s -n shop -c pods --splashless';
 const tailCommand = 'etcdscope tail pods -n shop';
 /** The shortcut that opens each view of the inspector. */
 const views = { Overview: '', Keys: '1', 'the pod tail': 'p' };
-/** This pod keeps its status, while the pods that crash have several in turn. */
-const failingPod = /nosecret-.*CreateContainerConfig/u;
+/** Overview has room for only the worst pods, and their order changes. */
+const failingPod = /CrashLoopBackOff|ErrImagePull|ImagePullBackOff|CreateContainerConfigError/u;
 
 /** The limits for start and memory are the ratios of release 0.4.0. */
 const goals = { start: { must: 1.55, aim: 1 }, cpu: { must: 5, aim: 2 }, memory: { must: 1.6, aim: 1.2 } };
