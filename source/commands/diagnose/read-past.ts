@@ -2,6 +2,8 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { findUrlHost } from '../../host/network/address-syntax.js';
+import { isLocal } from '../../host/network/local-address.js';
 import { ignoreGaps } from '../../host/probe-budget.js';
 import type { Timeline } from '../../keyspace/history/timeline/timeline.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
@@ -13,7 +15,7 @@ import type { ConnectionTarget } from '../shared/connection.js';
 import type { DiagnosisView } from './diagnosis-text.js';
 
 interface PastReader {
-  /** Begins to read the WAL if this host's member serves. */
+  /** Begins to read the WAL if a member may serve on this host. */
   readonly start: (first: ClusterEvidence) => void;
   /** Waits briefly for the WAL, and judges what was read. */
   finish(observations: Observations): Promise<DiagnosisView['recent']>;
@@ -26,6 +28,13 @@ const delayShares = { probes: 0.4, timeout: 0.2 } as const;
 
 /** A read that is stopped returns its newest part at once, unless it waits for a disk. */
 const lastPartMs = 100;
+
+/** No file of the host names an etcd that was started by hand. The search for the WAL finds its process. */
+export const mayServeOnHost = (evidence: ClusterEvidence): boolean =>
+  findServingOnHost(evidence) !== undefined ||
+  evidence.members.some(
+    ({ status, clientUrls }) => status.known && clientUrls.map(findUrlHost).some(isLocal),
+  );
 
 export function createPastReader(
   client: EtcdClient,
@@ -49,7 +58,7 @@ export function createPastReader(
     Promise.race([reading, pause(ms, undefined, { ref: false })]);
   return {
     start(first) {
-      if (findServingOnHost(first) !== undefined && first.quorumRead.known && first.sqlStore === undefined) {
+      if (mayServeOnHost(first) && first.quorumRead.known && first.sqlStore === undefined) {
         // The past is only information, so a WAL that cannot be read is left out of the sources.
         reading ??= ignoreGaps(read).catch(() => undefined);
       }
