@@ -119,7 +119,8 @@ function formatMarks(timeline: Timeline, view: StoryView): readonly string[] {
     return [indent(`No ${listSought(timeline)} in these revisions.`, 0, view.columns)];
   }
   const axis = findAxis(timeline);
-  const timeWidth = (axis.unit === 'time' ? '00:00:00' : '00:00 to 00:00').length;
+  const hasEstimate = marks.some(({ time }) => formatBounds(time, undefined).startsWith('~'));
+  const timeWidth = axis.unit === 'time' ? '00:00:00'.length + Number(hasEstimate) : '00:00 to 00:00'.length;
   let day = axis.unit === 'time' ? calendarDay(axis.first) : '';
   const lines = marks.flatMap((mark) => {
     const dayMs = findDayMs(mark);

@@ -3,6 +3,7 @@
 import { formatAge, formatCount, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { PlacedLogMark } from './build-clock.js';
+import { toMemberBits } from './narrow-by-starts.js';
 import { splitRuns } from './runs.js';
 import { boundRevisions } from './time-bounds.js';
 import type { RevisionRange, TimeBounds, TimelineClock, TimelineMark, UntimedMark } from './timeline.js';
@@ -25,10 +26,10 @@ function createNamer(marks: readonly PlacedLogMark[], names: MemberNames) {
     ...marks.flatMap((mark) =>
       mark.kind === 'start' && mark.name ? [[mark.memberBits, mark.name] as const] : [],
     ),
-    ...[...names].flatMap(([id, name]) => (name === '' ? [] : [[Number(id & 0xffffn), name] as const])),
+    ...[...names].flatMap(([id, name]) => (name === '' ? [] : [[toMemberBits(id), name] as const])),
   ]);
   return (id: bigint | number): string => {
-    const bits = Number(BigInt(id) & 0xffffn);
+    const bits = toMemberBits(id);
     const unnamed = typeof id === 'bigint' ? hexId(id) : `…${bits.toString(16).padStart(4, '0')}`;
     return safeText(byBits.get(bits) ?? unnamed);
   };
@@ -50,13 +51,18 @@ function addTimes(marks: readonly PlacedLogMark[], clock: TimelineClock): readon
   });
 }
 
-type Description = Pick<TimelineMark, 'kind' | 'text' | 'facts'>;
+type Description = Pick<TimelineMark, 'kind' | 'text' | 'facts' | 'memberBits'>;
 
 function describeMark(mark: PlacedLogMark, nameOf: (id: bigint | number) => string): Description | undefined {
   switch (mark.kind) {
     case 'start': {
       const member = nameOf(mark.memberBits);
-      return { kind: 'start', text: `member ${member} started`, facts: { member } };
+      return {
+        kind: 'start',
+        text: `member ${member} started`,
+        facts: { member },
+        memberBits: mark.memberBits,
+      };
     }
     case 'alarm': {
       const [member, alarm] = [nameOf(mark.memberId), safeText(mark.alarm)];
@@ -70,6 +76,9 @@ function describeMark(mark: PlacedLogMark, nameOf: (id: bigint | number) => stri
         kind: 'membership',
         text: `member ${member} ${membershipTexts[mark.change]}${doubt}`,
         facts: { member },
+        memberBits: ['added', 'learner-added'].includes(mark.change)
+          ? toMemberBits(mark.memberId)
+          : undefined,
       };
     }
     case 'election':

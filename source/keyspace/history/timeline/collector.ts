@@ -16,6 +16,7 @@ import { markIncidents } from './incidents/describe.js';
 import { groupIncidents } from './incidents/group.js';
 import type { DeletionHistory } from './incidents/incident.js';
 import { type DeletionPorts, DeletionReader } from './incidents/read-deletions.js';
+import { narrowByStarts } from './narrow-by-starts.js';
 import { type Put, readTimes } from './read-times.js';
 import { findRegistryPlace, isSystemLease } from './registry-places.js';
 import { type RolloutPorts, readRollouts, workloadResources } from './rollouts.js';
@@ -155,7 +156,7 @@ export class TimelineCollector {
       ...this.#blocks.flatMap(({ rollouts }) => rollouts),
       ...findHoleMarks(holes, clock),
     ].map((mark) => ({ ...mark, time: boundRevisions(clock, mark.fromRevision) }));
-    const marks = [
+    const ordered = [
       ...findClockMarks(clock, this.#getEnd()),
       ...findRaftMarks(logMarks, memberNames, clock),
       ...ofKeys,
@@ -163,6 +164,7 @@ export class TimelineCollector {
     ]
       .filter(({ toRevision }) => toRevision >= fromRevision)
       .sort((one, other) => one.fromRevision - other.fromRevision);
+    const marks = narrowByStarts(ordered, [...memberNames.keys()]);
     const totals = this.#sumCounts(fromRevision);
     const writers = isFinal ? this.#checkWriters(clock, fromRevision, holes) : undefined;
     const range = { fromRevision, toRevision: newestRevision };

@@ -47,6 +47,18 @@ export function boundRevisions(clock: TimelineClock, first: number, last = first
   return { earliestMs: earliestMs && earliestMs - doubtMs, latestMs: latestMs && latestMs + doubtMs };
 }
 
+/** Narrows bounds. If the two contradict each other, `known` wins. */
+export function narrowBounds(known: TimeBounds, added: TimeBounds): TimeBounds {
+  const { earliestMs = -Infinity, latestMs = Infinity } = known;
+  if ((added.earliestMs ?? -Infinity) > latestMs || (added.latestMs ?? Infinity) < earliestMs) {
+    return known;
+  }
+  return {
+    earliestMs: (added.earliestMs ?? -Infinity) > earliestMs ? added.earliestMs : known.earliestMs,
+    latestMs: (added.latestMs ?? Infinity) < latestMs ? added.latestMs : known.latestMs,
+  };
+}
+
 /** `10:32:05`, with the day before it unless that is the day of `dayMs`. */
 export const formatDatedTime = (atMs: number, dayMs: number | undefined): string =>
   dayMs !== undefined && calendarDay(atMs) === calendarDay(dayMs)
@@ -55,10 +67,12 @@ export const formatDatedTime = (atMs: number, dayMs: number | undefined): string
 
 /** Bounds that are this close are shown as one time. */
 const closeMs = 15_000;
+/** The Leases of a control plane are this precise. A less precise time is marked as an estimate. */
+const preciseMs = 3_000;
 
 const dropSeconds = (time: string): string => time.slice(0, -3);
 
-/** `10:32:05`, `10:32 to 11:47`, `before 11:47`. The day is left out if it is the day of `dayMs`. */
+/** `10:32:05`, `~10:32:05`, `10:32 to 11:47`, `before 11:47`. The day is left out if it is the day of `dayMs`. */
 export function formatBounds({ earliestMs, latestMs }: TimeBounds, dayMs: number | undefined): string {
   const formatLatest = (atMs: number, ofDay: number | undefined): string =>
     dropSeconds(formatDatedTime(Math.ceil(atMs / minuteMs) * minuteMs, ofDay));
@@ -69,8 +83,11 @@ export function formatBounds({ earliestMs, latestMs }: TimeBounds, dayMs: number
   if (latestMs === undefined) {
     return `after ${dropSeconds(earliest)}`;
   }
+  if (latestMs - earliestMs <= preciseMs) {
+    return earliest;
+  }
   return latestMs - earliestMs <= closeMs
-    ? earliest
+    ? `~${formatDatedTime((earliestMs + latestMs) / 2, dayMs)}`
     : `${dropSeconds(earliest)} to ${formatLatest(latestMs, earliestMs)}`;
 }
 

@@ -79,6 +79,8 @@ export interface TimelineMark extends UntimedMark {
   readonly time: TimeBounds;
   /** True if it happened at an unknown revision before `fromRevision`. */
   readonly isUnplaced?: boolean | undefined;
+  /** The low 16 bits of the id of a member that started or was added. A new member can have an old name. */
+  readonly memberBits?: number | undefined;
   /** True for an incident that a short list leaves out. */
   readonly isMinor?: boolean;
   readonly incident?: Incident;

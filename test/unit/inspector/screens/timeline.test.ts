@@ -41,7 +41,7 @@ describe('the bar of time travel', () => {
         await screen.press('up', 'up');
         assert.match(
           screen.frame,
-          /R +Q +S +\? +! +D .*10:29:07 {2}! ann bypassed the API server.*esc close/su,
+          /R +Q +S +\? +! +D .*10:29:07 {3}! ann bypassed the API server.*esc close/su,
         );
         check(screen);
       });

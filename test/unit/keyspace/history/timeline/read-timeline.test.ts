@@ -196,11 +196,11 @@ describe('the marks of a timeline', () => {
     const timeline = await read(scriptIncident(startMs + 40 * minuteMs));
     const story = tell(timeline);
     for (const line of [
-      /^02:08:00 {2}R {2}rollout of deployment shop\/web: 1\.4\.2 → 1\.5\.0, by kubectl-set,\s+rev 243\n +etcdscope diff \/registry\/deployments\/shop\/web --from=242[\s\\]+--to=243$/mu,
-      /^02:16:57 {2}S {2}member m2 started/mu,
-      /^02:16:57 {2}E {2}leader elected, term 8/mu,
-      /^02:27:00 {2}! {2}ann bypassed the API server: 1 put of\s+\/registry\/configmaps\/billing\/rates/mu,
-      /^02:32:00 {2}D {2}namespace shop deleted with 61 objects \(deployment web,\s+pod\s+web-0,\s+pod web-1 and 58 more\),\s+rev 1,005\n.*undelete --incident=1005 --dry-run$/mu,
+      /^02:08:00 {3}R {2}rollout of deployment shop\/web: 1\.4\.2 → 1\.5\.0, by kubectl-set,\s+rev 243\n +etcdscope diff \/registry\/deployments\/shop\/web --from=242[\s\\]+--to=243$/mu,
+      /^02:16:57 {3}S {2}member m2 started/mu,
+      /^~02:16:59 {2}E {2}leader elected, term 8/mu,
+      /^02:27:00 {3}! {2}ann bypassed the API server: 1 put of\s+\/registry\/configmaps\/billing\/rates/mu,
+      /^02:32:00 {3}D {2}namespace shop deleted with 61 objects \(deployment web,\s+pod\s+web-0,\s+pod web-1 and 58 more\),\s+rev 1,005\n.*undelete --incident=1005 --dry-run$/mu,
     ]) {
       assert.match(story, line);
     }
