@@ -1,6 +1,7 @@
 /** Joins all sources into the last hour that triage and the panes show. */
 
 import { hexId } from '../../base/text/quantities.js';
+import { narrowBounds } from '../../keyspace/history/timeline/time-bounds.js';
 import type { TimeBounds, Timeline } from '../../keyspace/history/timeline/timeline.js';
 import type { ClusterEvidence, MemberEvidence } from '../etcd/evidence.js';
 import { findValue } from '../etcd/probe-result.js';
@@ -14,9 +15,11 @@ import {
   memberLabel,
 } from '../etcd/responding-members.js';
 import { describeElection, listMarkEvents, listMemberEvents, listSeenChanges } from './events.js';
+import { orderEvents } from './order-events.js';
 import { listPeriods, type MemberSightings } from './periods.js';
-import { addProbe, firstTerm, type ProbedSightings } from './probed-sightings.js';
+import { addProbe, countLeaderChanges, firstTerm, type ProbedSightings } from './probed-sightings.js';
 import {
+  isStart,
   type MemberPast,
   type PastSource,
   type RecentEvent,
@@ -29,7 +32,6 @@ import {
   joinSightings,
   keyOf,
   type MemberKey,
-  narrowBounds,
   type SeenTerm,
   type Sightings,
   type Span,
@@ -72,7 +74,12 @@ export function judgePast(given: PastEvidence): RecentPast {
     ...marked,
     ...listSeenChanges(evidence, marked),
   ];
-  const events = selectRecent(all, isSilent(evidence) ? findLastWriteMs(timeline, hour.toMs) : hour.toMs);
+  const outages = (members.length === 1 ? members : [])
+    .flatMap((member) => listPeriods({ ...select(keyOf(member)), silences: [] }, hour))
+    .filter(({ state }) => state === 'down');
+  const ordered = orderEvents(all, { marks: timeline?.marks ?? [], memberCount: members.length, outages });
+  const recent = selectRecent(ordered, isSilent(evidence) ? findLastWriteMs(timeline, hour.toMs) : hour.toMs);
+  const events = isFromSnapshot(evidence) ? addRestore(recent) : recent;
   const leader = hasMembers ? findLeader(listStatuses(evidence)) : undefined;
   const elected = terms.find(({ term }) => term === leader?.term)?.elected;
   return {
@@ -81,6 +88,7 @@ export function judgePast(given: PastEvidence): RecentPast {
     events,
     members: members.map((member) => describeMember(member, select(keyOf(member)), events, hour)),
     isNew: !isFromSnapshot(evidence) && events.some(({ term }) => term === firstTerm),
+    leaderChanges: hasMembers ? countLeaderChanges(evidence) : 0,
     leader: leader && elected && { id: leader.id, since: toSince(elected, hour.toMs) },
   };
 }
@@ -98,7 +106,9 @@ export function judgeFilePast(timeline: Timeline, nowMs: number): RecentPast {
     ...listMarkEvents(timeline),
   ];
   const sources = listTimelineSources(timeline, hour);
-  return { ...hour, sources, events: selectRecent(all, toMs), members: [], leader: undefined };
+  const memberCount = new Set(runs.map(({ member }) => member)).size;
+  const events = selectRecent(orderEvents(all, { marks: timeline.marks, memberCount, outages: [] }), toMs);
+  return { ...hour, sources, events, members: [], leader: undefined };
 }
 
 const findLastWriteMs = (timeline: Timeline | undefined, nowMs: number): number =>
@@ -119,13 +129,18 @@ function orderTerms(terms: readonly SeenTerm[]): readonly SeenTerm[] {
  * listed only if it is provably recent.
  */
 function selectRecent(events: readonly RecentEvent[], endMs: number): readonly RecentEvent[] {
-  const findTime = ({ time }: RecentEvent): number => time.latestMs ?? endMs;
-  return events
-    .filter(
-      (event) =>
-        (event.kind === 'election' ? (event.time.earliestMs ?? 0) : findTime(event)) >= endMs - recentMs,
-    )
-    .sort((one, other) => findTime(one) - findTime(other));
+  return events.filter(
+    ({ kind, time }) =>
+      (kind === 'election' ? (time.earliestMs ?? 0) : (time.latestMs ?? endMs)) >= endMs - recentMs,
+  );
+}
+
+/** A restore begins the terms again. It has no time of its own, so the first election dates it. */
+function addRestore(events: readonly RecentEvent[]): readonly RecentEvent[] {
+  const text = 'the cluster started from a restored snapshot';
+  return events.flatMap((event): readonly RecentEvent[] =>
+    event.term === firstTerm ? [{ kind: 'membership', text, time: event.time }, event] : [event],
+  );
 }
 
 const estimateMs = 15_000;
@@ -149,9 +164,7 @@ function describeMember(
     id: member.id,
     name: memberLabel(member),
     periods: listPeriods(seen, hour),
-    starts: events.filter(
-      ({ kind, memberId }) => (kind === 'start' || kind === 'restart') && memberId === member.id,
-    ),
+    starts: events.filter((event) => isStart(event) && event.memberId === member.id),
     upSince: run && { atMs: run.fromMs, precision: run.hasStart ? 'exact' : 'at-least' },
   };
 }

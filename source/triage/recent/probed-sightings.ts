@@ -110,6 +110,24 @@ function seeTerm(evidence: ClusterEvidence): SeenTerm | undefined {
   return { term: leader.term, leaderId: leader.id, elected: { earliestMs, latestMs }, heldUntilMs };
 }
 
+/**
+ * Counts the changes of the leader since a start within the hour. A member also counts its first leader, and a leader
+ * that it finds again after a partition, so another member and the term have to confirm the count.
+ */
+export function countLeaderChanges({ members, probedAtMs }: ClusterEvidence): number {
+  const count = (member: MemberEvidence): number =>
+    Math.min(
+      (findCurrentMetrics(member)?.leaderChanges?.sinceStart ?? 0) - 1,
+      (findValue(member.status)?.term ?? 0) - firstTerm,
+    );
+  const confirmed = members
+    .filter((member) => (findStartMs(member) ?? 0) >= probedAtMs - recentMs)
+    .map((member) =>
+      Math.min(count(member), Math.max(...members.filter((each) => each !== member).map(count))),
+    );
+  return Math.max(0, ...confirmed);
+}
+
 const isDown = (member: MemberEvidence): boolean =>
   !isRunning(member) &&
   !member.status.known &&

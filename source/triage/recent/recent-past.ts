@@ -27,6 +27,8 @@ export interface RecentEvent {
   readonly mark?: TimelineMark | undefined;
 }
 
+export const isStart = ({ kind }: RecentEvent): boolean => kind === 'start' || kind === 'restart';
+
 /** `up` is a member that runs in an unknown role. */
 export interface MemberPeriod {
   readonly state: 'leader' | 'follower' | 'up' | 'down';
@@ -65,5 +67,7 @@ export interface RecentPast {
   readonly members: readonly MemberPast[];
   /** True if the cluster was created within the hour, and not from a snapshot. */
   readonly isNew?: boolean;
+  /** The changes of the leader that the metrics prove for the hour. The events may have more or fewer. */
+  readonly leaderChanges?: number;
   readonly leader: { readonly id: bigint; readonly since: Since } | undefined;
 }

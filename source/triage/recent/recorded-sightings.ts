@@ -1,6 +1,7 @@
 /** What the supervisors, etcd's log and the WAL prove about runs and terms. */
 
 import type { PodRun } from '../../host/containers/pod-runs.js';
+import { toMemberBits } from '../../keyspace/history/timeline/narrow-by-starts.js';
 import type { Timeline } from '../../keyspace/history/timeline/timeline.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import { findMemberOnHost } from '../etcd/host.js';
@@ -79,14 +80,27 @@ export function seeMirrorPods(pods: readonly MirroredEnd[], { members }: Cluster
 
 /** The WAL has each start by the member's own clock, and the term of each election, but not its winner. */
 export function seeTimeline({ marks }: Timeline, { members }: Pick<ClusterEvidence, 'members'>): Sightings {
-  const runs = marks.flatMap((mark): SeenRun | [] => {
-    const { kind, facts, time } = mark;
-    if (kind !== 'start' || facts.member === undefined || time.earliestMs === undefined) {
+  const starts = marks.filter(({ kind }) => kind === 'start');
+  // A member that replaces another can take its name, but it has a new id.
+  const newestBits = new Map(starts.map(({ facts, memberBits }) => [facts.member, memberBits]));
+  const runs = starts.flatMap((mark): SeenRun | [] => {
+    const { facts, time, memberBits } = mark;
+    if (facts.member === undefined || time.earliestMs === undefined) {
       return [];
     }
-    const member = members.find((each) => memberLabel(each) === facts.member);
+    const member = members.find((each) =>
+      each.id === undefined || memberBits === undefined
+        ? memberLabel(each) === facts.member && memberBits === newestBits.get(facts.member)
+        : toMemberBits(each.id) === memberBits,
+    );
+    const isReplaced =
+      memberBits !== newestBits.get(facts.member) ||
+      members.some((each) => memberLabel(each) === facts.member);
+    const label = isReplaced
+      ? `${facts.member} (old id …${memberBits?.toString(16).padStart(4, '0')})`
+      : facts.member;
     const atMs = time.earliestMs - (member ? findClockAheadMs(member) : 0);
-    return { member: member ? keyOf(member) : facts.member, fromMs: atMs, toMs: atMs, hasStart: true, mark };
+    return { member: member ? keyOf(member) : label, fromMs: atMs, toMs: atMs, hasStart: true, mark };
   });
   const terms = marks.flatMap((mark): SeenTerm | [] =>
     mark.kind === 'election' && mark.facts.term !== undefined && mark.facts.count === 1

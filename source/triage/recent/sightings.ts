@@ -1,5 +1,6 @@
 /** What a source has seen of the members' processes and of the terms. Times are wall times of this host. */
 
+import { narrowBounds } from '../../keyspace/history/timeline/time-bounds.js';
 import type { TimeBounds, TimelineMark } from '../../keyspace/history/timeline/timeline.js';
 import type { MemberEvidence } from '../etcd/evidence.js';
 import { memberLabel } from '../etcd/responding-members.js';
@@ -69,18 +70,6 @@ function joinRuns(known: SeenRun, added: SeenRun): SeenRun {
   const isRestart = known.isRestart || added.isRestart;
   const mark = known.mark ?? added.mark;
   return { member: known.member, fromMs, hasStart, toMs, cause, downUntilMs, isRestart, mark };
-}
-
-/** Narrows bounds. If the two contradict each other, `known` wins. */
-export function narrowBounds(known: TimeBounds, added: TimeBounds): TimeBounds {
-  const { earliestMs = -Infinity, latestMs = Infinity } = known;
-  if ((added.earliestMs ?? -Infinity) > latestMs || (added.latestMs ?? Infinity) < earliestMs) {
-    return known;
-  }
-  return {
-    earliestMs: (added.earliestMs ?? -Infinity) > earliestMs ? added.earliestMs : known.earliestMs,
-    latestMs: (added.latestMs ?? Infinity) < latestMs ? added.latestMs : known.latestMs,
-  };
 }
 
 const joinTerms = (known: SeenTerm, added: SeenTerm): SeenTerm => ({

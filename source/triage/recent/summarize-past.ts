@@ -5,21 +5,24 @@ import { formatList } from '../../base/text/format-list.js';
 import { formatAge, minuteMs, secondMs } from '../../base/text/quantities.js';
 import type { TimeBounds } from '../../keyspace/history/timeline/timeline.js';
 import { firstTerm } from './probed-sightings.js';
-import type { RecentEvent, RecentPast } from './recent-past.js';
+import { isStart, type RecentEvent, type RecentPast } from './recent-past.js';
 
 /** Begins each line. It is the opposite of the arrow before the next step. */
 export const pastSign = '←';
 
 const linesMax = 3;
 
-/** Events that are this close are told together. */
-const togetherMs = minuteMs;
+/** A line has one age, so it joins only events that are provably this close. */
+const togetherMs = 10 * secondMs;
+
+/** The members of a new cluster start within this time of its first election. */
+const beginningMs = minuteMs;
 
 /** `45s ago`, `about 10s ago`, `between 5m and 30s ago`. */
 function formatAgo({ earliestMs = 0, latestMs = Infinity }: TimeBounds, nowMs: number): string {
   const [oldMs, youngMs] = [nowMs - earliestMs, Math.max(0, nowMs - latestMs)];
   const format = (ageMs: number): string => formatAge(Math.max(secondMs, ageMs));
-  if (oldMs - youngMs <= Math.max(15 * secondMs, oldMs / 4)) {
+  if (oldMs - youngMs <= Math.max(10 * secondMs, oldMs / 4)) {
     return `${earliestMs === latestMs ? '' : 'about '}${format((oldMs + youngMs) / 2)} ago`;
   }
   return youngMs < secondMs
@@ -34,11 +37,17 @@ interface Line {
   readonly rest?: string;
 }
 
-const areTogether = ({ time: one }: RecentEvent, { time: other }: RecentEvent): boolean =>
-  (one.earliestMs ?? 0) <= (other.latestMs ?? Infinity) + togetherMs &&
-  (other.earliestMs ?? 0) <= (one.latestMs ?? Infinity) + togetherMs;
+/** Returns the least and the most time that can lie between two events. */
+function measureGap({ time: one }: RecentEvent, { time: other }: RecentEvent) {
+  const gaps = [
+    (one.latestMs ?? Infinity) - (other.earliestMs ?? 0),
+    (other.latestMs ?? Infinity) - (one.earliestMs ?? 0),
+  ];
+  return { leastMs: Math.max(0, -Math.min(...gaps)), mostMs: Math.max(...gaps) };
+}
 
-const isStart = ({ kind }: RecentEvent): boolean => kind === 'start' || kind === 'restart';
+const areTogether = (one: RecentEvent, other: RecentEvent): boolean =>
+  measureGap(one, other).mostMs <= togetherMs;
 
 /** Tells the last event of each member. Members that started together share a line. Newest first. */
 function listMemberLines(events: readonly RecentEvent[], { members }: RecentPast): readonly Line[] {
@@ -78,7 +87,7 @@ function listMemberLines(events: readonly RecentEvent[], { members }: RecentPast
   return lines;
 }
 
-/** An election joins the line of the member that it belongs to. A single member elects itself after each start. */
+/** An election joins the line of a start or stop at the same time. A single member elects itself after each start. */
 function listRaftLines(events: readonly RecentEvent[], past: RecentPast): readonly Line[] {
   const lines = listMemberLines(events, past);
   const elections = past.members.length === 1 ? [] : events.filter(({ kind }) => kind === 'election');
@@ -86,18 +95,21 @@ function listRaftLines(events: readonly RecentEvent[], past: RecentPast): readon
   if (election === undefined) {
     return lines;
   }
-  const measureGap = ({ event }: Line) =>
-    Math.abs((event.time.latestMs ?? 0) - (election.time.latestMs ?? 0));
+  const listed = elections.reduce(
+    (sum, { term, mark }) => sum + (term === firstTerm ? 0 : (mark?.facts.count ?? 1)),
+    0,
+  );
+  const changes = Math.max(listed, past.leaderChanges ?? 0);
   const [related] = lines
-    .filter(({ event }) => areTogether(event, election))
-    .sort((one, other) => measureGap(one) - measureGap(other));
+    .filter(({ event }) => changes <= 1 && areTogether(event, election))
+    .sort((one, other) => measureGap(one.event, election).mostMs - measureGap(other.event, election).mostMs);
   if (related !== undefined) {
     return lines.map((line) =>
       line === related ? { ...line, rest: `${line.rest}; ${election.text}` } : line,
     );
   }
-  const rest = elections.length > 1 ? `, in the last of ${elections.length} elections` : '';
-  return [...lines.slice(0, 1), { event: election, text: election.text, rest }, ...lines.slice(1)];
+  const text = changes > 1 ? `the leader changed ${changes} times; ${election.text}` : election.text;
+  return [...lines.slice(0, 1), { event: election, text }, ...lines.slice(1)];
 }
 
 /** A list of details ends with a comma. */
@@ -110,7 +122,8 @@ const toLine = (event: RecentEvent): Line => ({
 function listNews({ events, fromMs, isNew }: RecentPast): readonly RecentEvent[] {
   const first = isNew ? events.find(({ term }) => term === firstTerm) : undefined;
   const isOfBeginning = (event: RecentEvent): boolean =>
-    first !== undefined && (event === first || (event.kind === 'start' && areTogether(event, first)));
+    first !== undefined &&
+    (event === first || (event.kind === 'start' && measureGap(event, first).leastMs <= beginningMs));
   return events.filter((event) => (event.time.earliestMs ?? 0) >= fromMs && !isOfBeginning(event)).reverse();
 }
 

@@ -75,8 +75,8 @@ test('three units: each host knows that the leader was killed, and its own host 
   const leader =
     lab.hosts.find(({ name }) => new RegExp(`^${name} .* leader `, 'mu').test(status)) ?? assert.fail(status);
   await leader.runAsRoot('systemctl kill -s KILL etcd');
-  const election = /; m\d became the leader/u;
+  const election = /m\d became the leader/u;
   await expectTriage(leader, new RegExp(`${leader.name} restarted .* ago .*SIGKILL`, 'u'), election);
   const other = lab.hosts.find((host) => host !== leader) ?? assert.fail();
-  await expectTriage(other, new RegExp(`${leader.name} restarted .* ago;`, 'u'), election);
+  await expectTriage(other, new RegExp(`${leader.name} restarted .* ago`, 'u'), election);
 });

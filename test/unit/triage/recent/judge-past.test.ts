@@ -1,12 +1,19 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
+import { mayServeOnHost } from '../../../../source/commands/diagnose/read-past.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
+import {
+  narrowByStarts,
+  toMemberBits,
+} from '../../../../source/keyspace/history/timeline/narrow-by-starts.js';
+import { formatBounds } from '../../../../source/keyspace/history/timeline/time-bounds.js';
 import type { Timeline, TimelineMark } from '../../../../source/keyspace/history/timeline/timeline.js';
 import { requestMetrics } from '../../../../source/triage/collect/requests.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { extendHistory } from '../../../../source/triage/etcd/history.js';
 import { readRunRecord } from '../../../../source/triage/host-probes/logs/run-record.js';
 import { judgePast } from '../../../../source/triage/recent/judge-past.js';
+import { orderEvents } from '../../../../source/triage/recent/order-events.js';
 import { addProbe } from '../../../../source/triage/recent/probed-sightings.js';
 import type { RecentPast } from '../../../../source/triage/recent/recent-past.js';
 import { summarizePast } from '../../../../source/triage/recent/summarize-past.js';
@@ -169,7 +176,8 @@ test('the WAL names no winner of a past election, and its start is the start in 
     [undefined, memberId(1)],
   );
   assert.deepEqual(linesOf(past), [
-    'm3 started 45s ago; m1 became the leader',
+    'the leader changed 2 times; m1 became the leader about 49s ago',
+    'm3 started 45s ago',
     'deployment shop/web deleted about 10s ago',
   ]);
 });
@@ -210,8 +218,108 @@ test('the inspector keeps what it has seen of a leader that stops and returns', 
     evidence,
   ].reduce<ReturnType<typeof addProbe> | undefined>(addProbe, undefined);
   const past = judgePast({ evidence, probed });
-  assert.deepEqual(linesOf(past), ['m1 restarted 10s ago; m2 became the leader']);
+  assert.deepEqual(linesOf(past), ['m2 became the leader about 31s ago', 'm1 restarted 10s ago']);
   assert.deepEqual(statesOf(past, 1), ['leader', 'down', 'follower']);
+});
+
+const startOf = (name: string, ordinal: number, seconds: number) =>
+  ({
+    kind: 'start',
+    time: between(seconds),
+    facts: { member: name },
+    memberBits: toMemberBits(memberId(ordinal)),
+  }) as const;
+
+test('a member that replaces another of its name has started, after it was added', () => {
+  const timeline = timelineOf(
+    startOf('m3', 7, 900),
+    { kind: 'membership', time: between(900, 0), text: 'removed' },
+    { kind: 'membership', time: between(900, 0), text: 'added', memberBits: toMemberBits(memberId(3)) },
+    startOf('m3', 3, 45),
+  );
+  const marks = narrowByStarts(timeline.marks, [1, 2, 3].map(memberId));
+  const evidence = arrive([running(1, day), running(2, day), running(3, 45)]);
+  const { events, members } = judgePast({ evidence, timeline: { ...timeline, marks } });
+  assert.deepEqual(
+    events.slice(1).map(({ text, time }) => [text, time]),
+    [
+      ['removed', between(900, 45)],
+      ['added', between(900, 45)],
+      ['m3 started', between(45)],
+    ],
+  );
+  assert.deepEqual(
+    members[2]?.starts.map(({ kind }) => kind),
+    ['start'],
+  );
+});
+
+test('a line joins only events that are provably close, and counts the changes of the leader', () => {
+  const judge = (leaders: number, term: number) =>
+    linesOf(
+      judgePast({ evidence: arrive([50, 50, 30].map((age, at) => running(at + 1, age, { leaders, term }))) }),
+    );
+  const starts = ['m1 and m2 started 50s ago', 'm3 started 30s ago'];
+  assert.deepEqual(judge(2, 3), [...starts, 'm1 became the leader within the last 50s']);
+  assert.deepEqual(judge(4, 5), [
+    ...starts,
+    'the leader changed 3 times; m1 became the leader within the last 50s',
+  ]);
+  assert.deepEqual(judge(4, 3), judge(2, 3), 'a leader that is found again is no change');
+});
+
+test('events keep the order of the WAL, and only the start of a sole member bounds their times', () => {
+  const timeline = timelineOf(
+    { kind: 'deletion', time: between(600, 0), text: '/a deleted' },
+    { kind: 'election', time: between(600, 0), facts: { count: 1, term: 36 } },
+    startOf('m1', 1, 44),
+    { kind: 'deletion', time: between(44, 0), text: '/b deleted' },
+  );
+  const judge = (members: readonly MemberEvidence[]) => {
+    const marks = narrowByStarts(
+      timeline.marks,
+      members.flatMap(({ id }) => id ?? []),
+    );
+    return { marks, ...judgePast({ evidence: arrive(members), timeline: { ...timeline, marks } }) };
+  };
+  const sole = judge([running(1, 45)]);
+  const three = judge([running(1, 45), running(2, day), running(3, day)]);
+  for (const { events } of [sole, three]) {
+    assert.deepEqual(
+      events.map(({ kind }) => kind.replace('restart', 'start')),
+      ['incident', 'start', 'election', 'incident'],
+    );
+  }
+  assert.deepEqual([sole.events[0]?.time, sole.marks[1]?.time], [between(600, 45), between(44, 0)]);
+  assert.deepEqual(three.marks[0]?.time, between(600, 0));
+  assert.match(formatBounds(between(11, 0), probedAtMs), /^~/u);
+});
+
+test('a start and an election at the same time share a line', () => {
+  const timeline = timelineOf({ kind: 'election', time: between(50, 48), facts: { count: 1, term: 36 } });
+  const evidence = arrive([running(1, day, { leaders: 2 }), running(2, day, { leaders: 2 }), running(3, 45)]);
+  assert.deepEqual(linesOf(judgePast({ evidence, timeline })), ['m3 started 45s ago; m1 became the leader']);
+});
+
+test('a first election with more revisions than entries is a restore', () => {
+  const members = [1, 2, 3].map((each) => ({
+    ...running(each, 20),
+    status: observed(
+      statusOf(each, {
+        leader: memberId(1),
+        term: 2,
+        revision: 900,
+        raftIndex: 9,
+        connectedSinceMs: probedAtMs,
+      }),
+    ),
+  }));
+  assert.match(linesOf(judgePast({ evidence: arrive(members) })).join(), /from a restored snapshot about/u);
+});
+
+test('the WAL is searched for a member with an address of this host, and not for a remote cluster', () => {
+  const at = (url: string) => mayServeOnHost(arrive([{ ...running(1, day), clientUrls: [url] }]));
+  assert.deepEqual([at('http://127.0.0.1:21018'), at('https://m1.example:2379')], [true, false]);
 });
 
 const raft = (text: string): string => JSON.stringify({ level: 'info', logger: 'raft', msg: text });
@@ -242,12 +350,23 @@ test('the journal says why the run ended, and who led before', async (t) => {
     { atMs: ago(50), lines: [...serving, elected(1, 1, 35), killed] },
     { atMs: ago(45), lines: [...serving, elected(1, 2, 36)] },
   ]);
-  assert.deepEqual(linesOf(past), ['m1 restarted 45s ago (it was killed by SIGKILL); m2 became the leader']);
+  assert.deepEqual(linesOf(past), [
+    'm1 restarted 45s ago (it was killed by SIGKILL)',
+    'the leader changed 2 times; m2 became the leader about 47s ago',
+  ]);
   assert.deepEqual(
     past.events.filter(({ term }) => term).map((each) => each.memberId),
     [memberId(1), memberId(2)],
   );
   assert.deepEqual(statesOf(past, 1), ['down', 'follower']);
+});
+
+test('no event falls into the time during which the only member was down', () => {
+  const [mark] = timelineOf({ kind: 'alarm', time: between(55, 45) }).marks;
+  assert.ok(mark);
+  const outages = [{ fromMs: ago(52), toMs: ago(45) }];
+  const [event] = orderEvents([{ ...mark, kind: 'alarm', mark }], { marks: [mark], memberCount: 1, outages });
+  assert.deepEqual(event?.time, between(55, 52));
 });
 
 test('the runs and leaders of another member in the same log prove nothing', async (t) => {
