@@ -1,7 +1,7 @@
 /** Tunes V8's heap for long reads. */
 
-import { constants, type PerformanceEntry, PerformanceObserver } from 'node:perf_hooks';
-import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+import { constants, type PerformanceEntry, PerformanceObserver, performance } from 'node:perf_hooks';
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { isWholeProcess } from './current-run.js';
 
@@ -103,6 +103,34 @@ export function allocateYoung(): void {
   tuneHeap('--no-allocation-site-pretenuring');
 }
 
+/**
+ * V8 gives a function to its best compiler after 3,000 calls. For code that runs a few times a second, that compiler
+ * costs more CPU time and memory than it saves. The loops of a flood or a search reach this count within moments.
+ */
+export function optimizeOnlyHotCode(): void {
+  tuneHeap('--invocation-count-for-turbofan=60000');
+}
+
+const calm = { checkEveryMs: 2_000, busyShareMax: 0.1, heapBytesMax: 100_000_000 } as const;
+
+/**
+ * The young generation grows to 32 MB before a program can bound it, and only a collection of last resort shrinks it.
+ * That takes about 0.1 s, so it runs once, at a calm moment, and not on a large heap.
+ */
+export function shrinkHeapWhenCalm(): void {
+  let before = performance.eventLoopUtilization();
+  const timer = setInterval(() => {
+    const { utilization } = performance.eventLoopUtilization(before);
+    before = performance.eventLoopUtilization();
+    if (utilization <= calm.busyShareMax && !isRelaxed) {
+      clearInterval(timer);
+      if (isBounded && getHeapStatistics().used_heap_size <= calm.heapBytesMax) {
+        collect({ type: 'major', execution: 'sync', flavor: 'last-resort' });
+      }
+    }
+  }, calm.checkEveryMs).unref();
+}
+
 const floodGrowthPercent = 150;
 /** The changes that wait for a tick are garbage before they have survived two collections. */
 const floodYoungBytesMax = 32_000_000;
@@ -122,7 +150,6 @@ export function relaxHeap(isFlood: boolean): void {
 
 const sweepEveryBytes = 8 << 20;
 let unsweptBytes = 0;
-let collectGarbage: ((options: { readonly type: 'minor' }) => void) | undefined;
 
 /**
  * Counts the bytes of a stream's buffers, and frees the used buffers every few megabytes. They live outside
@@ -134,7 +161,7 @@ export function sweepBuffers(bytes: number): void {
     return;
   }
   unsweptBytes = 0;
-  collectYoung();
+  collect({ type: 'minor' });
 }
 
 /**
@@ -145,14 +172,21 @@ export function collectWhileIdle(): void {
   noteCollections(markingObserver.takeRecords());
   const young = isBounded && !isMarking ? findYoungSpace() : undefined;
   if (young !== undefined && young.space_used_size > young.space_available_size) {
-    collectYoung();
+    collect({ type: 'minor' });
   }
 }
 
-function collectYoung(): void {
+/** The options of V8's function `gc`. */
+type Collection =
+  | { readonly type: 'minor' }
+  | { readonly type: 'major'; readonly execution: 'sync'; readonly flavor: 'last-resort' };
+
+let collectGarbage: ((collection: Collection) => void) | undefined;
+
+function collect(collection: Collection): void {
   if (collectGarbage === undefined) {
     setFlagsFromString('--expose-gc');
     collectGarbage = runInNewContext('gc');
   }
-  collectGarbage?.({ type: 'minor' });
+  collectGarbage?.(collection);
 }

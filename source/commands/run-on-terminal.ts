@@ -73,13 +73,15 @@ export async function runOnTerminal(
  */
 async function finishStart(): Promise<void> {
   try {
-    const { allocateYoung, boundHeap, collectOnMainThread } = await import('../base/heap-bounds.js');
+    const heap = await import('../base/heap-bounds.js');
     await import('../inspector/actions/effects/report.js');
     await import('../inspector/triage/effects/followed-kubernetes.js');
     await import('../actions/plans/find-snapshot.js');
-    boundHeap();
-    collectOnMainThread();
-    allocateYoung();
+    heap.boundHeap();
+    heap.collectOnMainThread();
+    heap.allocateYoung();
+    heap.optimizeOnlyHotCode();
+    heap.shrinkHeapWhenCalm();
     lowerV8WorkerPriority();
   } catch {
     // The program's files were replaced while it runs: it keeps working, but uses more memory.
