@@ -19,19 +19,34 @@ export const unaskedChangesMax = 20_000;
 /** Writes wait for a count too, for up to 100 ms with this many keys. */
 const keysMax = 200_000;
 const countedKeysMax = 600_000;
-const strideMin = 125;
+/** With etcd's default limit of operations in a transaction, these revisions create at most 16,000 keys. */
+const usualStride = 125;
+const changeBytesMin = 50;
+const closeCountsMax = 32;
+
+export interface KnownSize {
+  /** The current number of keys, if the metrics have it. */
+  readonly keys?: number | undefined;
+  /** The bytes of the database that are in use. */
+  readonly usedBytes?: number | undefined;
+}
+
+/** A large database with few revisions may have been filled by transactions that are larger than etcd's default allows. */
+function findStrideMax({ after, newest }: RevisionSpan, usedBytes: number): number {
+  const changesPerRevision = usedBytes / changeBytesMin / newest;
+  return Math.max(unaskedChangesMax / changesPerRevision, (newest - after) / closeCountsMax);
+}
 
 /**
  * Goes back from the newest revision until many keys were created or deleted. It misses keys that were both created and
  * deleted between two counts, so the counts are close together where that is cheap.
  * @param countKeys counts all keys at a revision
- * @param knownKeys the current number of keys, if the metrics have it
  * @throws EtcdError
  */
 export async function findReplayLimit(
   span: RevisionSpan,
   countKeys: (revision: number) => Promise<number>,
-  knownKeys = 0,
+  { keys: knownKeys = 0, usedBytes = 0 }: KnownSize = {},
 ): Promise<ReplayLimit> {
   const { newest } = span;
   if (span.after >= newest) {
@@ -41,9 +56,11 @@ export async function findReplayLimit(
   if (keys > keysMax) {
     return { after: newest, reason: `a replay is not safe with ${formatNumber(keys)} keys` };
   }
+  const strideMax = findStrideMax(span, usedBytes);
   let [after, changes] = [newest, 0];
   while (after > span.after) {
-    const stride = Math.max(strideMin, (newest - after) / 4, ((newest - span.after) * keys) / countedKeysMax);
+    const wanted = Math.min(strideMax, Math.max(usualStride, (newest - after) / 4));
+    const stride = Math.max(wanted, ((newest - span.after) * keys) / countedKeysMax);
     const earlier = Math.max(span.after, after - Math.ceil(stride));
     const earlierKeys = await countKeys(earlier);
     changes += Math.abs(earlierKeys - keys);

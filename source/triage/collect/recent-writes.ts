@@ -92,7 +92,10 @@ async function replayWrites(
   };
   const countKeys = async (revision: number) =>
     (await client.kv.range({ ...counting, revision }, { signal })).count;
-  const limit = await findReplayLimit({ after: oldest, newest }, countKeys, knownKeys);
+  const limit = await findReplayLimit({ after: oldest, newest }, countKeys, {
+    keys: knownKeys,
+    usedBytes: dbSizeInUse,
+  });
   const { tally, after } = await replayRecent(
     {
       ranges: { prefixes: [''], keys: [] },

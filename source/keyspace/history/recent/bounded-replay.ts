@@ -60,7 +60,7 @@ export async function replayBounded(span: RevisionSpan, ports: ReplayPorts): Pro
   const { revisionsMax, stepMax } = chooseAllowance(usedBytes, client.isPrivate === true);
   const allowed = { after: Math.max(span.after, newest - revisionsMax), newest };
   const hasWriters = hasRaft && client.isPrivate !== true;
-  const limit = stepMax !== undefined && hasWriters ? await limitByKeys(allowed, ports) : allowed;
+  const limit = stepMax !== undefined && hasWriters ? await limitByKeys(allowed, usedBytes, ports) : allowed;
   const { tally, after } = await replayRecent(
     {
       after: limit.after,
@@ -83,12 +83,12 @@ export async function replayBounded(span: RevisionSpan, ports: ReplayPorts): Pro
 }
 
 /** etcd loads the changes of all keys, also for a watch on a few of them. */
-async function limitByKeys(span: RevisionSpan, ports: ReplayPorts): Promise<ReplayLimit> {
+async function limitByKeys(span: RevisionSpan, usedBytes: number, ports: ReplayPorts): Promise<ReplayLimit> {
   const { client, spans, knownKeys, signal } = ports;
   if (spans !== undefined) {
     return { after: span.newest, reason: 'a replay may delay writes, and this user may not check that' };
   }
   const countKeys = async (revision: number) =>
     (await client.kv.range({ ...allKeys, countOnly: true, serializable: true, revision }, { signal })).count;
-  return await findReplayLimit(span, countKeys, knownKeys);
+  return await findReplayLimit(span, countKeys, { keys: knownKeys, usedBytes });
 }

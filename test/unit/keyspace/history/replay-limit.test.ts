@@ -1,0 +1,29 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { findReplayLimit } from '../../../../source/keyspace/history/replay-limit.js';
+
+const bulkKeys = 400_000;
+/** etcd 3.6 uses this much for the keys and their tombstones. */
+const usedBytes = 35_000_000;
+
+test('a replay ends before a mass deletion, however large the transactions that made the keys', async () => {
+  for (const keysPerRevision of [128, 2_000, 10_000]) {
+    const deletedAt = 2 + bulkKeys / keysPerRevision;
+    const countKeys = async (revision) => (revision < deletedAt ? (revision - 1) * keysPerRevision : 0);
+    for (let newest = deletedAt; newest < deletedAt + 900; newest += 7) {
+      const { after } = await findReplayLimit({ after: 1, newest }, countKeys, { usedBytes });
+      assert.ok(after >= deletedAt, `${keysPerRevision} keys a revision, at ${newest}: after ${after}`);
+    }
+  }
+});
+
+test('a cluster with many revisions needs few counts, however large it is', async () => {
+  let counts = 0;
+  const countKeys = async () => {
+    counts += 1;
+    return 5_000;
+  };
+  const span = { after: 9_999_000, newest: 10_000_000 };
+  assert.deepEqual(await findReplayLimit(span, countKeys, { usedBytes: 2e9 }), { after: span.after });
+  assert.ok(counts <= 10, `${counts} counts`);
+});
