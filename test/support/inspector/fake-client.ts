@@ -114,7 +114,7 @@ export class FakeClient implements EtcdClient {
     this.tell({ kind: 'created', revision: discontinuity.revision, endpoint: this.endpoints[0] ?? '' });
   }
 
-  /** The script has no past changes. After this, a replay learns that at once, and waits for no real timer. */
+  /** The script has no past changes. After this, a replay learns that at once. Otherwise it waits for a write. */
   refuseReplays(): this {
     this.#refusesReplays = true;
     return this;
@@ -123,6 +123,8 @@ export class FakeClient implements EtcdClient {
   watch(options: WatchOptions, listener: (message: WatchMessage) => void): WatchSubscription {
     const watcher = { options, listener };
     this.#watchers.add(watcher);
+    // A silent replay is given up by a real timer, which would end it at any point of a slow test.
+    options.onDelay?.(new Promise(() => {}));
     const [endpoint = ''] = this.endpoints;
     setImmediate(() => {
       if (this.#watchers.has(watcher)) {
