@@ -2,6 +2,7 @@
 
 import type { Finding } from '../../triage/finding.js';
 import { isProblem } from '../../triage/severity.js';
+import { onlyRenewsMarks } from '../keys/view/renewed-marks.js';
 import type { AppEvent, AppState } from '../state/app.js';
 import type { PaneId } from '../state/intent.js';
 import { looksSame } from '../watch/view/watch-pane.js';
@@ -40,11 +41,18 @@ function listFigureDomains(before: AppState, after: AppState, { event }: AppEven
   return isFigure && summarizeProbe(before) === summarizeProbe(after) ? probedDomains : [];
 }
 
-/** Every change of a key reaches Keys and Watch. Value previews a directory of Keys. */
-function listHiddenDomains(before: AppState, { ui: { focus }, watch }: AppState): readonly string[] {
+/** Value previews a directory of Keys. */
+function isUnseenInKeys({ keys }: AppState, { ui }: AppState, { event }: AppEvent): boolean {
+  const isShown = ui.focus === 'keys' || ui.focus === 'value';
+  return !isShown || (event.type === 'keys-changed' && onlyRenewsMarks(keys, event.changes, ui.nowMs));
+}
+
+/** Every change of a key reaches Keys and Watch, which passes its log on to Overview. */
+function listHiddenDomains(before: AppState, after: AppState, event: AppEvent): readonly string[] {
   return [
-    ...(focus === 'keys' || focus === 'value' ? [] : ['keys']),
-    ...(focus === 'watch' && !looksSame(before.watch, watch) ? [] : ['watch']),
+    ...(isUnseenInKeys(before, after, event) ? ['keys'] : []),
+    ...(after.ui.focus === 'watch' && !looksSame(before.watch, after.watch) ? [] : ['watch']),
+    ...(after.ui.focus !== 'overview' && event.event.type === 'watch-ticked' ? ['overview'] : []),
   ];
 }
 
@@ -53,7 +61,7 @@ function listHiddenDomains(before: AppState, { ui: { focus }, watch }: AppState)
  * renewals of leases never stop.
  */
 export function isUnseenChange(before: AppState, after: AppState, event: AppEvent): boolean {
-  const unseen = [...listHiddenDomains(before, after), ...listFigureDomains(before, after, event)];
+  const unseen = [...listHiddenDomains(before, after, event), ...listFigureDomains(before, after, event)];
   return (Object.keys(after) as (keyof AppState)[]).every(
     (id) => after[id] === before[id] || unseen.includes(id),
   );

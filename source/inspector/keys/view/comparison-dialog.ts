@@ -1,8 +1,8 @@
+import { cacheLast } from '../../../base/cache-last.js';
 import { cellWidth } from '../../../base/text/cells.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
-import { cacheLast } from '../../components/cache-last.js';
 import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { diffRows, paragraph } from '../../components/plan-rows.js';
 import type { Comparison, ComparisonEvent, ComparisonStage, KeysEvent, KeysState } from '../state.js';

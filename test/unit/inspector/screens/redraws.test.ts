@@ -72,6 +72,26 @@ test('leases draw no idle screen, and another change does at once', async () => 
   });
 });
 
+test('renewals below a marked directory draw no idle tree, and an update elsewhere does at once', async () => {
+  const keys = { '/leases/node/a': '0', '/pods/shop/web': '0' };
+  const client = new FakeClient({ ...demoCluster, keys }).up();
+  await withScreen({ client }, async (screen) => {
+    await screen.advance(30_000);
+    const lags: number[] = [];
+    for (let second = 0; second < 10; second += 1) {
+      await screen.advance(1_000);
+      client.write('/leases/node/a', `${second}`, screen.clock.nowMs());
+      await screen.advance(0);
+      lags.push(readClockLag(screen));
+      assert.match(screen.frame, /leases\/ +1 •.*\n.*pods\/ +1 [^•]/u);
+    }
+    assert.ok(lags.filter((lag) => lag === 0).length <= 3, `${lags}`);
+    client.write('/pods/shop/web', '1', screen.clock.nowMs());
+    await screen.advance(100);
+    assert.match(screen.frame, /pods\/ +1 •/u);
+  });
+});
+
 test('an idle screen shows a new verdict with the probe that finds it', async () => {
   const client = new FakeClient(demoCluster).up();
   await withScreen({ client, columns: 120, rows: 40 }, async (screen) => {
