@@ -3,8 +3,18 @@
 import type { Row } from '../../base/text/row.js';
 
 export function areShallowEqual<Value extends object>(one: Value, other: Value): boolean {
-  const keys = Object.keys(one) as (keyof Value)[];
-  return keys.length === Object.keys(other).length && keys.every((key) => one[key] === other[key]);
+  // Each frame compares every span of the screen, so this makes no lists of keys.
+  let surplus = 0;
+  for (const key in one) {
+    if (one[key] !== other[key]) {
+      return false;
+    }
+    surplus += 1;
+  }
+  for (const _ in other) {
+    surplus -= 1;
+  }
+  return surplus === 0;
 }
 
 export function areListsEqual<Item extends object>(some: readonly Item[], others: readonly Item[]): boolean {

@@ -58,8 +58,8 @@ export function findScopes(state: TailPane): { readonly selected: PodScope; read
 
 /** The cursor starts on the worst workload, whose errors must not hide the changes of the others. */
 function findListedScopes(state: TailPane): ReturnType<typeof findScopes> {
-  const scopes = findScopes(state);
-  return isTailNarrowed(state.tail) ? scopes : { ...scopes, selected: scopes.whole };
+  const whole = { namespace: state.tail.namespace };
+  return isTailNarrowed(state.tail) ? findScopes(state) : { selected: whole, whole };
 }
 
 const isSame = (one: PodScope | undefined, other: PodScope | undefined): boolean =>
