@@ -1,4 +1,5 @@
 import type { MemberChange } from '../../actions/plans/member-change.js';
+import { cacheLast } from '../../base/cache-last.js';
 import type { ConnectionState } from '../../etcd/client/api.js';
 import type { ForeignCluster } from '../../etcd/identity/foreign-cluster.js';
 import type { Gap } from '../../host/probe-budget.js';
@@ -491,7 +492,7 @@ const changeTexts = {
 } as const;
 
 /** Summarizes the cluster for the top line of the screen. */
-export function summarizeMembers({ evidence, findings, foreign }: MembersState): ClusterSummary {
+export const summarizeMembers = cacheLast(({ evidence, findings, foreign }: MembersState): ClusterSummary => {
   if (evidence === undefined) {
     return unknownCluster;
   }
@@ -517,7 +518,7 @@ export function summarizeMembers({ evidence, findings, foreign }: MembersState):
     revisionRates: revisionRates(evidence.history),
     clusterId: evidence.clusterId,
   };
-}
+});
 
 /** Returns the title of the first finding of a severity, and how many others have the same. */
 function reasonOf(

@@ -3,6 +3,7 @@
  * configuration.
  */
 
+import { cacheLast } from '../../base/cache-last.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { Distribution } from '../../etcd/distributions/distribution.js';
 import type { HostEtcd, StatefulSet } from '../../etcd/distributions/installation.js';
@@ -21,39 +22,37 @@ import { findValue } from './probe-result.js';
  * The member of this cluster that runs on this host. Undefined when there is none, or when this host's files
  * do not show which one it is.
  */
-export function findMemberOnHost({
-  host,
-  members,
-  deadEndpoints,
-}: ClusterEvidence): MemberEvidence | undefined {
-  const etcd = host?.etcd;
-  if (etcd === undefined) {
-    return undefined;
-  }
-  const stored = findValue(host?.stored);
-  // The only member of a cluster is on another host if it responds while this host's endpoint does not.
-  const isOwnDead = deadEndpoints.some(({ endpoint }) => sharesUrl([endpoint], etcd.clientUrls));
-  const mayBeOwn = ({ route, clientUrls }: MemberEvidence): boolean =>
-    route === 'configured' ||
-    sharesUrl(clientUrls, etcd.clientUrls) ||
-    (etcd.peerUrls.length === 0 && !isOwnDead);
-  // The ways to identify the member, the most reliable first. The first that matches exactly one member wins.
-  const candidates = [
-    members.filter(({ peerUrls }) => sharesUrl(peerUrls, etcd.peerUrls)),
-    // A member that is left over from before a restore may have the same URL.
-    members.filter(({ peerUrls, status }) => status.known && sharesUrl(peerUrls, etcd.peerUrls)),
-    members.filter(({ id }) => id !== undefined && id === stored?.memberId && host?.isSource === true),
-    members.filter(({ id }) => id !== undefined && id === host?.provenMemberId),
-    // Without a response there is no member list. The evidence then has only the endpoints that were asked.
-    members.filter(({ id, clientUrls }) => id === undefined && sharesUrl(clientUrls, etcd.clientUrls)),
-    members.filter(({ name }) => name !== '' && name === etcd.name),
-    host?.isSource === true && etcd.peerUrls.length === 0
-      ? members.filter(({ clientUrls }) => sharesUrl(clientUrls, etcd.clientUrls))
-      : [],
-    host?.isSource === true ? members.filter((member) => members.length === 1 && mayBeOwn(member)) : [],
-  ];
-  return candidates.find(({ length }) => length === 1)?.[0];
-}
+export const findMemberOnHost = cacheLast(
+  ({ host, members, deadEndpoints }: ClusterEvidence): MemberEvidence | undefined => {
+    const etcd = host?.etcd;
+    if (etcd === undefined) {
+      return undefined;
+    }
+    const stored = findValue(host?.stored);
+    // The only member of a cluster is on another host if it responds while this host's endpoint does not.
+    const isOwnDead = deadEndpoints.some(({ endpoint }) => sharesUrl([endpoint], etcd.clientUrls));
+    const mayBeOwn = ({ route, clientUrls }: MemberEvidence): boolean =>
+      route === 'configured' ||
+      sharesUrl(clientUrls, etcd.clientUrls) ||
+      (etcd.peerUrls.length === 0 && !isOwnDead);
+    // The ways to identify the member, the most reliable first. The first that matches exactly one member wins.
+    const candidates = [
+      members.filter(({ peerUrls }) => sharesUrl(peerUrls, etcd.peerUrls)),
+      // A member that is left over from before a restore may have the same URL.
+      members.filter(({ peerUrls, status }) => status.known && sharesUrl(peerUrls, etcd.peerUrls)),
+      members.filter(({ id }) => id !== undefined && id === stored?.memberId && host?.isSource === true),
+      members.filter(({ id }) => id !== undefined && id === host?.provenMemberId),
+      // Without a response there is no member list. The evidence then has only the endpoints that were asked.
+      members.filter(({ id, clientUrls }) => id === undefined && sharesUrl(clientUrls, etcd.clientUrls)),
+      members.filter(({ name }) => name !== '' && name === etcd.name),
+      host?.isSource === true && etcd.peerUrls.length === 0
+        ? members.filter(({ clientUrls }) => sharesUrl(clientUrls, etcd.clientUrls))
+        : [],
+      host?.isSource === true ? members.filter((member) => members.length === 1 && mayBeOwn(member)) : [],
+    ];
+    return candidates.find(({ length }) => length === 1)?.[0];
+  },
+);
 
 /** The member on this host, if it has returned its status. */
 export function findServingOnHost(evidence: ClusterEvidence): MemberEvidence | undefined {
@@ -73,12 +72,12 @@ export function findHostEtcd(evidence: ClusterEvidence): HostEtcd | undefined {
 }
 
 /** Returns the StatefulSet whose pods the members are, unless this host's files show that its member is run otherwise. */
-export function findStatefulSet(evidence: ClusterEvidence): StatefulSet | undefined {
+export const findStatefulSet = cacheLast((evidence: ClusterEvidence): StatefulSet | undefined => {
   const set = findCommonSet(evidence.members.map(({ peerUrls, clientUrls }) => [...peerUrls, ...clientUrls]));
   return set && !isManagedCluster(evidence) && supervisorOf(findHostEtcd(evidence)).stop().length === 0
     ? set
     : undefined;
-}
+});
 
 /** The URLs at which other hosts reach this member. Once it has joined, its files may name only its listeners. */
 export const listOwnPeerUrls = ({ peerUrls, settings }: HostEtcd): readonly string[] =>
@@ -107,32 +106,33 @@ export const findPeerPaths = ({ start, hostChecks }: ClusterEvidence): PeerPaths
   start?.paths ?? hostChecks?.paths;
 
 /** Commands to type on the hosts of this cluster's members. Safe text. */
-export function commandsOf(
-  evidence: ClusterEvidence,
-): Supervisor['commands'] & Pick<Distribution, 'renewal' | 'quota'> {
-  const set = findStatefulSet(evidence);
-  if (set !== undefined) {
-    const { renewal, quota } = distributionOf(set);
-    return { ...supervisorOf({ installation: set }).commands, renewal, quota };
-  }
-  const etcd = findHostEtcd(evidence);
-  const { commands, log: source } = supervisorOf(etcd);
-  const { renewal, quota } = distributionOf(etcd?.installation);
-  const { file, exceptions } = etcd?.settingPlace ?? {};
-  const hasQuotaInFile = file !== undefined && !exceptions?.includes('quota-backend-bytes');
-  return {
-    ...commands,
-    log: joinTexts(
-      listParts(commands.log).map((part) =>
-        isCommand(part) ? { ...part, log: { name: 'etcd', source } } : part,
+export const commandsOf = cacheLast(
+  (evidence: ClusterEvidence): Supervisor['commands'] & Pick<Distribution, 'renewal' | 'quota'> => {
+    const set = findStatefulSet(evidence);
+    if (set !== undefined) {
+      const { renewal, quota } = distributionOf(set);
+      return { ...supervisorOf({ installation: set }).commands, renewal, quota };
+    }
+    const etcd = findHostEtcd(evidence);
+    const { commands, log: source } = supervisorOf(etcd);
+    const { renewal, quota } = distributionOf(etcd?.installation);
+    const { file, exceptions } = etcd?.settingPlace ?? {};
+    const hasQuotaInFile = file !== undefined && !exceptions?.includes('quota-backend-bytes');
+    return {
+      ...commands,
+      log: joinTexts(
+        listParts(commands.log).map((part) =>
+          isCommand(part) ? { ...part, log: { name: 'etcd', source } } : part,
+        ),
       ),
-    ),
-    renewal,
-    quota: mapProse(hasQuotaInFile ? message`${setting('quota-backend-bytes')} in ${file}` : quota, (prose) =>
-      safeText(prose),
-    ),
-  };
-}
+      renewal,
+      quota: mapProse(
+        hasQuotaInFile ? message`${setting('quota-backend-bytes')} in ${file}` : quota,
+        (prose) => safeText(prose),
+      ),
+    };
+  },
+);
 
 /** Advises how to check the service and read the log on the host of a member that does not serve. */
 export function describeFirstChecks(evidence: ClusterEvidence): Text {

@@ -1,3 +1,4 @@
+import { cacheLast } from '../../base/cache-last.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { findMeasuredMembers, findMembersInContact } from './measured-members.js';
 import {
@@ -20,7 +21,7 @@ export interface Margin {
   readonly unprobed: number;
 }
 
-export function measureMargin(evidence: ClusterEvidence): Margin {
+export const measureMargin = cacheLast((evidence: ClusterEvidence): Margin => {
   const all = findVoters(evidence);
   const responding = all.filter(isRunning).length - findCutOffVoters(evidence).length;
   const needed = quorumSize(all.length);
@@ -28,7 +29,7 @@ export function measureMargin(evidence: ClusterEvidence): Margin {
     ({ status, contact }) => !status.known && mayBeHealthy(status.why) && contact === undefined,
   ).length;
   return { voters: all.length, responding, needed, spare: responding - needed, unprobed };
-}
+});
 
 /**
  * True for a member that does not respond here, but runs: others hear from it. Also true when the cluster has

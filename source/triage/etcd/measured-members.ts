@@ -1,3 +1,4 @@
+import { cacheLast } from '../../base/cache-last.js';
 import { formatAge, hourMs, shortDuration } from '../../base/text/quantities.js';
 import { estimateQuantile, type Histogram } from '../../etcd/metrics/histogram.js';
 import type { MemberMetrics, Timing, TimingFigures } from '../../etcd/metrics/member-metrics.js';
@@ -11,11 +12,11 @@ export interface MeasuredMember {
   readonly metrics: MemberMetrics;
 }
 
-export function findMeasuredMembers({ members }: ClusterEvidence): readonly MeasuredMember[] {
+export const findMeasuredMembers = cacheLast(({ members }: ClusterEvidence): readonly MeasuredMember[] => {
   return members.flatMap((member) =>
     member.metrics.known ? [{ member, name: memberLabel(member), metrics: member.metrics.value }] : [],
   );
-}
+});
 
 /** The metrics of a member, also if its status has timed out. */
 export function findMetrics({ load }: ClusterEvidence, member: MemberEvidence): MemberMetrics | undefined {

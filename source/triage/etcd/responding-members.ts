@@ -1,5 +1,6 @@
 /** Queries about the members in the evidence: which members respond, which member leads, and how to name them. */
 
+import { cacheLast } from '../../base/cache-last.js';
 import { formatList } from '../../base/text/format-list.js';
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -16,11 +17,11 @@ export interface RespondingMember {
 export const listStatuses = ({ members }: ClusterEvidence): readonly MemberStatus[] =>
   members.flatMap(({ status }) => findValue(status) ?? []);
 
-export function findRespondingMembers(evidence: ClusterEvidence): readonly RespondingMember[] {
+export const findRespondingMembers = cacheLast((evidence: ClusterEvidence): readonly RespondingMember[] => {
   return evidence.members.flatMap((member) =>
     member.status.known ? [{ member, status: member.status.value }] : [],
   );
-}
+});
 
 /** True when the member responds, or cannot be asked but is connected to a member that responds. */
 export const isRunning = ({ status, contact }: MemberEvidence): boolean =>

@@ -1,3 +1,4 @@
+import { cacheLast } from '../../base/cache-last.js';
 import type { KubernetesEvidence, LeaseEvidence } from './evidence.js';
 import { Ranking } from './ranking.js';
 
@@ -35,7 +36,7 @@ const lastWrites = 5;
  * Finds out whether an API server runs, and the time at which the objects are judged. When all API servers have stopped
  * or accept no client, every lease expires for that one reason. The objects are then judged as of the last write.
  */
-export function findClusterTime(evidence: Heartbeats): ClusterTime {
+export const findClusterTime = cacheLast((evidence: Heartbeats): ClusterTime => {
   const { probedAtMs, aliveApiServers, nodeLeases } = evidence;
   const leases = sortByRevision([...evidence.systemLeases.items, ...listLatest(nodeLeases.items)]);
   if (aliveApiServers.items.length === 0) {
@@ -54,7 +55,7 @@ export function findClusterTime(evidence: Heartbeats): ClusterTime {
   return isCutOff && lastOfOthersMs !== undefined
     ? { judgedAtMs: lastOfOthersMs, halt: 'cut-off' }
     : { judgedAtMs: clusterMs, halt: undefined };
-}
+});
 
 /** Returns the time by the clock of an API server that is alive. */
 export const findApiServerTime = ({ aliveApiServers, systemLeases }: Heartbeats): number | undefined =>

@@ -1,8 +1,8 @@
 /** The help as a menu: what the selection can do comes first, and each line can be run. */
 
 import { toBytes } from '../../../base/bytes/byte-string.js';
+import { cacheLast } from '../../../base/cache-last.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
-import { cacheLast } from '../../components/cache-last.js';
 import { chooseBinding } from '../../keymap/binding.js';
 import { keyLabel } from '../../keymap/labels.js';
 import { isMovement } from '../../keymap/list-bindings.js';

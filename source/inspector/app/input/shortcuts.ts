@@ -1,6 +1,6 @@
 /** The shortcuts that exist now, in order of precedence. The keyboard and all hints use these lists. */
 
-import { cacheLast } from '../../components/cache-last.js';
+import { cacheLast } from '../../../base/cache-last.js';
 import { dialogRoom } from '../../components/dialog.js';
 import { adaptBinding, type Binding, offeredBindings } from '../../keymap/binding.js';
 import { type Hint, hintsOf, keyLabel } from '../../keymap/labels.js';

@@ -1,5 +1,5 @@
+import { cacheLast } from '../../../base/cache-last.js';
 import { rowText } from '../../../base/text/rows.js';
-import { cacheLast } from '../../components/cache-last.js';
 import { dialogRoom, dialogTopMax } from '../../components/dialog.js';
 import type { AppState } from '../../state/app.js';
 import { paneIds } from '../../state/intent.js';
@@ -9,9 +9,10 @@ import { type DialogHostId, dialogOf } from './panes.js';
 const hostIds: readonly DialogHostId[] = ['contexts', 'undelete', ...paneIds, 'access', 'time'];
 
 /** Returns the domain whose dialog is shown, or undefined. */
-export const findDialogHost = cacheLast((state: AppState): DialogHostId | undefined =>
-  hostIds.find((id) => dialogOf(state, id, dialogRoom(state.ui)) !== undefined),
-);
+export const findDialogHost = cacheLast((state: AppState): DialogHostId | undefined => {
+  const room = dialogRoom(state.ui);
+  return hostIds.find((id) => dialogOf(state, id, room) !== undefined);
+});
 
 /** Returns the title of the open dialog, and by how many lines it can be scrolled. */
 export function findDialogExtent(state: AppState): {

@@ -1,3 +1,4 @@
+import { cacheLast } from '../../../base/cache-last.js';
 import { sumOf } from '../../../base/collections.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findMeasuredMembers, type MeasuredMember } from '../measured-members.js';
@@ -9,7 +10,7 @@ const stepCount = 3;
 const stepSeconds = [11, 5.5, 1.8];
 
 /** Finds the refusals that occurred in each of the last three steps, the most frequent first. */
-export function findLastingRefusals(evidence: ClusterEvidence): readonly Refusal[] {
+export const findLastingRefusals = cacheLast((evidence: ClusterEvidence): readonly Refusal[] => {
   const measured = findMeasuredMembers(evidence);
   const found = stepSeconds.flatMap((seconds) => {
     const byMember = measured.map((member) => takeSteps(member, seconds, stepCount));
@@ -23,7 +24,7 @@ export function findLastingRefusals(evidence: ClusterEvidence): readonly Refusal
   return found
     .filter((refusal) => found.find((each) => isSameKind(each, refusal)) === refusal)
     .toSorted((one, other) => other.refused / other.seconds - one.refused / one.seconds);
-}
+});
 
 /** True if refusals are a warning, or become a warning if they last. */
 export const showsRefusals = (evidence: ClusterEvidence): boolean =>

@@ -1,5 +1,6 @@
 /** Grades the disk of each member, from its metrics and from the log of this host's member. */
 
+import { cacheLast } from '../../../base/cache-last.js';
 import { formatAge, formatCount, minuteMs, shortDuration } from '../../../base/text/quantities.js';
 import type { MemberMetrics, Timing } from '../../../etcd/metrics/member-metrics.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
@@ -57,7 +58,7 @@ export interface DiskDelay {
 }
 
 /** Returns the members whose disks miss etcd's guidance, the worst first. */
-export function findDiskDelays(evidence: ClusterEvidence): readonly DiskDelay[] {
+export const findDiskDelays = cacheLast((evidence: ClusterEvidence): readonly DiskDelay[] => {
   const byGrade = (one: DiskDelay, other: DiskDelay) =>
     grades.indexOf(one.grade) - grades.indexOf(other.grade);
   return evidence.members
@@ -69,7 +70,7 @@ export function findDiskDelays(evidence: ClusterEvidence): readonly DiskDelay[] 
         .slice(0, 1),
     )
     .toSorted(byGrade);
-}
+});
 
 /** A disk can be so slow that its member serves neither its status nor its metrics. */
 function gradeLog(evidence: ClusterEvidence, member: MemberEvidence): readonly DiskDelay[] {

@@ -1,3 +1,4 @@
+import { cacheLast } from '../../../base/cache-last.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../etcd/evidence.js';
 import { findRespondingMembers, isSilent } from '../../etcd/responding-members.js';
@@ -20,7 +21,7 @@ type Outage = Pick<Verdict, 'title' | 'why'> & { readonly code: Code };
 
 const unusable = 'kubectl fails, and no pod is scheduled, replaced or updated; running containers continue';
 
-function findOutage(etcd: ClusterEvidence): Outage | undefined {
+const findOutage = cacheLast((etcd: ClusterEvidence): Outage | undefined => {
   if (findRespondingMembers(etcd).length === 0) {
     return isSilent(etcd)
       ? { code: 'kube-etcd-down', title: `${nameStore(etcd)} does not respond`, why: unusable }
@@ -37,7 +38,7 @@ function findOutage(etcd: ClusterEvidence): Outage | undefined {
         title: `etcd refuses writes: alarm ${alarms.join(' and ')}`,
         why: 'kubectl cannot create or change objects, no lease is renewed, and no pod is scheduled or replaced; running containers continue',
       };
-}
+});
 
 /**
  * True if etcd accepts no writes: it is down, has no quorum, or has an alarm. The age of a lease then says nothing

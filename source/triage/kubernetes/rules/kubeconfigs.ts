@@ -1,5 +1,6 @@
 /** Distinguishes the fault of a single kubeconfig from a fault of the API server, which affects all kubeconfigs. */
 
+import { cacheLast } from '../../../base/cache-last.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { endProgramCommand, restartKubeletCommand } from '../../../etcd/distributions/steps/pods.js';
 import { message } from '../../../messages/message.js';
@@ -18,7 +19,7 @@ export const accessCodes = ['api-server-address-unreachable', 'api-server-reject
  * Lists the kubeconfigs whose request is conclusive. An API server that is starting or failing rejects valid
  * kubeconfigs too, and so does a broken endpoint.
  */
-function listTried(evidence: KubernetesEvidence): readonly KubeconfigEvidence[] {
+const listTried = cacheLast((evidence: KubernetesEvidence): readonly KubeconfigEvidence[] => {
   const { hostApiServer, kubeconfigs = [] } = evidence;
   const readiness = hostApiServer?.readiness;
   const isServing = readiness?.kind === 'ready' || (readiness?.kind === 'unchecked' && readiness.isDenied);
@@ -28,7 +29,7 @@ function listTried(evidence: KubernetesEvidence): readonly KubeconfigEvidence[] 
         (each) => !cutOff.includes(each) && !['invalid', 'expired', 'not-tried'].includes(each.outcome),
       )
     : [];
-}
+});
 
 const rejections: Readonly<Partial<Record<KubeconfigEvidence['outcome'], { own: string; flag: string }>>> = {
   untrusted: { own: 'has a CA that does not verify the API server', flag: '--tls-cert-file' },

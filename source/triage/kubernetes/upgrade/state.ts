@@ -1,5 +1,6 @@
 /** Derives the state of an upgrade from the versions on this host and in the cluster. No other file compares them. */
 
+import { cacheLast } from '../../../base/cache-last.js';
 import { minuteMs } from '../../../base/text/quantities.js';
 import { findClusterTime } from '../cluster-time.js';
 import type { KubernetesEvidence } from '../evidence.js';
@@ -48,7 +49,7 @@ export interface Upgrade {
 }
 
 /** Finds only upgrades by kubeadm. Other installers, such as RKE2, upgrade their parts by themselves. */
-export function findUpgrade(evidence: KubernetesEvidence): Upgrade {
+export const findUpgrade = cacheLast((evidence: KubernetesEvidence): Upgrade => {
   const { hostUpgrade, essentials } = evidence;
   const isKubeadm = hostUpgrade !== undefined || essentials?.isKubeadm === true;
   const run = hostUpgrade?.kubeadm;
@@ -75,7 +76,7 @@ export function findUpgrade(evidence: KubernetesEvidence): Upgrade {
     tooNew: kubelets.filter(({ lag, version }) => lag < 0 && version.minor > (target?.minor ?? 0)),
     tooOld: kubelets.filter(({ lag, version }) => lag > (version.minor < 25 ? 2 : 3)),
   };
-}
+});
 
 /** A version counts if it has become ready, or if kubeadm has installed it. Any other version may be a typo. */
 function listControlPlane(evidence: KubernetesEvidence): readonly Part[] {
