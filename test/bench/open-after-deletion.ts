@@ -7,6 +7,7 @@ import { createEtcdClient } from '../../source/etcd/client/client.js';
 import { systemEnvironment } from '../../source/etcd/client/environment.js';
 import { localConnection } from '../../source/etcd/connect/options.js';
 import { bytes } from '../support/etcd/connect.js';
+import type { EtcdVersion } from '../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../support/etcd/start-etcd.js';
 import { bundle } from '../support/program/bundle.js';
 import type { Bench } from './bench.js';
@@ -26,39 +27,45 @@ export const openAfterDeletion: Bench = {
   name: 'open-after-deletion',
   summary: "a writer's worst delay while the inspector opens after the deletion of 400,000 keys",
   async run(report) {
-    await using cleanup = new AsyncDisposableStack();
-    const home = cleanup.adopt(await mkdtemp(join(tmpdir(), 'etcdscope-bench-')), (path) =>
-      rm(path, { recursive: true }),
-    );
-    const etcd = cleanup.adopt(await startEtcd({ version: '3.4' }), (made) => made.stop());
-    const [endpoint = ''] = etcd.endpoints;
-    const writer = cleanup.adopt(
-      createEtcdClient({ ...localConnection(endpoint), commandTimeoutMs: 300_000 }, systemEnvironment),
-      (made) => made.close(),
-    );
-    await put(writer, createKeys());
-    await writer.kv.deleteRange({ key: bytes('/bulk/'), rangeEnd: bytes('/bulk0') });
-    // An empty directory as the host's root hides the member's process and files.
-    const places = { 'with the WAL': {}, 'without the WAL': { ETCDSCOPE_ROOT: home } };
-    for (const [place, variables] of Object.entries(places)) {
-      const measured: { readonly quietMs: number; readonly openingMs: number }[] = [];
-      for (let round = 0; round < rounds; round += 1) {
-        const quietMs = await measureWorstDelay(writer, pause(settleMs));
-        const opening = openInspector(endpoint, { HOME: home, ...variables });
-        measured.push({ quietMs, openingMs: await measureWorstDelay(writer, opening) });
-      }
-      report({
-        what: `growth of the worst delay, ${place}`,
-        ours: median(measured.map(({ quietMs, openingMs }) => Math.max(0, openingMs - quietMs))),
-        peer: median(measured.map(({ quietMs }) => quietMs)),
-        peerName: 'worst delay alone',
-        unit: 'ms',
-        better: 'less',
-        limit: addedDelayMaxMs,
-      });
+    for (const version of ['3.6', '3.4'] as const) {
+      await measureVersion(version, report);
     }
   },
 };
+
+async function measureVersion(version: EtcdVersion, report: Parameters<Bench['run']>[0]): Promise<void> {
+  await using cleanup = new AsyncDisposableStack();
+  const home = cleanup.adopt(await mkdtemp(join(tmpdir(), 'etcdscope-bench-')), (path) =>
+    rm(path, { recursive: true }),
+  );
+  const etcd = cleanup.adopt(await startEtcd({ version }), (made) => made.stop());
+  const [endpoint = ''] = etcd.endpoints;
+  const writer = cleanup.adopt(
+    createEtcdClient({ ...localConnection(endpoint), commandTimeoutMs: 300_000 }, systemEnvironment),
+    (made) => made.close(),
+  );
+  await put(writer, createKeys());
+  await writer.kv.deleteRange({ key: bytes('/bulk/'), rangeEnd: bytes('/bulk0') });
+  // An empty directory as the host's root hides the member's process and files.
+  const places = { 'with the WAL': {}, 'without the WAL': { ETCDSCOPE_ROOT: home } };
+  for (const [place, variables] of Object.entries(places)) {
+    const measured: { readonly quietMs: number; readonly openingMs: number }[] = [];
+    for (let round = 0; round < rounds; round += 1) {
+      const quietMs = await measureWorstDelay(writer, pause(settleMs));
+      const opening = openInspector(endpoint, { HOME: home, ...variables });
+      measured.push({ quietMs, openingMs: await measureWorstDelay(writer, opening) });
+    }
+    report({
+      what: `added delay, etcd ${version} ${place}`,
+      ours: median(measured.map(({ quietMs, openingMs }) => Math.max(0, openingMs - quietMs))),
+      peer: median(measured.map(({ quietMs }) => quietMs)),
+      peerName: 'worst delay alone',
+      unit: 'ms',
+      better: 'less',
+      limit: addedDelayMaxMs,
+    });
+  }
+}
 
 function* createKeys(): Generator<readonly [string, Uint8Array], void> {
   for (let index = 0; index < deletedKeys; index += 1) {
