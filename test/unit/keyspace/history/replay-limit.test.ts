@@ -9,7 +9,8 @@ const usedBytes = 35_000_000;
 test('a replay ends before a mass deletion, however large the transactions that made the keys', async () => {
   for (const keysPerRevision of [128, 2_000, 10_000]) {
     const deletedAt = 2 + bulkKeys / keysPerRevision;
-    const countKeys = async (revision) => (revision < deletedAt ? (revision - 1) * keysPerRevision : 0);
+    const countKeys = async (revision: number) =>
+      revision < deletedAt ? (revision - 1) * keysPerRevision : 0;
     for (let newest = deletedAt; newest < deletedAt + 900; newest += 7) {
       const { after } = await findReplayLimit({ after: 1, newest }, countKeys, { usedBytes });
       assert.ok(after >= deletedAt, `${keysPerRevision} keys a revision, at ${newest}: after ${after}`);
