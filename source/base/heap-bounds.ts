@@ -104,10 +104,11 @@ export function allocateYoung(): void {
 }
 
 /**
- * V8 gives a function to its best compiler after 3,000 calls. For code that runs a few times a second, that compiler
- * costs more CPU time and memory than it saves. The loops of a flood or a search reach this count within moments.
+ * V8 optimizes a function after 400 calls, and again after 3,000. For code that runs a few times a second, that costs
+ * more CPU time and memory than it saves. The loops of a flood or a search reach these counts within moments.
  */
 export function optimizeOnlyHotCode(): void {
+  tuneHeap('--invocation-count-for-maglev=10000');
   tuneHeap('--invocation-count-for-turbofan=60000');
 }
 
