@@ -166,14 +166,15 @@ export class Caller {
   }
 
   /**
-   * Reads what the user's roles allow. undefined when nothing limits the user, or the server does not say.
+   * Reads what the user's roles allow now, because plans refuse by it. undefined when nothing limits the user, or the
+   * server does not say.
    */
   async readLimits(): Promise<Limits | undefined> {
     if (this.#parts.user === undefined) {
       return undefined;
     }
     return (await isLimited((...parameters) => this.callUnary(...parameters)))
-      ? this.#readRoles()
+      ? this.#readRoles(0)
       : undefined;
   }
 
