@@ -23,9 +23,12 @@ function rankPart({ tone }: Span): number {
 
 const rankParts = (parts: Row): Row => parts.toSorted((one, other) => rankPart(one) - rankPart(other));
 
-/** Returns the end of a phrase that says the most: a condition's reason, the new value, or the only value. */
+/**
+ * Returns the end of a phrase that says the most: a condition's reason, the new value, or the only value. An
+ * arrow between spaces is part of a sentence.
+ */
 const findOutcome = (phrase: string): string | undefined =>
-  (/\(\w+\)$/u.exec(phrase) ?? /→[^→]*$/u.exec(phrase) ?? /(?<=^\S+ )\S+$/u.exec(phrase))?.[0];
+  (/\(\w+\)$/u.exec(phrase) ?? /(?<! )→[^→]*$/u.exec(phrase) ?? /(?<=^\S+ )\S+$/u.exec(phrase))?.[0];
 
 const readLabel = (phrase: string): string => phrase.slice(0, phrase.indexOf(' ') + 1);
 

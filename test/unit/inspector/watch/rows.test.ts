@@ -73,6 +73,11 @@ describe('a line of the log', () => {
     }
   });
 
+  test('cuts a sentence at its end, also if it has an arrow', () => {
+    const parts = ['same content, re-encrypted: aescbc key old → aesgcm key new'];
+    assert.match(text(say(pod, { parts, writer: '' }), 116), /same content, re-encrypted/u);
+  });
+
   test('keeps the tag of an image, the suffix of a pod and the last digits of a revision', () => {
     const long = put(
       '/registry/pods/production/storefront-567776b684-gw7f5',
