@@ -356,7 +356,7 @@ export function isRemark({ severity, why }: Verdict): boolean {
   return severity === 'ok' && why !== '';
 }
 
-/** Green is only for good news, so a remark, a neutral fact and an ignored warning get a neutral sign. */
+/** The green sign is only for a passed check. A remark, a neutral fact and an ignored warning get a neutral sign. */
 export const findSign = (finding: Finding): ReturnType<typeof severitySign> =>
   isRemark(finding) || finding.ignored || finding.isNeutral
     ? { text: '•', tone: 'plain' }

@@ -321,7 +321,7 @@ function readContainer(
   ];
 }
 
-/** The defaults are those of Kubernetes. The kubelet grants two more seconds after a preStop hook. */
+/** Missing fields get the Kubernetes defaults. The kubelet adds a grace period of two seconds after a preStop hook. */
 function readKillMs(pod: KubeMap, probe: KubeTree | undefined): number {
   if (!isSet(probe)) {
     return 0;
