@@ -18,7 +18,12 @@ import type { KubernetesEvidence } from '../../triage/kubernetes/evidence.js';
 import { summarizeWork } from '../../triage/kubernetes/work-summary.js';
 import { isPassed } from '../../triage/passed-checks.js';
 import type { RecentPast } from '../../triage/recent/recent-past.js';
-import { pastSign, summarizePast } from '../../triage/recent/summarize-past.js';
+import {
+  describeLateWal,
+  pastLinesMax,
+  pastSign,
+  summarizePast,
+} from '../../triage/recent/summarize-past.js';
 import type { RepairAdvice } from '../../triage/repair-advice.js';
 import { countFindings, isProblem } from '../../triage/severity.js';
 import {
@@ -33,6 +38,13 @@ import {
 } from '../shared/output/findings.js';
 import { countRows, indent } from '../shared/output/indent.js';
 
+interface RecentView {
+  readonly past: RecentPast;
+  readonly nowMs: number;
+  /** True if the read of this host's WAL was stopped before it ended. */
+  readonly isWalLate?: boolean;
+}
+
 export interface DiagnosisView {
   readonly diagnosis: Diagnosis;
   readonly advice: RepairAdvice | undefined;
@@ -42,7 +54,7 @@ export interface DiagnosisView {
   readonly durationMs: number;
   /** The source of the line about nodes and pods. */
   readonly work?: KubernetesEvidence | undefined;
-  readonly recent?: { readonly past: RecentPast; readonly nowMs: number } | undefined;
+  readonly recent?: RecentView | undefined;
   /** The objects that were read. */
   readonly cost?: string | undefined;
   /** The last line, if the exit code does not cover the headline. */
@@ -185,12 +197,22 @@ function listWork({ diagnosis, work, commandFlags }: DiagnosisView, columns = In
   return cellWidth(line) <= columns ? [line] : [`${margin}${summary}:`, margin + margin + command];
 }
 
-const listPast = ({ recent }: DiagnosisView, columns = Infinity, count?: number): readonly string[] =>
-  recent === undefined
-    ? []
-    : summarizePast(recent.past, recent.nowMs, columns - margin.length, count).map(
-        (line) => `${pastSign} ${line}`,
-      );
+/** The line about a late WAL counts as one of `count`, but never replaces the only event. Its command is not cut. */
+function listPast(
+  { recent, commandFlags }: DiagnosisView,
+  columns = Infinity,
+  count = pastLinesMax,
+): readonly string[] {
+  if (recent === undefined || count === 0) {
+    return [];
+  }
+  const { past, nowMs, isWalLate } = recent;
+  const gap = isWalLate ? describeLateWal(past, nowMs) : undefined;
+  const notes =
+    gap === undefined ? [] : [`${gap}; for the rest: ${commandText(onExamined('timeline'), commandFlags)}`];
+  const events = summarizePast(past, nowMs, columns - margin.length, Math.max(1, count - notes.length));
+  return [...notes, ...events].slice(-count).map((line) => `${pastSign} ${line}`);
+}
 
 function listBottom(
   { diagnosis, ignored, cost, exitNote }: DiagnosisView,

@@ -10,7 +10,7 @@ import { isStart, type RecentEvent, type RecentPast } from './recent-past.js';
 /** Begins each line. It is the opposite of the arrow before the next step. */
 export const pastSign = '←';
 
-const linesMax = 3;
+export const pastLinesMax = 3;
 
 /** A line has one age, so it joins only events that are provably this close. */
 const togetherMs = 10 * secondMs;
@@ -135,7 +135,7 @@ export function summarizePast(
   past: RecentPast,
   nowMs: number,
   width = Infinity,
-  count = linesMax,
+  count = pastLinesMax,
 ): readonly string[] {
   const news = listNews(past);
   const others = (['incident', 'alarm', 'membership', 'rollout'] as const).map((kind) =>
@@ -150,4 +150,17 @@ export function summarizePast(
       const ago = formatAgo(event.time, nowMs);
       return cutEnd(`${cutEnd(text, width - cellWidth(ago) - 1)} ${ago}${rest}`, width);
     });
+}
+
+/** Says how far back a stopped read of the WAL sees. Undefined if it covers the hour. */
+export function describeLateWal({ sources, fromMs }: RecentPast, nowMs: number): string | undefined {
+  const wal = sources.find(({ kind }) => kind === 'wal');
+  if (wal === undefined) {
+    return 'the WAL was not read in time';
+  }
+  if (wal.fromMs === undefined) {
+    return 'only the end of the WAL was read';
+  }
+  const age = formatAge(Math.max(secondMs, nowMs - wal.fromMs));
+  return wal.fromMs > fromMs ? `only the WAL's last ${age} was read` : undefined;
 }

@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { minuteMs } from '../../../../source/base/text/quantities.js';
+import type { RecentPast } from '../../../../source/triage/recent/recent-past.js';
+import { clusterOf, memberOf } from '../../../support/triage/cluster-evidence.js';
+import { diagnoseEvidence, printLines } from '../../../support/triage/diagnosis.js';
+import { eventAgo, pastEndMs, pastOf } from '../../../support/triage/recent-pasts.js';
+
+function printPast(parts: Partial<RecentPast>, isWalLate: boolean): readonly string[] {
+  const recent = { past: pastOf(parts), nowMs: pastEndMs, isWalLate };
+  const diagnosis = diagnoseEvidence(clusterOf([1, 2, 3].map((each) => memberOf(each))));
+  return printLines(diagnosis, { recent }).filter((line) => line.startsWith('←'));
+}
+
+const sources = [{ kind: 'wal', fromMs: pastEndMs - 12 * minuteMs }] as const;
+
+test('a late WAL does not look like a quiet hour', () => {
+  assert.match(printPast({ sources: [] }, true).join(), /not read in time.*etcdscope timeline$/u);
+  assert.match(printPast({ sources }, true).join(), /last 12m .*etcdscope timeline$/u);
+  assert.match(printPast({ sources: [{ kind: 'wal', fromMs: undefined }] }, true).join(), /only the end/u);
+});
+
+test('a quiet cluster gets no line if its WAL is short or absent, or was read for the whole hour', () => {
+  assert.deepEqual(
+    [printPast({ sources }, false), printPast({ sources: [] }, false), printPast({}, true)],
+    [[], [], []],
+  );
+});
+
+test('the line about a late WAL is one of the three, and replaces the least important event', () => {
+  const events = (['incident', 'rollout', 'alarm'] as const).map((kind) => eventAgo(kind, kind, minuteMs));
+  assert.match(printPast({ sources, events }, true).join('\n'), /^.*WAL.*\n← incident.*\n← alarm.*$/u);
+});
