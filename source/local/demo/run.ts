@@ -1,17 +1,18 @@
 /** Writes the demo into a local cluster, and keeps it changing. */
 
-import { posix } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { allKeys, prefixEnd, toBytes } from '../../base/bytes/byte-string.js';
 import type { CallOptions, EtcdClient } from '../../etcd/client/api.js';
 import { demoMark } from './objects/configuration.js';
-import { type DemoEntry, deriveUid } from './objects/entry.js';
+import type { DemoEntry } from './objects/entry.js';
 import type { Clock, DemoStep, DemoWrite, Script } from './script.js';
 import { rolloutPrefixes, simulateCluster } from './simulation.js';
+import { hasDemoUid, keyOf, readUserKeys, skipKeys } from './user-keys.js';
 
 const retryMs = 1_000;
 /** Lifetime of the lock's lease, which expires soon after the demo ends. */
 const lockTtlSeconds = 15;
+const lock: DemoEntry = { key: '/locks/leader-election/scheduler', value: 'node-1' };
 const keepAliveMs = 5_000;
 const readPrefixes = ['minions', 'namespaces', 'services', 'deployments', 'replicasets', 'pods'].map(
   (resource) => `/registry/${resource}/`,
@@ -35,9 +36,11 @@ export async function hasRoomForDemo(client: EtcdClient): Promise<boolean> {
   return any.kvs.length === 0 || text.startsWith(demoMark.text);
 }
 
-/** Writes the demo registry and its past, in place of the rollouts of an earlier demo. */
+/** Writes the demo registry and its past, in place of the rollouts of an earlier demo. It skips the keys that have a user's value. */
 export async function fillDemo(client: EtcdClient, now: Clock): Promise<Demo> {
-  const { entries, past, scripts } = simulateCluster(now);
+  const { entries: all, past, scripts } = simulateCluster(now);
+  const userKeys = await readUserKeys(client, [...all, lock]);
+  const entries = [lock, ...all].filter(({ key }) => !userKeys.has(key));
   const isMark = ({ key }: DemoEntry): boolean => key === demoMark.key;
   const [{ id: leaseId }] = await Promise.all([
     client.lease.grant({ ttl: lockTtlSeconds }),
@@ -45,11 +48,11 @@ export async function fillDemo(client: EtcdClient, now: Clock): Promise<Demo> {
     ...entries.filter(isMark).map((mark) => putEntry(client, mark)),
     ...rolloutPrefixes.map((prefix) => removeOwnObjects(client, prefix)),
   ]);
-  const lock = { key: toBytes('/locks/leader-election/scheduler'), value: toBytes('node-1'), lease: leaseId };
+  const putLock = () => client.kv.put({ key: toBytes(lock.key), value: toBytes(lock.value), lease: leaseId });
   const others = entries.filter((entry) => !isMark(entry));
-  await Promise.all([client.kv.put(lock), ...others.map((entry) => putEntry(client, entry))]);
-  await writePast(client, past);
-  return { scripts, leaseId };
+  await Promise.all(others.map((entry) => (entry === lock ? putLock() : putEntry(client, entry))));
+  await writePast(client, skipKeys(past, userKeys));
+  return { scripts: scripts.map((script) => skipKeys(script, userKeys)), leaseId };
 }
 
 /** Each round trip syncs the WAL, so writes go out together until a key repeats. */
@@ -61,7 +64,7 @@ async function writePast(client: EtcdClient, past: Script): Promise<void> {
   };
   for (const step of past) {
     if (!('waitMs' in step)) {
-      const key = 'put' in step ? step.put.key : step.remove;
+      const key = keyOf(step);
       if (batch.has(key)) {
         await flush();
       }
@@ -71,12 +74,10 @@ async function writePast(client: EtcdClient, past: Script): Promise<void> {
   await flush();
 }
 
-/** Users may have written there, too. An object of the demo has the uid that follows from its name. */
+/** Users may have written there, too. */
 async function removeOwnObjects(client: EtcdClient, prefix: string): Promise<void> {
   const { kvs } = await client.kv.range({ key: toBytes(prefix), rangeEnd: toBytes(prefixEnd(prefix)) });
-  const own = kvs.filter(({ key, value }) =>
-    Buffer.from(value).includes(deriveUid(posix.basename(Buffer.from(key).toString()))),
-  );
+  const own = kvs.filter(({ key, value }) => hasDemoUid(key, value));
   await Promise.all(own.map(({ key }) => client.kv.deleteRange({ key })));
 }
 

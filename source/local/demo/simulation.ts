@@ -112,7 +112,7 @@ export function simulateCluster(now: Clock): Simulation {
       rollOutForever(web, listPods(web), now),
       ...crashing.map((pod) => crashForever(pod, startedMs, now)),
       repeat(heartbeatMs, () => buildHeartbeats(createdMs, now())),
-      repeat(rateLimitMs, (round) => [buildRateLimit(250 + (round % 7) * 10)]),
+      repeat(rateLimitMs, (round) => [buildRateLimit(round)]),
     ],
   };
 }

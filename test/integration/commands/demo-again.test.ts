@@ -3,6 +3,7 @@ import { type TestContext, test } from 'node:test';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import type { Demo } from '../../../source/local/demo/run.js';
 import { fillDemo, hasRoomForDemo } from '../../../source/local/demo/run.js';
+import type { Script } from '../../../source/local/demo/script.js';
 import { bytes, connect, text } from '../../support/etcd/connect.js';
 import { startNodeCluster } from '../../support/etcd/node-cluster.js';
 
@@ -65,4 +66,36 @@ test('a demo that was interrupted after its first key starts again', async (t) =
   );
   await writes[0];
   assert.equal(await hasRoomForDemo(client), true);
+});
+
+const listWrittenKeys = (script: Script): string[] =>
+  [...script.take(200)].flatMap((step) => ('put' in step ? step.put.key : []));
+
+test("a demo in kept data leaves the user's values at its own keys, and renews the others", async (t) => {
+  const client = await startMember(t);
+  const first = await fillDemo(client, () => startMs);
+  const keys = [
+    ...['coupons', 'cart', 'web'].map((name) => `/registry/deployments/shop/${name}`),
+    '/config/features/new-checkout',
+    '/locks/leader-election/scheduler',
+  ];
+  for (const key of keys) {
+    await client.kv.put({ key: bytes(key), value: bytes('mine') });
+  }
+  await client.kv.put({ key: bytes('/config/gateway/rate-limit'), value: bytes('260') });
+
+  const second = await fillDemo(client, () => startMs + 60_000);
+  const read = async (key: string) =>
+    (await client.kv.range({ key: bytes(key) })).kvs.map(({ value }) => text(value)).join();
+  assert.deepEqual(
+    await Promise.all(keys.map(read)),
+    keys.map(() => 'mine'),
+  );
+  const listLasting = ({ scripts }: Demo) =>
+    scripts.flatMap(listWrittenKeys).filter((key) => !key.includes('/events/'));
+  const renewed = listLasting(second);
+  assert.deepEqual(
+    new Set(listLasting(first).filter((key) => !renewed.includes(key))),
+    new Set(['/registry/deployments/shop/web']),
+  );
 });

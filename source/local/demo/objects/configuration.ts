@@ -5,9 +5,12 @@ import { buildEntry, buildMetadata, type DemoEntry } from './entry.js';
 /** A key that only the demo has, and the beginning of its value. */
 export const demoMark = { key: '/config/motd', text: 'This is the demo cluster of etcdscope.' } as const;
 
-export const buildRateLimit = (limit: number): DemoEntry => ({
+/** The rate limit cycles through this many values. */
+export const rateLimitCount = 7;
+
+export const buildRateLimit = (round: number): DemoEntry => ({
   key: '/config/gateway/rate-limit',
-  value: String(limit),
+  value: String(250 + (round % rateLimitCount) * 10),
 });
 
 export function buildConfiguration(createdMs: number): DemoEntry[] {
@@ -28,7 +31,7 @@ export function buildConfiguration(createdMs: number): DemoEntry[] {
       type: 'Opaque',
       data: { token: Buffer.from('not-a-real-token').toString('base64') },
     }),
-    buildRateLimit(250),
+    buildRateLimit(0),
     {
       key: '/config/gateway/upstreams.json',
       value: '{"cart":["10.1.0.11:8080","10.1.0.12:8080"],"checkout":["10.1.0.21:8080"]}',
