@@ -168,7 +168,17 @@ export const clusterShapes: readonly Shape[] = [
       ['recent.events', 'object[]', 'the events, oldest first'],
       [
         'recent.events[].kind',
-        oneOf('start', 'restart', 'stop', 'election', 'alarm', 'membership', 'rollout', 'incident'),
+        oneOf(
+          'start',
+          'restart',
+          'stop',
+          'election',
+          'alarm',
+          'membership',
+          'restore',
+          'rollout',
+          'incident',
+        ),
         '`restart`: an earlier run is proven',
       ],
       ['recent.events[].text', 'prose', 'what happened'],

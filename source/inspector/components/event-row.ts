@@ -14,6 +14,7 @@ const signs: Readonly<Record<RecentEvent['kind'], readonly [sign: string, tone: 
   restart: ['▲', 'warning'],
   alarm: ['▲', 'warning'],
   incident: ['▲', 'warning'],
+  restore: ['▲', 'warning'],
   start: ['•', 'plain'],
   election: ['•', 'plain'],
   membership: ['•', 'plain'],

@@ -139,7 +139,7 @@ function selectRecent(events: readonly RecentEvent[], endMs: number): readonly R
 function addRestore(events: readonly RecentEvent[]): readonly RecentEvent[] {
   const text = 'the cluster started from a restored snapshot';
   return events.flatMap((event): readonly RecentEvent[] =>
-    event.term === firstTerm ? [{ kind: 'membership', text, time: event.time }, event] : [event],
+    event.term === firstTerm ? [{ kind: 'restore', text, time: event.time }, event] : [event],
   );
 }
 

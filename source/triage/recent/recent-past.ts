@@ -13,7 +13,16 @@ export interface Since {
 
 export interface RecentEvent {
   /** `restart` is a start with proof of an earlier run. `stop` is an end or a silence that no start explains. */
-  readonly kind: 'start' | 'restart' | 'stop' | 'election' | 'alarm' | 'membership' | 'rollout' | 'incident';
+  readonly kind:
+    | 'start'
+    | 'restart'
+    | 'stop'
+    | 'election'
+    | 'alarm'
+    | 'membership'
+    | 'restore'
+    | 'rollout'
+    | 'incident';
   /** Safe text without a time, which can follow it: `m1 restarted`, `deployment shop/web deleted`. */
   readonly text: string;
   /** Safe text: why the earlier run ended, if a witness says so. */

@@ -138,7 +138,7 @@ export function summarizePast(
   count = pastLinesMax,
 ): readonly string[] {
   const news = listNews(past);
-  const others = (['incident', 'alarm', 'membership', 'rollout'] as const).map((kind) =>
+  const others = (['restore', 'incident', 'alarm', 'membership', 'rollout'] as const).map((kind) =>
     news.filter((event) => event.kind === kind).map(toLine),
   );
   return [listRaftLines(news, past), ...others]

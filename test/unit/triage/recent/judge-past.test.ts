@@ -314,7 +314,12 @@ test('a first election with more revisions than entries is a restore', () => {
       }),
     ),
   }));
-  assert.match(linesOf(judgePast({ evidence: arrive(members) })).join(), /from a restored snapshot about/u);
+  const past = judgePast({ evidence: arrive(members) });
+  assert.match(linesOf(past).join(), /from a restored snapshot about/u);
+  assert.deepEqual(
+    past.events.map(({ kind }) => kind).filter((kind) => kind !== 'start'),
+    ['restore', 'election'],
+  );
 });
 
 test('the WAL is searched for a member with an address of this host, and not for a remote cluster', () => {

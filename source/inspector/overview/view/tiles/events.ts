@@ -11,6 +11,7 @@ import type { Item } from '../tile.js';
 /** When rows run short, the lower rank is shown. */
 const ranks: Readonly<Record<RecentEvent['kind'], number>> = {
   incident: 0,
+  restore: 0,
   stop: 0,
   restart: 0,
   alarm: 0,
