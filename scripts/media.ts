@@ -160,7 +160,7 @@ async function awaitBars(terminal: Terminal, count: number): Promise<void> {
   }
 }
 
-/** Shows the member that serves the demo's requests, some time after an election. */
+/** Shows the former leader, some time after it was killed and restarted. */
 async function showGraphs(terminal: Terminal): Promise<void> {
   await terminal.see('3 of 3 responding');
   await resize(terminal, 88, 36);
@@ -168,11 +168,9 @@ async function showGraphs(terminal: Terminal): Promise<void> {
   await awaitBars(terminal, 10);
   await selectMember(terminal, /❯.* leader /u);
   terminal.type('K');
-  await terminal.see(/E election/u);
+  await terminal.see(/2 of 3 members responding.*became the leader.*stopped responding/su);
   terminal.type('s');
   await terminal.see('3 of 3 members responding');
-  await awaitBars(terminal, 35);
-  await selectMember(terminal, /watchers +(?:[6-9]|\d\d) +\S+ [1-9]/u);
   await awaitBars(terminal, 46);
 }
 
@@ -215,7 +213,7 @@ const tour: readonly Picture[] = [
 
 const graphs: Picture = {
   file: 'graphs.svg',
-  title: 'The Members pane: graphs of requests, traffic, disk latency and CPU, with an election',
+  title: 'The Members pane: the last hour with a restart and an election, and graphs of the load',
   prepare: showGraphs,
 };
 
