@@ -23,6 +23,7 @@ const serverPattern = /etcd|k3s/u;
 const databasePattern = /\/db$|\/member\/backend\/[^/]+$/u;
 /** Descriptors are reused, so the WAL's descriptors may be anywhere among the connections of a busy server. */
 const descriptorsMax = 20_000;
+const descriptorsAtOnce = 64;
 
 interface RunningMembers {
   readonly members: readonly MemberDirectories[];
@@ -67,9 +68,7 @@ async function readFlags(processDirectory: string): Promise<MemberDirectories | 
 
 async function readOpenFiles(processDirectory: string): Promise<MemberDirectories | undefined> {
   const found: { database?: string; wal?: string } = {};
-  for (const descriptor of (await readdir(join(processDirectory, 'fd'))).slice(0, descriptorsMax)) {
-    const link = join(processDirectory, 'fd', descriptor);
-    const path = await readlink(link).catch(() => '');
+  for await (const { link, path } of listOpenFiles(join(processDirectory, 'fd'))) {
     const isWal = findSegments([basename(path)]).length > 0;
     if ((isWal || databasePattern.test(path)) && (await isOpenForWriting(link))) {
       const throughProcess = join(processDirectory, 'root', dirname(path));
@@ -80,6 +79,15 @@ async function readOpenFiles(processDirectory: string): Promise<MemberDirectorie
     }
   }
   return found.wal === undefined ? undefined : { database: found.database, wal: found.wal };
+}
+
+/** Reads the links in batches, because each trip to the thread pool waits for a turn of a busy event loop. */
+async function* listOpenFiles(directory: string): AsyncGenerator<{ link: string; path: string }, void> {
+  const links = (await readdir(directory)).slice(0, descriptorsMax).map((name) => join(directory, name));
+  const read = async (link: string) => ({ link, path: await readlink(link).catch(() => '') });
+  while (links.length > 0) {
+    yield* await Promise.all(links.splice(0, descriptorsAtOnce).map(read));
+  }
 }
 
 const isOpenForWriting = (link: string): Promise<boolean> =>
