@@ -12,6 +12,8 @@ interface RecentRequest extends RevisionSpan {
   readonly changesMax: number;
   /** The most revisions of unknown size that one attempt adds. */
   readonly stepMax?: number;
+  /** The revisions of the first attempt, if their size is known to be harmless. */
+  readonly firstRevisions?: number | undefined;
 }
 
 interface RecentPorts {
@@ -34,7 +36,7 @@ interface Replayed<Tally> {
   readonly isComplete: boolean;
 }
 
-const firstRevisions = 16;
+const usualFirstRevisions = 16;
 const growth = 8;
 const eventOverheadBytes = 50;
 
@@ -52,6 +54,7 @@ export async function replayRecent<Tally extends ChangeTally>(
   createTally: () => Tally,
 ): Promise<Replayed<Tally>> {
   const { after, newest, bytesMax, changesMax, stepMax = Number.POSITIVE_INFINITY } = request;
+  const { firstRevisions = usualFirstRevisions } = request;
   const all = newest - after;
   const replayLast = (count: number) => replaySpan({ ...request, after: newest - count }, ports, createTally);
   const extend = async (replayed: Replayed<Tally>): Promise<Replayed<Tally>> => {

@@ -39,6 +39,10 @@ const intervalMs = 200;
 const latencyWindowMs = 1_000;
 const stallFollowUpMs = 4_000;
 
+/** Two samples in the same moment would show a short fault twice. */
+const choosePause = (passedMs: number): number =>
+  Math.max(intervalMs / 2, intervalMs - Math.max(0, passedMs));
+
 const probeOnce = (ports: RepeatPorts, previous?: ClusterEvidence): Promise<ClusterEvidence> =>
   probeCluster(ports, previous, { start: 'thorough', onProgress: ports.report });
 
@@ -60,8 +64,8 @@ export async function collectEvidenceRepeatedly(ports: RepeatPorts): Promise<Clu
   }
   const metrics = new MetricsReader(ports);
   const measuring = metrics.addMetrics(first);
-  const start = async ({ input, read }: Probe, later: ProbeSession['later'] = async () => first) =>
-    read(input === 'metrics' ? await measuring : first, { ...shared, once: { metrics }, later });
+  const start = async ({ read }: Probe, later: ProbeSession['later'] = async () => first) =>
+    read(first, { ...shared, once: { metrics, measuring }, later });
   if (isOnlyProbe) {
     const reading = probes.filter(({ windowMs = 0 }) => windowMs === 0).map((probe) => start(probe));
     return addResults(...(await Promise.all([measuring, Promise.all(reading)])));
@@ -72,7 +76,7 @@ export async function collectEvidenceRepeatedly(ports: RepeatPorts): Promise<Clu
   const sampling = isDown ? first : sampleCluster(ports, first, measuring);
   const checked = Promise.all([sampling, Promise.all(checking)]).then((both) => addResults(...both));
   const measured = isDown ? checked : checked.then((all) => metrics.addMetrics(all, { isNow: true }));
-  const later = (input: Probe['input']) => (input === 'metrics' ? measured : checked);
+  const later: ProbeSession['later'] = (input) => (input === 'metrics' ? measured : checked);
   const comparing = chosen.flatMap((probe) => (probe.windowMs === undefined ? [] : start(probe, later)));
   const compared = addResults(...(await Promise.all([measured, Promise.all(comparing)])));
   return measureRefusals(ports, metrics, compared, ports.isBrief);
@@ -96,6 +100,7 @@ async function sampleCluster(
   readingMetrics: Promise<ClusterEvidence>,
 ): Promise<ClusterEvidence> {
   let evidence = first;
+  const startMs = ports.nowMs();
   const isQuick = () =>
     evidence.members.every(({ status }) => status.known || status.why.reason !== 'timeout') &&
     ((evidence.clusterId !== undefined && evidence.members.some(({ route }) => route === 'advertised')) ||
@@ -105,12 +110,11 @@ async function sampleCluster(
   await readingMetrics;
   const leftMs = latencyWindowMs - early.length * roundIntervalMs;
   const measuring = mayContinue() ? probeLatency(ports, evidence, leftMs) : [];
-  let pauseMs = intervalMs;
+  let pauseMs = choosePause(ports.nowMs() - startMs);
   while (mayContinue() && evidence.history.probes < probeCount) {
     await ports.pause(pauseMs);
     evidence = await probeOnce(ports, evidence);
-    // Two samples in the same moment would show a short fault twice.
-    pauseMs = Math.max(intervalMs / 2, intervalMs - Math.max(0, evidence.durationMs));
+    pauseMs = choosePause(evidence.durationMs);
   }
   let latencyRounds = [...early, ...(await measuring)];
   if (mayContinue() && hasStall(latencyRounds)) {

@@ -17,24 +17,24 @@ import { addSplitEvidence } from './split-brain.js';
 export interface ProbeSession extends WritePorts {
   /**
    * Set when a command runs the probe. No later run follows, so a probe that needs a longer measurement reads the
-   * metrics itself.
+   * metrics itself. `measuring` gives the evidence with the first metrics, which a command reads next to its probes.
    */
-  readonly once?: { readonly metrics: MetricsReader };
+  readonly once?: { readonly metrics: MetricsReader; readonly measuring: Promise<ClusterEvidence> };
   /** The evidence with this probe's previous result, if that result is still valid. */
   readonly previous?: ClusterEvidence | undefined;
   /**
    * Waits until the probe's measurement window ends, and returns the evidence of that time. Only a probe with
    * `windowMs` may call it.
    */
-  later(input: Probe['input']): Promise<ClusterEvidence>;
+  later(input: 'members' | 'metrics'): Promise<ClusterEvidence>;
 }
 
 export interface Probe {
   /**
    * What the probe needs. `host`: only this host, so it also runs while etcd is down. `members`: the status of the
-   * members. `metrics`: their status and their metrics.
+   * members.
    */
-  readonly input: 'host' | 'members' | 'metrics';
+  readonly input: 'host' | 'members';
   /**
    * Set if the probe compares two points in time. The inspector waits this long between them. A command waits until its
    * other probes have ended.
@@ -110,10 +110,10 @@ export const probes: readonly Probe[] = [
     },
   },
   {
-    input: 'metrics',
+    input: 'members',
     windowMs: 5 * secondMs,
     async read(evidence, session) {
-      const replayed = await readRecentWrites(session, evidence);
+      const replayed = await readRecentWrites(session, evidence, session.once?.measuring);
       return measureWriteRates(session, await session.later('metrics'), replayed);
     },
     // A cluster at rest gets no request, and a steady load gets one replay in ten minutes.

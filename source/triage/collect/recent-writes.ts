@@ -43,6 +43,11 @@ const smallDatabase = { revisionsMax: 1_000, stepMax: 250 };
  * a large database.
  */
 const largeDatabase = { bytes: 100_000_000, revisionsMax: 240, stepMax: 32 };
+/**
+ * Each attempt of a replay waits up to 100 ms for etcd. The usual first attempt may load this many bytes too, so a
+ * smaller database can skip it.
+ */
+const quickStart = { bytes: 24_000_000, revisions: 128 };
 const bytesMax = 2_000_000;
 const busyKeysMax = 3;
 /** A key with a lower version is never busy, because a new object is written about a dozen times while it starts. */
@@ -66,24 +71,36 @@ class RecentTally {
   }
 }
 
-/** Replays the newest revisions. Undefined when the cluster serves no reads, or is no etcd. */
-export async function readRecentWrites(ports: WritePorts, evidence: ClusterEvidence): Promise<Result> {
+/**
+ * Replays the newest revisions. Undefined when the cluster serves no reads, or is no etcd.
+ * @param measuring the evidence with the metrics, which have the number of keys
+ */
+export async function readRecentWrites(
+  ports: WritePorts,
+  evidence: ClusterEvidence,
+  measuring = Promise.resolve(evidence),
+): Promise<Result> {
   const [status] = listStatuses(evidence).toSorted((one, other) => other.revision - one.revision);
   const canRead = evidence.quorumRead.known && evidence.sqlStore === undefined && !ports.client.isPrivate;
-  const keys = findKeyCount(evidence) ?? 0;
-  return status && canRead ? captureResult(replayWrites(ports, status, keys)) : undefined;
+  return status && canRead ? captureResult(replayWrites(ports, status, measuring)) : undefined;
 }
 
 async function replayWrites(
   ports: WritePorts,
   status: MemberStatus,
-  knownKeys: number,
+  measuring: Promise<ClusterEvidence>,
 ): Promise<RecentWrites> {
   const { client } = ports;
-  const signal = createTimeoutSignal(ports);
   const { revision: newest, dbSize, dbSizeInUse = dbSize, respondedAtMs } = status;
   const { revisionsMax, stepMax } = dbSizeInUse > largeDatabase.bytes ? largeDatabase : smallDatabase;
-  const oldest = await findOldestReadableRevision(client, newest, signal, Math.max(1, newest - revisionsMax));
+  const oldest = await findOldestReadableRevision(
+    client,
+    newest,
+    createTimeoutSignal(ports),
+    Math.max(1, newest - revisionsMax),
+  );
+  const knownKeys = findKeyCount(await measuring);
+  const signal = createTimeoutSignal(ports);
   const counting = {
     key: toBytes(ownCountKey),
     rangeEnd: rangeEnd(prefixEnd('')),
@@ -104,6 +121,7 @@ async function replayWrites(
       bytesMax,
       changesMax: unaskedChangesMax,
       stepMax,
+      firstRevisions: dbSizeInUse <= quickStart.bytes ? quickStart.revisions : undefined,
     },
     { client, signal: createTimeoutSignal(ports) },
     () => new RecentTally(),
