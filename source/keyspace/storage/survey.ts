@@ -1,8 +1,9 @@
+import { isDeepStrictEqual } from 'node:util';
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { UnreadableRangeError } from '../tree/listing.js';
 import { KindScan, type KnownValue, type ReadSpan } from './kind-scan.js';
-import type { KindStorage, StorageSurvey } from './kind-storage.js';
+import { isPlain, isReadWhole, type KindStorage, type StorageSurvey } from './kind-storage.js';
 import { KindTally } from './kind-tally.js';
 import { type CountedKind, type CountedKinds, type RegistryPorts, readTypes } from './read-types.js';
 
@@ -46,19 +47,36 @@ interface KindReading {
  * far: small kinds are read whole, and the large kinds share the rest of the budget evenly. The budget is checked between
  * rounds, so the result does not depend on the order of the responses.
  * @param known values that the caller has read; they are not requested again
+ * @param unchanged kinds of an earlier survey that nobody has written since
  */
 export async function surveyStorage(
   counted: CountedKinds,
   budget: SurveyBudget,
   ports: RegistryPorts,
   known: readonly ReadSpan[] = [],
+  unchanged: readonly KindStorage[] = [],
 ): Promise<StorageSurvey> {
   const { root } = ports;
   const { origin, entries } = ports.keyring;
   const types = await readTypes(counted, ports);
-  const kinds = await new Surveyor(counted, budget, ports, known).readKinds();
+  const reusable = unchanged.filter((kind) => isReusable(kind, ports));
+  const results = new Map(reusable.map((kind) => [kind.directory, kind]));
+  const unread = counted.kinds.filter(({ directory, count }) => results.get(directory)?.count !== count);
+  for (const kind of await new Surveyor({ ...counted, kinds: unread }, budget, ports, known).readKinds()) {
+    results.set(kind.directory, kind);
+  }
+  const kinds = counted.kinds.flatMap(({ directory }) => results.get(directory) ?? []);
   return { root, revision: counted.revision, kinds, types, keyring: { origin, entries } };
 }
+
+const findKeys = (
+  { largest, directory }: Pick<KindStorage, 'largest' | 'directory'>,
+  { keyring, root }: RegistryPorts,
+) => keyring.keysFor(toBytes(largest[0]?.key ?? root + directory));
+
+/** A KMS can fail, and the configured keys can change, without any write. */
+const isReusable = (kind: KindStorage, ports: RegistryPorts): boolean =>
+  isReadWhole(kind) && kind.protections.every(isPlain) && isDeepStrictEqual(kind.keys, findKeys(kind, ports));
 
 class Surveyor {
   readonly #budget: SurveyBudget;
@@ -93,14 +111,13 @@ class Surveyor {
   }
 
   async readKinds(): Promise<readonly KindStorage[]> {
-    const { root, keyring } = this.#ports;
     for (let round = this.#chooseRound(); round.length > 0; round = this.#chooseRound()) {
       await Promise.all(round.map((reading) => this.#readPage(reading)));
     }
     return this.#readings.map(({ kind, scan, tally, isCut, problem }) => {
       const { facts } = tally;
       const count = scan.done && !isCut && scan.isShifted ? facts.read : kind.count;
-      const keys = keyring.keysFor(toBytes(facts.largest[0]?.key ?? root + kind.directory));
+      const keys = findKeys({ ...kind, ...facts }, this.#ports);
       return { ...kind, ...facts, count, problem, keys };
     });
   }

@@ -2,7 +2,7 @@ import { type Event, Event_EventType } from '../../../../proto/generated/mvccpb.
 import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
 import { sumOf } from '../../../base/collections.js';
 import { minuteMs } from '../../../base/text/quantities.js';
-import { isReadWhole } from '../../../keyspace/storage/kind-storage.js';
+import { isReadWhole, type KindStorage } from '../../../keyspace/storage/kind-storage.js';
 import { type SurveyBudget, smallRegistryMax } from '../../../keyspace/storage/survey.js';
 import { Budget, ratesFor } from '../../../keyspace/tree/budget.js';
 import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
@@ -34,6 +34,8 @@ const heartbeatDirectories = ['leases/', 'masterleases/'];
 interface Survey {
   readonly storage: StorageEvidence;
   readonly atMs: number;
+  /** Nobody passes on the changes between two readers. */
+  readonly reader: WeakRef<ObjectReader>;
   /** The state of this host's API server. After it changes, the configuration may have changed. */
   readonly readiness: string | undefined;
 }
@@ -44,6 +46,8 @@ class StorageSurveys {
   #last: Survey | undefined;
   #hasOutage = false;
   #hasChanges = false;
+  /** The directories directly below the root that were written since the last survey began. */
+  readonly #changed = new Set<ByteString>();
   /** For each running survey, the keys that were deleted since it began. */
   readonly #deletedMeanwhile = new Set<Set<ByteString>>();
   /** The keys of the survey's pending deletions that still exist. */
@@ -81,12 +85,15 @@ class StorageSurveys {
 
   noteEvent({ type, kv }: Event, root: ByteString): void {
     const isDeletion = type === Event_EventType.DELETE;
-    if (kv === undefined || (this.#hasChanges && !isDeletion)) {
+    if (kv === undefined) {
       return;
     }
     const key = fromBytes(kv.key);
-    this.#hasChanges ||=
-      key.startsWith(root) && !heartbeatDirectories.some((each) => key.startsWith(root + each));
+    if (key.startsWith(root)) {
+      const directory = findTopDirectory(key.slice(root.length));
+      this.#changed.add(directory);
+      this.#hasChanges ||= !heartbeatDirectories.includes(directory);
+    }
     if (isDeletion) {
       this.#terminating.delete(key);
       for (const deleted of this.#deletedMeanwhile) {
@@ -139,9 +146,13 @@ class StorageSurveys {
     );
     const deleted = new Set<ByteString>();
     this.#deletedMeanwhile.add(deleted);
+    const unchanged = this.#listUnchanged(reader);
     // The values of the reader may be older than a change that was noted.
-    this.#hasChanges &&= known.length > 0;
-    const storage = await probe(hostObservations?.host?.apiServerImage, known).finally(() =>
+    if (known.length === 0) {
+      this.#hasChanges = false;
+      this.#changed.clear();
+    }
+    const storage = await probe(hostObservations?.host?.apiServerImage, known, unchanged).finally(() =>
       this.#deletedMeanwhile.delete(deleted),
     );
     signal.throwIfAborted();
@@ -149,7 +160,18 @@ class StorageSurveys {
       deletions.map(({ key }) => key),
     );
     this.#terminating = new Set(terminating.filter((key) => !deleted.has(key)));
-    this.#last = { storage, atMs: nowMs(), readiness: readinessOf(hostObservations) };
+    this.#last = {
+      storage,
+      atMs: nowMs(),
+      reader: new WeakRef(reader),
+      readiness: readinessOf(hostObservations),
+    };
+  }
+
+  #listUnchanged(reader: ObjectReader): readonly KindStorage[] {
+    const isFollowed = this.#last?.reader.deref() === reader && !this.#hasOutage;
+    const kinds = (isFollowed && this.#last?.storage.survey?.kinds) || [];
+    return kinds.filter(({ directory }) => !this.#changed.has(findTopDirectory(directory)));
   }
 
   #isRecent({ storage, atMs }: Survey): boolean {
@@ -165,6 +187,8 @@ class StorageSurveys {
     );
   }
 }
+
+const findTopDirectory = (path: ByteString): ByteString => path.slice(0, path.indexOf('/') + 1);
 
 const hasFailed = ({ storage }: Survey): boolean =>
   storage.survey?.kinds.some(({ problem }) => problem !== undefined) ?? true;

@@ -237,6 +237,32 @@ test('renewed leases cause no further survey, and leave no check outdated', asyn
   });
 });
 
+test('a further survey reads only the kinds that were written, and keeps the others', async (t) => {
+  const map = (text: string) => ({
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name: 'a' },
+    data: { text },
+  });
+  const account = inShop({ apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'a' } });
+  await withCluster(kubernetesWith([inShop(map('')), account]), async (cluster) => {
+    const getBytes = (name: string) =>
+      cluster.check.evidence.storage.survey?.kinds.find(({ resource }) => resource === name)?.bytes;
+    const range = t.mock.method(cluster.client.store, 'range');
+    const longer = inShop(map('longer'));
+    cluster.write(keyOf(longer), longer);
+    await cluster.run(105_000);
+    assert.deepEqual(
+      ['configmaps', 'serviceaccounts'].map(getBytes),
+      [longer, account].map((each) => JSON.stringify(each).length),
+    );
+    const values = range.mock.calls
+      .flatMap(({ result }) => result?.kvs ?? [])
+      .filter((kv) => kv.value.length > 0);
+    assert.ok(!values.some(({ key }) => String(Buffer.from(key)) === keyOf(account)));
+  });
+});
+
 test('the top line cuts no word but a long name', () => {
   const healthy = { severity: 'ok', text: 'healthy', others: 0 } as const;
   for (const [text, shown] of [
