@@ -83,8 +83,12 @@ function assign(outputs) {
   return new Map(Object.keys(outputs).map((chunk) => [chunk, partOf(chunk)]));
 }
 
-/** True for the parts that the inspector loads before its first verdict. */
-export const isStartPart = (part) => /^(?:cli$|first-|client-|probe-)/u.test(part);
+/** The inspector loads these after its first verdict, and calls little of them. All their code would take 8 MB more. */
+const effectParts = ['actions', 'etcd', 'inspector', 'keys-re2js', 'local', 'noble'];
+
+/** True for the parts that get the code of a real start of the inspector. */
+export const isStartPart = (part) =>
+  /^(?:cli$|first-|client-|probe-)/u.test(part) || effectParts.includes(part);
 
 /** Replaces imports from other parts by the name of the part and the chunk. */
 const linkParts = (part, chunks, partOfChunk) => ({

@@ -24,19 +24,21 @@ const peerUrl = 'unix://peer:0';
 /** The inspector asks for the terminal's background when it has its first verdict. */
 const verdictMark = '\x1b]11;?';
 const firstFrameMark = '\n';
+/** A second start continues until the effects of all panes have run, and gives the code of their parts. */
+const effectsMs = 300;
 
 /**
- * Stands in for a terminal, and ends the program after the frame that comes with `mark`. Long timers and V8's flags
+ * Stands in for a terminal, and ends the program `delayMs` after the frame that comes with `mark`. Long timers and V8's flags
  * are held, because on a slow machine the program would save its code too early, or not at all.
  */
-const simulateTerminal = (mark) => `
+const simulateTerminal = (mark, delayMs) => `
   const { setTimeout } = globalThis;
   globalThis.setTimeout = (call, ms, ...rest) => setTimeout(call, ms >= 1000 ? ${timeoutMs} : ms, ...rest);
   process.getBuiltinModule('node:v8').setFlagsFromString = () => {};
   Object.assign(process.stdin, { isTTY: true, setRawMode: () => process.stdin });
   Object.assign(process.stdout, { isTTY: true, columns: 120, rows: 40 });
   process.stdout.write = (text) => {
-    if (text.includes(${JSON.stringify(mark)})) setImmediate(() => process.exit(0));
+    if (text.includes(${JSON.stringify(mark)})) setTimeout(() => process.exit(0), ${delayMs});
     return true;
   };`;
 
@@ -81,26 +83,32 @@ export async function writeStartCode(program, folder) {
     if (!member.isRunning) {
       process.stderr.write('build: the bundled server does not run here: the first verdict will be slower\n');
     }
-    const terminal = simulateTerminal(member.isRunning ? verdictMark : firstFrameMark);
-    await promisify(execFile)(
-      process.execPath,
-      [`--import=data:text/javascript,${encodeURIComponent(terminal)}`, program, `--endpoints=${clientUrl}`],
-      {
-        cwd: home,
-        timeout: timeoutMs,
-        env: {
-          HOME: home,
-          XDG_CACHE_HOME: home,
-          ETCDSCOPE_ROOT: home,
-          TERM: 'xterm-256color',
-          LANG: 'C.UTF-8',
-          NODE_OPTIONS,
+    for (const delayMs of [0, effectsMs]) {
+      const terminal = simulateTerminal(member.isRunning ? verdictMark : firstFrameMark, delayMs);
+      await promisify(execFile)(
+        process.execPath,
+        [
+          `--import=data:text/javascript,${encodeURIComponent(terminal)}`,
+          program,
+          `--endpoints=${clientUrl}`,
+        ],
+        {
+          cwd: home,
+          timeout: timeoutMs,
+          env: {
+            HOME: home,
+            XDG_CACHE_HOME: home,
+            ETCDSCOPE_ROOT: home,
+            TERM: 'xterm-256color',
+            LANG: 'C.UTF-8',
+            NODE_OPTIONS,
+          },
         },
-      },
-    );
-    const saved = path.join(home, 'etcdscope', 'code');
-    for (const file of readdirSync(saved).filter((each) => !existsSync(path.join(folder, each)))) {
-      writeFileSync(path.join(folder, file), readFileSync(path.join(saved, file)).subarray(sumBytes));
+      );
+      const saved = path.join(home, 'etcdscope', 'code');
+      for (const file of readdirSync(saved).filter((each) => !existsSync(path.join(folder, each)))) {
+        writeFileSync(path.join(folder, file), readFileSync(path.join(saved, file)).subarray(sumBytes));
+      }
     }
   } finally {
     await member.stop();
