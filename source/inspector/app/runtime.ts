@@ -5,7 +5,7 @@ import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.j
 import { readerTopMax } from '../components/reader.js';
 import { paneRoom } from '../components/screen-room.js';
 import type { Services } from '../effects/services.js';
-import { sharedTicks } from '../effects/shared-ticks.js';
+import { idleRedrawMs, sharedTicks } from '../effects/shared-ticks.js';
 import {
   type AppEffect,
   type AppEvent,
@@ -53,8 +53,6 @@ const secondMs = 1_000;
 
 /** The inspector is idle after this time without input. */
 const idleAfterMs = 20_000;
-/** While idle, the clock and the figures are at most this old. A quiet cluster is probed at the same pace. */
-const idleRedrawMs = 5_000;
 
 /**
  * Holds the state, applies events in the order they come, and runs their effects. It is synchronous: when
@@ -76,6 +74,7 @@ export class Runtime {
   #drawnPlan: MaintenancePlan | undefined;
   #inputMs = 0;
   #notifiedMs = 0;
+  #idleFrame: NodeJS.Immediate | undefined;
   #isDispatching = false;
   #isStopped = false;
   #stopFollowingConnection: () => void = () => {};
@@ -185,12 +184,20 @@ export class Runtime {
     } finally {
       this.#isDispatching = false;
     }
-    if (!isSilent()) {
+    if (isSilent()) {
+      return;
+    }
+    if (this.#isIdle(this.#services.nowMs())) {
+      // The pod tail reports a moment after the other panes, and would get a frame of its own.
+      this.#idleFrame ??= setImmediate(() => this.#notify());
+    } else {
       this.#notify();
     }
   }
 
   #notify(): void {
+    clearImmediate(this.#idleFrame);
+    this.#idleFrame = undefined;
     this.#notifiedMs = this.#services.nowMs();
     for (const listener of this.#listeners) {
       listener();
@@ -321,6 +328,7 @@ export class Runtime {
     const delayMs = secondMs - (this.#services.nowMs() % secondMs);
     this.#services.after(delayMs, () => {
       const nowMs = this.#services.nowMs();
+      sharedTicks(this.#services).isIdle = this.#isIdle(nowMs);
       this.#receive(
         { event: { to: 'all', event: { type: 'second-passed', nowMs } } },
         this.#isStarting || this.#canSkipFrame(nowMs),
@@ -334,13 +342,17 @@ export class Runtime {
    * inspector is idle, the time alone causes no frame: clock and ages advance with the next change.
    */
   #canSkipFrame(nowMs: number): boolean {
+    return this.#isIdle(nowMs) && nowMs - this.#notifiedMs < idleRedrawMs;
+  }
+
+  #isIdle(nowMs: number): boolean {
     const { connection, dialog, toast } = this.#state.ui;
-    const isIdle =
+    return (
       findAge(this.#state.staleness, ['probe', 'watch']) === undefined &&
       nowMs - this.#inputMs >= idleAfterMs &&
       connection.kind === 'ready' &&
       dialog.title === undefined &&
-      toast === undefined;
-    return isIdle && nowMs - this.#notifiedMs < idleRedrawMs;
+      toast === undefined
+    );
   }
 }

@@ -13,12 +13,16 @@ const tickMs = 100;
  */
 const floodTickMs = 250;
 const floodChanges = 60;
+/** While the inspector is idle, its clock, ages and figures are at most this old. */
+export const idleRedrawMs = 6_000;
 
 /**
  * Common times at which everything that follows changes reports them. The screen is then drawn once for all,
  * not once for each.
  */
 class SharedTicks {
+  /** True while the time alone is worth no frame. The runtime sets it each second. */
+  isIdle = false;
   readonly #ticker: Ticker;
   readonly #waiting = new Set<() => void>();
 
@@ -28,12 +32,12 @@ class SharedTicks {
 
   /**
    * Runs a callback at the next tick. After a quiet time, that is as soon as all listeners have received the
-   * current message.
+   * current message. An idle screen waits for one tick, because the changes of one cause come in a burst.
    */
   schedule(callback: () => void): void {
     this.#waiting.add(callback);
     if (this.#waiting.size === 1) {
-      queueMicrotask(() => this.#ticker.schedule());
+      queueMicrotask(() => this.#ticker.schedule(this.isIdle ? tickMs : 0));
     }
   }
 

@@ -15,11 +15,11 @@ export class Ticker {
     this.#run = run;
   }
 
-  schedule(): void {
+  schedule(leastDelayMs = 0): void {
     if (this.#cancel !== undefined) {
       return;
     }
-    const delayMs = this.#ranMs + this.intervalMs - this.#services.nowMs();
+    const delayMs = Math.max(leastDelayMs, this.#ranMs + this.intervalMs - this.#services.nowMs());
     if (delayMs <= 0) {
       this.runNow();
     } else {

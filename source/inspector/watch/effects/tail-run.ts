@@ -2,6 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { prefixEnd } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
+import { secondMs } from '../../../base/text/quantities.js';
 import { searchRegistry } from '../../../keyspace/search/find-registry.js';
 import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
 import { TailFollower } from '../../../kubernetes/tail/follow.js';
@@ -13,6 +14,7 @@ import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import { joinFeed } from '../../effects/join-feed.js';
 import { runInTurns } from '../../effects/run-in-turns.js';
 import type { Services } from '../../effects/services.js';
+import { idleRedrawMs, sharedTicks } from '../../effects/shared-ticks.js';
 import { createSleep } from '../../effects/sleep.js';
 import { Ticker } from '../../effects/ticker.js';
 import { getListingPorts } from '../../keys/effects/run.js';
@@ -117,10 +119,14 @@ export class TailRun {
     if (this.#isPartial && this.#follower?.model !== undefined) {
       this.#isPartial = false;
       this.#ticker.runNow();
+    } else if (sharedTicks(this.#services).isIdle) {
+      sharedTicks(this.#services).schedule(this.#schedulePicture);
     } else {
-      this.#ticker.schedule();
+      this.#schedulePicture();
     }
   }
+
+  readonly #schedulePicture = (): void => this.#ticker.schedule();
 
   get #isWanted(): boolean {
     return this.#isShown && !this.#services.signal.aborted;
@@ -168,15 +174,25 @@ export class TailRun {
     if (this.hasLogLines) {
       void this.#crashLogs.update(picture.views ?? []);
     }
-    this.#cancelClock = this.#services.after(picture.hasClock ? 1_000 : quietMs, () =>
-      this.#ticker.schedule(),
-    );
+    this.#waitForClock(picture.hasClock ? secondMs : quietMs, startMs);
     this.#dispatch({ type: 'tail-ticked', picture, layout });
     const pacedMs = pacePictures(
       this.#isPartial ? partialPictureMs : pictureMs,
       this.#services.nowMs() - startMs,
     );
     this.#ticker.intervalMs = follower.model !== undefined && partialModel !== undefined ? 0 : pacedMs;
+  }
+
+  /** On an idle screen, ages advance as slowly as the clock. A change of a pod does not wait for that. */
+  #waitForClock(delayMs: number, drawnMs: number): void {
+    const services = this.#services;
+    this.#cancelClock = services.after(delayMs, () => {
+      if (sharedTicks(services).isIdle && services.nowMs() - drawnMs < idleRedrawMs) {
+        this.#waitForClock(secondMs, drawnMs);
+      } else {
+        this.#ticker.schedule();
+      }
+    });
   }
 
   #layOutInTurns(picture: TailPicture, request: LayoutRequest): Promise<TailLayout | undefined> {

@@ -79,9 +79,9 @@ test('renewals below a marked directory draw no idle tree, and an update elsewhe
     await screen.advance(30_000);
     const lags: number[] = [];
     for (let second = 0; second < 10; second += 1) {
-      await screen.advance(1_000);
+      await screen.advance(900);
       client.write('/leases/node/a', `${second}`, screen.clock.nowMs());
-      await screen.advance(0);
+      await screen.advance(100);
       lags.push(readClockLag(screen));
       assert.match(screen.frame, /leases\/ +1 •.*\n.*pods\/ +1 [^•]/u);
     }
