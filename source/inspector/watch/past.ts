@@ -4,6 +4,7 @@ import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findMemberOnHost } from '../../triage/etcd/host.js';
 import { findValue } from '../../triage/etcd/probe-result.js';
 import { findKeyCount, findRespondingMembers } from '../../triage/etcd/responding-members.js';
+import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
 import type { Intent } from '../state/intent.js';
 import { type Step, step } from '../state/step.js';
 import type { WatchEffect, WatchState } from './state.js';
@@ -16,7 +17,16 @@ export function allowPast(next: WatchStep, knownKeys?: number): WatchStep {
     : step({ ...next.state, isPastAllowed: true }, [...next.effects, { type: 'read-past', knownKeys }]);
 }
 
-/** The past is read after the first verdict, so that the verdict does not wait for it. */
+/** The first verdicts and the failing pods are shown before the past takes any CPU time. */
+export function takeKubernetes(next: WatchStep, check: KubernetesCheck): WatchStep {
+  const isPending =
+    check.kind === 'judged'
+      ? check.pods === undefined
+      : check.kind === 'searching' || check.kind === 'reading';
+  return isPending ? next : allowPast(next, next.state.knownKeys);
+}
+
+/** The past waits for Kubernetes only until the second probe, and not while etcd is down. */
 export function takeVerdict(
   state: WatchState,
   { chain, evidence }: Extract<Intent, { type: 'cluster-judged' }>,
@@ -25,7 +35,11 @@ export function takeVerdict(
   if (chain.length === 0 && evidence.sqlStore === undefined) {
     return step(state);
   }
-  const next = allowPast(step(state), findKeyCount(evidence));
+  const knownKeys = findKeyCount(evidence);
+  if (!state.isPastAllowed && evidence.history.probes < 2 && findRespondingMembers(evidence).length > 0) {
+    return step({ ...state, knownKeys });
+  }
+  const next = allowPast(step(state), knownKeys);
   const dataDirectory = state.isStoppedPastRequested ? undefined : findStoppedData(evidence);
   return dataDirectory === undefined
     ? next

@@ -10,7 +10,7 @@ import { isLoadDimension, type LoadDimension } from '../../triage/report/load-ta
 import type { Intent } from '../state/intent.js';
 import { type Reduce, type Step, step } from '../state/step.js';
 import { moveNoiseCursor, toggleRule } from './dialog.js';
-import { allowPast, takeVerdict } from './past.js';
+import { allowPast, takeKubernetes, takeVerdict } from './past.js';
 import {
   currentChange,
   currentEntry,
@@ -469,9 +469,11 @@ const reduceLog: Reduce<WatchState, Exclude<WatchEvent, TailEvent>, WatchEffect>
       const { check } = event;
       const hasKubernetes =
         check.kind === 'failed' ? check.isFound : check.kind === 'reading' || check.kind === 'judged';
-      return hasKubernetes === state.hasKubernetes
-        ? step(state)
-        : withTail({ ...state, hasKubernetes }, retryTail(state.tail));
+      const next: WatchStep =
+        hasKubernetes === state.hasKubernetes
+          ? step(state)
+          : withTail({ ...state, hasKubernetes }, retryTail(state.tail));
+      return takeKubernetes(next, check);
     }
     case 'watch-opened':
       return attachLog(state, event);

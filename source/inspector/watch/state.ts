@@ -85,6 +85,8 @@ export interface WatchState {
   readonly hasKubernetes: boolean;
   /** True from the first verdict on, for which the read of the past waits. */
   readonly isPastAllowed: boolean;
+  /** The number of keys before the past was read, if the metrics have it. */
+  readonly knownKeys?: number | undefined;
   readonly isStoppedPastRequested: boolean;
   readonly tail: TailState;
   readonly tailChanges: TailChanges | undefined;
