@@ -4,6 +4,7 @@ import { kubernetesBinary } from '../support/kubernetes/api-server.js';
 import { createCluster } from '../support/real-hosts/kubeadm.js';
 import { findLabObstacle, Lab, type RealHost } from '../support/real-hosts/lab.js';
 import type { Bench, Goal } from './bench.js';
+import { baselineCommand, installBaseline, readBaseline } from './support/baseline.js';
 import { fillMasterWalIfWanted } from './support/full-wal.js';
 import { chooseRounds } from './support/rounds.js';
 import { median } from './support/statistics.js';
@@ -11,7 +12,9 @@ import { WatchedScreen } from './support/watched-screen.js';
 
 const rounds = chooseRounds(5);
 /** By then the start is over, with its garbage. */
-const settleMs = 30_000;
+const settleMs = 45_000;
+/** New workloads change a pod every second. By then the kubelet retries a failing container only every five minutes. */
+const backOffMs = 330_000;
 /** The inspector examines the host and the stored values once a minute. Two minutes have both twice. */
 const restMs = 120_000;
 
@@ -22,33 +25,52 @@ const views = { Overview: '', Keys: '1', 'the pod tail': 'p' };
 /** Overview has room for only the worst pods, and their order changes. */
 const failingPod = /CrashLoopBackOff|ErrImagePull|ImagePullBackOff|CreateContainerConfigError/u;
 
-/** The limits for start and memory are the ratios of release 0.4.0. */
-const goals = { start: { must: 1.55, aim: 1 }, cpu: { must: 5, aim: 2 }, memory: { must: 1.6, aim: 1.2 } };
+const cpuGoal = { must: 5, aim: 2 };
+/** The start and the memory must be no worse than the baseline's, whose ratios depend on the machine. */
+const aims = { start: 1, memory: 1.2 };
+const roundRatio = (ratio: number): number => Math.ceil(100 * ratio) / 100;
 
 /** All programs run over ssh at 120×40. At rest they run at the same time, so that they see the same changes. */
 export const k9s: Bench = {
   name: 'k9s',
-  summary: 'start, CPU at rest and memory on a real master with eleven workloads, compared with k9s',
+  summary:
+    'start, CPU at rest and memory on a real master with eleven workloads, next to k9s and the one-file build in ETCDSCOPE_BASELINE',
   async run(report) {
     const obstacle = findLabObstacle();
     if (obstacle !== undefined) {
       throw new Error(obstacle);
     }
+    const baseline = await readBaseline();
     using cleanup = new DisposableStack();
     const lab = cleanup.adopt(await Lab.start(1), (started) => started.stop());
     const [host] = lab.hosts;
-    await Promise.all([createCluster(lab), installK9s(host)]);
+    await Promise.all([createCluster(lab), installK9s(host), installBaseline(host, baseline)]);
     await fillMasterWalIfWanted(host);
     await startShop(host);
-    const compare = (what: string, unit: string, goal: Goal, ours = 0, peer = 0): void =>
-      report({ what, unit, goal, ours, peer, peerName: 'k9s', better: 'less' });
-    const [peerMs, inspectorMs, tailMs] = await measureStarts(host, [peerCommand, 'etcdscope', tailCommand]);
-    compare('start to a failing pod', 'ms', goals.start, inspectorMs, peerMs);
-    compare('  with tail pods', 'ms', goals.start, tailMs, peerMs);
-    const [peer, ...ours] = await measureRests(host);
+    const compare = (what: string, unit: string, goal: Goal | undefined, ours = 0, peer = 0): void =>
+      report({ what, unit, ...(goal && { goal }), ours, peer, peerName: 'k9s', better: 'less' });
+    const [peerMs = 0, baselineMs = 0, inspectorMs, tailMs] = await measureStarts(host, [
+      peerCommand,
+      baselineCommand,
+      'etcdscope',
+      tailCommand,
+    ]);
+    const startGoal = { must: roundRatio(baselineMs / peerMs), aim: aims.start };
+    compare('start to a failing pod', 'ms', startGoal, inspectorMs, peerMs);
+    compare('  with tail pods', 'ms', startGoal, tailMs, peerMs);
+    compare('  the baseline', 'ms', undefined, baselineMs, peerMs);
+    const [peer, ...rests] = await measureRests(host);
+    const peerMegabytes = peer?.residentMegabytes ?? 0;
     for (const [index, view] of Object.keys(views).entries()) {
-      compare(`CPU at rest in ${view}`, '%', goals.cpu, ours[index]?.cpuPercent, peer?.cpuPercent);
-      compare('  resident', 'MB', goals.memory, ours[index]?.residentMegabytes, peer?.residentMegabytes);
+      const [ours, earlier] = rests.slice(2 * index);
+      const memoryGoal = {
+        must: roundRatio((earlier?.residentMegabytes ?? 0) / peerMegabytes),
+        aim: aims.memory,
+      };
+      compare(`CPU at rest in ${view}`, '%', cpuGoal, ours?.cpuPercent, peer?.cpuPercent);
+      compare('    the baseline', '%', undefined, earlier?.cpuPercent, peer?.cpuPercent);
+      compare('  resident', 'MB', memoryGoal, ours?.residentMegabytes, peerMegabytes);
+      compare('    the baseline', 'MB', undefined, earlier?.residentMegabytes, peerMegabytes);
     }
   },
 };
@@ -73,6 +95,7 @@ async function startShop(host: RealHost): Promise<void> {
   await host.run('kubectl apply -f -', JSON.stringify({ ...all, items }));
   await host.run('kubectl -n shop wait --for condition=available --timeout 5m deployment/web');
   await host.run('kubectl -n shop wait --for condition=failed --timeout 5m job/fails');
+  await pause(backOffMs);
 }
 
 interface Session extends AsyncDisposable {
@@ -117,9 +140,11 @@ async function measureRests(host: RealHost) {
   await using cleanup = new AsyncDisposableStack();
   const pids = [cleanup.use(await openSession(host, peerCommand)).pid];
   for (const shortcut of Object.values(views)) {
-    const { pid, screen } = cleanup.use(await openSession(host, 'etcdscope'));
-    screen.type(shortcut);
-    pids.push(pid);
+    for (const command of ['etcdscope', baselineCommand]) {
+      const { pid, screen } = cleanup.use(await openSession(host, command));
+      screen.type(shortcut);
+      pids.push(pid);
+    }
   }
   await pause(settleMs);
   return await Promise.all(

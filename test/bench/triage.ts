@@ -1,8 +1,8 @@
-import { readFile } from 'node:fs/promises';
 import { Judge } from '../support/real-hosts/judge.js';
 import { createCluster } from '../support/real-hosts/kubeadm.js';
 import { findLabObstacle, Lab, type RealHost } from '../support/real-hosts/lab.js';
 import type { Bench } from './bench.js';
+import { baselineCommand, installBaseline, readBaseline } from './support/baseline.js';
 import { fillMasterWalIfWanted } from './support/full-wal.js';
 import { median } from './support/statistics.js';
 
@@ -10,16 +10,15 @@ const rounds = 9;
 const masters = Number(process.env['ETCDSCOPE_MASTERS'] ?? 1);
 /** The aims are ratios to release 23c60e38. */
 const aims = { triage: 0.6, 'triage --kubernetes': 0.6, 'triage -w json': 0.6, 'kube triage': 0.6 };
-const baseline = '/usr/local/bin/etcdscope-baseline';
 
 export const triage: Bench = {
   name: 'triage',
   summary:
     'a healthy triage on a real master, next to the one-file build in ETCDSCOPE_BASELINE; ETCDSCOPE_MASTERS=3 adds two masters',
   async run(report) {
-    const [program, obstacle] = [process.env['ETCDSCOPE_BASELINE'], findLabObstacle()];
-    if (program === undefined || obstacle !== undefined) {
-      throw new Error(obstacle ?? 'Set ETCDSCOPE_BASELINE to the one-file build of an earlier release.');
+    const [baseline, obstacle] = [await readBaseline(), findLabObstacle()];
+    if (obstacle !== undefined) {
+      throw new Error(obstacle);
     }
     using cleanup = new DisposableStack();
     const lab = cleanup.adopt(await Lab.start(masters), (started) => started.stop());
@@ -27,12 +26,12 @@ export const triage: Bench = {
     await createCluster(lab);
     await fillMasterWalIfWanted(host);
     await (await Judge.prepare(lab.hosts)).waitUntilWorking(host);
-    await host.run(`sudo install /dev/stdin ${baseline}`, await readFile(program));
+    await installBaseline(host, baseline);
     for (const [command, aim] of Object.entries(aims)) {
       const [ours, peer]: [number[], number[]] = [[], []];
       for (let round = 0; round < rounds; round += 1) {
         ours.push(await measure(host, `etcdscope ${command}`));
-        peer.push(await measure(host, `${baseline} ${command}`));
+        peer.push(await measure(host, `${baselineCommand} ${command}`));
       }
       report({
         what: command,
