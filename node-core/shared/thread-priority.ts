@@ -2,6 +2,14 @@ import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import { basename } from 'node:path';
 
+export function lowerPriority(pid: number): void {
+  try {
+    setPriority(pid, constants.priority.PRIORITY_BELOW_NORMAL);
+  } catch {
+    // The process has ended, or has a lower priority already.
+  }
+}
+
 /** Lets the screen and an etcd on the same host go first. Only Linux has priorities for single threads. */
 export function lowerThreadPriority(): void {
   try {

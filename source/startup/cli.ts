@@ -1,5 +1,6 @@
 /** Runs a command line, and turns its failure into a message and an exit code. */
 
+import { readerArgument } from '../../node-core/offline/history/thread/messages.js';
 import { setCommandRenderer } from '../../node-core/shared/own-command.js';
 import { debugLog } from '../base/debug/debug-log.js';
 import { explainError } from '../base/errors/explain-error.js';
@@ -23,9 +24,18 @@ const failureExitCode = 1;
 
 /** Runs one command line. @returns the exit code; never rejects. */
 export function main(argv: readonly string[]): Promise<number> {
+  if (argv[0] === readerArgument && process.connected) {
+    return readWalForParent();
+  }
   const io = processIo();
   exitOnUnhandledErrors();
   return runAndReport(argv, io);
+}
+
+async function readWalForParent(): Promise<number> {
+  const ended = new Promise<number>((resolve) => process.once('disconnect', () => resolve(0)));
+  await import('../../node-core/offline/history/thread/worker.js');
+  return ended;
 }
 
 /** As `main`, but leaves the signals and streams of the process alone. */

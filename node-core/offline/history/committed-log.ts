@@ -30,6 +30,8 @@ export interface CommittedLog {
   listRareEntries(): number[];
   /** The time of modification of the oldest file, scanned or not. Undefined while there is only one file. */
   readonly oldestFileEndMs?: number | undefined;
+  /** Counts the newest scanned entries that fit into this many bytes. */
+  countNewest(bytes: number): number;
   /** Scans the next older file. Returns false at the oldest, and at a gap or damage that older entries cannot bridge. */
   extendBack(): boolean;
   /**

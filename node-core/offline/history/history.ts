@@ -26,17 +26,28 @@ import { type Bracket, type Cluster, type LiveKeys, readBracket, readLiveKeys } 
 import { Program } from './solver/program.js';
 import { countUnplacedDeletions, listUnplacedWrites } from './unnamed.js';
 
-/**
- * @param backups uncompressed snapshot files
- * @param leastEntries how many of the newest entries are read at least: about ten minutes of a cluster with 100 nodes
- */
+export interface HistoryLimits {
+  /** How many of the newest entries are read at least. */
+  readonly leastEntries?: number;
+  /**
+   * Set for a read that nobody has asked for. Only this many bytes at the end of the WAL are solved, and the entries
+   * that etcd appends later only if a request names their revisions.
+   */
+  readonly bytesMax?: number | undefined;
+}
+
+/** @param backups uncompressed snapshot files */
 export const createLogHistory = (
   log: CommittedLog,
   live: LivePorts,
   backups: readonly string[],
-  leastEntries = 8_192,
-): LogHistory => new History(log, { ...live, id: log.identity.clusterId }, backups, leastEntries);
+  limits: HistoryLimits = {},
+): LogHistory => new History(log, { ...live, id: log.identity.clusterId }, backups, limits);
 
+/** About ten minutes of a cluster with 100 nodes. */
+const usualLeastEntries = 8_192;
+/** Large transactions make few entries costly, so the first window takes at most this share of `bytesMax`. */
+const leastBytesShare = 1 / 4;
 /**
  * Each attempt restarts with this many times the entries, so all earlier attempts together cost a seventh of
  * the last attempt.
@@ -58,13 +69,14 @@ const catchUp = { attempts: 5, delayMs: 20 };
 interface Window {
   readonly program: Program;
   readonly solution: Solution | undefined;
+  readonly isAtLimit: boolean;
 }
 
 class History implements LogHistory {
   readonly #log: CommittedLog;
   readonly #cluster: Cluster;
   readonly #backups: Backups;
-  readonly #leastEntries: number;
+  readonly #limits: HistoryLimits;
   readonly #names = createNames();
   #live: LiveKeys | undefined;
   #window: Window | undefined;
@@ -78,22 +90,23 @@ class History implements LogHistory {
   #nextProgressMs = 0;
   #queue: Promise<unknown> = Promise.resolve();
 
-  constructor(log: CommittedLog, cluster: Cluster, backups: readonly string[], leastEntries: number) {
+  constructor(log: CommittedLog, cluster: Cluster, backups: readonly string[], limits: HistoryLimits) {
     this.#log = log;
     this.#cluster = cluster;
     this.#backups = new Backups(backups, log.identity.memberId, cluster, this.#names, (progress) =>
       this.#report(() => progress),
     );
-    this.#leastEntries = leastEntries;
+    this.#limits = limits;
   }
 
   reach(revision: number, options: ReadOptions = {}): Promise<Reach> {
     return this.#inTurn(options, async () => {
-      const { solution, program } = await this.#coverToPresent(revision, options);
+      const { solution, program, isAtLimit } = await this.#coverToPresent(revision, options);
       return {
         oldestRevision: solution?.revisions?.oldest ?? this.#liveRevision,
         newestRevision: solution?.revisions?.newest ?? this.#liveRevision,
         isWhole: program.isWhole,
+        ...(isAtLimit && { isAtLimit }),
         base: solution?.base,
         ...(program.isWhole
           ? { unplacedWrites: listUnplacedWrites(program, solution?.facts).length }
@@ -121,45 +134,40 @@ class History implements LogHistory {
 
   changes(request: ChangesRequest, options: ReadOptions = {}): Promise<ChangesPage> {
     return this.#inTurn(options, () =>
-      this.#readWithoutGaps(
-        request.fromRevision - 1,
-        request.toRevision,
-        options,
-        async ({ program, solution }) => {
-          const fromRevision = Math.max(2, request.fromRevision);
-          const toRevision = Math.min(
-            request.toRevision,
-            Math.max(this.#liveRevision, solution?.revisions?.newest ?? 0),
-          );
-          const result = solution
-            ? await listChanges(solution, { ...request, toRevision }, options.signal)
-            : {
-                revisions: [],
-                holes: fromRevision > toRevision ? [] : [{ fromRevision, toRevision }],
-                nextRevision: undefined,
-              };
-          const isAtEdge = request.fromRevision === (solution?.revisions?.oldest ?? this.#liveRevision) + 1;
-          const unplacedDeletions =
-            isAtEdge && program.isWhole ? countUnplacedDeletions(program, solution?.facts, request) : 0;
-          const isLacking = lacksPast(result, request, solution?.revisions?.newest ?? toRevision);
-          const isPartial =
-            isLacking && request.isPreview === true && canLearnMore({ program, solution }, toRevision);
-          return {
-            result: {
-              ...result,
-              ...(unplacedDeletions > 0 && { unplacedDeletions }),
-              ...(isPartial && { isPartial }),
-            },
-            hasGaps: isLacking && !request.isPreview,
-          };
-        },
-      ),
+      this.#readWithoutGaps(request.fromRevision - 1, request.toRevision, options, async (window) => {
+        const { program, solution } = window;
+        const fromRevision = Math.max(2, request.fromRevision);
+        const toRevision = Math.min(
+          request.toRevision,
+          Math.max(this.#liveRevision, solution?.revisions?.newest ?? 0),
+        );
+        const result = solution
+          ? await listChanges(solution, { ...request, toRevision }, options.signal)
+          : {
+              revisions: [],
+              holes: fromRevision > toRevision ? [] : [{ fromRevision, toRevision }],
+              nextRevision: undefined,
+            };
+        const isAtEdge = request.fromRevision === (solution?.revisions?.oldest ?? this.#liveRevision) + 1;
+        const unplacedDeletions =
+          isAtEdge && program.isWhole ? countUnplacedDeletions(program, solution?.facts, request) : 0;
+        const isLacking = lacksPast(result, request, solution?.revisions?.newest ?? toRevision);
+        const isPartial = isLacking && request.isPreview === true && canLearnMore(window, toRevision);
+        return {
+          result: {
+            ...result,
+            ...(unplacedDeletions > 0 && { unplacedDeletions }),
+            ...(isPartial && { isPartial }),
+          },
+          hasGaps: isLacking && !request.isPreview,
+        };
+      }),
     );
   }
 
   marks(fromRevision: number, options: ReadOptions = {}): ReturnType<LogHistory['marks']> {
     return this.#inTurn(options, async () => {
-      const { program, solution } = await this.#cover(fromRevision - 1, Number.POSITIVE_INFINITY, options);
+      const { program, solution } = await this.#cover(fromRevision - 1, this.#present, options);
       if (solution?.revisions === undefined) {
         return [];
       }
@@ -181,6 +189,11 @@ class History implements LogHistory {
       this.#log.close();
       return Promise.resolve();
     });
+  }
+
+  /** The revision up to which a request without an end reads. */
+  get #present(): number {
+    return this.#limits.bytesMax === undefined ? Number.POSITIVE_INFINITY : this.#liveRevision;
   }
 
   /** Calls run one after the other. A call that is cancelled while it waits rejects at once. */
@@ -215,7 +228,7 @@ class History implements LogHistory {
         this.#live = undefined;
         this.#window = undefined;
         window = await this.#cover(fromRevision, toRevision, options);
-      } else if (hasGaps && !window.program.isWhole) {
+      } else if (hasGaps && canGrow(window)) {
         window = await this.#open(growth * this.#entries, options);
       } else {
         return result;
@@ -225,12 +238,12 @@ class History implements LogHistory {
 
   /** After the end of an old lease, only a status without an entry in flight may prove the newest revisions. */
   async #coverToPresent(fromRevision: number, options: ReadOptions): Promise<Window> {
-    let window = await this.#cover(fromRevision, Number.POSITIVE_INFINITY, options);
+    let window = await this.#cover(fromRevision, this.#present, options);
     const present = this.#live?.brackets === undefined ? 0 : this.#liveRevision;
     for (let attempt = 1; attempt < catchUp.attempts && endsBefore(window, present); attempt += 1) {
       await setTimeout(catchUp.delayMs);
       options.signal?.throwIfAborted();
-      window = await this.#cover(fromRevision, Number.POSITIVE_INFINITY, options);
+      window = await this.#cover(fromRevision, this.#present, options);
     }
     return window;
   }
@@ -243,10 +256,12 @@ class History implements LogHistory {
     await this.#readLive(options);
     const revisions =
       fromRevision <= 1 ? Number.POSITIVE_INFINITY : Math.max(0, this.#liveRevision - fromRevision);
-    const needed = entriesPerRevision * revisions + this.#leastEntries;
+    const { leastEntries = usualLeastEntries } = this.#limits;
+    const needed =
+      entriesPerRevision * revisions + (await this.#limitEntries(leastEntries, leastBytesShare, options));
     let window = this.#window ?? (await this.#open(Math.max(this.#entries, needed), options));
     while (
-      !window.program.isWhole &&
+      canGrow(window) &&
       fromRevision < (window.solution?.revisions?.oldest ?? Number.POSITIVE_INFINITY)
     ) {
       // A window that was large enough has failed for a doubt, whose end may be far away.
@@ -254,6 +269,22 @@ class History implements LogHistory {
       window = await this.#open(Math.max(factor * this.#entries, needed), options);
     }
     return window;
+  }
+
+  /** Returns fewer entries if they take more than this share of `bytesMax`. */
+  async #limitEntries(entries: number, share: number, options: ReadOptions): Promise<number> {
+    const [log, { bytesMax }] = [this.#log, this.#limits];
+    if (bytesMax === undefined) {
+      return entries;
+    }
+    const countFitting = () => log.countNewest(share * bytesMax);
+    const doAllFit = () => countFitting() === log.lastIndex + 1 - log.firstIndex;
+    await this.#run(
+      scanBack(log, () => doAllFit() && countFitting() < entries),
+      options,
+      () => 0,
+    );
+    return doAllFit() ? entries : Math.min(entries, Math.max(1, countFitting()));
   }
 
   async #readLive({ signal }: ReadOptions): Promise<LiveKeys> {
@@ -303,9 +334,15 @@ class History implements LogHistory {
     const live = await this.#readLive(options);
     const allEntries =
       ((log.lastIndex + 1 - log.firstIndex) * log.totalBytes) / Math.max(1, log.scannedBytes);
-    const wantedIndex = entries > wholeShare * allEntries ? 0 : log.lastIndex + 1 - Math.ceil(entries);
+    const wanted = entries > wholeShare * allEntries ? Number.POSITIVE_INFINITY : Math.ceil(entries);
+    const allowed = await this.#limitEntries(wanted, 1, options);
+    const wantedIndex = Math.max(0, log.lastIndex + 1 - allowed);
     const scanShare = 1 / 4;
-    const isWhole = await this.#run(scanBack(log, wantedIndex), options, () => scanShare);
+    const isWhole = await this.#run(
+      scanBack(log, () => log.firstIndex >= wantedIndex),
+      options,
+      () => scanShare,
+    );
     const program = new Program(log, this.#names, Math.max(log.firstIndex, wantedIndex), isWhole);
     const readShare = () =>
       (program.lastIndex + 1 - program.firstIndex) / Math.max(1, log.lastIndex + 1 - log.firstIndex);
@@ -332,7 +369,7 @@ class History implements LogHistory {
       }
     }
     this.#entries = Math.max(1, program.lastIndex + 1 - program.firstIndex);
-    this.#window = { program, solution };
+    this.#window = { program, solution, isAtLimit: allowed < wanted && !isWhole };
     return this.#window;
   }
 
@@ -363,9 +400,9 @@ class History implements LogHistory {
   }
 }
 
-/** Scans older files until the WAL has an entry. @returns true if it has no older entry */
-function* scanBack(log: CommittedLog, index: number): Steps<boolean> {
-  while (log.firstIndex >= index) {
+/** Scans older files for as long as they are needed. @returns true if the WAL has no older entry */
+function* scanBack(log: CommittedLog, needsOlder: () => boolean): Steps<boolean> {
+  while (needsOlder()) {
     if (!log.extendBack()) {
       return true;
     }
@@ -377,9 +414,11 @@ function* scanBack(log: CommittedLog, index: number): Steps<boolean> {
 const endsBefore = ({ solution }: Window, revision: number): boolean =>
   (solution?.revisions?.newest ?? revision) < revision;
 
+const canGrow = ({ program, isAtLimit }: Window): boolean => !program.isWhole && !isAtLimit;
+
 /** Returns true if older entries or newer live keys may close gaps up to a revision. */
-const canLearnMore = ({ program, solution }: Window, revision: number): boolean =>
-  !program.isWhole || solution?.needsNewerKeys(revision) === true;
+const canLearnMore = (window: Window, revision: number): boolean =>
+  canGrow(window) || window.solution?.needsNewerKeys(revision) === true;
 
 const hasGaps = ({ withoutValueCount, undecidedCount, unnamedDeletions }: Gaps): boolean =>
   withoutValueCount + undecidedCount + unnamedDeletions > 0;

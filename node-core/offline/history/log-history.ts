@@ -47,6 +47,8 @@ export interface Reach {
   readonly newestRevision: number;
   /** False while older parts of the WAL are unread. */
   readonly isWhole: boolean;
+  /** True if the history has read as many bytes as it may, so that older parts stay unread. */
+  readonly isAtLimit?: boolean;
   /** Once all is read: the number of requests up to `oldestRevision` that may have changed keys. */
   readonly unplacedWrites?: number;
   /** The state from which the replay began, if there is one. The history after it has no gaps. */

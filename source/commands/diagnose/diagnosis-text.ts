@@ -41,7 +41,7 @@ import { countRows, indent } from '../shared/output/indent.js';
 interface RecentView {
   readonly past: RecentPast;
   readonly nowMs: number;
-  /** True if the read of this host's WAL was stopped before it ended. */
+  /** True if the read of this host's WAL ended at its limit of time or size. */
   readonly isWalLate?: boolean;
 }
 

@@ -24,7 +24,10 @@ interface PastReader {
 }
 
 /** The WAL may delay a verdict by this share of the time that the probes took, and of `--command-timeout`. */
-const delayShares = { probes: 0.4, timeout: 0.2 } as const;
+const delayShares = { probes: 0.1, timeout: 0.2 } as const;
+
+/** An hour of a small cluster. More could not be read while the probes run. */
+const walBytesMax = 16 << 20;
 
 /** A read that is stopped returns its newest part at once, unless it waits for a disk. */
 const lastPartMs = 100;
@@ -45,6 +48,7 @@ export function createPastReader(
   const stop = new AbortController();
   const startMs = performance.now();
   let reading: Promise<Timeline | undefined> | undefined;
+  let isReading = false;
   const read = async () => {
     const [{ readWalTimeline }, { createPacedReads }] = await Promise.all([
       import('../../keyspace/history/recent/recent-timeline.js'),
@@ -52,15 +56,34 @@ export function createPastReader(
     ]);
     const { openHistory, openKeyring, registryRoot } = target;
     const [reads, signal] = [createPacedReads(client, io), AbortSignal.any([io.signal, stop.signal])];
-    return readWalTimeline({ client, openHistory, openKeyring, registryRoot, reads, isFile: false, signal });
+    return readWalTimeline({
+      client,
+      openHistory,
+      openKeyring,
+      registryRoot,
+      reads,
+      isFile: false,
+      walBytesMax,
+      signal,
+    });
   };
   const wait = (ms: number): Promise<Timeline | undefined> =>
     Promise.race([reading, pause(ms, undefined, { ref: false })]);
   return {
     start(first) {
-      if (mayServeOnHost(first) && first.quorumRead.known && first.sqlStore === undefined) {
+      if (
+        reading === undefined &&
+        mayServeOnHost(first) &&
+        first.quorumRead.known &&
+        first.sqlStore === undefined
+      ) {
+        isReading = true;
         // The past is only information, so a WAL that cannot be read is left out of the sources.
-        reading ??= ignoreGaps(read).catch(() => undefined);
+        reading = ignoreGaps(read)
+          .catch(() => undefined)
+          .finally(() => {
+            isReading = false;
+          });
       }
     },
     async finish(observations) {
@@ -69,10 +92,17 @@ export function createPastReader(
         delayShares.timeout * client.commandTimeoutMs,
       );
       await wait(delayMs);
+      const isStopped = isReading;
       stop.abort();
       const timeline = await wait(lastPartMs);
+      // Without a clock, nothing shows that the unread part is within the last hour.
+      const isWalLate = isStopped || (timeline?.isAtLimit === true && timeline.clock.samples.length > 0);
       const mirrorPods = findKubernetes(observations)?.controlPlanePods;
-      return { past: judgePast({ evidence: observations.etcd, timeline, mirrorPods }), nowMs: io.now() };
+      return {
+        past: judgePast({ evidence: observations.etcd, timeline, mirrorPods }),
+        nowMs: io.now(),
+        isWalLate,
+      };
     },
     cancel(error) {
       stop.abort();

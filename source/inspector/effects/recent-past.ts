@@ -145,7 +145,9 @@ class RecentPastReader {
       // etcd loads all changes up to the present for a replay, so its limits count from there.
       const newest = Math.max(job?.toRevision ?? 0, await readNewestRevision({ client, signal }));
       const { spans } = getReadableKeys(this.#services);
-      const ports = { client, openHistory, openKeyring, registryRoot, signal, knownKeys, spans };
+      // The operator may scroll back through all of the WAL.
+      const walBytesMax = job !== undefined && job.spanMs === undefined ? Infinity : undefined;
+      const ports = { client, openHistory, openKeyring, registryRoot, signal, knownKeys, spans, walBytesMax };
       await RecentSource.use(newest, ports, async (source) => {
         job?.onRead(await readEarlierChanges(source, { ...job, pause: reads.pause }));
         job = undefined;

@@ -12,6 +12,7 @@ import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
+import { type HistoryWorker, startHistoryProcess } from './history-process.js';
 
 /** The program of the thread. The build sets it. Without a build, the thread loads the module. */
 declare const __ETCDSCOPE_HISTORY_WORKER__: string | undefined;
@@ -67,13 +68,16 @@ function takeSpare(): Worker | undefined {
 interface PendingCall extends PromiseWithResolvers<unknown>, Pick<ReadOptions, 'onProgress'> {}
 
 export class HistoryThread {
-  readonly #worker = takeSpare() ?? startWorker();
+  readonly #worker: HistoryWorker;
   readonly #pending = new Map<number, PendingCall>();
   readonly #ending = new AbortController();
   readonly #respond: (call: ProgramCall, signal: AbortSignal) => Promise<unknown>;
   #lastId = 0;
 
-  constructor(respond: (call: ProgramCall, signal: AbortSignal) => Promise<unknown>) {
+  /** @param isBackground true for a limited read that nobody waits for. The built program runs it in a child process */
+  constructor(respond: (call: ProgramCall, signal: AbortSignal) => Promise<unknown>, isBackground = false) {
+    const isBuilt = typeof __ETCDSCOPE_HISTORY_WORKER__ === 'string';
+    this.#worker = isBackground && isBuilt ? startHistoryProcess() : (takeSpare() ?? startWorker());
     this.#respond = respond;
     this.#worker
       .on('message', (message: FromThread) => this.#receive(message))

@@ -11,12 +11,17 @@ import { HistoryThread, idleMs } from './history-thread.js';
 
 type Result<Method extends keyof LogHistory> = Awaited<ReturnType<LogHistory[Method]>>;
 
+interface HistoryOptions {
+  readonly onBackupFault?: (backup: BackupFault) => void;
+  readonly isBackground?: boolean;
+}
+
 /** A history whose work is done on a thread, so that no key press waits for it. */
 export class ThreadedHistory implements OpenedHistory {
   walDirectory: string | undefined;
   readonly #client: Pick<EtcdClient, 'kv' | 'maintenance' | 'auth'>;
   readonly #findSources: (signal: AbortSignal) => Promise<LogSources>;
-  readonly #onBackupFault: ((backup: BackupFault) => void) | undefined;
+  readonly #options: HistoryOptions;
   #thread: HistoryThread | undefined;
   /** The result of a search that began before the thread asked for it. */
   #earlySources: Promise<LogSources> | undefined;
@@ -27,11 +32,11 @@ export class ThreadedHistory implements OpenedHistory {
   constructor(
     storedClient: Pick<EtcdClient, 'kv' | 'maintenance' | 'auth'>,
     findSources: (signal: AbortSignal) => Promise<LogSources>,
-    onBackupFault?: (backup: BackupFault) => void,
+    options: HistoryOptions = {},
   ) {
     this.#client = storedClient;
     this.#findSources = findSources;
-    this.#onBackupFault = onBackupFault;
+    this.#options = options;
   }
 
   /** Rejects with a sentence if no directory has the cluster's current log. */
@@ -61,7 +66,10 @@ export class ThreadedHistory implements OpenedHistory {
       throw createClosedError();
     }
     if (this.#thread?.hasEnded !== false) {
-      this.#thread = new HistoryThread((asked, signal) => this.#respond(asked, signal));
+      this.#thread = new HistoryThread(
+        (asked, signal) => this.#respond(asked, signal),
+        this.#options.isBackground,
+      );
       this.#earlySources = this.#findSources(this.#thread.signal);
       // The thread may end before it asks.
       this.#earlySources.catch(() => undefined);
@@ -92,7 +100,7 @@ export class ThreadedHistory implements OpenedHistory {
         return early ?? this.#findSources(signal);
       }
       case 'backupFault':
-        return this.#onBackupFault?.(call.backup);
+        return this.#options.onBackupFault?.(call.backup);
       case 'status':
         return this.#client.maintenance.status({ signal, unexplained: true });
       case 'isAuthOff':

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { Entry } from '../../../../proto/generated/raftpb.js';
 import { findSegments, type SegmentName } from '../../../formats/wal/segment-name.js';
 import type { MemberIdentity } from '../../../server/member.js';
+import { findFirst } from '../../../shared/binary-search.js';
 import { OfflineError } from '../../open/errors.js';
 import type { CommittedLog, EntryId } from '../committed-log.js';
 import { Descriptors } from './descriptors.js';
@@ -105,6 +106,15 @@ class LogFiles implements CommittedLog {
     return this.#layout.parts.flatMap(({ segment, first, last }) =>
       segment.entries.rare.filter((index) => first <= index && index <= last),
     );
+  }
+
+  countNewest(bytes: number): number {
+    let [count, leftBytes] = [0, bytes];
+    for (const { segment, first, last } of this.#layout.parts.toReversed()) {
+      count += findFirst(last + 1 - first, (older) => segment.measure(last - older, last) <= leftBytes);
+      leftBytes -= first <= last ? segment.measure(first, last) : 0;
+    }
+    return count;
   }
 
   extendBack(): boolean {

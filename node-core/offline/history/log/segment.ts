@@ -162,15 +162,18 @@ export class Segment {
     this.modifiedMs = unlessLost(() => fstatSync(this.#open()).mtimeMs) ?? this.modifiedMs;
   }
 
+  /** Returns the bytes of the records from one scanned entry to another, both included. */
+  measure(from: number, to: number): number {
+    const { entries } = this;
+    return (to < entries.last ? entries.offsetOf(to + 1) : this.#last.end) - entries.offsetOf(from);
+  }
+
   /** @throws LogChangedError */
   *read(from: number, to: number): Generator<Entry, void> {
     const { entries } = this;
     this.#singles ??= new Frames(this.#open, singleWindowBytes);
-    const end = to < entries.last ? entries.offsetOf(to + 1) : this.#last.end;
     const frames =
-      from === to
-        ? this.#singles
-        : new Frames(this.#open, Math.min(windowBytes, end - entries.offsetOf(from)));
+      from === to ? this.#singles : new Frames(this.#open, Math.min(windowBytes, this.measure(from, to)));
     const fields = this.#fields;
     for (let index = from; index <= to; index += 1) {
       const isRead =

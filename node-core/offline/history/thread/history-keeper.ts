@@ -19,7 +19,7 @@ import type { LogSources } from './messages.js';
 
 export interface KeeperPorts extends ClusterPorts {
   findSources(): Promise<LogSources>;
-  createHistory(log: CommittedLog, backups: readonly string[]): LogHistory;
+  createHistory(log: CommittedLog, sources: LogSources): LogHistory;
 }
 
 export interface OpenedLog {
@@ -110,10 +110,8 @@ export class HistoryKeeper {
 
   async #open(): Promise<OpenedLog> {
     const ports = this.#ports;
-    const [{ walDirectories, backups, isServed, absence }, status] = await Promise.all([
-      ports.findSources(),
-      readStatusIfAllowed(ports),
-    ]);
+    const [sources, status] = await Promise.all([ports.findSources(), readStatusIfAllowed(ports)]);
+    const { walDirectories, isServed, absence } = sources;
     const clusterId = (status?.header ?? (await readHeader(ports)))?.clusterId;
     const obstacles: ExpectedError[] = [];
     for (const [at, directory] of walDirectories.entries()) {
@@ -125,7 +123,7 @@ export class HistoryKeeper {
           found.close();
           throw error;
         });
-        return { directory, log: found, isServed, history: ports.createHistory(found, backups) };
+        return { directory, log: found, isServed, history: ports.createHistory(found, sources) };
       }
     }
     throw (

@@ -3,6 +3,9 @@
 import type { RangeRequest } from '../../../../proto/generated/etcdserverpb.js';
 import type { BackupFault, ChangesRequest, LogProgress, PastRangeRequest } from '../log-history.js';
 
+/** Makes a child process of the program read a WAL, in place of a thread. */
+export const readerArgument = '--read-wal-for-parent';
+
 /** The places where the WAL of a cluster may be. */
 export interface LogSources {
   /** The best first. */
@@ -12,6 +15,8 @@ export interface LogSources {
   readonly isServed: boolean;
   /** The sentence for the case that no directory has a WAL of the cluster. */
   readonly absence: string;
+  /** See `HistoryLimits`. */
+  readonly bytesMax?: number | undefined;
 }
 
 export type HistoryCall =

@@ -1,4 +1,4 @@
-/** The program of the thread that reads a WAL. It asks the program for all that needs etcd's client. */
+/** The program of the thread or child process that reads a WAL. It asks the program for all that needs etcd's client. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort } from 'node:worker_threads';
@@ -12,7 +12,8 @@ import { awaitOutcome, rebuildError } from './outcome.js';
 const pauseMs = 100;
 /** At a lower priority, the first screen would wait for V8's own threads, which compile this code. */
 const firstScreenMs = 1_000;
-const send = (message: FromThread): void => parentPort?.postMessage(message);
+const send = (message: FromThread): void =>
+  void (parentPort === null ? process.send?.(message) : parentPort.postMessage(message));
 const asked = new Map<number, PromiseWithResolvers<unknown>>();
 const running = new Map<number, AbortController>();
 let lastId = 0;
@@ -33,7 +34,7 @@ const keeper = new HistoryKeeper({
   pause: () => sleep(pauseMs),
   nowMs: Date.now,
   findSources: () => ask({ method: 'sources' }),
-  createHistory: (log, backups) =>
+  createHistory: (log, { backups, bytesMax }) =>
     createLogHistory(
       log,
       {
@@ -43,6 +44,7 @@ const keeper = new HistoryKeeper({
         onBackupFault: (backup) => void ask({ method: 'backupFault', backup }),
       },
       backups,
+      { bytesMax },
     ),
 });
 
@@ -81,7 +83,7 @@ async function serve(id: number, call: HistoryCall): Promise<void> {
 }
 
 parentPort?.once('message', () => setTimeout(lowerThreadPriority, firstScreenMs));
-parentPort?.on('message', (message: ToThread) => {
+(parentPort ?? process).on('message', (message: ToThread) => {
   if (message.type === 'call') {
     void serve(message.id, message.call);
   } else if (message.type === 'abort') {

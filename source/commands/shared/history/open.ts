@@ -15,6 +15,8 @@ export interface HistoryRequest extends Pick<Invocation, 'flags' | 'io'> {
   readonly choosesBase?: boolean;
   /** True to use no backup. */
   readonly skipsBackups?: boolean;
+  /** Reads only this many bytes at the end of the WAL. */
+  readonly bytesMax?: number | undefined;
 }
 
 export interface HistoryAttempt {
@@ -28,7 +30,7 @@ export interface HistoryAttempt {
 export function openHistory(
   place: LogPlace,
   storedClient: EtcdClient,
-  { flags, io, choosesBase, skipsBackups = false }: HistoryRequest,
+  { flags, io, choosesBase, skipsBackups = false, bytesMax }: HistoryRequest,
   onWarning: (sentence: string) => void,
 ): HistoryAttempt {
   const fetcher = fetcherOf({ flags, io });
@@ -40,10 +42,10 @@ export function openHistory(
     storedClient,
     async (signal) => {
       const ports = { environment: io.env, signal, fetcher, skipsBackups };
-      const found = await findSources(place, storedClient, flags, ports);
+      const found = { ...(await findSources(place, storedClient, flags, ports)), bytesMax };
       return backups.fetch(skipsBackups ? { ...found, backups: undefined } : found, signal);
     },
-    (backup) => backups.reportFault(backup),
+    { onBackupFault: (backup) => backups.reportFault(backup), isBackground: Number.isFinite(bytesMax) },
   );
   const close = (): Promise<void> => {
     io.signal.removeEventListener('abort', close);

@@ -50,7 +50,8 @@ export function createHistoryOpener(place: LogPlace, invocation: HistoryRequest)
   const onWarning: OpenHistory['onWarning'] = (next) => {
     listener = next;
   };
-  const fork = () => createHistoryOpener(place, { ...invocation, skipsBackups: true });
+  const fork: OpenHistory['fork'] = (bytesMax) =>
+    createHistoryOpener(place, { ...invocation, skipsBackups: true, bytesMax });
   const serveStopped: OpenHistory['serveStopped'] = async (dataDirectory, signal) => {
     const { serveStoppedMember } = await import('./stopped-member.js');
     return serveStoppedMember(dataDirectory, { ...invocation, signal }, (served) =>

@@ -30,7 +30,12 @@ export interface RecentPorts extends ReplayPorts {
   readonly registryRoot: string | undefined;
   /** True to replay no watch. Without a WAL, the source then has no revision. */
   readonly isWalOnly?: boolean;
+  /** Replaces the usual limit of the bytes that are read at the end of the WAL. */
+  readonly walBytesMax?: number | undefined;
 }
+
+/** About an hour of a cluster with 100 nodes. */
+const unaskedWalBytes = 32 << 20;
 
 /** The main thread takes a page of this size in a few milliseconds. */
 const pageChanges = 1_000;
@@ -53,7 +58,7 @@ export class RecentSource implements ChangeSource {
   private constructor(newest: number, ports: RecentPorts) {
     this.newest = newest;
     this.ports = ports;
-    this.#opener = ports.openHistory?.fork?.();
+    this.#opener = ports.openHistory?.fork?.(ports.walBytesMax ?? unaskedWalBytes);
   }
 
   /** Runs `work` on the history up to a revision, and then ends the thread of the WAL. */
@@ -88,7 +93,15 @@ export class RecentSource implements ChangeSource {
   async #open(): Promise<void> {
     const { client, openKeyring, registryRoot, signal } = this.ports;
     const decrypting = createDecryptingClient(client, openKeyring);
-    this.lease = await findLeaseClock(decrypting, likelyRoots(registryRoot), { signal });
+    const opening = this.#openWal();
+    const finding = findLeaseClock(decrypting, likelyRoots(registryRoot), { signal });
+    // A thread that started after a failure would never be closed.
+    await Promise.allSettled([opening, finding]);
+    [this.lease] = await Promise.all([finding, opening]);
+  }
+
+  async #openWal(): Promise<void> {
+    const { client, signal } = this.ports;
     try {
       await this.#requireCheapWal();
       signal.throwIfAborted();
@@ -142,6 +155,9 @@ export class RecentSource implements ChangeSource {
     const wanted = Math.max(1, Math.min(revision, this.newest));
     const logged = await this.#wal?.reachBack(wanted, this.ports.signal);
     let oldestRevision = Math.min(this.newest, logged?.oldestRevision ?? this.newest);
+    if (logged?.isAtLimit && oldestRevision < this.newest) {
+      return { ...logged, oldestRevision, newestRevision: this.newest };
+    }
     if (oldestRevision > wanted) {
       const replay = await this.#replayFor(oldestRevision);
       const isOfWal = logged !== undefined && oldestRevision < (replay?.after ?? (await this.findStored()));

@@ -24,6 +24,7 @@ export async function readRecentTimeline(
   const source: ChangeSource = {
     async reach(revision) {
       const reach = await recent.reach(Math.max(revision, floor));
+      floor = reach.isAtLimit ? Math.max(floor, reach.oldestRevision) : floor;
       return { ...reach, oldestRevision: Math.max(reach.oldestRevision, floor) };
     },
     async changes(request) {
@@ -42,10 +43,12 @@ export async function readRecentTimeline(
     { kind: 'time', atMs: endMs - hourMs },
     { ...recent.ports, ...ports, apiServerName: undefined, opened: { source, origin: recent.origin, reach } },
   );
+  const isAtLimit = timeline.isAtBeginning && timeline.fromRevision <= floor + 1;
   // The names of the API servers may be in revisions that were not read.
   return {
     ...timeline,
-    isAtBeginning: timeline.isAtBeginning && timeline.fromRevision > floor + 1,
+    isAtBeginning: timeline.isAtBeginning && !isAtLimit,
+    isAtLimit,
     marks: timeline.marks.filter(({ kind }) => kind !== 'bypass'),
     writers: undefined,
   };

@@ -120,6 +120,8 @@ export interface Timeline extends RevisionRange {
     | { readonly kind: 'cluster'; readonly reason: string; readonly isCut: boolean };
   /** True if the history that can be read begins at `fromRevision`. */
   readonly isAtBeginning: boolean;
+  /** True if a read that nobody has asked for ended at its limit, before the start of its period. */
+  readonly isAtLimit?: boolean;
   /** At the beginning of a WAL: the number of earlier writes, whose revisions it does not prove. */
   readonly unplacedWrites?: number | undefined;
   /** At `index`, the number of changed keys of the revisions from `fromRevision` to before `fromRevision + index`. */

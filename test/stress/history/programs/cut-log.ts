@@ -51,6 +51,10 @@ export class CutLog implements CommittedLog {
     return this.#whole.listRareEntries().filter((index) => index >= this.firstIndex);
   }
 
+  countNewest(bytes: number): number {
+    return Math.min(this.#whole.countNewest(bytes), this.lastIndex + 1 - this.firstIndex);
+  }
+
   extendBack(): boolean {
     const before = this.firstIndex;
     this.firstIndex = Math.max(this.#cutIndex, before - this.#fileEntries);

@@ -49,7 +49,7 @@ const work = (cluster: RecordedCluster, count: number) =>
   new Clients(cluster, seededRandom(count), { ...kubernetesHabits, keys: 10, leases: 0 }).send(count);
 
 const open = (cluster: RecordedCluster, log: RecordedLog, backups: string[] = []): LogHistory =>
-  createLogHistory(log, cluster.ports, backups, 500);
+  createLogHistory(log, cluster.ports, backups, { leastEntries: 500 });
 
 /** The key `/rest` is written before the log begins, and deleted at its end. */
 async function deleteKeyAtRest(value: string, backup: string) {
@@ -352,5 +352,41 @@ describe('a history', () => {
     queueMicrotask(() => controller.abort());
     await assert.rejects(cancelled, { name: 'AbortError' });
     assert.equal((await history.reach(0)).newestRevision, cluster.revision);
+  });
+});
+
+describe('a history with a limit of bytes', () => {
+  /** In a recorded log, an entry counts as one byte. */
+  function openLimited(bytesMax: number) {
+    const cluster = createCluster();
+    for (let count = 0; count < 3_000; count += 1) {
+      put(cluster, `/${count % 7}`, `${count}`);
+    }
+    return {
+      cluster,
+      history: createLogHistory(new RecordedLog(cluster, 1), cluster.ports, [], { bytesMax }),
+    };
+  }
+
+  test('has the changes within the limit, and says that older ones are unread', async () => {
+    const { cluster, history } = openLimited(400);
+    const { oldestRevision, isAtLimit, isWhole } = await history.reach(0);
+    assert.deepEqual([cluster.revision - oldestRevision, isAtLimit, isWhole], [400, true, false]);
+    const request = { ...everything, fromRevision: 2, toRevision: cluster.revision, values: 'new' } as const;
+    assert.equal((await auditChanges(history, cluster, request)).found, 400);
+  });
+
+  test('reads a smaller WAL whole', async () => {
+    const { oldestRevision, isAtLimit, isWhole } = await openLimited(5_000).history.reach(0);
+    assert.deepEqual([oldestRevision, isAtLimit, isWhole], [1, undefined, true]);
+  });
+
+  test('solves later entries only for a request that names them', async () => {
+    const { cluster, history } = openLimited(400);
+    const { newestRevision } = await history.reach(0);
+    put(cluster, '/later', '');
+    assert.equal((await history.reach(0)).newestRevision, newestRevision);
+    const range = { fromRevision: cluster.revision, toRevision: cluster.revision };
+    assert.equal((await auditChanges(history, cluster, { ...everything, ...range, values: 'new' })).found, 1);
   });
 });

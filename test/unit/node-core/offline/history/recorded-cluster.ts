@@ -195,6 +195,10 @@ export class RecordedLog implements CommittedLog {
     return [];
   }
 
+  countNewest(bytes: number): number {
+    return Math.min(Math.floor(bytes), this.scannedBytes);
+  }
+
   extendBack(): boolean {
     const before = this.firstIndex;
     this.firstIndex = Math.max(this.#oldestIndex, before - entriesPerFile);

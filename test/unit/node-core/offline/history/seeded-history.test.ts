@@ -63,7 +63,7 @@ function open(
       isAuthOff: () => respond(() => !cluster.state.auth.isEnabled),
     },
     backups,
-    random.pick([8, 4096]),
+    { leastEntries: random.pick([8, 4096]) },
   );
 }
 

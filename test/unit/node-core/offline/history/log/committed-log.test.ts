@@ -101,6 +101,10 @@ test('a reader has exactly the committed entries while the member overwrites, cu
     assert.equal(whole.hasBeginning, member.firstIndex === 1 && member.commit > 0);
     assert.equal(whole.scannedBytes, whole.totalBytes);
     assertCommitted(whole, member);
+    assert.equal(whole.countNewest(whole.totalBytes), whole.lastIndex + 1 - whole.firstIndex);
+    const bytes = random.below(whole.totalBytes);
+    const newest = whole.read(whole.lastIndex + 1 - whole.countNewest(bytes), whole.lastIndex);
+    assert.ok(newest.reduce((sum, entry) => sum + Entry.encode(entry).length, 0) <= bytes);
     member.writer.close();
   });
 });
