@@ -51,7 +51,7 @@ test('an idle screen is drawn every few seconds, and every second again after a 
   });
 });
 
-test('leases draw no idle screen, and another change does at once', async () => {
+test('leases draw no idle screen, and another change does within a tick', async () => {
   const client = new FakeClient(demoCluster).up();
   await withScreen({ client, columns: 120, rows: 40 }, async (screen) => {
     const renewLease = () => client.write('/registry/leases/kube-system/a', 'holder', screen.clock.nowMs());
@@ -72,7 +72,7 @@ test('leases draw no idle screen, and another change does at once', async () => 
   });
 });
 
-test('renewals below a marked directory draw no idle tree, and an update elsewhere does at once', async () => {
+test('renewals below a marked directory draw no idle tree, and an update elsewhere does within a tick', async () => {
   const keys = { '/leases/node/a': '0', '/pods/shop/web': '0' };
   const client = new FakeClient({ ...demoCluster, keys }).up();
   await withScreen({ client }, async (screen) => {
@@ -81,12 +81,14 @@ test('renewals below a marked directory draw no idle tree, and an update elsewhe
     for (let second = 0; second < 10; second += 1) {
       await screen.advance(900);
       client.write('/leases/node/a', `${second}`, screen.clock.nowMs());
+      await screen.settle();
       await screen.advance(100);
       lags.push(readClockLag(screen));
       assert.match(screen.frame, /leases\/ +1 •.*\n.*pods\/ +1 [^•]/u);
     }
     assert.ok(lags.filter((lag) => lag === 0).length <= 3, `${lags}`);
     client.write('/pods/shop/web', '1', screen.clock.nowMs());
+    await screen.settle();
     await screen.advance(100);
     assert.match(screen.frame, /pods\/ +1 •/u);
   });
