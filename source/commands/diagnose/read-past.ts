@@ -10,6 +10,7 @@ import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findServingOnHost } from '../../triage/etcd/host.js';
 import { findKubernetes, type Observations } from '../../triage/observations.js';
 import { judgePast } from '../../triage/recent/judge-past.js';
+import type { RecentPast } from '../../triage/recent/recent-past.js';
 import type { Invocation } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 import type { DiagnosisView } from './diagnosis-text.js';
@@ -24,7 +25,7 @@ interface PastReader {
 }
 
 /** The WAL may delay a verdict by this share of the time that the probes took, and of `--command-timeout`. */
-const delayShares = { probes: 0.1, timeout: 0.2 } as const;
+const delayShares = { probes: 0.08, timeout: 0.2 } as const;
 
 /** An hour of a small cluster. More could not be read while the probes run. */
 const walBytesMax = 16 << 20;
@@ -38,6 +39,13 @@ export const mayServeOnHost = (evidence: ClusterEvidence): boolean =>
   evidence.members.some(
     ({ status, clientUrls }) => status.known && clientUrls.map(findUrlHost).some(isLocal),
   );
+
+export const judgeRecent = (observations: Observations, timeline?: Timeline): RecentPast =>
+  judgePast({
+    evidence: observations.etcd,
+    timeline,
+    mirrorPods: findKubernetes(observations)?.controlPlanePods,
+  });
 
 export function createPastReader(
   client: EtcdClient,
@@ -91,15 +99,15 @@ export function createPastReader(
         delayShares.probes * (performance.now() - startMs),
         delayShares.timeout * client.commandTimeoutMs,
       );
-      await wait(delayMs);
+      // The survey of all objects follows the probes, and has given the WAL more time already.
+      await wait(invocation.flags.has('kubernetes') ? 0 : delayMs);
       const isStopped = isReading;
       stop.abort();
       const timeline = await wait(lastPartMs);
       // Without a clock, nothing shows that the unread part is within the last hour.
       const isWalLate = isStopped || (timeline?.isAtLimit === true && timeline.clock.samples.length > 0);
-      const mirrorPods = findKubernetes(observations)?.controlPlanePods;
       return {
-        past: judgePast({ evidence: observations.etcd, timeline, mirrorPods }),
+        past: judgeRecent(observations, timeline),
         nowMs: io.now(),
         isWalLate,
       };

@@ -25,7 +25,7 @@ import { worseSeverity } from '../../triage/severity.js';
 import { examineCluster } from '../diagnose/examine.js';
 import { createObjectPorts } from '../diagnose/open-registry.js';
 import { askRepair, printDiagnosis } from '../diagnose/print-diagnosis.js';
-import { createPastReader } from '../diagnose/read-past.js';
+import { judgeRecent } from '../diagnose/read-past.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { readIgnoredNames } from '../shared/ignored-findings.js';
@@ -98,10 +98,10 @@ function parseMoment({ flags, io }: Invocation): number | undefined {
 
 async function showPresent(run: Run): Promise<number> {
   const { invocation, ignored } = run;
-  const past = createPastReader(run.client, run.target, invocation);
-  const examination = { ...run, depth: 'full', omitsEtcdRisks: true, onFirstProbe: past.start } as const;
-  const { observations } = await examineCluster(examination).catch(past.cancel);
-  const recent = await past.finish(observations);
+  const examination = { ...run, depth: 'full', omitsEtcdRisks: true } as const;
+  const { observations } = await examineCluster(examination);
+  // A single probe leaves no idle time in which the WAL could be read.
+  const recent = { past: judgeRecent(observations), nowMs: invocation.io.now() };
   const { etcd, kubernetes } = observations;
   const observed = findKubernetes(observations);
   if (observed === undefined) {
