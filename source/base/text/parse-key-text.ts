@@ -9,6 +9,10 @@ export function parseKeyText(text: string): ByteString | undefined {
   return parts.join('') === text ? parts.map(decodePart).join('') : undefined;
 }
 
+/** Like `parseKeyText`, but text with an unknown escape is taken literally. */
+export const parseKeyOrLiteral = (text: string): ByteString =>
+  parseKeyText(text) ?? fromBytes(Buffer.from(text));
+
 function decodePart(text: string): ByteString {
   const [first, letter = ''] = text;
   if (first !== '\\') {

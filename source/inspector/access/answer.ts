@@ -1,7 +1,8 @@
 import type { AccessChange } from '../../actions/access/change.js';
 import { permissionTypes, rootName } from '../../actions/access/rights.js';
 import { parseTtl, ttlForms } from '../../actions/edit/parse-ttl.js';
-import { fromBytes, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
+import { prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
+import { parseKeyOrLiteral } from '../../base/text/parse-key-text.js';
 import type { Question } from './state.js';
 
 /** An answer leads to a change, or to a question: the next question, or the same question with a problem. */
@@ -41,7 +42,7 @@ function applyPermission(question: Extract<Question, { kind: 'permission' }>, te
   if (permType === undefined || typed === undefined) {
     return { question, problem: 'type read, write or readwrite, and then a key or a prefix with *' };
   }
-  const key = fromBytes(Buffer.from(typed.replace(/\*$/u, '')));
+  const key = parseKeyOrLiteral(typed.replace(/\*$/u, ''));
   const end = typed.endsWith('*') ? rangeEnd(prefixEnd(key)) : new Uint8Array();
   const permission = { permType, key: rangeStart(key), rangeEnd: end };
   return { change: { kind: 'grant-permission', role: question.role, permission } };

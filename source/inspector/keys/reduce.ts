@@ -510,7 +510,9 @@ const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
     case 'second-passed':
       return step(countTicks(state));
     case 'reveal-key':
-      return step(state, [{ type: 'look-up', key: fromBytes(event.key), revision: state.moment }]);
+      return step(state, [
+        { type: 'look-up', key: fromBytes(event.key), literal: event.literal, revision: state.moment },
+      ]);
     case 'row-wanted':
       return goToRow(state, event.row);
     case 'moment-chosen':

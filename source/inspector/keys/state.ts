@@ -278,7 +278,12 @@ export type KeysEffect =
   | { readonly type: 'stop-listing'; readonly listing: number }
   /** Ends a listing permanently. */
   | { readonly type: 'forget-listing'; readonly listing: number }
-  | { readonly type: 'look-up'; readonly key: ByteString; readonly revision: number | undefined }
+  | {
+      readonly type: 'look-up';
+      readonly key: ByteString;
+      readonly literal?: Uint8Array | undefined;
+      readonly revision: number | undefined;
+    }
   /** Checks whether the directory has any key. */
   | { readonly type: 'look-for-directory'; readonly path: ByteString; readonly revision: number | undefined }
   | {

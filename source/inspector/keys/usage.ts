@@ -1,4 +1,5 @@
-import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import { parseKeyOrLiteral } from '../../base/text/parse-key-text.js';
 import type { UsageProgress, UsageRow } from '../../keyspace/search/usage.js';
 import type { UsageBy } from '../../keyspace/search/usage-groups.js';
 import type { UsageQuery } from '../../keyspace/search/usage-survey.js';
@@ -141,7 +142,7 @@ export function parseUsageQuery(argument: string, moment: number | undefined): U
   const past = moment === undefined ? {} : { revision: moment, isPast: true };
   return {
     by,
-    prefix: by === 'prefix' ? fromBytes(Buffer.from(argument)) : '',
+    prefix: by === 'prefix' ? parseKeyOrLiteral(argument) : '',
     separator: '/',
     depth: 1,
     ...past,

@@ -61,7 +61,8 @@ export type Intent =
       readonly opens?: 'value' | 'history' | 'versions' | 'secret' | 'edit' | 'save' | undefined;
     }
   /** Select a key in the tree, and open the directories above it. */
-  | { readonly type: 'reveal-key'; readonly key: Uint8Array }
+  /** `literal` is the typed text without decoded escapes. It is looked up if `key` does not exist. */
+  | { readonly type: 'reveal-key'; readonly key: Uint8Array; readonly literal?: Uint8Array }
   | { readonly type: 'choose-moment'; readonly moment: Moment | undefined }
   /** The write-ahead log lacks keys of the shown revision. */
   | { readonly type: 'moment-incomplete' }

@@ -1,4 +1,4 @@
-import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
+import { type ByteString, fromBytes, toBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import type { KvApi } from '../../../etcd/client/api.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
@@ -193,10 +193,14 @@ class KeysRuns {
     void run?.read(children);
   }
 
-  async #lookUp({ key, revision = 0 }: Extract<KeysEffect, { type: 'look-up' }>): Promise<KeysEvent> {
+  async #lookUp(effect: Extract<KeysEffect, { type: 'look-up' }>): Promise<KeysEvent> {
+    const { key, literal, revision = 0 } = effect;
     const request = { key: toBytes(key), revision, keysOnly: true, serializable: true };
-    const { kvs } = await this.#ports.range(request, { signal: this.#services.signal });
-    const [kv] = kvs;
+    const options = { signal: this.#services.signal };
+    let [kv] = (await this.#ports.range(request, options)).kvs;
+    if (kv === undefined && literal !== undefined && fromBytes(literal) !== key) {
+      [kv] = (await this.#ports.range({ ...request, key: literal }, options)).kvs;
+    }
     return { type: 'looked-up', key, found: kv === undefined ? undefined : toFoundKey(kv) };
   }
 

@@ -154,3 +154,20 @@ test('large values do not hide the small values of another directory, or their c
     assert.equal(listReads().filter((key) => key.includes('big')).length, 4);
   });
 });
+
+for (const [key, typed] of [
+  ['/config/a\0b', String.raw`/config/a\x00b`],
+  ['/config/a ', String.raw`/config/a\x20`],
+  ['/config/a\\temp', String.raw`/config/a\\temp`],
+  ['/config/a\\temp', String.raw`/config/a\temp`],
+  ['/config/a\\b', String.raw`/config/a\b`],
+] as const) {
+  test(`:key ${typed} goes to its key`, async () => {
+    const { client } = createClient({ ...settings, [key]: 'wanted' });
+    await withScreen({ client, columns: 80, rows: 24 }, async (screen) => {
+      await screen.press(':', ...`key ${typed}`, 'return');
+      await rest(screen);
+      assert.match(screen.frame, /❯.* wanted/u);
+    });
+  });
+}

@@ -1,6 +1,7 @@
 /** Commands of the palette that take an argument or open a plan, such as `:at 10m` and `:compact`. */
 
-import { parseKeyText } from '../../../../base/text/parse-key-text.js';
+import { toBytes } from '../../../../base/bytes/byte-string.js';
+import { parseKeyOrLiteral, parseKeyText } from '../../../../base/text/parse-key-text.js';
 import { offeredSeparators, parseSeparator } from '../../../../keyspace/tree/separator.js';
 import { type ActionId, actionItems, findActionIndex } from '../../../actions/list.js';
 import { explainNoPermission } from '../../../contexts/permission.js';
@@ -43,15 +44,13 @@ function keysOf(bindings: readonly Bound[], wanted: string): string {
   return binding === undefined ? '' : keyLabels(binding);
 }
 
-const encoder = new TextEncoder();
-
 /** Watches a prefix. Without a prefix it only shows the log. */
 function watchPrefix(argument: string): readonly AppEvent[] {
   if (argument === '') {
     return [focusPane('watch')];
   }
   return [
-    { to: 'watch', event: { type: 'watch-prefix', prefix: encoder.encode(argument) } },
+    { to: 'watch', event: { type: 'watch-prefix', prefix: toBytes(parseKeyOrLiteral(argument)) } },
     focusPane('watch'),
   ];
 }
@@ -196,8 +195,11 @@ export const argumentCommands: readonly Command[] = [
     argument: { label: 'KEY', isRequired: true },
     description: 'go to a key in the tree',
     keys: '',
-    run: (_, key) => [
-      { to: 'keys', event: { type: 'reveal-key', key: encoder.encode(key) } },
+    run: (_, text) => [
+      {
+        to: 'keys',
+        event: { type: 'reveal-key', key: toBytes(parseKeyOrLiteral(text)), literal: Buffer.from(text) },
+      },
       focusPane('keys'),
     ],
   },
