@@ -1,5 +1,6 @@
 // Reducer of the live value: reads, changes, failures, and the lease.
 
+import { chooseCountdownMs } from '../../keyspace/leases/read-lease.js';
 import { isStored, prepareContent, type StoredValue } from '../../keyspace/values/content.js';
 import type { Intent } from '../state/intent.js';
 import { type Step, step } from '../state/step.js';
@@ -13,8 +14,8 @@ type LiveEvent = EventOf<
   'second-passed' | 'value-read' | 'value-changed' | 'value-failed' | 'lease-read' | 'value-reload'
 >;
 
-/** Time between two reads of the lease's time left, in milliseconds. Its owner may renew it at any time. */
-const leaseAgeMs = 10_000;
+/** The longest time between two reads of the lease's time left. */
+const leaseAgeMsMax = 10_000;
 
 const changeLive = (state: ValueState, changed: Partial<LiveValue>): ValueState => ({
   ...state,
@@ -63,10 +64,11 @@ function showFailure(state: ValueState, { reason, isGone }: EventOf<'value-faile
 
 function refreshLease(state: ValueState, nowMs: number): ValueStep {
   const { lease, content } = state.live;
-  if (content.kind !== 'present' || lease === undefined || nowMs - lease.atMs < leaseAgeMs) {
+  if (content.kind !== 'present' || lease === undefined) {
     return step(state);
   }
-  return step(state, [{ type: 'read-lease', id: lease.id }]);
+  const waitMs = Math.min(leaseAgeMsMax, chooseCountdownMs(lease.ttlSeconds ?? Number.POSITIVE_INFINITY));
+  return step(state, nowMs - lease.atMs < waitMs ? [] : [{ type: 'read-lease', id: lease.id }]);
 }
 
 function applyLease(state: ValueState, lease: LeaseLife): ValueState {

@@ -77,3 +77,10 @@ export async function listLeaseIds(
 /** etcd counts the time of a lease in whole seconds. */
 export const formatSeconds = (seconds: number): string =>
   seconds < 60 ? `${seconds} s` : duration(seconds * secondMs);
+
+/**
+ * Returns how long a lease's time left may be counted down before it is read again. etcd reports no renewal, so
+ * this limits the error of the countdown to a sixth, or to one second.
+ */
+export const chooseCountdownMs = (remainingSeconds: number): number =>
+  Math.max(1, remainingSeconds / 6) * secondMs;

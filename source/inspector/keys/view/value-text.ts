@@ -15,7 +15,7 @@ const wasCellsMax = 20;
 /** A note may cut a value down to this width. A status says more than its note. */
 const keptCells = { content: 12, status: 28, label: 20 } as const;
 
-/** The time left is read once. A key that outlives it has a lease that was renewed, or is about to end. */
+/** A key that outlives the time left that was last read has a lease that was renewed, or is about to end. */
 function describeLease({ lease }: ReadLine, nowMs: number): string {
   if (lease === undefined) {
     return 'leased';

@@ -41,7 +41,8 @@ function leaseText({ lease }: StoredValue, life: LeaseLife | undefined, clock: C
   }
   const leftSeconds = life.ttlSeconds - Math.floor((clock.nowMs - life.atMs) / 1_000);
   if (leftSeconds <= 0) {
-    return `${name} is expired`;
+    // Only etcd knows that a lease has ended, because it may have been renewed since the last read.
+    return life.ttlSeconds < 0 ? `${name} is expired` : `${name} of ${duration(life.grantedSeconds * 1_000)}`;
   }
   return `${name} expires in ${duration(leftSeconds * 1_000)} of ${duration(life.grantedSeconds * 1_000)}`;
 }

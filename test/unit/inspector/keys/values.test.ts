@@ -46,8 +46,9 @@ test('a directory shows its values, and follows them without a further read', as
     await rest(screen);
     assert.match(screen.frame, /pool +20 +was 10, \ds ago/u);
     await screen.advance(61_000);
+    await rest(screen);
     await screen.press('up');
-    assert.match(screen.frame, /leader +m1 +lease of 60s.*pool +20 +│/su);
+    assert.match(screen.frame, /leader +m1 +expires in 3\ds.*pool +20 +│/su);
     assert.deepEqual(listReads(), reads);
   });
 });

@@ -162,12 +162,23 @@ describe('a lease', () => {
       life: { id: 0x694d8a1b2c3d4e5fn, ttlSeconds: 40, grantedSeconds: 60, atMs: 1_000 },
     });
     assert.equal(pane.lines(11_000)[9], 'lease 694d8a1b2c3d4e5f expires in 30 s of 1 m');
-    assert.equal(pane.lines(51_000)[9], 'lease 694d8a1b2c3d4e5f is expired');
+    assert.equal(pane.lines(51_000)[9], 'lease 694d8a1b2c3d4e5f of 1 m');
     const before = pane.effects.length;
     pane.send({ type: 'second-passed', nowMs: 5_000 });
     assert.equal(pane.effects.length, before);
     pane.send({ type: 'second-passed', nowMs: 11_000 });
     assert.deepEqual(pane.effects.at(-1), { type: 'read-lease', id: 0x694d8a1b2c3d4e5fn });
+  });
+
+  test('that is short is read again before its end, and is expired only if etcd says so', () => {
+    const pane = session();
+    pane.send(show('/a'), read('/a', stored('x', { lease: 7n })));
+    pane.send({ type: 'lease-read', life: { id: 7n, ttlSeconds: 4, grantedSeconds: 5, atMs: 0 } });
+    const before = pane.effects.length;
+    pane.send({ type: 'second-passed', nowMs: 1_000 });
+    assert.deepEqual(pane.effects.slice(before), [{ type: 'read-lease', id: 7n }]);
+    pane.send({ type: 'lease-read', life: { id: 7n, ttlSeconds: -1, grantedSeconds: 0, atMs: 6_000 } });
+    assert.equal(pane.lines(6_000)[9], 'lease 0000000000000007 is expired');
   });
 
   test('that cannot be asked for is named all the same', () => {
