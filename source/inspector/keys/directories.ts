@@ -118,6 +118,24 @@ export function closeDirectory(state: KeysState, path: ByteString): UnsettledSte
   return { state: { ...state, tree: withDirectory(state.tree, { ...known, isOpen: false }) }, effects };
 }
 
+/** The cursor goes to the top-level directory that it was in. */
+export function closeAllDirectories(state: KeysState): KeysStep {
+  const { directories, separator } = state.tree;
+  let current: UnsettledStep = { state, effects: [] };
+  for (const { path, isOpen } of directories.values()) {
+    if (isOpen && path !== '') {
+      const next = closeDirectory(current.state, path);
+      current = { state: next.state, effects: [...current.effects, ...next.effects] };
+    }
+  }
+  const [outermost] = directoriesAbove(state.cursor?.parent ?? '', separator);
+  const cursor: KeysState['cursor'] =
+    outermost === undefined
+      ? state.cursor
+      : { kind: 'child', parent: '', name: directoryName(outermost, separator) };
+  return settleCursor(state, { ...current.state, cursor, sought: undefined }, current.effects);
+}
+
 /** Reads all open directories again, and forgets the closed directories. */
 export function reloadTree(state: KeysState): KeysStep {
   if (state.earlyKeys !== undefined) {

@@ -23,6 +23,7 @@ import {
   addSeenDirectories,
   applyDirectoryCount,
   applyListing,
+  closeAllDirectories,
   closeDirectory,
   openDirectory,
   reloadTree,
@@ -452,6 +453,7 @@ const endsWaiting: ReadonlySet<KeysEvent['type']> = new Set<KeysEvent['type']>([
   'mark-toggled',
   'row-opened',
   'row-closed',
+  'all-closed',
   'row-entered',
   'watch-wanted',
   'reload-wanted',
@@ -552,6 +554,8 @@ const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
       return applyDirectoryCount(state, event);
     case 'keys-resized':
       return settleCursor(state, { ...state, rows: Math.max(1, event.rows) });
+    case 'all-closed':
+      return closeAllDirectories(state);
     case 'reload-wanted':
       return reloadTree(state);
     case 'write-ended':

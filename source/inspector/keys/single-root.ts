@@ -20,6 +20,7 @@ const userMoves: ReadonlySet<KeysEvent['type']> = new Set([
   'end-wanted',
   'row-opened',
   'row-closed',
+  'all-closed',
   'row-entered',
   'row-wanted',
   'reveal-key',

@@ -172,6 +172,7 @@ export type KeysEvent =
   | { readonly type: 'end-given-up' }
   | { readonly type: 'row-opened' }
   | { readonly type: 'row-closed' }
+  | { readonly type: 'all-closed' }
   | { readonly type: 'row-entered' }
   | { readonly type: 'watch-wanted' }
   | { readonly type: 'count-wanted' }

@@ -49,6 +49,14 @@ const explainNoSearchText = ({ search }: KeysState): ShortcutRefusal | undefined
     ? [advise('/', 'and type a part of a key first')]
     : undefined;
 
+const explainNoTree = ({ search }: KeysState): string | undefined =>
+  search && 'Go to a match with ⏎ first, or close the search.';
+
+const explainNoneOpen = ({ tree }: KeysState): string | undefined =>
+  [...tree.directories.values()].some(({ path, isOpen }) => isOpen && path !== '')
+    ? undefined
+    : 'No directory is open.';
+
 function createChangeBinding(key: string, action: 'new' | 'import', description: string): KeysBinding {
   return {
     keys: [key],
@@ -56,10 +64,8 @@ function createChangeBinding(key: string, action: 'new' | 'import', description:
     changes: 'cluster',
     target: 'none',
     description,
-    disabled: ({ search, isFile, moment }) =>
-      search === undefined
-        ? explainNoPlan({ isFile, isPast: moment !== undefined })
-        : 'Go to a match with ⏎ first, or close the search.',
+    disabled: (state) =>
+      explainNoTree(state) ?? explainNoPlan({ isFile: state.isFile, isPast: state.moment !== undefined }),
     run: () => [{ type: 'change-wanted', action }],
   };
 }
@@ -85,6 +91,13 @@ export const keysBindings: readonly KeysBinding[] = [
     action: 'keys.collapse',
     description: 'close a directory, or go to its parent',
     run: () => [{ type: 'row-closed' }],
+  },
+  {
+    keys: ['_'],
+    action: 'keys.collapse-all',
+    description: 'close all directories',
+    disabled: (state) => explainNoTree(state) ?? explainNoneOpen(state),
+    run: () => [{ type: 'all-closed' }],
   },
   {
     keys: ['/'],

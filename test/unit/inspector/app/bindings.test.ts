@@ -13,6 +13,7 @@ const synonyms: Readonly<Record<string, readonly string[]>> = {
   // The two views of Watch.
   'tail-pods': ['watch.workloads'],
   watch: ['watch.workloads'],
+  'fold-all': ['keys.collapse-all'],
   new: ['members.add'],
   more: ['keys.search-all'],
   'search-everything': ['keys.search-everywhere', 'objects.search-rest'],

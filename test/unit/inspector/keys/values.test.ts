@@ -172,3 +172,16 @@ for (const [key, typed] of [
     });
   });
 }
+
+test('_ closes the directories of every level, and selects the top-level directory of the cursor', async () => {
+  await withScreen({ client: createClient(settings).client, columns: 80, rows: 24 }, async (screen) => {
+    for (const key of ['/other/a', '/config/db/a']) {
+      await screen.press(':', ...`key ${key}`, 'return');
+      await rest(screen);
+    }
+    await screen.press('_');
+    assert.match(screen.frame, /❯ *▸ \/config\/.*▸ \/other\//su);
+    await screen.press('right');
+    assert.match(screen.frame, /▸ db\//u);
+  });
+});
