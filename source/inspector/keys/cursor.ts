@@ -7,9 +7,9 @@ import type { Intent } from '../state/intent.js';
 import { type Step, step } from '../state/step.js';
 import { findGoneRows } from './gone-rows.js';
 import { type RowName, rowAt, rowCount, rowIndex, rowName, type TreeRow } from './rows.js';
-import { orderedChildren } from './sort.js';
+import { isBySize, orderedChildren } from './sort.js';
 import type { KeysEffect, KeysState } from './state.js';
-import { type KeyTree, withDirectory } from './tree.js';
+import { type Directory, type KeyTree, withDirectory } from './tree.js';
 
 export type KeysStep = Step<KeysState, KeysEffect>;
 
@@ -152,22 +152,30 @@ function placeCursor(before: KeysState, after: KeysState): KeysState {
   };
 }
 
+/** A directory that is sorted by size is listed to its end, because any of its keys may be the largest. */
+const isSized = ({ sortedBy }: KeyTree, { path }: Directory): boolean =>
+  isBySize(sortedBy) && path.startsWith(sortedBy.prefix);
+
 /** Reads on in partly read directories whose last row is visible or within a screen of it. */
 function continueVisibleListings(state: KeysState): KeysStep {
   let { tree } = state;
   const effects: KeysEffect[] = [];
   const end = Math.min(rowCount(tree), state.top + 2 * state.rows);
+  const unread = new Set<Directory>();
   for (let index = state.top; index < end; index += 1) {
-    const row = rowAt(state.tree, index);
-    if (row?.kind !== 'tail' || row.parent.reading.kind !== 'paused') {
-      continue;
+    const row = rowAt(tree, index);
+    if (row?.parent.reading.kind === 'paused' && (row.kind === 'tail' || isSized(tree, row.parent))) {
+      unread.add(row.parent);
     }
-    const { listing, isBehind } = row.parent;
+  }
+  for (const directory of unread) {
+    const { path, listing, isBehind } = directory;
     const revision = state.feed.kind === 'live' ? state.feed.revision : undefined;
     const catchUp = isBehind ? { revision } : undefined;
-    const children = row.parent.path === state.toEnd ? Number.POSITIVE_INFINITY : pageSize(state);
+    const isWhole = path === state.toEnd || isSized(tree, directory);
+    const children = isWhole ? Number.POSITIVE_INFINITY : pageSize(state);
     effects.push({ type: 'read-on', listing, children, catchUp });
-    tree = withDirectory(tree, { ...row.parent, reading: { kind: 'reading' }, isBehind: false });
+    tree = withDirectory(tree, { ...directory, reading: { kind: 'reading' }, isBehind: false });
   }
   return step(effects.length === 0 ? state : { ...state, tree }, effects);
 }

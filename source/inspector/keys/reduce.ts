@@ -44,6 +44,7 @@ import { type ChildName, narrowToChoice, rowIndex, rowName, type TreeRow } from 
 import { followMatch, type KeysSearch, markDeletedMatches, moveMatchSelection, newSearch } from './search.js';
 import { applyGuessedSeparator, changeSeparator } from './separator.js';
 import { openSingleRoot } from './single-root.js';
+import { dropOutdatedSizes, reduceSizing } from './sizing.js';
 import type { KeysEffect, KeysEvent, KeysState, SoughtRow } from './state.js';
 import { directoryName, withDirectory } from './tree.js';
 import { followVisibleValues } from './visible-values.js';
@@ -481,7 +482,11 @@ export const reduceKeys: Reduce<KeysState, KeysEvent, KeysEffect> = (state, even
   followVisibleValues(
     state,
     event,
-    countLookUps(event, reopenReturnedDirectory(reduceSelection(state, event))),
+    dropOutdatedSizes(
+      state,
+      event,
+      countLookUps(event, reopenReturnedDirectory(reduceSelection(state, event))),
+    ),
   );
 
 const reduceSelection: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
@@ -605,6 +610,12 @@ const reduceTree: Reduce<KeysState, KeysEvent, KeysEffect> = (state, event) => {
     case 'comparison-unmasked':
     case 'comparison-left':
       return reduceComparison(state, event);
+    case 'sizes-wanted':
+    case 'sizing-accepted':
+    case 'sizing-advanced':
+    case 'sizes-read':
+    case 'sizing-left':
+      return reduceSizing(state, event);
     case 'change-wanted':
       return requestChange(state, event.action);
     case 'usage-entered':

@@ -1,16 +1,29 @@
 // The text at the right end of a row. The tree draws it, and the search matches its words.
 
-import { formatKnown, formatNumber } from '../../base/text/quantities.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import { byteSize, formatKnown, formatNumber } from '../../base/text/quantities.js';
 import type { Tone } from '../../base/text/row.js';
 import { type Candidate, describeCandidate } from '../../keyspace/leases/locks.js';
 import type { FoundKey } from '../../keyspace/tree/discovery.js';
 import type { Child } from './children.js';
-import type { SortOrder } from './sort.js';
+import { isBySize, type KeySizes, type TreeOrder } from './sort.js';
 
-export const describeChild = (child: Child, candidate: Candidate | undefined, sortedBy: SortOrder) =>
+export const describeChild = (child: Child, candidate: Candidate | undefined, sortedBy: TreeOrder) =>
   candidate === undefined ? rightText(child, sortedBy) : lockText(candidate);
 
-function rightText({ leaf, directory }: Child, sortedBy: SortOrder): readonly [text: string, tone: Tone] {
+function sizeText({ bytes, revision }: KeySizes, name: ByteString, changedAt: number): string {
+  const size = bytes.get(name);
+  if (size === undefined) {
+    return 'not measured';
+  }
+  return changedAt > revision ? `was ${byteSize(size)}` : byteSize(size);
+}
+
+function rightText(child: Child, sortedBy: TreeOrder): readonly [text: string, tone: Tone] {
+  const { name, leaf, directory } = child;
+  if (isBySize(sortedBy)) {
+    return [sizeText(sortedBy, name, Math.max(leaf?.modRevision ?? 0, directory?.changedAt ?? 0)), 'plain'];
+  }
   if (directory !== undefined) {
     const count = directory.count === undefined ? '…' : formatNumber(directory.count);
     return [leaf === undefined ? count : `key · ${count}`, 'plain'];
@@ -23,7 +36,10 @@ function lockText(candidate: Candidate): readonly [text: string, tone: Tone] {
 }
 
 /** The field by which the keys are sorted. */
-export function leafText({ modRevision, version, lease }: FoundKey, sortedBy: SortOrder): string {
+export function leafText({ key, modRevision, version, lease }: FoundKey, sortedBy: TreeOrder): string {
+  if (isBySize(sortedBy)) {
+    return sizeText(sortedBy, key, modRevision);
+  }
   switch (sortedBy) {
     case 'name':
     case 'revision':

@@ -10,7 +10,20 @@ export const sortOrders = ['name', 'revision', 'version', 'lease'] as const;
 
 export type SortOrder = (typeof sortOrders)[number];
 
-type RankedOrder = Exclude<SortOrder, 'name'>;
+/** The sizes of the values below a directory, as they were read once. */
+export interface KeySizes {
+  readonly prefix: ByteString;
+  readonly revision: number;
+  /** By the name of a child, at any depth. A directory has the sum of its values. */
+  readonly bytes: ReadonlyMap<ByteString, number>;
+}
+
+/** A listing has no sizes, so the order by size brings its own data. */
+export type TreeOrder = SortOrder | KeySizes;
+
+export const isBySize = (order: TreeOrder): order is KeySizes => typeof order === 'object';
+
+type RankedOrder = Exclude<TreeOrder, 'name'>;
 
 /** The children of a directory in the chosen order. */
 export interface OrderedChildren {
@@ -98,7 +111,10 @@ function leaseRank(lease: bigint): Rank {
  * The latest revision comes first, or the most changes. Keys of one lease are together; keys without a lease
  * come last.
  */
-function rankOf({ leaf, directory }: Child, by: RankedOrder): Rank {
+function rankOf({ name, leaf, directory }: Child, by: RankedOrder): Rank {
+  if (isBySize(by)) {
+    return descendingRank(by.bytes.get(name) ?? 0);
+  }
   if (leaf === undefined || directory !== undefined) {
     return directoryRank;
   }
@@ -160,7 +176,7 @@ function* listRankedNames(children: Children, by: RankedOrder, order: Uint32Arra
 /** Orders of the children that are or were on the screen. */
 const known = new WeakMap<Children, ByRank>();
 
-export function orderedChildren(children: Children, by: SortOrder): OrderedChildren {
+export function orderedChildren(children: Children, by: TreeOrder): OrderedChildren {
   if (by === 'name') {
     known.delete(children);
     return new ByName(children);

@@ -13,7 +13,7 @@ import type { GoneRows } from './gone-rows.js';
 import type { LargestKeys, LargestKeysStage } from './largest-keys.js';
 import type { RowName } from './rows.js';
 import type { KeysSearch, SearchMatch, SearchProgress, WideSearch } from './search.js';
-import type { SortOrder } from './sort.js';
+import type { KeySizes, SortOrder } from './sort.js';
 import type { DirectoryRead, KeyChange, KeyTree } from './tree.js';
 import type { KeysUsage } from './usage.js';
 import type { ValueLines } from './value-line.js';
@@ -68,6 +68,12 @@ export interface Comparison {
   readonly showsSecrets: boolean;
 }
 
+/** All texts are safe. */
+export type SizingStage =
+  | { readonly kind: 'reading'; readonly progress: string }
+  | { readonly kind: 'offered'; readonly cost: string; readonly extent: SearchExtent }
+  | { readonly kind: 'failed'; readonly reason: string };
+
 export interface KeysState {
   readonly tree: KeyTree;
   /** False while the separator is only a guess from the first keys that were read. */
@@ -100,6 +106,8 @@ export interface KeysState {
   /** In the order in which they were marked. */
   readonly marks: readonly Mark[];
   readonly comparison: Comparison | undefined;
+  /** The read of the values below `prefix` that precedes the order by size. */
+  readonly sizing: { readonly prefix: ByteString; readonly stage: SizingStage } | undefined;
   readonly usage: KeysUsage | undefined;
   readonly largestKeys: LargestKeys | undefined;
   /** The past revision that is shown; undefined while the pane shows the present. */
@@ -211,6 +219,7 @@ export type KeysEvent =
   | { readonly type: 'search-failed'; readonly reason: string }
   | MarksEvent
   | ComparisonEvent
+  | SizingEvent
   | UsageEvent;
 
 export type MarksEvent =
@@ -224,6 +233,13 @@ export type ComparisonEvent =
   | { readonly type: 'comparison-advanced'; readonly stage: ComparisonStage }
   | { readonly type: 'comparison-unmasked' }
   | { readonly type: 'comparison-left' };
+
+export type SizingEvent =
+  | { readonly type: 'sizes-wanted' }
+  | { readonly type: 'sizing-accepted'; readonly extent: SearchExtent }
+  | { readonly type: 'sizing-advanced'; readonly stage: SizingStage }
+  | { readonly type: 'sizes-read'; readonly sizes: KeySizes }
+  | { readonly type: 'sizing-left' };
 
 export type UsageEvent =
   /** `argument` is `kind`, `namespace` or a prefix. */
@@ -336,6 +352,15 @@ export type KeysEffect =
       readonly isAgreed: boolean;
     }
   | { readonly type: 'stop-comparison' }
+  /** Without an accepted `extent`, it only reports the cost. */
+  | {
+      readonly type: 'read-sizes';
+      readonly prefix: ByteString;
+      readonly separator: ByteString;
+      readonly moment: number | undefined;
+      readonly extent: SearchExtent | undefined;
+    }
+  | { readonly type: 'stop-sizing' }
   | { readonly type: 'stop-usage' };
 
 export const initialKeys: KeysState = {
@@ -357,6 +382,7 @@ export const initialKeys: KeysState = {
   search: undefined,
   marks: [],
   comparison: undefined,
+  sizing: undefined,
   usage: undefined,
   largestKeys: undefined,
   moment: undefined,

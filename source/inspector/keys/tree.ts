@@ -3,7 +3,7 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { type ListingCost, noCost } from '../../keyspace/tree/listing.js';
 import { type Children, type DirectoryEntry, noChildren } from './children.js';
-import type { SortOrder } from './sort.js';
+import type { TreeOrder } from './sort.js';
 
 /** Fields of an entry that no change of the live feed has touched yet. */
 export const neverChanged = { drift: 0, changedMs: 0, changedAt: 0 } as const;
@@ -77,7 +77,7 @@ export interface Directory {
 
 export interface KeyTree {
   readonly separator: ByteString;
-  readonly sortedBy: SortOrder;
+  readonly sortedBy: TreeOrder;
   /** Directories by path. The root's path is empty. */
   readonly directories: ReadonlyMap<ByteString, Directory>;
 }

@@ -20,6 +20,7 @@ import { KeysFeed } from './feed.js';
 import { ListingRun } from './listing.js';
 import { findRegistries } from './registries.js';
 import { KeysSearchRun } from './search.js';
+import { readSizes } from './sizes.js';
 import { KeysUsageRun } from './usage.js';
 import { VisibleValuesRun } from './values.js';
 
@@ -42,6 +43,7 @@ class KeysRuns {
   #values: VisibleValuesRun | undefined;
   #cancelPreview: (() => void) | undefined;
   #comparison: AbortController | undefined;
+  #sizing: AbortController | undefined;
   #generation = 0;
   readonly #search: KeysSearchRun;
   readonly #usage: KeysUsageRun;
@@ -143,6 +145,12 @@ class KeysRuns {
       case 'stop-comparison':
         this.#comparison?.abort();
         return;
+      case 'read-sizes':
+        this.#readSizes(effect, dispatch);
+        return;
+      case 'stop-sizing':
+        this.#sizing?.abort();
+        return;
       case 'stop-usage':
         this.#usage.stop();
     }
@@ -158,6 +166,13 @@ class KeysRuns {
         dispatch({ type: 'comparison-advanced', stage });
       }
     });
+  }
+
+  #readSizes(effect: Extract<KeysEffect, { type: 'read-sizes' }>, dispatch: Dispatch): void {
+    this.#sizing?.abort();
+    this.#sizing = new AbortController();
+    const signal = AbortSignal.any([this.#sizing.signal, this.#services.signal]);
+    void readSizes(effect, { ...this.#ports, signal }, dispatch);
   }
 
   #list(effect: Extract<KeysEffect, { type: 'list-directory' }>, dispatch: Dispatch): void {
@@ -246,6 +261,8 @@ export const keysSlots: EffectSlots<KeysEffect> = {
   'measure-usage': 'usage',
   'measure-keys': 'usage',
   'stop-usage': 'usage',
+  'read-sizes': 'sizes',
+  'stop-sizing': 'sizes',
 };
 
 export const runKeysEffect: RunEffect<KeysEffect, KeysEvent, Services> = (effect, services, dispatch) => {

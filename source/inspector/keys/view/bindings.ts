@@ -7,7 +7,7 @@ import { cursorRefusals } from '../../keymap/subject.js';
 import { explainNoPlan } from '../../state/session.js';
 import { cursorRow } from '../cursor.js';
 import type { KeysEvent, KeysState } from '../reduce.js';
-import { sortOrders } from '../sort.js';
+import { isBySize, sortOrders } from '../sort.js';
 import { marksBindings } from './marks.js';
 
 type KeysBinding = Binding<KeysState, KeysEvent>;
@@ -182,7 +182,16 @@ export const keysBindings: readonly KeysBinding[] = [
     keys: ['s'],
     action: 'keys.sort',
     description: 'sort the loaded keys by name, revision, version or lease',
-    run: ({ tree }) => [{ type: 'sort-chosen', by: nextOf(sortOrders, tree.sortedBy) }],
+    run: ({ tree: { sortedBy } }) => [
+      { type: 'sort-chosen', by: isBySize(sortedBy) ? 'name' : nextOf(sortOrders, sortedBy) },
+    ],
+  },
+  {
+    keys: ['Z'],
+    action: 'keys.sort-by-size',
+    description: 'sort this directory by size; shows the cost of reading its values first',
+    disabled: explainNoTree,
+    run: () => [{ type: 'sizes-wanted' }],
   },
   {
     keys: ['|'],

@@ -19,6 +19,7 @@ import { largestKeysDialog } from './largest-keys-dialog.js';
 import { drawWithMarks, listPlaces, type MarkableLine, marksFooter } from './marks.js';
 import { findValueColumn, goneRow, isPartlyDenied, type ReadingToEnd, treeRow } from './rows.js';
 import { matchLines, searchDialog, searchField, searchNote, searchTitle } from './search-view.js';
+import { sizingDialog } from './sizing-dialog.js';
 import { findKeysSubject } from './subject.js';
 import { keysTitle } from './title.js';
 import { usageDialog } from './usage-dialog.js';
@@ -189,6 +190,7 @@ export const keysPane: PaneModel<KeysState, KeysEvent> = {
   listUrgentHints: ({ marks }) => (marks.length === 0 ? [] : marksFooter),
   view: (state, size, context) => drawWithMarks(state, size, (room) => view(state, room, context)),
   dialog: (state, size) =>
+    sizingDialog(state, size) ??
     comparisonDialog(state, size) ??
     largestKeysDialog(state, size) ??
     usageDialog(state, size) ??

@@ -11,7 +11,7 @@ import { findCandidate } from '../locks.js';
 import { describeChild } from '../row-detail.js';
 import type { TreeRow } from '../rows.js';
 import type { SearchMatch } from '../search.js';
-import type { SortOrder } from '../sort.js';
+import type { TreeOrder } from '../sort.js';
 import type { Directory } from '../tree.js';
 import { markedMs, type ValueLines } from '../value-line.js';
 import { fitValue } from './value-text.js';
@@ -51,7 +51,7 @@ export interface TreeStyle {
   /** In terminal cells. */
   readonly width: number;
   readonly clock: Clock;
-  readonly sortedBy: SortOrder;
+  readonly sortedBy: TreeOrder;
   readonly toEnd: ReadingToEnd | undefined;
   readonly values: ValueLines;
   /** The cell at which values begin, unless a name is longer. */

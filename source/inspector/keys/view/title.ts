@@ -11,7 +11,7 @@ import { chooseFittingText, titleRoom } from '../../components/title-room.js';
 import { cursorDirectory } from '../cursor.js';
 import type { KeysState } from '../reduce.js';
 import { separatorText } from '../separator.js';
-import type { SortOrder } from '../sort.js';
+import { isBySize, type SortOrder } from '../sort.js';
 import { bytesText } from './rows.js';
 
 /** A warning that the shown keys may be outdated or incomplete; empty while the live feed delivers every change. */
@@ -49,11 +49,12 @@ function pastTitle({ moment, tree }: KeysState): Row {
 }
 
 /** The order in words: the full text, then shorter texts for narrow panes. */
-const sortTitles: Readonly<Record<SortOrder, readonly [string, ...string[]] | undefined>> = {
+const sortTitles: Readonly<Record<SortOrder | 'size', readonly [string, ...string[]] | undefined>> = {
   name: undefined,
   revision: ['loaded keys by mod revision, latest first', 'loaded by rev, latest first', 'latest first'],
   version: ['loaded keys by version, most changed first', 'loaded, most changed first', 'most changed'],
   lease: ['loaded keys by lease', 'by lease'],
+  size: ['loaded keys by size, largest first', 'largest first'],
 };
 
 const join = span(' ─ ', 'dim');
@@ -64,7 +65,7 @@ function arrangementRow({ tree }: KeysState, room: number): Row {
     tree.separator === defaultSeparator
       ? []
       : [join, span(`separator ${separatorText(tree.separator)}`, 'accent')];
-  const sort = sortTitles[tree.sortedBy];
+  const sort = sortTitles[isBySize(tree.sortedBy) ? 'size' : tree.sortedBy];
   if (sort === undefined) {
     return between;
   }

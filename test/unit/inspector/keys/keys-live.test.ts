@@ -114,6 +114,7 @@ function happen(random: () => number, session: KeysSession): void {
 /** Sorts as the pane does: directories by name, then keys in the chosen order. */
 function assertSorted(session: KeysSession): void {
   const { sortedBy } = session.state.tree;
+  assert.ok(typeof sortedBy === 'string');
   if (sortedBy === 'name') {
     return;
   }

@@ -185,3 +185,29 @@ test('_ closes the directories of every level, and selects the top-level directo
     assert.match(screen.frame, /▸ db\//u);
   });
 });
+
+test('Z shows the cost, and then sorts directories and keys by size, also keys that were not loaded', async () => {
+  const large = { '/config/z': 'x'.repeat(900), '/other/b': 'x'.repeat(9_000) };
+  const { client } = createClient({ ...createKeys(2_000, 'x'), ...large });
+  await withScreen({ client, columns: 80, rows: 24 }, async (screen) => {
+    await screen.press('Z');
+    await rest(screen);
+    assert.match(screen.frame, /reads 2,003 keys/u);
+    await screen.press('return');
+    while (screen.frame.includes('Sort by size')) {
+      assert.doesNotMatch(screen.frame, /Not sorted/u);
+      await rest(screen);
+    }
+    await screen.press('right');
+    await rest(screen);
+    await screen.press('g');
+    assert.match(screen.frame, /\/other\/ +9\.0 kB.*\/config\/ +2\.9 kB.* z +900 B.* 1000 +1 B/su);
+    client.write('/config/z', '', screen.clock.nowMs());
+    await rest(screen);
+    assert.match(screen.frame, /\/config\/ +was 2\.9 kB.* z +was 900 B/su);
+    const { revision } = client.store;
+    client.reset({ kind: 'unknown', reason: 'permissions', seenRevision: revision, revision });
+    await rest(screen);
+    assert.doesNotMatch(screen.frame, /largest first|9\.0 kB/u);
+  });
+});

@@ -89,6 +89,9 @@ function chooseSeparator(text: string): readonly AppEvent[] {
 }
 
 function sortKeys(wanted: string): readonly AppEvent[] {
+  if (wanted === 'size') {
+    return [focusPane('keys'), { to: 'keys', event: { type: 'sizes-wanted' } }];
+  }
   const by = sortOrders.find((order) => order === wanted) ?? 'name';
   return [{ to: 'keys', event: { type: 'sort-chosen', by } }, focusPane('keys')];
 }
@@ -296,7 +299,7 @@ export const argumentCommands: readonly Command[] = [
   },
   {
     name: 'sort',
-    argument: { label: 'ORDER', isRequired: true, values: sortOrders },
+    argument: { label: 'ORDER', isRequired: true, values: [...sortOrders, 'size'] },
     description: 'sort the loaded keys',
     keys: keysOf(panes.keys.bindings, 'keys.sort'),
     run: (_, wanted) => sortKeys(wanted),
