@@ -128,7 +128,12 @@ export const keyShapes: readonly Shape[] = [
       ['bytesError', 'number', 'margin of error of `bytes`', 'with `bytes`'],
       ['sampled', 'number', 'number of values that were read for the estimate', 'with `bytes`'],
       ['groups', 'object[]', 'the groups, in the order of `--sort`'],
-      ['groups[].prefix', 'bytes', 'name of the group', '`by` is `prefix`'],
+      [
+        'groups[].prefix',
+        'bytes',
+        'name of the group; a key counts only for the longest prefix that it has',
+        '`by` is `prefix`',
+      ],
       ['groups[].kind', 'bytes', 'name of the group', '`by` is `kind`'],
       ['groups[].namespace', 'bytes', 'name of the group', '`by` is `namespace`'],
       [

@@ -20,6 +20,8 @@ export interface UsageGroup {
   readonly spans: readonly CountedSpan[];
   /** Number of all keys in the group, including keys outside the spans. */
   readonly keys: number;
+  /** Set if the directory's subdirectories are groups of their own: the ranges between them. `spans` is then a sample. */
+  readonly gaps?: readonly Span[];
 }
 
 /** Exact counts of the keys below a prefix, or of one kind or namespace there. Values are not read. */
@@ -73,12 +75,12 @@ export class Thinned {
 }
 
 export class GroupFinder {
-  readonly #spans: readonly { readonly span: CountedSpan; readonly group: UsageGroup }[];
+  readonly #spans: readonly { readonly span: Span; readonly group: UsageGroup }[];
   readonly #rest: UsageGroup;
 
   constructor({ groups, rest }: UsageSurvey) {
     this.#spans = groups
-      .flatMap((group) => group.spans.map((span) => ({ span, group })))
+      .flatMap((group) => (group.gaps ?? group.spans).map((span) => ({ span, group })))
       .toSorted((one, other) => (one.span.from < other.span.from ? -1 : 1));
     this.#rest = rest;
   }

@@ -16,7 +16,7 @@ import { layoutAt, registrySign } from '../../kubernetes/codec/registry-children
 import { countKindParts, resourceName } from '../../kubernetes/codec/registry-key.js';
 import { openShiftKubernetesRoot, openShiftRoot, usualRoots } from '../../kubernetes/codec/resources.js';
 import { DirectoryListing, type ListingPorts } from '../tree/listing.js';
-import type { Span } from '../tree/partition.js';
+import { listGaps, type Span } from '../tree/partition.js';
 import { noSeparator } from '../tree/separator.js';
 import { findRegistry } from './find-registry.js';
 import {
@@ -96,7 +96,7 @@ export class UsageSurveyor {
   async survey(): Promise<UsageSurvey> {
     const { by, prefix, depth } = this.#query;
     if (by === 'prefix') {
-      return this.#surveyOf(prefix, await this.#byPrefix(prefix, depth, undefined));
+      return this.#surveyOf(prefix, await this.#byPrefix(prefix, depth));
     }
     const root = await this.#root();
     const otherPrefixes = await this.#findOtherPrefixes(root);
@@ -111,11 +111,10 @@ export class UsageSurveyor {
     groups: readonly UsageGroup[],
     otherPrefixes: readonly ByteString[] = [],
   ): UsageSurvey {
-    const singles = this.#rest.keys.map((key) => ({ from: key, to: keyAfter(key), keys: 1 }));
     const rest = {
       name: '',
       path: undefined,
-      spans: [...this.#restSpans, ...singles],
+      spans: [...this.#restSpans, ...listSingleSpans(this.#rest)],
       keys: this.#restKeys,
     };
     const keys = groups.reduce((sum, group) => sum + group.keys, this.#restKeys);
@@ -136,24 +135,28 @@ export class UsageSurveyor {
     };
   }
 
-  async #byPrefix(
-    prefix: ByteString,
-    depth: number,
-    total: number | undefined,
-  ): Promise<readonly UsageGroup[]> {
+  async #byPrefix(prefix: ByteString, depth: number): Promise<readonly UsageGroup[]> {
     if (this.#query.separator === noSeparator) {
       return this.#undivided(prefix);
     }
-    const { directories, leaves } = await this.#list(prefix, total);
+    const { directories, leaves } = await this.#list(prefix, undefined);
     this.#addRest(prefix, directories, leaves);
+    return this.#descend(directories, depth);
+  }
+
+  async #descend(directories: readonly Directory[], depth: number): Promise<readonly UsageGroup[]> {
     if (depth <= 1) {
       return directories.map(buildDirectoryGroup);
     }
-    const groups: UsageGroup[] = [];
-    for (const { path, keys } of directories) {
-      groups.push(...(await this.#byPrefix(path, depth - 1, keys)));
+    const groups: (readonly UsageGroup[])[] = [];
+    for (const directory of directories) {
+      const listed = await this.#list(directory.path, directory.keys);
+      if (listed.leaves.count > 0) {
+        groups.push([buildLeavesGroup(directory, listed)]);
+      }
+      groups.push(await this.#descend(listed.directories, depth - 1));
     }
-    return groups;
+    return groups.flat();
   }
 
   /** Counts all keys at once when there is no separator, and so no directory. */
@@ -377,6 +380,20 @@ function buildDirectoryGroup(directory: Directory): UsageGroup {
   const { name, path, keys } = directory;
   return { name, path, spans: [spanOf(directory)], keys };
 }
+
+/** Groups the keys that are directly in a directory. */
+function buildLeavesGroup(directory: Directory, { directories, leaves }: Listed): UsageGroup {
+  const group = buildDirectoryGroup({ ...directory, keys: leaves.count });
+  if (directories.length === 0) {
+    return group;
+  }
+  const inner = directories.map(spanOf).sort((one, other) => (one.from < other.from ? -1 : 1));
+  const gaps = listGaps(directory.path, inner).filter(({ from, to }) => from < to);
+  return { ...group, spans: listSingleSpans(leaves), gaps };
+}
+
+const listSingleSpans = ({ keys }: Thinned): readonly CountedSpan[] =>
+  keys.map((key) => ({ from: key, to: keyAfter(key), keys: 1 }));
 
 function spanOf({ path, keys, firstKey }: Directory): CountedSpan {
   return { from: path, to: prefixEnd(path), keys, firstKey };

@@ -69,3 +69,22 @@ for (const version of chooseVersions(oldestAndNewest)) {
     assert.doesNotMatch(gone.stderr, /\n {4}at /u);
   });
 }
+
+test('du --depth counts each key in its deepest directory', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const etcd = await startEtcd({ version: '3.6' });
+  t.after(etcd.stop);
+  for (const key of ['top', '/up/1', '/up/2', '/app/a', '/app/m/1', '/app/z', '/app/n/o/1']) {
+    await etcd.etcdctl('put', key, 'v');
+  }
+  const flags = ['--depth=2', '--sort=name', '-w', 'simple', `--endpoints=${etcd.endpoints.join()}`];
+  assert.deepEqual((await runProgram(['du', ...flags])).stdout.trimEnd().split('\n'), [
+    '1\t4\t(keys in no directory)',
+    '2\t14\t/app/ (without subdirectories)',
+    '1\t9\t/app/m/',
+    '1\t11\t/app/n/',
+    '2\t12\t/up/',
+  ]);
+});

@@ -93,7 +93,9 @@ export function describeFlood(
   canDelete: boolean,
 ): string {
   const { keys, bytes = 0 } = sumOfRows(rows);
-  const path = rows.find(
+  // The deletion of a prefix would also take the subdirectories that a row leaves out.
+  const whole = rows.filter(({ group }) => group.gaps === undefined);
+  const path = whole.find(
     ({ group, estimate }) =>
       group.keys >= Math.max(floodKeys, floodShare * keys) ||
       (estimate?.bytes ?? 0) >= Math.max(floodBytes, floodShare * bytes),

@@ -30,7 +30,8 @@ function formatName(by: UsageBy, { group }: UsageRow): string {
   if (group.name === '') {
     return restNames[by];
   }
-  return keyText(toBytes(by === 'prefix' ? (group.path ?? group.name) : group.name));
+  const name = keyText(toBytes(by === 'prefix' ? (group.path ?? group.name) : group.name));
+  return group.gaps === undefined ? name : `${name} (without subdirectories)`;
 }
 
 export function describeUsage(
