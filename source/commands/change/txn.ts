@@ -22,7 +22,8 @@ import { gateFlags } from './run-maintenance.js';
 export const txnCommand: Command = {
   name: 'txn',
   summary: "run a transaction written in etcdctl's syntax",
-  description: 'If the transaction can write, etcdscope shows a plan and asks for confirmation.',
+  description:
+    'If the transaction can write, etcdscope shows a plan and asks for confirmation. The input can have up to 64 MiB.',
   operands: '',
   flags: [
     {

@@ -25,11 +25,17 @@ async function readChunk({ stdin, signal }: CommandIo): Promise<Buffer | undefin
   }
 }
 
+export async function* readChunks(io: CommandIo): AsyncGenerator<Buffer> {
+  for (let chunk = await readChunk(io); chunk !== undefined; chunk = await readChunk(io)) {
+    yield chunk;
+  }
+}
+
 /** Reads up to the end of the input, or of the next line. The line has its line feed unless the input ends first. */
 export async function readInput(io: CommandIo, upTo: 'end' | 'line'): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;
-  for (let chunk = await readChunk(io); chunk !== undefined; chunk = await readChunk(io)) {
+  for await (const chunk of readChunks(io)) {
     const lineLength = upTo === 'line' ? chunk.indexOf(lineFeed) + 1 : 0;
     if (lineLength > 0) {
       io.stdin.unshift(chunk.subarray(lineLength));

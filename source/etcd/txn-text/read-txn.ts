@@ -6,6 +6,9 @@ import { RequestTextError } from './text-error.js';
 
 /** Far above etcd's limit for a request, which is 1.5 MiB by default. */
 const inputBytesMax = 64 * 2 ** 20;
+/** Later lines are parsed only when their part ends, because parsing an endless stream up to the limit takes gigabytes. */
+const eagerBytesMax = 2 ** 16;
+const emptyLine = /(?:^|\n)(?:\xef\xbb\xbf)?[ \t\r]*(?:\n|$)/u;
 
 /**
  * Reads etcdctl's text of a transaction: comparisons, requests on success, and requests on failure. An empty
@@ -44,14 +47,25 @@ export async function readTxn(
 async function* readLines(input: AsyncIterable<Uint8Array>): AsyncGenerator<ByteString, undefined> {
   let rest = '';
   let size = 0;
+  const blocks: ByteString[] = [];
+  const takeLines = () => blocks.splice(0).flatMap((block) => block.split('\n'));
   for await (const chunk of input) {
     size += chunk.length;
     if (size > inputBytesMax) {
       throw new RequestTextError('the transaction is larger than 64 MiB');
     }
-    const [first = '', ...others] = fromBytes(chunk).split('\n');
-    const lines = [rest + first, ...others];
-    rest = lines.pop() ?? '';
-    yield* lines;
+    const text = fromBytes(chunk);
+    const end = text.lastIndexOf('\n');
+    if (end < 0) {
+      rest += text;
+      continue;
+    }
+    const block = rest + text.slice(0, end);
+    rest = text.slice(end + 1);
+    blocks.push(block);
+    if (size <= eagerBytesMax || emptyLine.test(block)) {
+      yield* takeLines();
+    }
   }
+  yield* takeLines();
 }

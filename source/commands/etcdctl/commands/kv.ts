@@ -91,12 +91,12 @@ export async function txn(context: Context): Promise<void> {
   requireOperands(context, 0, 'txn command does not accept argument');
   // A password comes before the transaction on stdin.
   await context.connect();
-  const [{ readTxn }, { readLines }] = await Promise.all([
+  const [{ readTxn }, { readChunks }] = await Promise.all([
     import('../../../etcd/txn-text/read-txn.js'),
     import('../input.js'),
   ]);
   const request = await readTxn(
-    readLines(context.io),
+    readChunks(context.io),
     context.flags.bool('interactive') ? context.say : undefined,
   );
   const { cluster, details, hasWrites } = await prepareWrites(context, [
