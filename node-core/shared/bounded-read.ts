@@ -34,7 +34,7 @@ export async function readBoundedFile(path: string, bytesMax: number, signal?: A
     await new Promise((resolve) => setTimeout(resolve, pauseMs));
     signal?.throwIfAborted();
   }
-  return Buffer.concat(chunks);
+  return joinChunks(chunks);
 }
 
 /** Like `readBoundedFile`, but the writer of a pipe must finish within five seconds. */
@@ -48,8 +48,11 @@ export function readBoundedFileSync(path: string, bytesMax: number): Buffer {
     }
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMs);
   }
-  return Buffer.concat(chunks);
+  return joinChunks(chunks);
 }
+
+const joinChunks = (chunks: readonly Buffer[]): Buffer =>
+  (chunks.length === 1 ? chunks[0] : undefined) ?? Buffer.concat(chunks);
 
 /** Fills `chunks`. Yields a pause in milliseconds whenever a pipe or a terminal has no data yet. */
 function* readChunks(path: string, bytesMax: number, chunks: Buffer[]): Generator<number, void> {
@@ -59,8 +62,14 @@ function* readChunks(path: string, bytesMax: number, chunks: Buffer[]): Generato
     if (stats.isDirectory()) {
       throw refuse('EISDIR', 'it is a directory');
     }
+    // Files in /sys claim the size of a page, whatever they hold.
+    if (stats.isFile() && stats.size > room.length) {
+      checkSize(stats.size, bytesMax);
+      const whole = Buffer.allocUnsafe(stats.size);
+      chunks.push(whole.subarray(0, readSync(descriptor, whole)));
+    }
     let lacksWriter = stats.isFIFO() && !inheritedPath.test(path);
-    for (let length = 0, idleMs = 0; ; ) {
+    for (let length = chunks[0]?.length ?? 0, idleMs = 0; ; ) {
       const count = readAvailable(descriptor);
       lacksWriter &&= count === 0;
       if (count === undefined || lacksWriter) {
@@ -75,14 +84,18 @@ function* readChunks(path: string, bytesMax: number, chunks: Buffer[]): Generato
       } else {
         idleMs = 0;
         length += count;
-        if (length > bytesMax) {
-          throw refuse('EFBIG', `it is larger than ${formatLimit(bytesMax)}`);
-        }
+        checkSize(length, bytesMax);
         chunks.push(Buffer.from(room.subarray(0, count)));
       }
     }
   } finally {
     closeSync(descriptor);
+  }
+}
+
+function checkSize(bytes: number, bytesMax: number): void {
+  if (bytes > bytesMax) {
+    throw refuse('EFBIG', `it is larger than ${formatLimit(bytesMax)}`);
   }
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
-import { closeSync, constants, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, constants, mkdtempSync, openSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -14,6 +14,15 @@ function makePipe(name: string): string {
   execFileSync('mkfifo', [path]);
   return path;
 }
+
+test('a file that is too large is refused before it is read', async () => {
+  const path = join(directory, 'sparse');
+  writeFileSync(path, '');
+  truncateSync(path, 600e6);
+  const before = process.memoryUsage().arrayBuffers;
+  await assert.rejects(readBoundedFile(path, 500e6), { code: 'EFBIG' });
+  assert.ok(process.memoryUsage().arrayBuffers - before < 50e6);
+});
 
 for (const read of [readBoundedFile, readBoundedFileSync]) {
   test(`${read.name} reads up to the limit, and names what it refuses`, async () => {
