@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { ExpectedError } from './expected-error.js';
 
 const byteOrderMark = '\uFEFF';
@@ -34,9 +35,17 @@ export function exactTextOfFile(bytes: Uint8Array): string {
   return text;
 }
 
+/** Like `exactTextOfFile`, but returns UTF-8. A file in UTF-8 is not copied, and keeps its line ends. */
+export function exactUtf8OfFile(bytes: Uint8Array): Uint8Array {
+  if (encodingOf(bytes) !== 'utf-8' || !isUtf8(bytes)) {
+    return Buffer.from(exactTextOfFile(bytes));
+  }
+  return hasByteOrderMark(bytes) ? bytes.subarray(Buffer.byteLength(byteOrderMark)) : bytes;
+}
+
 export function hasByteOrderMark([first, second, third]: Uint8Array): boolean {
-  const isUtf8 = first === 0xef && second === 0xbb && third === 0xbf;
-  return isUtf8 || (first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff);
+  const isOfUtf8 = first === 0xef && second === 0xbb && third === 0xbf;
+  return isOfUtf8 || (first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff);
 }
 
 /** Converts a PEM file to the encoding that OpenSSL can read. Other files stay unchanged. */

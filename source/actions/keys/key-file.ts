@@ -1,7 +1,7 @@
 /** The file of `export` and `import`. It is the JSON of `etcdctl get -w json`, here with one key a line. */
 
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
-import { exactTextOfFile } from '../../../node-core/shared/text-file.js';
+import { exactUtf8OfFile } from '../../../node-core/shared/text-file.js';
 import { bufferOf } from '../../base/bytes/buffer-of.js';
 import { type ByteString, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { JsonReader, type JsonScalar, nameField } from '../../base/text/json-reader.js';
@@ -34,7 +34,7 @@ export interface KeyFile {
   readonly isPartial: boolean;
 }
 
-/** An entry of `kvs`. It is judged after the whole file is read, because the header, which decides the format, may be last. */
+/** An entry of `kvs`. */
 interface Entry {
   readonly offset: number;
   readonly fields: { readonly name: string; readonly value: JsonScalar; readonly offset: number }[];
@@ -63,44 +63,59 @@ const hasValue = ({ fields }: Entry): boolean => fields.some(({ name }) => name.
  * @throws ExpectedError with a clause about the file. It never quotes a value.
  */
 export function parseKeyFile(bytes: Uint8Array, allowsEmpty = false): KeyFile {
-  const reader = new JsonReader(exactTextOfFile(bytes));
-  const { root, entries } = readRoot(reader);
+  const reader = new JsonReader(exactUtf8OfFile(bytes));
+  const { root, offsets, bare } = readRoot(reader);
   const isBase64 = root.has('header');
   if (!isBase64 && !root.has('revision')) {
     throw new ExpectedError(`it has neither "header" nor "revision"; ${expected}`);
   }
   const seen = new Set<ByteString>();
-  const puts = entries.map((entry) => {
+  const puts = offsets.map((offset) => {
+    reader.seek(offset);
+    const entry = readEntry(reader);
     const put = parseEntry(entry, isBase64, reader);
     return seen.size === seen.add(put.key).size
       ? reader.refuse(`the key ${nameKey(put.key)} occurs twice; remove one of them`, entry.offset)
       : put;
   });
-  const bare = allowsEmpty ? undefined : entries.find((entry) => !hasValue(entry));
+  const lacksValue = !allowsEmpty && bare.length > 0;
   // etcdctl leaves out empty values, so only their absence everywhere shows --keys-only.
-  if (bare !== undefined && !entries.some(hasValue)) {
+  if (lacksValue && bare.length === puts.length) {
     throw new ExpectedError(
       renderForCaller(
         message`it has keys without any value, as --keys-only prints them; save it again with values, or if all are empty, use ${onExamined('import', 'FILE', '--empty-values')}`,
       ),
     );
   }
-  if (bare !== undefined && !isBase64) {
-    reader.refuse('the entry has no value; for an empty one, write "value":""', bare.offset);
+  if (lacksValue && !isBase64) {
+    reader.refuse('the entry has no value; for an empty one, write "value":""', bare[0]);
   }
   return { puts, isPartial: root.get('more') === true || Number(root.get('count')) > puts.length };
 }
 
+function readEntry(reader: JsonReader): Entry {
+  const entry: Entry = { offset: reader.offset, fields: [] };
+  reader.readObject((name, offset) => entry.fields.push({ name, offset, value: reader.readValue() }));
+  return entry;
+}
+
+/**
+ * Keeps only the offsets of the entries, and in `bare` of the entries without a value. They are read again later, because
+ * the header, which decides their format, may be last.
+ */
 function readRoot(reader: JsonReader) {
   if (reader.peek() !== '{') {
     throw new ExpectedError(`it is ${reader.peek() === '' ? 'empty' : 'not a JSON object'}; ${expected}`);
   }
   const root = new Map<string, JsonScalar>();
-  const entries: Entry[] = [];
-  const readEntry = (): void => {
-    const entry: Entry = { offset: reader.offset, fields: [] };
-    reader.readObject((name, offset) => entry.fields.push({ name, offset, value: reader.readValue() }));
-    entries.push(entry);
+  const offsets: number[] = [];
+  const bare: number[] = [];
+  const noteEntry = (): void => {
+    const entry = readEntry(reader);
+    offsets.push(entry.offset);
+    if (!hasValue(entry)) {
+      bare.push(entry.offset);
+    }
   };
   reader.readObject((name, offset) => {
     if (!rootFields.includes(name)) {
@@ -108,7 +123,7 @@ function readRoot(reader: JsonReader) {
     } else if (name === 'header' && reader.peek() !== '{') {
       reader.refuse(`the header is not an object; ${expected}`);
     } else if (name === 'kvs') {
-      reader.readArray(readEntry);
+      reader.readArray(noteEntry);
     } else {
       root.set(name, reader.readValue());
     }
@@ -116,7 +131,7 @@ function readRoot(reader: JsonReader) {
   if (reader.peek() !== '') {
     reader.refuse('more text follows the JSON; remove it, or import it as a file of its own');
   }
-  return { root, entries };
+  return { root, offsets, bare };
 }
 
 function parseEntry(entry: Entry, isBase64: boolean, reader: JsonReader): KeyPut {

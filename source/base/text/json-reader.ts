@@ -1,12 +1,15 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { bufferOf } from '../bytes/buffer-of.js';
 import { safeText } from './safe-text.js';
 
 /** Integers are `bigint`, so that they keep 64 bits. */
 export type JsonScalar = string | bigint | number | boolean | null;
 
 const depthMax = 100;
-const blanks = /[ \t\r\n]*/uy;
-const literal = /true|false|null|-?(?:0|[1-9]\d{0,99})(?:\.\d+)?(?:[eE][+-]?\d+)?/uy;
+const blanks = new Set<number | undefined>(Buffer.from(' \t\r\n'));
+const literalBytes = new Set<number | undefined>(Buffer.from('truefalsn0123456789+-.E'));
+const [quote, backslash] = [0x22, 0x5c];
+const literal = /^(?:true|false|null|-?(?:0|[1-9]\d{0,99})(?:\.\d+)?(?:[eE][+-]?\d+)?)/u;
 
 /** Names a field in a message. Other text in its place may be a value, and so a secret. */
 export const nameField = (name: string): string =>
@@ -14,28 +17,32 @@ export const nameField = (name: string): string =>
 
 /** Reads JSON that a person may have edited. Unlike `JSON.parse`, it refuses duplicate fields, and names the line. */
 export class JsonReader {
-  readonly #text: string;
+  readonly #bytes: Buffer;
   #at = 0;
 
-  constructor(text: string) {
-    this.#text = text;
+  /** @param bytes valid UTF-8. A string of a large file would take as much memory again, or twice as much */
+  constructor(bytes: Uint8Array) {
+    this.#bytes = bufferOf(bytes);
   }
 
-  /** The offset of the next token. */
+  /** The offset of the next token, in bytes. */
   get offset(): number {
-    blanks.lastIndex = this.#at;
-    blanks.test(this.#text);
-    return blanks.lastIndex;
+    return this.#findEnd(blanks, this.#at);
   }
 
-  /** The first character of the next token; empty at the end. */
+  seek(offset: number): void {
+    this.#at = offset;
+  }
+
+  /** The first byte of the next token; empty at the end. */
   peek(): string {
-    return this.#text.charAt(this.offset);
+    const byte = this.#bytes[this.offset];
+    return byte === undefined ? '' : String.fromCharCode(byte);
   }
 
   /** @throws ExpectedError */
   refuse(problem: string, offset = this.offset): never {
-    const lines = this.#text.slice(0, offset).split('\n');
+    const lines = this.#bytes.toString('utf8', 0, offset).split(/\r\n?|\n/u);
     throw new ExpectedError(`line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}: ${problem}`);
   }
 
@@ -70,10 +77,19 @@ export class JsonReader {
     if (first === '"') {
       return this.#readString();
     }
-    literal.lastIndex = this.offset;
-    const [text] = literal.exec(this.#text) ?? this.#refuseSyntax('a value');
-    this.#at = literal.lastIndex;
+    const { offset } = this;
+    const token = this.#bytes.toString('latin1', offset, this.#findEnd(literalBytes, offset));
+    const [text] = literal.exec(token) ?? this.#refuseSyntax('a value');
+    this.#at = offset + text.length;
     return /^-?\d+$/u.test(text) ? BigInt(text) : JSON.parse(text);
+  }
+
+  #findEnd(allowed: ReadonlySet<number | undefined>, start: number): number {
+    let end = start;
+    while (allowed.has(this.#bytes[end])) {
+      end += 1;
+    }
+    return end;
   }
 
   #readList(open: string, close: string, readItem: () => void): void {
@@ -90,13 +106,12 @@ export class JsonReader {
   #readString(): string {
     const start = this.offset;
     this.#expect('"', 'a name in double quotes');
-    const special = /"|\\./gsu;
-    special.lastIndex = this.#at;
-    for (let found = special.exec(this.#text); found !== null; found = special.exec(this.#text)) {
-      if (found[0] === '"') {
-        this.#at = special.lastIndex;
+    const bytes = this.#bytes;
+    for (let at = this.#at; at < bytes.length; at += bytes[at] === backslash ? 2 : 1) {
+      if (bytes[at] === quote) {
+        this.#at = at + 1;
         try {
-          return JSON.parse(this.#text.slice(start, this.#at));
+          return JSON.parse(bytes.toString('utf8', start, this.#at));
         } catch {
           this.refuse(
             'the string is not valid JSON; write a line break as \\n, a tab as \\t and a backslash as \\\\',
@@ -105,7 +120,7 @@ export class JsonReader {
         }
       }
     }
-    this.#at = this.#text.length;
+    this.#at = bytes.length;
     return this.#refuseSyntax('a quote');
   }
 

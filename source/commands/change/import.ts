@@ -2,6 +2,7 @@ import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { prepareImport } from '../../actions/keys/import-plan.js';
 import { type KeyFile, keyFileBytesMax, parseKeyFile } from '../../actions/keys/key-file.js';
+import { boundBusyHeap } from '../../base/heap-bounds.js';
 import { byteSize } from '../../base/text/quantities.js';
 import { inputName, readInput } from '../read/decode-input.js';
 import type { Command, CommandIo } from '../shared/command.js';
@@ -50,6 +51,7 @@ export const importCommand: Command = {
 
 export async function readKeyFile(operand: string, allowsEmpty: boolean, io: CommandIo): Promise<KeyFile> {
   const tooLarge = `it is larger than ${byteSize(keyFileBytesMax)}; export smaller prefixes, or see etcdscope copy --help`;
+  boundBusyHeap();
   try {
     return parseKeyFile(await readInput(operand, io, { bytes: keyFileBytesMax, tooLarge }), allowsEmpty);
   } catch (error) {

@@ -72,7 +72,7 @@ test('the reader accepts a mutated text exactly if JSON.parse does', () => {
     const text = sample
       .toSpliced(random.below(sample.length), random.below(3), random.pick(['', ...sample]))
       .join('');
-    const reader = new JsonReader(text);
+    const reader = new JsonReader(Buffer.from(text));
     assert.equal(
       succeeds(() => reader.readValue() !== undefined && reader.peek() === ''),
       succeeds(() => JSON.parse(text) !== undefined),
