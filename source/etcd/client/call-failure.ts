@@ -29,6 +29,7 @@ interface Rule {
   readonly text: string;
 }
 
+const wrongPasswordText = 'etcdserver: authentication failed, invalid user ID or password';
 const lostPasswordHint = 'For a lost root password, see docs/reference/keys.md.';
 
 /** Rules by etcd's own error text, which is part of its interface (etcd: api/v3rpc/rpctypes/error.go). */
@@ -45,7 +46,7 @@ const rulesByText: ReadonlyMap<string, Rule> = new Map([
     ),
   ],
   [
-    'etcdserver: authentication failed, invalid user ID or password',
+    wrongPasswordText,
     noRetryRule(
       'unauthenticated',
       `was refused: user name or password is wrong, check --user. ${lostPasswordHint}`,
@@ -285,4 +286,14 @@ function findResourceRule(detail: string, said: string): Rule {
         'too-large',
         `failed: the response has ${size}, and etcdscope accepts ${limit} at most; read less at once.`,
       );
+}
+
+/** Names an empty password file as the reason why etcd has refused the password. */
+export function blameEmptyFile(failure: CallFailure, emptyFile: string | undefined): CallFailure {
+  const { kind, detail, endpoint } = failure.error;
+  if (emptyFile === undefined || (rawAuthTexts.get(detail) ?? detail) !== wrongPasswordText) {
+    return failure;
+  }
+  const message = `The login was refused, because the password file ${emptyFile} is empty or begins with an empty line: write the password on its first line.`;
+  return { ...failure, error: new EtcdError(kind, message, detail, endpoint) };
 }

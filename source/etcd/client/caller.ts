@@ -9,6 +9,7 @@ import type { UserCredentials } from '../connect/options.js';
 import type { CallOptions, Endpoint, Login } from './api.js';
 import { type Attempt, attemptUnaryCall, callMetadata } from './attempt.js';
 import {
+  blameEmptyFile,
   type CallFailure,
   classifyCallFailure,
   describeUncertainty,
@@ -531,7 +532,9 @@ export class Caller {
       if (error.details === authOffText) {
         return undefined;
       }
-      throw new LoginFailed(classifyCallFailure(error, loginPolicy, at.endpoint));
+      throw new LoginFailed(
+        blameEmptyFile(classifyCallFailure(error, loginPolicy, at.endpoint), user.emptyFile),
+      );
     }
   }
 }

@@ -49,6 +49,8 @@ export interface TlsOptions {
 export interface UserCredentials {
   readonly name: string;
   readonly password: string;
+  /** The password file, if its first line is empty. That is no error by itself, because etcd may accept the login. */
+  readonly emptyFile?: string;
 }
 
 /** Members that this program started on loopback. */

@@ -201,14 +201,16 @@ async function readUser(inputs: ConnectionInputs, read: Read): Promise<UserCrede
     }
     return undefined;
   }
+  const file = read('password-file');
+  const origin = file !== undefined && password?.value === '' && { emptyFile: file.value };
   if (password?.level === user.level) {
-    return { name: user.value, password: password.value };
+    return { name: user.value, password: password.value, ...origin };
   }
   const colon = user.value.indexOf(':');
   const name = colon < 0 ? user.value : user.value.slice(0, colon);
   const inline = colon < 0 ? undefined : user.value.slice(colon + 1);
   const found = user.level === 'flag' ? (inline ?? password?.value) : (password?.value ?? inline);
-  return { name, password: found ?? (await askPassword(inputs, name)) };
+  return { name, password: found ?? (await askPassword(inputs, name)), ...(found === '' && origin) };
 }
 
 async function readPassword(inputs: ConnectionInputs, read: Read): Promise<Setting | undefined> {

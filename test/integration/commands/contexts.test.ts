@@ -106,6 +106,8 @@ test('connecting by a context: TLS, a password from a file, its name in the insp
   await etcd.etcdctl('put', 'a', 'b');
   const got = await runProgram(['get', 'a', '--context', 'prod'], { env });
   assert.deepEqual([got.code, got.stdout, got.stderr], [0, 'a\nb\n', '']);
+  const empty = await runProgram(['get', 'a', ...flags, '--user=root', '--password-file=/dev/null'], { env });
+  assert.match(empty.stderr, /password file \/dev\/null is empty/u);
   const elsewhere = { ...env, ETCDCTL_ENDPOINTS: 'http://127.0.0.1:1' };
   assert.equal((await runProgram(['get', 'a', '--context', 'prod'], { env: elsewhere })).stdout, 'a\nb\n');
 
