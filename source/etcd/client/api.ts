@@ -5,6 +5,7 @@ import type { ConnectOptions } from '../connect/options.js';
 import type { ForeignCluster } from '../identity/foreign-cluster.js';
 import type { Capabilities } from './capabilities.js';
 import type { Discontinuity } from './continuity/discontinuity.js';
+import type { SeenWrite } from './continuity/seen-history.js';
 import type { EtcdError, Limits } from './errors.js';
 
 /** A client URL, such as `https://10.0.0.1:2379`. */
@@ -262,6 +263,8 @@ export interface EtcdClient {
    * While there is a listener, changes wait for that check, and fail if it finds a break.
    */
   onDiscontinuity(listener: (found: Discontinuity) => void): () => void;
+  /** The last writes that this client has seen, also after `close`. A later client can recognize the history by them. */
+  listSeenWrites(): readonly SeenWrite[];
   /** Sends a request only the first time on each connection. */
   readCapabilities(options?: CallOptions): Promise<Capabilities>;
   readonly kv: KvApi;

@@ -163,6 +163,7 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
     },
     onConnection: (listener) => pool.onConnection(listener),
     onDiscontinuity: (listener) => continuity.listen(listener),
+    listSeenWrites: () => continuity.listSeenWrites(),
     readCapabilities: (callOptions = {}) =>
       caller.call(
         { ...localReadPolicy('member list'), needsNoRaft: true, mayWorkWithoutLogin: true },

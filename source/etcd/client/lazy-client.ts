@@ -90,6 +90,10 @@ class LazyClient implements EtcdClient {
     return () => this.#historyListeners.delete(listener);
   }
 
+  listSeenWrites() {
+    return this.#client?.listSeenWrites() ?? [];
+  }
+
   watch(options: WatchOptions, listener: (message: WatchMessage) => void): WatchSubscription {
     let subscription: WatchSubscription | undefined;
     let isCancelled = false;

@@ -13,6 +13,7 @@ import { replacedText, type SessionFacts } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';
 import { askForNewFile, beginMemberChange, chooseAction, showRecovery } from './choose.js';
 import { type ActionsDialog, createConfirmation, type RunningDialog, type StepProgress } from './dialog.js';
+import { checkEarlierChanges, noteHistoryCheck } from './earlier-changes.js';
 import { dropForecast, measureIfDue, noteForecast, showSpace } from './forecast.js';
 import { actionItems, findActionIndex, type PlannedId } from './list.js';
 import { beginKeysAction, reduceKeysForm, undoResult } from './reduce-keys.js';
@@ -35,11 +36,15 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
     case 'moment-chosen':
       return step({ ...state, isPast: event.moment !== undefined });
     case 'cluster-judged':
-      return (event.evidence.replacedBy === undefined ? measureIfDue : dropReplaced)({
-        ...state,
-        evidence: event.evidence,
-        findings: event.findings,
-      });
+      return checkEarlierChanges(
+        (event.evidence.replacedBy === undefined ? measureIfDue : dropReplaced)({
+          ...state,
+          evidence: event.evidence,
+          findings: event.findings,
+        }),
+      );
+    case 'history-checked':
+      return step(noteHistoryCheck(state, event));
     case 'space-shown':
       return showSpace(state, event);
     case 'space-measured':

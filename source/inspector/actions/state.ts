@@ -9,6 +9,7 @@ import type { JudgedLoad } from '../../actions/prepare/measure-load.js';
 import type { RecoveryGuide } from '../../actions/recovery/outline.js';
 import type { RepairOutcome } from '../../actions/repair/screen.js';
 import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.js';
+import type { SeenWrite } from '../../etcd/client/continuity/seen-history.js';
 import type { RevisionClock } from '../../keyspace/history/revision-clock.js';
 import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
@@ -29,6 +30,19 @@ export interface LoggedChange
   readonly outcome: RunResult['outcome'] | 'partial';
   /** Wall time at which its first step began, in milliseconds. */
   readonly atMs: number;
+  readonly cluster: Pick<ActionsState, 'contextName' | 'commandFlags' | 'connection'> & {
+    readonly id: bigint;
+  };
+  /** Set if the undo depends on the history: the revision of the last write, or Infinity if it is unknown. */
+  readonly lastRevision?: number | undefined;
+  /** Set once the operator has left the cluster, if the undo depends on the history. */
+  readonly proof?: HistoryProof | undefined;
+}
+
+export interface HistoryProof {
+  /** The last writes that were seen on the connection of the change. All its changes share this array. */
+  readonly writes: readonly SeenWrite[];
+  readonly status: 'due' | 'checking' | 'proven' | 'unproven';
 }
 
 export interface ActionsState {
@@ -55,7 +69,7 @@ export interface ActionsState {
   readonly dialog: ActionsDialog | undefined;
   /** The operator's choice for the latest run of `repair`, and the list that it was made in. */
   readonly repairChoice?: { readonly flags: readonly string[]; readonly list?: WaysDialog } | undefined;
-  /** Finished runs of this session, newest first. */
+  /** Finished runs in all clusters, newest first. */
   readonly past: readonly LoggedChange[];
 }
 
@@ -106,6 +120,12 @@ export type ActionsEvent =
   | { readonly type: 'details-toggled' }
   | { readonly type: 'undo-wanted' }
   | { readonly type: 'change-undo-wanted' }
+  /** `provenRevision` is undefined if the reads failed. */
+  | {
+      readonly type: 'history-checked';
+      readonly writes: readonly SeenWrite[];
+      readonly provenRevision: number | undefined;
+    }
   | { readonly type: 'space-shown'; readonly isShown: boolean; readonly currentKeys: CurrentKeys }
   | { readonly type: 'space-measured'; readonly forecast: Forecast }
   /** Copy the commands of the dialog. */
@@ -161,6 +181,7 @@ export type ActionsEffect =
   | { readonly type: 'stop-reading' }
   | { readonly type: 'plan-defragment'; readonly contextName: string }
   | { readonly type: 'plan-rescue' }
+  | { readonly type: 'check-history'; readonly writes: readonly SeenWrite[] }
   | {
       readonly type: 'plan-undo';
       readonly change: UndoableChange;

@@ -121,8 +121,8 @@ export class Runtime {
   /** Switches to another cluster. The state of the old cluster is dropped, and so are its late responses. */
   switchTo(services: Services, facts: SessionFacts): void {
     this.#stopFollowingConnection();
+    this.#state = resetApp(this.#state, this.#services.client.listSeenWrites());
     this.#services = services;
-    this.#state = resetApp(this.#state);
     this.#waiting.length = 0;
     this.#sentRooms.clear();
     this.#measured = undefined;

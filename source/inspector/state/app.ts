@@ -2,8 +2,10 @@
 
 import { toBytes } from '../../base/bytes/byte-string.js';
 import { InvariantError } from '../../base/errors/invariant-error.js';
+import type { SeenWrite } from '../../etcd/client/continuity/seen-history.js';
 import { reduceAccess } from '../access/reduce.js';
 import { type AccessEffect, type AccessEvent, type AccessState, initialAccess } from '../access/state.js';
+import { carryLog } from '../actions/earlier-changes.js';
 import { reduceActions } from '../actions/reduce.js';
 import {
   type ActionsEffect,
@@ -190,9 +192,9 @@ export const initialApp: AppState = {
   staleness: allCurrent,
 };
 
-/** State for the next session. Only settings, notices and layout stay. */
-export function resetApp({ ui }: AppState): AppState {
-  return { ...initialApp, ui: resetUi(ui) };
+/** State for the next session. Only settings, notices, layout and the list of changes stay. */
+export function resetApp({ ui, actions }: AppState, seenWrites: readonly SeenWrite[] = []): AppState {
+  return { ...initialApp, actions: carryLog(actions, seenWrites), ui: resetUi(ui) };
 }
 
 type AppStep = Step<AppState, AppEffect>;

@@ -6,7 +6,7 @@ import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { openShell } from '../../support/program/shell.js';
 
-test('This session undoes the selected change, and leaves the later change', async (t) => {
+test('This session undoes the selected change after a visit to another cluster, and leaves the later change', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
@@ -32,7 +32,16 @@ test('This session undoes the selected change, and leaves the later change', asy
     shell.type(`:delete-prefix ${prefix}\r`);
     await confirm();
   }
+  const other = await startEtcd({ version: '3.6' });
+  t.after(other.stop);
+  shell.type(`:ctx ${other.endpoints.join()}\r`);
+  await shell.see('Switched to');
   shell.type(':audit\r');
+  await shell.see('No undo here');
+  shell.type(`:ctx ${etcd.endpoints.join()}\r`);
+  await shell.unsee('No undo here');
+  shell.type(':audit\r');
+  await shell.see('Press u for its plan');
   await shell.see(/❯\d\d:\d\d:\d\d ✔ Delete 2 keys with the prefix \/tmp\//u);
   shell.type('j');
   await shell.see(/❯.*prefix \/old\//u);

@@ -100,6 +100,8 @@ export class FakeClient implements EtcdClient {
     return () => this.#listeners.delete(listener);
   }
 
+  readonly listSeenWrites = () => [];
+
   onDiscontinuity(listener: (found: Discontinuity) => void): () => void {
     this.#historyListeners.add(listener);
     return () => this.#historyListeners.delete(listener);

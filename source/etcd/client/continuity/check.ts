@@ -65,6 +65,24 @@ export async function findDiscontinuity(
   return changed.includes(true) ? { kind: 'unknown', reason: 'undelivered', ...revisions } : undefined;
 }
 
+/**
+ * Returns the revision up to which the history is proven to be the one in which another client saw `writes`, or 0.
+ * @throws EtcdError as `findDiscontinuity` does
+ */
+export async function findProvenRevision(range: Range, writes: readonly SeenWrite[]): Promise<number> {
+  const findNewest = (some: readonly SeenWrite[]) =>
+    Math.max(0, ...some.map(({ modRevision }) => modRevision));
+  const revision = findNewest(writes);
+  const keys = writes.map(({ key }) => toBytes(key));
+  if (revision === 0 || (await readHeader(range, keys, { revision, raftTerm: 0 })).revision < revision) {
+    return 0;
+  }
+  const comparisons = await Promise.all(writes.map((write) => compareWrite(range, write, revision)));
+  return comparisons.includes('different')
+    ? 0
+    : findNewest(writes.filter((_, at) => comparisons[at] === 'same'));
+}
+
 /** A member that only lags catches up before it serves a linearizable read. */
 async function readHeader(
   range: Range,

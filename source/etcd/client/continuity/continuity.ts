@@ -10,7 +10,7 @@ import type { ReadyEndpoint } from '../link.js';
 import type { Pool } from '../pool.js';
 import { findDiscontinuity, type QuietRange } from './check.js';
 import { type Discontinuity, describeDiscontinuity } from './discontinuity.js';
-import { type KvRequest, type KvResponse, SeenHistory } from './seen-history.js';
+import { type KvRequest, type KvResponse, SeenHistory, type SeenWrite } from './seen-history.js';
 
 export interface ContinuityParts {
   readonly pool: Pick<Pool, 'onConnection' | 'pick'>;
@@ -70,6 +70,10 @@ export class Continuity {
         );
       }
     });
+  }
+
+  listSeenWrites(): readonly SeenWrite[] {
+    return this.#seen.listWrites();
   }
 
   listen(listener: Listener): () => void {

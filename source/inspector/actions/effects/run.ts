@@ -17,6 +17,7 @@ import {
 import { prepareSnapshot } from '../../../actions/prepare/prepare-snapshot.js';
 import { describeRecovery } from '../../../actions/recovery/guide.js';
 import { HangupError } from '../../../base/errors/hangup.js';
+import { findProvenRevision } from '../../../etcd/client/continuity/check.js';
 import type { RevisionClock } from '../../../keyspace/history/revision-clock.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { noCommandFlags } from '../../../messages/command-flags.js';
@@ -125,6 +126,16 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
         dispatch({ type: 'space-measured', forecast }),
       );
       return;
+    case 'check-history': {
+      const { client, signal } = services;
+      void findProvenRevision(
+        (request) => client.kv.range(request, { signal, unexplained: true }),
+        effect.writes,
+      )
+        .catch(() => undefined)
+        .then((provenRevision) => dispatch({ ...effect, type: 'history-checked', provenRevision }));
+      return;
+    }
     case 'plan-again':
       void planAgain(effect.plan).then((planned) => dispatch({ type: 'planned-again', planned }));
       return;

@@ -11,6 +11,7 @@ import { describeMissingMembers, listStatuses } from '../../../triage/etcd/respo
 import { describeSize } from '../../components/database-size.js';
 import type { PaneLine } from '../../components/pane-model.js';
 import { labelledMessages, labelledRows, paragraph } from '../../components/plan-rows.js';
+import { withholdUndo } from '../earlier-changes.js';
 import { type ActionGroup, actionItems } from '../list.js';
 import { findSelectedChange } from '../session-log.js';
 import { findCompaction } from '../space-state.js';
@@ -22,6 +23,7 @@ export const toPaneLines = (name: string, rows: readonly Row[]): readonly PaneLi
   rows.map((row, index) => ({ key: `${name} ${index}`, row }));
 
 const nameWidth = 17;
+const clusterWidth = 21;
 const gainWidth = 27;
 
 /** @param layout `spaced` has a blank line between the groups, and `dense` gives their headings' rows to the changes */
@@ -106,25 +108,28 @@ const outcomeSigns = {
 
 /** The details of the selected change follow its row. */
 function changeLines(state: ActionsState, width: number): readonly PaneLine[] {
-  const { past, commandFlags } = state;
+  const { past } = state;
   const selected = findSelectedChange(state);
   return past.flatMap((change, index) => {
-    const { atMs, outcome, title, message, auditPath, undoable } = change;
-    const end =
+    const { atMs, outcome, title, message, auditPath, cluster } = change;
+    const { contextName, commandFlags } = cluster;
+    const label =
       outcome === 'done'
         ? []
         : [span(outcome === 'partial' ? 'done in part' : outcome, outcomeSigns[outcome].tone)];
+    const end = [...label, span(` ${cutMiddle(safeText(contextName), clusterWidth)}`, 'dim')];
     const start = [span(`${clockTime(atMs)} `, 'dim'), outcomeSigns[outcome]];
     const name = span(` ${cutMiddle(title, width - rowWidth([...start, ...end]) - 2)}`);
     const line = { key: `change ${past.length - index}`, row: spreadRow([...start, name], end, width) };
     if (change !== selected) {
       return [line];
     }
-    const undo = undoable === undefined ? change.undo : 'Press u for its plan, or run:';
+    const offered = withholdUndo(change, state);
+    const undo = offered.undoable === undefined ? offered.undo : 'Press u for its plan, or run:';
     const details = [
       ...labelledRows('Result', [message], width - 2),
       ...labelledMessages('Undo', [undo], commandFlags, width - 2),
-      ...labelledRows('', listUndoCommands(change, commandFlags), width - 2, 'dim', wrapCommand),
+      ...labelledRows('', listUndoCommands(offered, commandFlags), width - 2, 'dim', wrapCommand),
       ...labelledRows('Audit log', [safeText(auditPath)], width - 2),
     ];
     return [

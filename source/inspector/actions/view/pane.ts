@@ -10,6 +10,7 @@ import { createTypingHandler, type TypingHandler } from '../../components/text-f
 import type { Binding, ShortcutRefusal } from '../../keymap/binding.js';
 import { listBindings } from '../../keymap/list-bindings.js';
 import { explainNoPlan } from '../../state/session.js';
+import { withholdUndo } from '../earlier-changes.js';
 import { actionItems } from '../list.js';
 import { findSelectedChange } from '../session-log.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
@@ -44,7 +45,8 @@ function explainNoUndo(state: ActionsState): ShortcutRefusal | undefined {
   if (change === undefined) {
     return 'Select a change under "This session" first.';
   }
-  return change.undoable ? explainNoPlan(state) : renderText(change.undo, state.commandFlags);
+  const { undoable, undo, cluster } = withholdUndo(change, state);
+  return undoable ? explainNoPlan(state) : renderText(undo, cluster.commandFlags);
 }
 
 const bindings: readonly Binding<ActionsState, ActionsEvent>[] = [

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { planDefragment } from '../../../../source/actions/plans/defragment-plan.js';
 import type { StepResult } from '../../../../source/actions/plans/run.js';
 import { createRunningDialog } from '../../../../source/inspector/actions/dialog.js';
+import { carryLog } from '../../../../source/inspector/actions/earlier-changes.js';
 import { actionItems } from '../../../../source/inspector/actions/list.js';
 import { reduceActions } from '../../../../source/inspector/actions/reduce.js';
 import {
@@ -74,6 +75,39 @@ test('a reset of the history, after a change or during it, keeps its row and dro
   ]) {
     assert.equal(state.past.length, 1);
     assert.deepEqual(listUndone(selectNewest(state)), []);
+  }
+});
+
+test('after a switch, an undo needs the address, the id and the history of its change', () => {
+  const at = (state: ActionsState, endpoint: string) => ({
+    ...state,
+    connection: { source: '', endpoints: [endpoint] },
+  });
+  const writes = [{ key: '/a', createRevision: 8, modRevision: 8, version: 1, checksum: 1, validUntil: 8 }];
+  const switchTo = (state: ActionsState, endpoint: string) =>
+    selectNewest(at(carryLog(state, writes), endpoint));
+  const judged = { type: 'cluster-judged', evidence, findings: [], chain: [], gaps: [] } as const;
+  const checked = (provenRevision?: number): ActionsEvent => ({
+    type: 'history-checked',
+    writes,
+    provenRevision,
+  });
+  const countChecks = (state: ActionsState, clusterId = evidence.clusterId) =>
+    reduceActions(state, { ...judged, evidence: { ...evidence, clusterId } }).effects.length;
+
+  const changed = runPut(at(initialActions, 'a:1'), '/a', 'done', [], {
+    write: { kind: 'written', revision: 8 },
+  });
+  const onTwin = switchTo(changed, 'b:1');
+  assert.deepEqual([onTwin.past.length, countChecks(onTwin), listUndone(onTwin)], [1, 0, []]);
+
+  const back = switchTo(apply(onTwin, reset), 'a:1');
+  assert.deepEqual([countChecks(back), countChecks(back, 99n)], [1, 0]);
+  const checking = apply(back, judged);
+  assert.deepEqual([countChecks(checking), countChecks(apply(checking, checked()))], [0, 1]);
+  assert.deepEqual(listUndone(apply(checking, checked(8))), ['/a']);
+  for (const events of [[], [checked(7)], [reset, checked(8)], [checked(8), reset]]) {
+    assert.deepEqual(listUndone(apply(checking, ...events)), []);
   }
 });
 
