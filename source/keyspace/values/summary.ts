@@ -14,6 +14,8 @@ import { holdsPrivateKey, isKubernetesSecret, isSecretValue } from '../../kubern
 import { storedType } from '../../kubernetes/codec/stored-type.js';
 import { describeStatus } from '../../kubernetes/objects/tables/status-line.js';
 import { isLarge } from './document.js';
+import { CredentialMasker, dropCutCredential } from '../../base/credentials/masker.js';
+import { classifyKey } from '../../base/credentials/names.js';
 
 export interface ValueSummary {
   /** Safe for a terminal, and without secrets. */
@@ -23,12 +25,16 @@ export interface ValueSummary {
   readonly kind: 'content' | 'status' | 'label';
   /** The size in etcd. */
   readonly bytes: number;
+  /** A digest of the credentials that are masked in the text, if there are any. */
+  readonly credentials?: string;
 }
 
 type Words = Omit<ValueSummary, 'bytes'>;
 
 /** No terminal shows more of one line. */
 const charactersMax = 400;
+/** The line is made of this many characters, because indentation and credentials shrink. */
+const searchedMax = 4_000;
 
 const label = (text: string, tone: Tone = 'dim'): Words => ({ text, tone, kind: 'label' });
 
@@ -51,17 +57,18 @@ function describeObject(object: KubeObject, nowMs: number): Words {
     return label(`damaged ${safeText(object.objectKind.slice(0, charactersMax))}`, 'critical');
   }
   const { text, severity } = describeStatus(object, nowMs);
-  return { text: safeText(text.slice(0, charactersMax)), tone: severity ?? 'plain', kind: 'status' };
+  return { text: safeText(new CredentialMasker().mask(text.slice(0, searchedMax)).slice(0, charactersMax)), tone: severity ?? 'plain', kind: 'status' };
 }
 
-function describeText(text: string): Words {
+function describeText(key: ByteString, text: string): Words {
   const json = /^\s*[{[]/u.test(text) ? prettyJson(text) : undefined;
-  const line =
-    json?.replaceAll(/(,?)\n */gu, (_, comma) => (comma === '' ? '' : ', ')) ??
-    text.trim().replaceAll(/\s+/gu, ' ');
+  const whole = json ?? text.trim();
+  const masker = new CredentialMasker();
+  const masked = masker.mask(whole.length > searchedMax ? dropCutCredential(whole.slice(0, searchedMax)) : whole, classifyKey(key));
+  const line = json === undefined ? masked.replaceAll(/\s+/gu, ' ') : masked.replaceAll(/(,?)\n */gu, (_, comma) => (comma === '' ? '' : ', '));
   return line === ''
     ? label(text === '' ? '(empty)' : '(white space)')
-    : { text: safeText(line.slice(0, charactersMax).toWellFormed()), tone: 'plain', kind: 'content' };
+    : { text: safeText(line.slice(0, charactersMax).toWellFormed()), tone: 'plain', kind: 'content', ...(masker.hasMasked && { credentials: masker.digest }) };
 }
 
 function describe(key: ByteString, value: Uint8Array, nowMs: number): Words {
@@ -86,13 +93,16 @@ function describe(key: ByteString, value: Uint8Array, nowMs: number): Words {
   if (findStoredForm(value) !== undefined) {
     return label('encrypted, masked');
   }
-  return text === undefined ? label(recognizeValue(value)?.format ?? 'binary') : describeText(text);
+  return text === undefined ? label(recognizeValue(value)?.format ?? 'binary') : describeText(key, text);
 }
 
 export const summariseValue = (key: ByteString, value: Uint8Array, nowMs: number): ValueSummary => ({
   ...describe(key, value, nowMs),
   bytes: storedBytesOf(value).length,
 });
+
+export const hasChangedCredential = (before: ValueSummary, after: ValueSummary): boolean =>
+  before.credentials !== undefined && after.credentials !== undefined && before.credentials !== after.credentials;
 
 /** A previous value up to this length is shown whole. */
 const wholeMax = 20;
@@ -106,7 +116,7 @@ export function describePrevious(before: ValueSummary, after: ValueSummary): str
     return undefined;
   }
   if (before.text === after.text) {
-    const isWhole = before.kind === 'content' && before.text.length < charactersMax;
+    const isWhole = before.kind === 'content' && before.credentials === undefined && before.text.length < charactersMax;
     return isWhole && before.bytes !== after.bytes ? '(other white space)' : undefined;
   }
   if (before.kind === 'status') {

@@ -1,10 +1,11 @@
 /** Describes what a change did to its object: `status Pending→Running`, by kubelet. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { hexLease } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { describeValue, type KubeObject, type KubeValue } from '../../kubernetes/codec/describe.js';
 import { describeReencryption } from '../../kubernetes/codec/describe-storage.js';
-import { estimateContentBytes } from '../../kubernetes/codec/formats/recognize.js';
+import { estimateContentBytes, recognizeValue } from '../../kubernetes/codec/formats/recognize.js';
 import { isSecret, isSecretKind } from '../../kubernetes/codec/mask.js';
 import { isMasterLeaseKey, isSecretKey } from '../../kubernetes/codec/registry-key.js';
 import { holdsPrivateKey } from '../../kubernetes/codec/secret-value.js';
@@ -16,9 +17,13 @@ import {
   summariseObject,
 } from '../history/summarise-object.js';
 import { bypassWords } from '../history/timeline/bypass-user.js';
-import { describeDiff, diffValues } from '../history/value-diff.js';
+import { describeDiff, diffStoredValues, diffValues, type ValueDiff } from '../history/value-diff.js';
 import type { ChangeWords, LoggedChange } from './log-entry.js';
 import { holdsSecrets } from './secrets.js';
+import { CredentialMasker } from '../../base/credentials/masker.js';
+import { maskValue } from './mask-value.js';
+import { plainText } from '../../base/text/plain-text.js';
+import { type ByteString } from '../../base/bytes/byte-string.js';
 
 function toChangeWords(
   words: readonly string[],
@@ -38,8 +43,37 @@ function isPossiblySecret(change: LoggedChange, value: KubeValue | undefined): b
   return isSecretKey(change.key) && !(value?.kind === 'object' && isSecret(value));
 }
 
-function describeBytes(bytes: Uint8Array | undefined): KubeValue | undefined {
-  return bytes === undefined ? undefined : describeValue(bytes);
+type Sides = readonly [before: KubeValue | undefined, after: KubeValue | undefined];
+
+/** Returns the two values as a description may show them. */
+type Censor = (key: ByteString, sides: Sides) => Sides;
+
+const maskSides: Censor = (key, [before, after]) => {
+  const previous = new CredentialMasker();
+  return [before && maskValue(key, before, previous), after && maskValue(key, after, new CredentialMasker(previous))];
+};
+
+const decodeSides = ({ key, before, after }: LoggedChange, censor: Censor): Sides =>
+  censor(key, [before && describeValue(before), after && describeValue(after)]);
+
+function readContent(value: Uint8Array | undefined): KubeValue | undefined {
+  const text = value && (recognizeValue(value)?.text ?? plainText(value));
+  return text === undefined ? undefined : { kind: 'text', text };
+}
+
+/** Compares two values by their texts, which may be stored in a format such as gzip. */
+function diffContents({ key, before, after }: LoggedChange, censor: Censor): ValueDiff {
+  const diff = diffValues(before, after);
+  if (diff.kind === 'bytes') {
+    return diff;
+  }
+  const contents = [readContent(before), readContent(after)] as const;
+  const shown = censor(key, contents);
+  if (isDeepStrictEqual(shown, contents)) {
+    return diff;
+  }
+  const [old, now] = shown.map((side) => (side?.kind === 'text' ? Buffer.from(side.text) : undefined));
+  return { ...diff, ...diffStoredValues(old, now) };
 }
 
 /** etcd reports the end of a lease as a deletion of its keys, and nothing tells the two apart. */
@@ -52,8 +86,8 @@ function describeEndOfLease({ was }: LoggedChange, before: KubeValue | undefined
   ];
 }
 
-function describeDeletion(change: LoggedChange): ChangeWords | undefined {
-  const before = describeBytes(change.before);
+function describeDeletion(change: LoggedChange, censor: Censor): ChangeWords | undefined {
+  const [before] = decodeSides(change, censor);
   const end = describeEndOfLease(change, before);
   if (
     before?.kind !== 'object' ||
@@ -98,20 +132,19 @@ function describeObject(
 const comparedMax = 200_000;
 
 /** Describes an update of a value in a recognized format, such as gzip. */
-function describeFormatted(change: LoggedChange): ChangeWords | undefined {
+function describeFormatted(change: LoggedChange, censor: Censor): ChangeWords | undefined {
   const { before, after } = change;
   const isCompared = (value: Uint8Array | undefined): boolean =>
     value !== undefined && estimateContentBytes(value) <= comparedMax;
   if (!isCompared(before) || !isCompared(after) || holdsSecrets(change)) {
     return undefined;
   }
-  const diff = diffValues(before, after);
+  const diff = diffContents(change, censor);
   return diff.formats === undefined ? undefined : toChangeWords([describeDiff(diff)]);
 }
 
-function describeWrite(change: LoggedChange): ChangeWords | undefined {
-  const after = describeBytes(change.after);
-  const before = describeBytes(change.before);
+function describeWrite(change: LoggedChange, censor: Censor): ChangeWords | undefined {
+  const [before, after] = decodeSides(change, censor);
   if (isPossiblySecret(change, after)) {
     return undefined;
   }
@@ -130,12 +163,12 @@ function describeWrite(change: LoggedChange): ChangeWords | undefined {
     return describeObject(change, before, after);
   }
   if (after?.kind === 'binary' || before?.kind === 'binary') {
-    return describeFormatted(change);
+    return describeFormatted(change, censor);
   }
   if (after?.kind === 'text' && before?.kind === 'text') {
     return holdsSecrets(change)
       ? undefined
-      : toChangeWords([describeDiff(diffValues(change.before, change.after))]);
+      : toChangeWords([describeDiff(diffValues(Buffer.from(before.text), Buffer.from(after.text)))]);
   }
   if (after?.kind !== 'json' || before?.kind !== 'json') {
     return undefined;
@@ -155,13 +188,20 @@ const addBypass = ({ notes }: LoggedChange, words: ChangeWords | undefined): Cha
       }
     : words;
 
+const describe = (change: LoggedChange, censor: Censor): ChangeWords | undefined =>
+  addBypass(change, change.type === 'deleted' ? describeDeletion(change, censor) : describeWrite(change, censor));
+
 /**
  * Describes what a change did to its object; undefined if its values are not objects, or were too large to be
  * kept.
  */
 export function describeChange(change: LoggedChange): ChangeWords | undefined {
-  change.notes.described ??= {
-    words: addBypass(change, change.type === 'deleted' ? describeDeletion(change) : describeWrite(change)),
-  };
+  change.notes.described ??= { words: describe(change, (_, sides) => sides) };
   return change.notes.described.words;
+}
+
+/** Like `describeChange`, but without credentials, for a row that the user has not opened. */
+export function describeMaskedChange(change: LoggedChange): ChangeWords | undefined {
+  change.notes.masked ??= { words: describe(change, maskSides) };
+  return change.notes.masked.words;
 }

@@ -202,7 +202,7 @@ export class IncrementalFilter {
       return findWriterOfChange(change);
     },
     wordsOf: (change) => {
-      if (change.notes.described?.words === undefined) {
+      if (change.notes.masked?.words === undefined) {
         this.#cost += valueBytes(change);
       }
       return readVisibleWords(change);

@@ -34,6 +34,8 @@ export interface ChangeNotes {
   isBypass?: true;
   /** `words` is undefined if nothing can be said about the change. */
   described?: { readonly words: ChangeWords | undefined };
+  /** The description without credentials. */
+  masked?: { readonly words: ChangeWords | undefined };
 }
 
 /** One change of one key, as far as the log keeps it. Times are wall time in milliseconds. */

@@ -176,7 +176,7 @@ export class PackedChanges {
     packed.noise = change.noise;
     packed.isReplayed = change.isReplayed === true;
     packed.writtenAfterMs = change.writtenAfterMs;
-    packed.notes = notes.writer === undefined && notes.described === undefined ? undefined : notes;
+    packed.notes = (notes.writer ?? notes.described ?? notes.masked) === undefined ? undefined : notes;
     packed.keyBytes = change.key.length;
     packed.beforeBytes = before?.length;
     packed.bytes = countRingBytes(change);

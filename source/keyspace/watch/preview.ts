@@ -7,10 +7,15 @@ import { estimateContentBytes, isGzip, recognizeValue } from '../../kubernetes/c
 import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
 import { storedType } from '../../kubernetes/codec/stored-type.js';
 import { headBytes, type LoggedChange } from './log-entry.js';
+import { CredentialMasker, dropCutCredential } from '../../base/credentials/masker.js';
+import { classifyKey } from '../../base/credentials/names.js';
 
 /** Shows the beginning of a value whose change cannot be described. */
 
 const maskedText = '•••••• masked';
+
+/** Returns what may be shown of a text. `isCut` is true if the text is only the beginning of its value. */
+type Censor = (text: string, isCut: boolean) => string;
 
 /** Drops a character that the end of `head` cuts in two. */
 function wholeCharacters(head: Uint8Array): Uint8Array {
@@ -30,7 +35,7 @@ function wholeCharacters(head: Uint8Array): Uint8Array {
  * Describes the beginning of a value in a few words: text as it is, on one line; for anything else its type.
  * @param whole the whole value if it is known, which other formats than plain text need
  */
-export function previewText(key: ByteString, head: Uint8Array, size: number, whole?: Uint8Array): string {
+export function previewText(key: ByteString, head: Uint8Array, size: number, whole?: Uint8Array, censor: Censor = (text) => text): string {
   if (isSecretValue(key, head)) {
     return maskedText;
   }
@@ -54,21 +59,21 @@ export function previewText(key: ByteString, head: Uint8Array, size: number, who
   }
   const text = plainText(head.length < size ? wholeCharacters(head) : head);
   if (text === undefined) {
-    return previewFormat(key, whole ?? head, whole !== undefined || head.length === size);
+    return previewFormat(key, whole ?? head, whole !== undefined || head.length === size, censor);
   }
-  return toOneLine(text);
+  return toOneLine(censor(text, head.length < size));
 }
 
-/** Describes the new value of a change; empty for a deletion. */
+/** Describes the new value of a change without its credentials; empty for a deletion. */
 export const previewChange = ({ key, head, size, after }: LoggedChange): string =>
-  size === undefined ? '' : previewText(key, head, size, after);
+  size === undefined ? '' : previewText(key, head, size, after, (text, isCut) => new CredentialMasker().mask(isCut ? dropCutCredential(text) : text, classifyKey(key)));
 
 const toOneLine = (text: string): string => safeText(text.replaceAll(/\s+/g, ' ').trim());
 
 /** A list draws many previews at once, so larger contents are not decoded. In bytes. */
 const recognizedMax = 65_536;
 
-function previewFormat(key: ByteString, value: Uint8Array, isWhole: boolean): string {
+function previewFormat(key: ByteString, value: Uint8Array, isWhole: boolean, censor: Censor): string {
   if (!isWhole || estimateContentBytes(value) > recognizedMax) {
     return isGzip(value) ? 'gzip' : 'binary';
   }
@@ -76,5 +81,5 @@ function previewFormat(key: ByteString, value: Uint8Array, isWhole: boolean): st
   if (text === undefined) {
     return format;
   }
-  return isSecretValue(key, value) ? maskedText : `${format}: ${toOneLine(text.slice(0, headBytes))}`;
+  return isSecretValue(key, value) ? maskedText : `${format}: ${toOneLine(censor(text.slice(0, headBytes), text.length > headBytes))}`;
 }

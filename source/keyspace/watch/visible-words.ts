@@ -4,13 +4,13 @@ import { toBytes } from '../../base/bytes/byte-string.js';
 import { byteSize, clockTimeMs } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import { findChangedObject } from './changed-object.js';
-import { describeChange } from './describe-change.js';
+import { describeMaskedChange } from './describe-change.js';
 import { headBytes, type LoggedChange } from './log-entry.js';
 import { previewChange } from './preview.js';
 
 export function readVisibleWords(change: LoggedChange): string {
   const { key, type, isReplayed, writtenAfterMs } = change;
-  const words = describeChange(change);
+  const words = describeMaskedChange(change);
   return [
     isReplayed && writtenAfterMs === undefined ? 'earlier' : '',
     // A node's key says `minions`, and a binary key is shown with escapes.

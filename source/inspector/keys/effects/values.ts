@@ -7,7 +7,7 @@ import type { WatchMessage } from '../../../etcd/client/api.js';
 import { isCompacted, isDenied } from '../../../etcd/client/read-failure.js';
 import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { isLarge } from '../../../keyspace/values/document.js';
-import { describePrevious, summariseValue } from '../../../keyspace/values/summary.js';
+import { describePrevious, hasChangedCredential, summariseValue } from '../../../keyspace/values/summary.js';
 import { changeType } from '../../../keyspace/watch/logged-change.js';
 import { changeFeed } from '../../effects/change-feed.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
@@ -156,8 +156,10 @@ export class VisibleValuesRun {
   #createEntry(key: ByteString, { kv, prevKv }: Update): Entry {
     const nowMs = this.#services.dataTimeMs?.() ?? this.#services.nowMs();
     const summary = summariseValue(key, kv.value, nowMs);
-    const was = prevKv && describePrevious(summariseValue(key, prevKv.value, nowMs), summary);
-    return { revision: kv.modRevision, line: { kind: 'read', summary, was } };
+    const previous = prevKv && summariseValue(key, prevKv.value, nowMs);
+const was = previous && describePrevious(previous, summary);
+const isRotated = previous && hasChangedCredential(previous, summary);
+    return { revision: kv.modRevision, line: { kind: 'read', summary, was, isRotated } };
   }
 
   /** A response may be older than a change that the watch has brought meanwhile. */

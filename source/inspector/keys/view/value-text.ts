@@ -38,8 +38,9 @@ function listNotes(leaf: Leaf, line: ReadLine, nowMs: number): readonly Span[] {
       ? `${leaf.version === 1 ? 'created' : 'written'} ${ago}`
       : `was ${cutEnd(was, wasCellsMax)}, ${ago}`;
   const changes = isRecent ? [facts && `${change}, ${facts}`, (was !== undefined || !facts) && change] : [];
+  const rotations = isRecent && line.isRotated ? [was !== undefined && `credential changed, ${change}`, `credential changed ${ago}`] : [];
   return [
-    ...changes.flatMap((text) => (text ? span(text, 'changed') : [])),
+    ...[...rotations, ...changes].flatMap((text) => (text ? span(text, 'changed') : [])),
     ...(facts === '' ? [] : [span(facts, 'dim')]),
   ];
 }

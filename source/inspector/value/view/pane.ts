@@ -33,6 +33,7 @@ import { valueDialog } from './dialog.js';
 import { factRowsOf, hasMovedOn, kubeRowsOf, pastRowsOf } from './facts.js';
 import { historyLines, specLegend } from './history-list.js';
 import { documentRows, type Hits } from './rows.js';
+import { maskPreview } from './preview.js';
 
 /** The format of the shown value, or why there is none. */
 function formText(state: ValueState): readonly [text: string, tone: Tone] | undefined {
@@ -143,7 +144,7 @@ function maskedText({ stored, nature }: PresentContent): string {
   return `${release}This may be a secret: ${safeText(kind)}${byteSize(storedBytesOf(stored.value).length)}, masked. Press x to show it on this screen.${encryption}`;
 }
 
-function presentLines(state: ValueState, content: PresentContent, viewport: Viewport): readonly PaneLine[] {
+function presentLines(state: ValueState, content: PresentContent, viewport: Viewport, context: ViewContext): readonly PaneLine[] {
   const document = shownDocument(state);
   if (document === undefined) {
     // A list without revisions has the live value as its content.
@@ -154,7 +155,12 @@ function presentLines(state: ValueState, content: PresentContent, viewport: View
   }
   const { place: top, cursor } = state.view;
   const rows = documentRows(document, top, cursor, viewport, hitsOf(state));
-  return rows.map(({ place, row, isSelected }) => ({
+  const isOpened = !context.isPreview || state.view.isUnmasked;
+  const masked = isOpened || isMasked(state) ? undefined : maskPreview(state.key ?? '', content, rows.at(-1)?.place ?? top);
+  // A mask keeps the lines of a text, but moves the characters and the hits in them.
+  const start = { line: document.kind === 'text' ? top.line : 0, offset: 0 };
+  const shown = masked === undefined ? rows : documentRows(masked, start, cursor, viewport);
+  return shown.map(({ place, row, isSelected }) => ({
     key: `${place.line}.${place.offset}`,
     row,
     selected: isSelected,
@@ -166,7 +172,7 @@ function hitsOf({ search }: ValueState): Hits | undefined {
   return found === undefined ? undefined : { ...found, at };
 }
 
-function bodyLines(state: ValueState, viewport: Viewport): readonly PaneLine[] {
+function bodyLines(state: ValueState, viewport: Viewport, context: ViewContext): readonly PaneLine[] {
   const { columns } = viewport;
   const content = shownContent(state);
   if (state.key === undefined) {
@@ -192,7 +198,7 @@ function bodyLines(state: ValueState, viewport: Viewport): readonly PaneLine[] {
         columns,
       );
     case 'present':
-      return presentLines(state, content, viewport);
+      return presentLines(state, content, viewport, context);
   }
 }
 
@@ -216,7 +222,7 @@ function view(state: ValueState, size: PaneSize, context: ViewContext): PaneCont
   const viewport = { ...state.view.viewport, columns: size.columns, rows: Math.max(1, size.rows - facts) };
   const { past } = state;
   const hasRows = past !== undefined && isListing(state) && past.steps.length > 0;
-  const body = hasRows ? historyLines(past, viewport, context.nowMs) : bodyLines(state, viewport);
+  const body = hasRows ? historyLines(past, viewport, context.nowMs) : bodyLines(state, viewport, context);
   const factRowsShown = facts === 0 ? [] : factRowsFor(state, size, context);
   if (factRowsShown.length === 0) {
     return { title: titleRow(state, size.columns), note: noteRow(state), lines: body, ...promptOf(state) };

@@ -5,12 +5,14 @@ import { describeValue, type KubeObject } from '../../../kubernetes/codec/descri
 import { findChangeCause } from '../../../kubernetes/tail/change-cause.js';
 import { readWriteTime } from '../../history/log/write-time.js';
 import { type PhraseRatings, summariseObject } from '../../history/summarise-object.js';
-import { describeChange } from '../describe-change.js';
+import { describeMaskedChange } from '../describe-change.js';
 import type { ChangeWords, LoggedChange } from '../log-entry.js';
 import { mayBeInScope } from '../pod-scope.js';
+import { CredentialMasker } from '../../../base/credentials/masker.js';
+import { maskValue } from '../mask-value.js';
 
 function readObject(value: Uint8Array | undefined): KubeObject | undefined {
-  const described = value && describeValue(value);
+  const described = value && maskValue('', describeValue(value), new CredentialMasker());
   return described?.kind === 'object' ? described : undefined;
 }
 
@@ -48,15 +50,15 @@ function explainUpdate(change: LoggedChange, words: ChangeWords | undefined): Ch
 const explained = new WeakMap<object, ChangeWords | undefined>();
 
 export function describeForRow(change: LoggedChange): ChangeWords | undefined {
-  const words = describeChange(change);
-  const { described } = change.notes;
+  const words = describeMaskedChange(change);
+  const { masked } = change.notes;
   const isCalm =
     words !== undefined && !words.ratings?.some((each) => each === 'critical' || each === 'warning');
-  if (described === undefined || isCalm || change.type !== 'updated' || !mayBeInScope(change.key, {})) {
+  if (masked === undefined || isCalm || change.type !== 'updated' || !mayBeInScope(change.key, {})) {
     return words;
   }
-  if (!explained.has(described)) {
-    explained.set(described, explainUpdate(change, words));
+  if (!explained.has(masked)) {
+    explained.set(masked, explainUpdate(change, words));
   }
-  return explained.get(described);
+  return explained.get(masked);
 }

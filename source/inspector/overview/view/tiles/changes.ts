@@ -1,7 +1,7 @@
 import { toBytes } from '../../../../base/bytes/byte-string.js';
 import { clockTime, formatNumber } from '../../../../base/text/quantities.js';
 import { keyText, safeText } from '../../../../base/text/safe-text.js';
-import { describeChange } from '../../../../keyspace/watch/describe-change.js';
+import { describeMaskedChange } from '../../../../keyspace/watch/describe-change.js';
 import { isGap, type LoggedMark } from '../../../../keyspace/watch/log-entry.js';
 import { changeRow } from '../../../../keyspace/watch/rows/change-row.js';
 import { markRow } from '../../../../keyspace/watch/rows/mark-row.js';
@@ -50,7 +50,7 @@ export function changesTile(state: OverviewState, room: ScreenRoom): Tile {
 }
 
 const isRoutine = ({ subject }: Item): boolean =>
-  subject?.change !== undefined && describeChange(subject.change)?.ratings?.[0] === 'routine';
+  subject?.change !== undefined && describeMaskedChange(subject.change)?.ratings?.[0] === 'routine';
 
 /** The selected change stays, however many come after it. Heartbeats are listed only if there is nothing else. */
 function listChanges(

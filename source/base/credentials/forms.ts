@@ -1,0 +1,26 @@
+/** Recognizes a credential by its form, whatever its name is. */
+
+/** The prefixes that issuers give their tokens. Secret scanners such as gitleaks look for them, too. */
+const tokenPrefixes =
+  'gh[pousr]_|github_pat_|gl(?:pat|cbt|rt|dt)-|glsa_|xox[abeprs]-|[sr]k_(?:live|test|prod)_|sk-(?:ant-|proj-|svcacct-|admin-|(?=\\w{20}))|AIza|AKIA|ASIA(?=[A-Z2-7]{16})|(?:npm|hf)_(?=[A-Za-z0-9]{30})|hv[sb]\\.|SG\\.|AGE-SECRET-KEY-|eyJ(?=[\\w-]+\\.)';
+
+/**
+ * In each pattern, the first group stays and the second group is the credential. The time is linear, because each
+ * repetition is bounded, or ends where the next match can begin.
+ */
+export const credentialForms: Readonly<Record<string, RegExp>> = {
+  url: /(:\/\/[^\s:/"[]{0,128}:)(?!\d{1,5}[/,?;])((?:(?!:\/\/|\\n|\?\w{1,32}=)[^\s"])+)(?=@)/gu,
+  tokenAsUser: /(https?:\/\/)([\w-]{20,})(?=@)/gu,
+  dsn: /((?<![^\s"'=>])[\w.-]{1,64}:)(?!\/\/)([^\s"]{1,128})(?=@(?:(?:tcp6?|unix)?\(|\/|(?!sha\d)[\w.-]{1,128}(?::\d|\/)))/gu,
+  oracle: /(jdbc:oracle:\w{1,8}:\w{1,64}\/)([^\s@]{1,128})(?=@)/gu,
+  bearer: /(\b[Bb]earer )(?![a-z]{1,14}(?![\w.~+/-]))([\w.~+/=-]+)/gu,
+  basic: /(\bBasic )(?![A-Z]?[a-z]+\b)([A-Za-z0-9+/]{8,}=*)/gu,
+  userFlag: /((?<![\w-])(?:-u|--user)[ =]["']?[A-Za-z][\w.@-]{0,64}:)(?!\/\/)([^\s"']+)/gu,
+  mysqlFlag: /(\bmysql[^\n]{0,128}? -p)([^\s"]+)/gu,
+  webhook: /(hooks\.slack\.com\/\w{1,16}\/|discord\.com\/api\/webhooks\/)([\w/+-]+)/gu,
+  passwordHash: /(\$(?:2[abxy]|apr1|argon2id?|[156])\$)([\w./$=,+]{16,})/gu,
+  token: new RegExp(`(?<![\\w-])()((?:${tokenPrefixes})[\\w.-]{12,})`, 'gu'),
+};
+
+/** Every form matches this. One search is much faster than all of them. */
+export const formHint = new RegExp(`[@$]|earer |Basic |-u[ =s]|mysql|hooks|${tokenPrefixes.replace(/\(\?=[^)]*\)/gu, '')}`, 'u');
