@@ -8,11 +8,11 @@ export type Extent = readonly [start: number, end: number];
 const leadMax = 200;
 
 /** `name: DB_PASSWORD` followed by `value:`, as in a pod's variables. */
-const valueField = /[\\"']{0,4}[\s,]{1,200}[\\"']{0,4}value[\\"']{0,4} ?[:=] */iuy;
+const valueField = /[\\"']{0,4}[\s,:{]{1,200}[\\"']{0,4}value[\\"']{0,4} ?[:=] */iuy;
 const assignment = /[\\"'\]]{0,4}[ \t]*(?:=>|:=|=|:(?!\/\/))[ \t]*/uy;
 const tagEnd = /(?: [^<>]{0,200})?(?<!\/)>\s*/uy;
 const valueTag = /(?:<\/\w+>\s*<(?:value|string)>|(?<=")>)\s*/uy;
-const nextArgument = /(?:'?,\s*|\r?\n *- | +)(?!["']?-|\s)/uy;
+const nextArgument = /(?:'?,\s*|(?: \\)?\r?\n(?: *- | +)| +(?!\\\n))(?!["']?-|\s)/uy;
 const onlyArgument = /[ \t]+(?=(?:"[^"\n]*"|\S+)\r?$)/muy;
 const scheme = /(?:Bearer|Basic|Token) /iuy;
 
@@ -27,7 +27,8 @@ const word = /\S*/uy;
 const jsonScalar = /[^\s,}\]]*/uy;
 const restOfLine = /[^\r\n]*/uy;
 /** A password can contain blanks and punctuation, so only the next field ends it. */
-const untilNextField = /[^\r\n]*?(?=[ &,] ?[\w.-]{2,40}(?:=[^=\s]|: )|;[\w ]{2,40}=| --?\w|<\/|[\r\n]|$)/uy;
+const untilNextField =
+  /[^\r\n]*?(?=[ &,] ?[\w.-]{2,40}(?:=[^=\s]|: )|; ?(?:[A-Z]?[a-z]{1,15} ){0,3}\w{2,40}=| --?\w|<\/|[\r\n]|$)/uy;
 const elementText = /(?:<!\[CDATA\[.*?(?:\]\]>|$)|[^<]*)/suy;
 const blockHeader = /(?:[|>][\d+-]{0,2})?\r?\n/uy;
 const nestedField = /\s*(?:- )?["']?[\w./-]+["']?(?::\s| ?= )/uy;
@@ -64,7 +65,13 @@ function readBlock(text: string, at: number, indent: number): Extent {
   return take(new RegExp(`(?:(?:[ \\t]{${indent}}(?:[ \\t]|- )[^\\n]*|\\r?)(?:\\n|$))*`, 'uy'), text, at);
 }
 
-function readAssigned(text: string, at: number, indent: number, kind: NameKind, unquoted: RegExp): Extent | undefined {
+function readAssigned(
+  text: string,
+  at: number,
+  indent: number,
+  kind: NameKind,
+  unquoted: RegExp,
+): Extent | undefined {
   const block = skip(blockHeader, text, at);
   if (block !== undefined) {
     const isMapping = /\s/u.test(text.charAt(at)) && skip(nestedField, text, block) !== undefined;
@@ -98,17 +105,27 @@ export function findFieldValue(text: string, [start, end]: Extent, kind: NameKin
   if (content !== undefined) {
     return take(elementText, text, content);
   }
-  // `auth:8080` is a host, and `system:auth:reader` or `acme/auth:1.2` is one name.
-  if (kind === 'section' && skip(/:(?:v?\d|[a-z-]+\b)/uy, text, end) !== undefined) {
+  // `auth:8080` is a host, and `system:auth:reader` or `acme/token:1.2` is one name.
+  if (
+    (kind === 'section' || /[/:@]$/u.test(lead)) &&
+    skip(/:(?:v?\d|[a-z-]+\b)/uy, text, end) !== undefined
+  ) {
     return undefined;
   }
   const assigned = skip(valueField, text, end) ?? skip(assignment, text, end);
   if (assigned !== undefined) {
-    return readAssigned(text, assigned, indent, kind, chooseUnquoted(text.slice(start, assigned), beginsLine));
+    return readAssigned(
+      text,
+      assigned,
+      indent,
+      kind,
+      chooseUnquoted(text.slice(start, assigned), beginsLine),
+    );
   }
   const name = text.slice(start, end);
   const isFlag = /^"?-/u.test(name);
-  const isDirective = beginsLine && /^(?:requirepass|masterauth|password|\w+_\w+)$/u.test(name.slice(0, leadMax));
+  const isDirective =
+    beginsLine && /^(?:requirepass|masterauth|password|\w+_\w+)$/u.test(name.slice(0, leadMax));
   const argument = isFlag || isDirective ? skip(isFlag ? nextArgument : onlyArgument, text, end) : undefined;
   return argument === undefined ? undefined : readScalar(text, argument, word);
 }

@@ -13,7 +13,7 @@ export const credentialForms: Readonly<Record<string, RegExp>> = {
   tokenAsUser: /(https?:\/\/)([\w-]{20,})(?=@)/gu,
   dsn: /((?<![^\s"'=>])[\w.-]{1,64}:)(?!\/\/)([^\s"]{1,128})(?=@(?:(?:tcp6?|unix)?\(|\/|(?!sha\d)[\w.-]{1,128}(?::\d|\/)))/gu,
   oracle: /(jdbc:oracle:\w{1,8}:\w{1,64}\/)([^\s@]{1,128})(?=@)/gu,
-  bearer: /(\b[Bb]earer )(?![a-z]{1,14}(?![\w.~+/-]))([\w.~+/=-]+)/gu,
+  bearer: /(\b[Bb]earer )(?![a-z]{1,14}(?![\w.~+/-]))([\w.~+/=-][^\s"'\\<]*)/gu,
   basic: /(\bBasic )(?![A-Z]?[a-z]+\b)([A-Za-z0-9+/]{8,}=*)/gu,
   userFlag: /((?<![\w-])(?:-u|--user)[ =]["']?[A-Za-z][\w.@-]{0,64}:)(?!\/\/)([^\s"']+)/gu,
   mysqlFlag: /(\bmysql[^\n]{0,128}? -p)([^\s"]+)/gu,
@@ -23,4 +23,7 @@ export const credentialForms: Readonly<Record<string, RegExp>> = {
 };
 
 /** Every form matches this. One search is much faster than all of them. */
-export const formHint = new RegExp(`[@$]|earer |Basic |-u[ =s]|mysql|hooks|${tokenPrefixes.replace(/\(\?=[^)]*\)/gu, '')}`, 'u');
+export const formHint = new RegExp(
+  `[@$]|earer |Basic |-u[ =s]|mysql|hooks|${tokenPrefixes.replace(/\(\?=[^)]*\)/gu, '')}`,
+  'u',
+);

@@ -12,7 +12,8 @@ const depthMax = 4;
 
 const stringOrName = /(?<![\w\\])"([^"\\\n]*(?:\\.[^"\\\n]*)*)"?|[\w.-]+/gu;
 /** The name in `"value": "…", "name": "PASSWORD"`. */
-const laterName = /"? ?[:=] ?(?:"[^"]{0,500}"|[^\s"]{1,500})[\s,]{1,200}"?(?:name|key)"? ?[:=] ?"?([\w.-]+)/uy;
+const laterName =
+  /"? ?[:=] ?(?:"[^"]{0,500}"|[^\s"]{1,500})[\s,]{1,200}"?(?:name|key)"? ?[:=] ?"?([\w.-]+)/uy;
 
 function readLaterName(text: string, at: number): string {
   laterName.lastIndex = at;
@@ -27,17 +28,17 @@ const unescapeString = (content: string): string =>
     code === undefined ? (escapes[letter] ?? letter) : String.fromCharCode(Number.parseInt(code, 16)),
   );
 
-const isStructured = (text: string): boolean => /^\s*(?:[{[<]|[\w.-]+(?::\s| ?=[^=]))/u.test(text);
+const isStructured = (text: string): boolean => /^\s*(?:[{[<]|[\w.-]+(?::\s| ?= ?[^=\s]))/u.test(text);
 
 /** Masks the credentials of one value. Mask a value before it is cut or compared, because a part has lost its name. */
 export class CredentialMasker {
-  readonly #previous: CredentialMasker | undefined;
+  readonly #previous: ReadonlyMap<string, readonly string[]> | undefined;
   /** The credentials at each place, in their order. */
   readonly #found = new Map<string, string[]>();
 
   /** @param previous the masker of the previous value. A credential that differs from it gets a mask that says so. */
   constructor(previous?: CredentialMasker) {
-    this.#previous = previous;
+    this.#previous = previous === undefined ? undefined : previous.#found;
   }
 
   get hasMasked(): boolean {
@@ -66,10 +67,13 @@ export class CredentialMasker {
       return credential;
     }
     const found = this.#found.get(place) ?? [];
-    const old = this.#previous && this.#previous.#found.get(place)?.[found.length];
+    const old = this.#previous?.get(place)?.[found.length];
     found.push(credential);
     this.#found.set(place, found);
-    return credential.replaceAll(/\S[^\r\n]*/gu, old === undefined || old === credential ? mask : changedMask);
+    return credential.replaceAll(
+      /\S[^\r\n]*/gu,
+      old === undefined || old === credential ? mask : changedMask,
+    );
   }
 
   #maskParts(text: string, place: string, depth: number): string {
@@ -118,10 +122,14 @@ export class CredentialMasker {
     const [start, end] = extent;
     const value = text.slice(start, end);
     // In `https://token:••••@host`, the name is a user, and the password is masked already.
-    if (/^••(?:changed)?••@/u.test(value) && !nameHint.test(value)) {
+    if (/^:••(?:changed)?••@/u.test(text.slice(nameEnd, end)) && !nameHint.test(value)) {
       return { start, end, text: value };
     }
-    return { start, end, text: isHarmless(value.trim(), kind) ? value : this.#hide(value, `${place} ${name}`) };
+    return {
+      start,
+      end,
+      text: isHarmless(value.trim(), kind) ? value : this.#hide(value, `${place} ${name}`),
+    };
   }
 
   /** A string can hold a whole file, such as JSON inside JSON. */
@@ -143,11 +151,15 @@ interface Edit {
   readonly text: string;
 }
 
+/** The name of this value may follow after the cut. */
+const unnamedValue = /("value": ?")[^}]{1,700}$/u;
+
 /** Shortens the beginning of a longer text, if it may end inside a credential that only its end would identify. */
 export function dropCutCredential(beginning: string): string {
   let start = beginning.length;
   while (start > 0 && !/[\s"]/u.test(beginning.charAt(start - 1))) {
     start -= 1;
   }
-  return beginning.slice(0, start) + beginning.slice(start).replace(/(:|\beyJ).+/su, '$1…');
+  const kept = beginning.slice(0, start) + beginning.slice(start).replace(/(:|\beyJ).+/su, '$1…');
+  return kept.replace(unnamedValue, '$1…');
 }

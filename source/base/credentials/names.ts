@@ -19,10 +19,10 @@ const keyUses =
 /** The patterns below see a name as lower-case words, each after a blank. */
 const kinds: readonly (readonly [NameKind, RegExp])[] = [
   ['single', /(?:passw(?:or)?d|passphrase|passcode|pwd|secret|token|secret key base|amz signature)$/u],
-  ['single', / (?:(?:db|key|store|require|smtp|root|bind|admin)?(?:pass|pw)|masterauth|psk|sig)$/u],
+  ['single', / (?:(?:db|key|store|require|smtp|root|bind|admin)?(?:pass|pw)|masterauth|cookie|psk|sig)$/u],
   ['single', new RegExp(`(?:${keyUses}) ?key$`, 'u')],
-  ['collection', new RegExp(`(?:passwords|tokens|(?:${keyUses}) ?keys)$`, 'u')],
-  ['section', / (?:auth|authorization|credentials?|creds|cookie)$/u],
+  ['collection', new RegExp(`(?:passwords|secrets|tokens|(?:${keyUses}) ?keys)$`, 'u')],
+  ['section', / (?:auth|authorization|credentials?|creds)$/u],
 ];
 
 /** Words after a name that leave its meaning as it is: `token_v2`, `client-key-data`. */
@@ -30,7 +30,7 @@ const qualifiers =
   /(?: (?:v|b|base|hex|hash|data|value|string|plain|txt|old|new|current|previous|primary|secondary|dev|test|staging|prod|production))+$/u;
 
 const lookalike =
-  / (?:(?:max|min|num|total|page|next|continue|continuation|fencing) tokens?|(?:proxy|fastcgi|uwsgi|grpc) pass|(?:existing|pull|tls) secret)$/u;
+  / (?:(?:max|min|num|total|page|next|continue|continuation|fencing) tokens?|(?:proxy|fastcgi|uwsgi|grpc) pass|(?:existing|pull|tls) secrets?)$/u;
 
 /** `PASSWORD_REPLICA` is a password, but `password_min_length` is a setting. */
 const passwordWithOwner =
@@ -53,11 +53,15 @@ export function classifyName(name: string): NameKind | undefined {
 /** The directory counts too, as in `/api/key` and `/passwords/alice`. */
 export function classifyKey(key: string): NameKind | undefined {
   const [name = '', directory = ''] = key.slice(-nameMax).split('/').reverse();
-  return classifyName(`${directory}/${name}`) ?? (classifyName(directory) === 'collection' ? 'section' : undefined);
+  const parent = classifyName(directory);
+  const kind = classifyName(parent === undefined && directory !== 'api' ? name : `${directory}/${name}`);
+  return kind ?? (parent === 'collection' ? 'section' : undefined);
 }
 
-const switchOrReference = /^(?:|true|false|yes|no|on|off|null|none|~|enabled|disabled|required|optional|\[\]|\{\}|\$\{\w+\}|\$\(\w+\))$/iu;
-const methodOrCount = /^(?:basic|bearer|digest|jwt|ldap|m?tls|oauth2?|oidc|rbac|saml|simple|token|password|\d{1,5})$/iu;
+const switchOrReference =
+  /^(?:|true|false|yes|no|on|off|null|none|~|enabled|disabled|required|optional|\[\]|\{\}|\$\{\w+\}|\$\(\w+\))$/iu;
+const methodOrCount =
+  /^(?:basic|bearer|digest|jwt|ldap|m?tls|oauth2?|oidc|rbac|saml|simple|token|password|\d{1,5})$/iu;
 
 /** True for a value that is no credential in spite of its name: `use_token: true`, `auth: ldap`. */
 export const isHarmless = (value: string, kind: NameKind): boolean =>

@@ -21,6 +21,8 @@ export interface Span {
   readonly bold?: boolean;
   /** Swaps foreground and background, for a selection. */
   readonly inverse?: boolean;
+  /** Set if the text comes from a stored value. */
+  readonly isValue?: true;
 }
 
 /** One line of a screen, not yet cut to a width. */

@@ -57,7 +57,9 @@ function SpokenScreen(): ReactNode {
 }
 
 function SkinnedScreen({ environment }: Pick<AppProps, 'environment'>): ReactNode {
-  const skin = useAppState(({ ui }) => chooseSkin(environment, ui.settings, ui.hasLightBackground));
+  const chosen = useAppState(({ ui }) => chooseSkin(environment, ui.settings, ui.hasLightBackground));
+  const hidesValues = useAppState(({ ui }) => ui.hidesValues);
+  const skin = useMemo(() => (hidesValues ? { ...chosen, hidesValues } : chosen), [chosen, hidesValues]);
   // Ink draws only after a commit. A new key forces one when the terminal was cleared and nothing has changed.
   const redraws = useAppState(({ ui }) => ui.redraws);
   const afterCaret = useAppState(({ ui }) => ui.afterCaret);

@@ -4,6 +4,7 @@ import { cellWidth } from '../../base/text/cells.js';
 import { clampIndex } from '../../base/text/list-window.js';
 import type { Row } from '../../base/text/row.js';
 import { cutRow, span } from '../../base/text/rows.js';
+import { markValue } from '../../base/text/value-spans.js';
 
 export interface ListCursor<Item> {
   readonly cursor: number;
@@ -75,7 +76,14 @@ export function markGone(row: Row, width: number, absence: Absence = 'gone'): Ro
     .map((part) => part.text)
     .join('')
     .trimEnd();
-  return [...cutRow([span(text, 'dim')], width - cellWidth(marks[absence])), span(marks[absence], 'warning')];
+  const dimmed = span(text, 'dim');
+  return [
+    ...cutRow(
+      [row.some(({ isValue }) => isValue) ? markValue(dimmed) : dimmed],
+      width - cellWidth(marks[absence]),
+    ),
+    span(marks[absence], 'warning'),
+  ];
 }
 
 /** For a dialog, which draws its own cursor. `name` is safe text. */

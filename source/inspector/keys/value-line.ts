@@ -18,8 +18,8 @@ export type ValueLine =
       readonly summary: ValueSummary;
       /** The previous value, if a change was seen and the value may be shown. */
       readonly was?: string | undefined;
-/** True if that change has replaced a credential. */
-readonly isRotated?: boolean | undefined;
+      /** True if that change has replaced a credential. */
+      readonly isRotated?: boolean | undefined;
       readonly lease?: LeaseEnd | undefined;
     };
 

@@ -17,6 +17,8 @@ export interface Skin {
   readonly inAscii?: true;
   /** All text is faint, without colour or emphasis. */
   readonly isDimmed?: true;
+  /** Set while the user hides all values. */
+  readonly hidesValues?: true;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { asciiText } from '../../base/text/ascii-text.js';
 import type { Row, Span } from '../../base/text/row.js';
+import { hideValues } from '../../base/text/value-spans.js';
 import type { Skin, TextStyle } from './skin.js';
 
 export interface StyledText {
@@ -32,7 +33,7 @@ const showsOnBlanks = (style: TextStyle | undefined): boolean =>
  */
 export function styleRow(row: Row, skin: Skin): readonly StyledText[] {
   const runs: StyledText[] = [];
-  for (const part of row) {
+  for (const part of skin.hidesValues ? hideValues(row) : row) {
     const text = skin.inAscii ? asciiText(part.text) : part.text;
     const style = styleOf(part, skin);
     const last = runs.at(-1);

@@ -57,6 +57,8 @@ export interface UiState extends CommandState, CopyState, LeavingState, Settings
   readonly returns: readonly PaneId[];
   /** True if Keys hides its preview of the value. */
   readonly isZoomed: boolean;
+  /** True while all values are hidden, for a shared screen. It outlasts a change of the cluster. */
+  readonly hidesValues: boolean;
   /** True after the first key press. */
   readonly hasInput: boolean;
   readonly hasLightBackground?: boolean;
@@ -96,6 +98,7 @@ export type UiEvent =
   /** Unlike `focus`, it leaves no place to go back to. */
   | { readonly type: 'first-pane-chosen'; readonly pane: PaneId }
   | { readonly type: 'zoom-toggled' }
+  | { readonly type: 'values-toggled' }
   | { readonly type: 'input-began' }
   | { readonly type: 'split-held'; readonly isHeld: boolean }
   | { readonly type: 'toast-dismissed' }
@@ -126,6 +129,7 @@ export const initialUi: UiState = {
   openers: [],
   returns: [],
   isZoomed: false,
+  hidesValues: false,
   hasInput: false,
   isSplitHeld: false,
   reader: undefined,
@@ -280,6 +284,8 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
       return { ...state, isSplitHeld: event.isHeld };
     case 'zoom-toggled':
       return { ...state, isZoomed: !state.isZoomed };
+    case 'values-toggled':
+      return { ...state, hidesValues: !state.hidesValues };
     case 'toast-dismissed':
       return { ...state, toast: undefined };
     case 'key-explained':

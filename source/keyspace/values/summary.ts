@@ -1,6 +1,8 @@
 /** Describes a value in one line, for a list of keys. */
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import { CredentialMasker, dropCutCredential } from '../../base/credentials/masker.js';
+import { classifyKey } from '../../base/credentials/names.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { prettyJson } from '../../base/text/pretty-json.js';
 import type { Tone } from '../../base/text/row.js';
@@ -14,8 +16,6 @@ import { holdsPrivateKey, isKubernetesSecret, isSecretValue } from '../../kubern
 import { storedType } from '../../kubernetes/codec/stored-type.js';
 import { describeStatus } from '../../kubernetes/objects/tables/status-line.js';
 import { isLarge } from './document.js';
-import { CredentialMasker, dropCutCredential } from '../../base/credentials/masker.js';
-import { classifyKey } from '../../base/credentials/names.js';
 
 export interface ValueSummary {
   /** Safe for a terminal, and without secrets. */
@@ -57,18 +57,33 @@ function describeObject(object: KubeObject, nowMs: number): Words {
     return label(`damaged ${safeText(object.objectKind.slice(0, charactersMax))}`, 'critical');
   }
   const { text, severity } = describeStatus(object, nowMs);
-  return { text: safeText(new CredentialMasker().mask(text.slice(0, searchedMax)).slice(0, charactersMax)), tone: severity ?? 'plain', kind: 'status' };
+  return {
+    text: safeText(new CredentialMasker().mask(text.slice(0, searchedMax)).slice(0, charactersMax)),
+    tone: severity ?? 'plain',
+    kind: 'status',
+  };
 }
 
 function describeText(key: ByteString, text: string): Words {
   const json = /^\s*[{[]/u.test(text) ? prettyJson(text) : undefined;
   const whole = json ?? text.trim();
   const masker = new CredentialMasker();
-  const masked = masker.mask(whole.length > searchedMax ? dropCutCredential(whole.slice(0, searchedMax)) : whole, classifyKey(key));
-  const line = json === undefined ? masked.replaceAll(/\s+/gu, ' ') : masked.replaceAll(/(,?)\n */gu, (_, comma) => (comma === '' ? '' : ', '));
+  const masked = masker.mask(
+    whole.length > searchedMax ? dropCutCredential(whole.slice(0, searchedMax)) : whole,
+    classifyKey(key),
+  );
+  const line =
+    json === undefined
+      ? masked.replaceAll(/\s+/gu, ' ')
+      : masked.replaceAll(/(,?)\n */gu, (_, comma) => (comma === '' ? '' : ', '));
   return line === ''
     ? label(text === '' ? '(empty)' : '(white space)')
-    : { text: safeText(line.slice(0, charactersMax).toWellFormed()), tone: 'plain', kind: 'content', ...(masker.hasMasked && { credentials: masker.digest }) };
+    : {
+        text: safeText(line.slice(0, charactersMax).toWellFormed()),
+        tone: 'plain',
+        kind: 'content',
+        ...(masker.hasMasked && { credentials: masker.digest }),
+      };
 }
 
 function describe(key: ByteString, value: Uint8Array, nowMs: number): Words {
@@ -102,7 +117,9 @@ export const summariseValue = (key: ByteString, value: Uint8Array, nowMs: number
 });
 
 export const hasChangedCredential = (before: ValueSummary, after: ValueSummary): boolean =>
-  before.credentials !== undefined && after.credentials !== undefined && before.credentials !== after.credentials;
+  before.credentials !== undefined &&
+  after.credentials !== undefined &&
+  before.credentials !== after.credentials;
 
 /** A previous value up to this length is shown whole. */
 const wholeMax = 20;
@@ -116,7 +133,8 @@ export function describePrevious(before: ValueSummary, after: ValueSummary): str
     return undefined;
   }
   if (before.text === after.text) {
-    const isWhole = before.kind === 'content' && before.credentials === undefined && before.text.length < charactersMax;
+    const isWhole =
+      before.kind === 'content' && before.credentials === undefined && before.text.length < charactersMax;
     return isWhole && before.bytes !== after.bytes ? '(other white space)' : undefined;
   }
   if (before.kind === 'status') {

@@ -1,6 +1,9 @@
 /** Describes what a change did to its object: `status Pending→Running`, by kubelet. */
 
 import { isDeepStrictEqual } from 'node:util';
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import { CredentialMasker } from '../../base/credentials/masker.js';
+import { plainText } from '../../base/text/plain-text.js';
 import { hexLease } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { describeValue, type KubeObject, type KubeValue } from '../../kubernetes/codec/describe.js';
@@ -19,11 +22,8 @@ import {
 import { bypassWords } from '../history/timeline/bypass-user.js';
 import { describeDiff, diffStoredValues, diffValues, type ValueDiff } from '../history/value-diff.js';
 import type { ChangeWords, LoggedChange } from './log-entry.js';
-import { holdsSecrets } from './secrets.js';
-import { CredentialMasker } from '../../base/credentials/masker.js';
 import { maskValue } from './mask-value.js';
-import { plainText } from '../../base/text/plain-text.js';
-import { type ByteString } from '../../base/bytes/byte-string.js';
+import { holdsSecrets } from './secrets.js';
 
 function toChangeWords(
   words: readonly string[],
@@ -50,7 +50,10 @@ type Censor = (key: ByteString, sides: Sides) => Sides;
 
 const maskSides: Censor = (key, [before, after]) => {
   const previous = new CredentialMasker();
-  return [before && maskValue(key, before, previous), after && maskValue(key, after, new CredentialMasker(previous))];
+  return [
+    before && maskValue(key, before, previous),
+    after && maskValue(key, after, new CredentialMasker(previous)),
+  ];
 };
 
 const decodeSides = ({ key, before, after }: LoggedChange, censor: Censor): Sides =>
@@ -189,7 +192,10 @@ const addBypass = ({ notes }: LoggedChange, words: ChangeWords | undefined): Cha
     : words;
 
 const describe = (change: LoggedChange, censor: Censor): ChangeWords | undefined =>
-  addBypass(change, change.type === 'deleted' ? describeDeletion(change, censor) : describeWrite(change, censor));
+  addBypass(
+    change,
+    change.type === 'deleted' ? describeDeletion(change, censor) : describeWrite(change, censor),
+  );
 
 /**
  * Describes what a change did to its object; undefined if its values are not objects, or were too large to be

@@ -10,7 +10,8 @@ import { isList, isMap, type KubeMap, type KubeTree, textAt } from '../../kubern
 /** Only the end of a longer path identifies a credential, which keeps the time linear. */
 const placeMax = 200;
 
-const readName = (tree: KubeTree): string => textAt(tree, 'name') || textAt(tree, 'key') || textAt(tree, 'Name');
+const readName = (tree: KubeTree): string =>
+  textAt(tree, 'name') || textAt(tree, 'key') || textAt(tree, 'Name');
 
 /** In a list of arguments, `--password` names the next item. */
 function classifyArgument(flag: KubeTree | undefined, item: KubeTree): NameKind | undefined {
@@ -21,9 +22,12 @@ function classifyArgument(flag: KubeTree | undefined, item: KubeTree): NameKind 
 function maskMap(map: KubeMap, masker: CredentialMasker, kind: NameKind | undefined, place: string): KubeMap {
   let masked: Map<string, KubeTree> | undefined;
   for (const [name, member] of map) {
-    const own = name === 'value' || name === 'Value' ? (classifyName(readName(map)) ?? kind) : classifyName(name);
+    const own =
+      name === 'value' || name === 'Value' ? (classifyName(readName(map)) ?? kind) : classifyName(name);
     const shown =
-      name === 'managedFields' ? member : maskTree(member, masker, kind === 'collection' ? kind : own, `${place}.${name}`);
+      name === 'managedFields'
+        ? member
+        : maskTree(member, masker, kind === 'collection' ? kind : own, `${place}.${name}`);
     if (shown !== member) {
       masked ??= new Map(map);
       masked.set(name, shown);
@@ -32,7 +36,12 @@ function maskMap(map: KubeMap, masker: CredentialMasker, kind: NameKind | undefi
   return masked ?? map;
 }
 
-function maskTree(tree: KubeTree, masker: CredentialMasker, kind: NameKind | undefined, path: string): KubeTree {
+function maskTree(
+  tree: KubeTree,
+  masker: CredentialMasker,
+  kind: NameKind | undefined,
+  path: string,
+): KubeTree {
   const place = path.length > placeMax ? path.slice(-placeMax) : path;
   if (isMap(tree)) {
     return maskMap(tree, masker, kind, place);

@@ -1,4 +1,6 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import { CredentialMasker, dropCutCredential } from '../../base/credentials/masker.js';
+import { classifyKey } from '../../base/credentials/names.js';
 import { plainText } from '../../base/text/plain-text.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { isCbor } from '../../kubernetes/codec/cbor.js';
@@ -7,8 +9,6 @@ import { estimateContentBytes, isGzip, recognizeValue } from '../../kubernetes/c
 import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
 import { storedType } from '../../kubernetes/codec/stored-type.js';
 import { headBytes, type LoggedChange } from './log-entry.js';
-import { CredentialMasker, dropCutCredential } from '../../base/credentials/masker.js';
-import { classifyKey } from '../../base/credentials/names.js';
 
 /** Shows the beginning of a value whose change cannot be described. */
 
@@ -35,7 +35,13 @@ function wholeCharacters(head: Uint8Array): Uint8Array {
  * Describes the beginning of a value in a few words: text as it is, on one line; for anything else its type.
  * @param whole the whole value if it is known, which other formats than plain text need
  */
-export function previewText(key: ByteString, head: Uint8Array, size: number, whole?: Uint8Array, censor: Censor = (text) => text): string {
+export function previewText(
+  key: ByteString,
+  head: Uint8Array,
+  size: number,
+  whole?: Uint8Array,
+  censor: Censor = (text) => text,
+): string {
   if (isSecretValue(key, head)) {
     return maskedText;
   }
@@ -66,7 +72,11 @@ export function previewText(key: ByteString, head: Uint8Array, size: number, who
 
 /** Describes the new value of a change without its credentials; empty for a deletion. */
 export const previewChange = ({ key, head, size, after }: LoggedChange): string =>
-  size === undefined ? '' : previewText(key, head, size, after, (text, isCut) => new CredentialMasker().mask(isCut ? dropCutCredential(text) : text, classifyKey(key)));
+  size === undefined
+    ? ''
+    : previewText(key, head, size, after, (text, isCut) =>
+        new CredentialMasker().mask(isCut ? dropCutCredential(text) : text, classifyKey(key)),
+      );
 
 const toOneLine = (text: string): string => safeText(text.replaceAll(/\s+/g, ' ').trim());
 
@@ -81,5 +91,7 @@ function previewFormat(key: ByteString, value: Uint8Array, isWhole: boolean, cen
   if (text === undefined) {
     return format;
   }
-  return isSecretValue(key, value) ? maskedText : `${format}: ${toOneLine(censor(text.slice(0, headBytes), text.length > headBytes))}`;
+  return isSecretValue(key, value)
+    ? maskedText
+    : `${format}: ${toOneLine(censor(text.slice(0, headBytes), text.length > headBytes))}`;
 }

@@ -200,6 +200,12 @@ export const globalBindings: readonly AppBinding[] = [
     run: () => [{ to: 'access', event: { type: 'list-opened', kind: 'users' } }],
   },
   {
+    keys: ['ctrl+x'],
+    action: 'app.hide-values',
+    description: 'hide or show all values, for a shared screen',
+    run: () => [{ to: 'ui', event: { type: 'values-toggled' } }],
+  },
+  {
     keys: ['ctrl+z'],
     action: 'app.suspend',
     description: 'suspend and return to the shell; fg resumes',

@@ -130,7 +130,7 @@ function adviseOnPageDown(state: AppState, press: KeyPress, move: readonly AppEv
 }
 
 /** Shortcuts that always work, also in dialogs and text fields. */
-const freeKeys = ['ctrl+c', 'ctrl+l', 'ctrl+z'];
+const freeKeys = ['ctrl+c', 'ctrl+l', 'ctrl+x', 'ctrl+z'];
 
 const escapePress: KeyPress = { name: 'escape', text: '' };
 

@@ -4,6 +4,7 @@ import { clampIndex } from '../../../base/text/list-window.js';
 import { clockTime } from '../../../base/text/quantities.js';
 import { rowText } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { markValue } from '../../../base/text/value-spans.js';
 import { createRowTest, explainNoMatch } from '../../../kubernetes/objects/list-filter.js';
 import { pastRows } from '../../components/notice.js';
 import { paragraph } from '../../components/plan-rows.js';
@@ -67,7 +68,7 @@ function drawPage(state: AppState, reader: Reader, has: TextTest, columns: numbe
         rows: rows.filter((row) => has(title, ...row)),
       }));
       const rows = found.flatMap((part) => (part.rows.length === 0 ? [] : partRows(part, columns)));
-      return { name: safeText(text), rows };
+      return { name: safeText(text), rows: rows.map((row) => row.map(markValue)) };
     }
     case 'logs': {
       const { logs } = state.objects;

@@ -1,8 +1,10 @@
 /** Describes the screen in words, for a screen reader. */
 
 import { formatCount } from '../../../base/text/quantities.js';
+import type { Row } from '../../../base/text/row.js';
 import { rowText } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { hideValues } from '../../../base/text/value-spans.js';
 import { hintsOf } from '../../keymap/labels.js';
 import type { AppState } from '../../state/app.js';
 import type { Reader } from '../../ui/reduce.js';
@@ -49,6 +51,8 @@ function formatSpoken(text: string): string {
     .replaceAll(/ {2,}/g, ', ');
 }
 
+const readRow = ({ ui }: AppState, row: Row): string => rowText(ui.hidesValues ? hideValues(row) : row);
+
 function formatPrompt(
   prompt: { readonly label: string; readonly text: string } | undefined,
 ): readonly string[] {
@@ -63,7 +67,7 @@ function spokenDialog<Id extends DialogHostId>(state: AppState, id: Id): readonl
   const keys = hintsOf(listDialogShortcuts(state, id), state).map(({ key, text }) => `${key} ${text}`);
   return [
     `Dialog: ${rowText(dialog.title)}`,
-    ...dialog.lines.map((row) => formatSpoken(rowText(row))),
+    ...dialog.lines.map((row) => formatSpoken(readRow(state, row))),
     ...formatPrompt(dialog.prompt),
     `Shortcuts: ${keys.join(', ')}`,
   ];
@@ -77,7 +81,7 @@ function spokenPane(state: AppState): readonly string[] {
     .slice(0, spokenRoom.rows)
     // A value is read out as it is, because each character counts.
     .map(({ row, selected }) => {
-      const drawn = hasGutter ? rowText(row).replace(/^✔/u, 'marked ') : rowText(row);
+      const drawn = hasGutter ? readRow(state, row).replace(/^✔/u, 'marked ') : readRow(state, row);
       const text = focus === 'value' ? drawn : formatSpoken(drawn);
       return selected ? `Selected: ${text}` : text;
     });
@@ -106,7 +110,7 @@ function spokenPage(state: AppState, reader: Reader): readonly string[] {
     title,
     ...lines.map((line) => `${line === selected ? cursorLead : ''}${line.keys}: ${line.description}`),
   ]);
-  const lines = help.length > 0 ? help : [name, ...rows.map((row) => formatSpoken(rowText(row)))];
+  const lines = help.length > 0 ? help : [name, ...rows.map((row) => formatSpoken(readRow(state, row)))];
   const top =
     help.length > 0 ? Math.max(0, help.findIndex((line) => line.startsWith(cursorLead)) - 1) : reader.top;
   return [...lines.slice(top, top + spokenRoom.rows), ...formatPrompt(prompt)];

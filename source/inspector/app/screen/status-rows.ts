@@ -261,6 +261,8 @@ function budgetRow({ budgetPercent }: StatusState, isRoomy: boolean): Row {
   return [span(isRoomy ? 'read budget' : 'budget', 'dim'), share, span('  ')];
 }
 
+const hiddenRow = ({ ui }: StatusState): Row => (ui.hidesValues ? [span('values hidden  ', 'accent')] : []);
+
 function rightEnd(state: StatusState, isRoomy: boolean): Row {
   const { facts: session, nowMs } = state.ui;
   if (session === undefined) {
@@ -269,7 +271,7 @@ function rightEnd(state: StatusState, isRoomy: boolean): Row {
   }
   const mode = session.writable ? span('RW', 'warning', true) : span('RO', 'dim');
   const source = isRoomy && session.source !== '' ? [span(`  ${safeText(session.source)}`, 'dim')] : [];
-  return [...budgetRow(state, isRoomy), mode, ...source, span(`  ${clockTime(nowMs)} `)];
+  return [...budgetRow(state, isRoomy), ...hiddenRow(state), mode, ...source, span(`  ${clockTime(nowMs)} `)];
 }
 
 /**
@@ -280,6 +282,7 @@ export function describeCluster(state: StatusState): string {
   const rows = [
     [span(nameCluster(state))],
     pastRow(state, true),
+    hiddenRow(state),
     ...(state.ui.facts?.file === undefined
       ? [healthRow(state, summary), ...memberFacts(summary).flat()]
       : [fileRow(state.ui.facts.file, state.ui.nowMs, true)]),

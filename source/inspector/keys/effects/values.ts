@@ -157,8 +157,8 @@ export class VisibleValuesRun {
     const nowMs = this.#services.dataTimeMs?.() ?? this.#services.nowMs();
     const summary = summariseValue(key, kv.value, nowMs);
     const previous = prevKv && summariseValue(key, prevKv.value, nowMs);
-const was = previous && describePrevious(previous, summary);
-const isRotated = previous && hasChangedCredential(previous, summary);
+    const was = previous && describePrevious(previous, summary);
+    const isRotated = previous && hasChangedCredential(previous, summary);
     return { revision: kv.modRevision, line: { kind: 'read', summary, was, isRotated } };
   }
 

@@ -3,6 +3,7 @@ import { cellWidth } from '../../../base/text/cells.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
+import { markValue } from '../../../base/text/value-spans.js';
 import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { diffRows, paragraph } from '../../components/plan-rows.js';
 import type { Comparison, ComparisonEvent, ComparisonStage, KeysEvent, KeysState } from '../state.js';
@@ -18,6 +19,9 @@ const bind = (key: string, hint: string, type: Exclude<ComparisonEvent['type'], 
   run: () => [{ type }],
 });
 
+const valueRows = (lines: readonly string[], width: number): readonly Row[] =>
+  diffRows(lines, width).map((row) => row.map(markValue));
+
 function listDifferences(
   { differences, counts }: Done,
   showsSecrets: boolean,
@@ -27,13 +31,13 @@ function listDifferences(
   const texts = differences.flatMap(({ name, sign, lines, isSecret }): readonly Row[] => {
     const shown = isSecret && !showsSecrets ? ['~ masked, because it may be a secret'] : lines;
     if (name === '') {
-      return diffRows(shown, width);
+      return valueRows(shown, width);
     }
     const head = `${sign} ${name}`;
     const joined = `${head}${' '.repeat(Math.max(0, nameWidth - cellWidth(name)))}  ${shown[0]?.slice(2)}`;
     return shown.length === 1 && shown[0]?.startsWith('~') && cellWidth(joined) <= width
-      ? diffRows([joined], width)
-      : [...diffRows([head], width), ...diffRows(shown, width - 4).map((row) => [span('    '), ...row])];
+      ? valueRows([joined], width)
+      : [...diffRows([head], width), ...valueRows(shown, width - 4).map((row) => [span('    '), ...row])];
   });
   const more = counts['-'] + counts['+'] + counts['~'] - differences.length;
   return more === 0 ? texts : [...texts, [span(`… ${formatCount(more, 'more difference')}`, 'dim')]];

@@ -4,6 +4,7 @@ import { cellWidth, cutEnd } from '../../../base/text/cells.js';
 import { byteSize, formatAge } from '../../../base/text/quantities.js';
 import type { Row, Span } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
+import { markValue } from '../../../base/text/value-spans.js';
 import type { Leaf } from '../children.js';
 import { markedMs, type ValueLine } from '../value-line.js';
 
@@ -38,9 +39,16 @@ function listNotes(leaf: Leaf, line: ReadLine, nowMs: number): readonly Span[] {
       ? `${leaf.version === 1 ? 'created' : 'written'} ${ago}`
       : `was ${cutEnd(was, wasCellsMax)}, ${ago}`;
   const changes = isRecent ? [facts && `${change}, ${facts}`, (was !== undefined || !facts) && change] : [];
-  const rotations = isRecent && line.isRotated ? [was !== undefined && `credential changed, ${change}`, `credential changed ${ago}`] : [];
+  const rotations =
+    isRecent && line.isRotated
+      ? [
+          was !== undefined && `credential changed, ${change}`,
+          `credential changed ${ago}`,
+          'credential changed',
+        ]
+      : [];
   return [
-    ...[...rotations, ...changes].flatMap((text) => (text ? span(text, 'changed') : [])),
+    ...[...rotations, ...changes].flatMap((text) => (text ? markValue(span(text, 'changed')) : [])),
     ...(facts === '' ? [] : [span(facts, 'dim')]),
   ];
 }
@@ -56,5 +64,5 @@ export function fitValue(
   const needed = Math.min(cellWidth(text), keptCells[kind]) + 2;
   const note = listNotes(leaf, line, nowMs).find((each) => cellWidth(each.text) + needed <= width);
   const room = note === undefined ? width : width - cellWidth(note.text) - 2;
-  return { value: span(cutEnd(text, room), tone), note: note === undefined ? [] : [note] };
+  return { value: markValue(span(cutEnd(text, room), tone)), note: note === undefined ? [] : [note] };
 }

@@ -6,6 +6,7 @@ import { byteSize, formatCount, formatNumber, hexLease } from '../../../base/tex
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { keyText } from '../../../base/text/safe-text.js';
+import { markValue } from '../../../base/text/value-spans.js';
 import { readCallerFlags } from '../../../messages/caller.js';
 import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { diffRows, messageRows, paragraph } from '../../components/plan-rows.js';
@@ -153,7 +154,7 @@ function sideRows(
   const head = [span(title, 'accent', true), span(`  ${sizes}`, 'dim')];
   const lines = isMasked
     ? [[span('This may be a secret, so its changes are masked.', 'warning' as const)]]
-    : diffRows(changes, width);
+    : diffRows(changes, width).map((row) => row.map(markValue));
   return [head, ...lines, []];
 }
 

@@ -4,6 +4,7 @@ import { cutMiddle } from '../../../base/text/cells.js';
 import { listWindow } from '../../../base/text/list-window.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import { span } from '../../../base/text/rows.js';
+import { markValue } from '../../../base/text/value-spans.js';
 import { formatRowChange, formatRowTime } from '../../../keyspace/history/history-row.js';
 import { revisionOf } from '../../../keyspace/history/step-revision.js';
 import type { PaneLine, PaneSize } from '../../components/pane-model.js';
@@ -45,7 +46,9 @@ export function historyLines(
       row: [
         span(lead(revision, time), 'dim'),
         // The end of a change names its writer.
-        span(`${isSpec ? '*' : ' '} ${cutMiddle(change, room)}`, isSpec ? 'changed' : 'plain', isSpec),
+        markValue(
+          span(`${isSpec ? '*' : ' '} ${cutMiddle(change, room)}`, isSpec ? 'changed' : 'plain', isSpec),
+        ),
       ],
       selected: top + index === at,
     })),

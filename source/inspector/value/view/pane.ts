@@ -3,6 +3,7 @@ import { byteSize, formatCount, formatNumber } from '../../../base/text/quantiti
 import type { Row, Tone } from '../../../base/text/row.js';
 import { rowWidth, span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { markValue } from '../../../base/text/value-spans.js';
 import type { PresentContent } from '../../../keyspace/values/content.js';
 import { formatNames, lineCount } from '../../../keyspace/values/document.js';
 import { keyName } from '../../../keyspace/watch/rows/key-name.js';
@@ -32,8 +33,8 @@ import { valueBindings } from './bindings.js';
 import { valueDialog } from './dialog.js';
 import { factRowsOf, hasMovedOn, kubeRowsOf, pastRowsOf } from './facts.js';
 import { historyLines, specLegend } from './history-list.js';
-import { documentRows, type Hits } from './rows.js';
 import { maskPreview } from './preview.js';
+import { documentRows, type Hits } from './rows.js';
 
 /** The format of the shown value, or why there is none. */
 function formText(state: ValueState): readonly [text: string, tone: Tone] | undefined {
@@ -144,7 +145,12 @@ function maskedText({ stored, nature }: PresentContent): string {
   return `${release}This may be a secret: ${safeText(kind)}${byteSize(storedBytesOf(stored.value).length)}, masked. Press x to show it on this screen.${encryption}`;
 }
 
-function presentLines(state: ValueState, content: PresentContent, viewport: Viewport, context: ViewContext): readonly PaneLine[] {
+function presentLines(
+  state: ValueState,
+  content: PresentContent,
+  viewport: Viewport,
+  context: ViewContext,
+): readonly PaneLine[] {
   const document = shownDocument(state);
   if (document === undefined) {
     // A list without revisions has the live value as its content.
@@ -156,13 +162,16 @@ function presentLines(state: ValueState, content: PresentContent, viewport: View
   const { place: top, cursor } = state.view;
   const rows = documentRows(document, top, cursor, viewport, hitsOf(state));
   const isOpened = !context.isPreview || state.view.isUnmasked;
-  const masked = isOpened || isMasked(state) ? undefined : maskPreview(state.key ?? '', content, rows.at(-1)?.place ?? top);
+  const masked =
+    isOpened || isMasked(state)
+      ? undefined
+      : maskPreview(state.key ?? '', content, rows.at(-1)?.place ?? top);
   // A mask keeps the lines of a text, but moves the characters and the hits in them.
-  const start = { line: document.kind === 'text' ? top.line : 0, offset: 0 };
+  const start = { line: masked?.format === document.format ? top.line : 0, offset: 0 };
   const shown = masked === undefined ? rows : documentRows(masked, start, cursor, viewport);
   return shown.map(({ place, row, isSelected }) => ({
     key: `${place.line}.${place.offset}`,
-    row,
+    row: row.map(markValue),
     selected: isSelected,
   }));
 }

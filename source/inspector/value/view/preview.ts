@@ -14,29 +14,45 @@ const stepLength = 8_192;
 /** The longest line of hex or base64, in bytes. */
 const lineBytesMax = 57;
 
-const maskedBytes = textDocument('Holds a credential. Open it to see its bytes.', 'text');
+/** Stands for bytes and diffs, in which a credential has lost its name. */
+const maskedWhole = textDocument('Holds a credential. Open it to see it.', 'text');
 
-function maskBeginning(key: ByteString, { document, nature, stored }: PresentContent, length: number): ValueDocument | undefined {
+function maskBeginning(
+  key: ByteString,
+  { document, nature, stored }: PresentContent,
+  length: number,
+): ValueDocument | undefined {
   const masker = new CredentialMasker();
-  const kind = nature.kube === undefined && storedType(stored.value) === undefined ? classifyKey(key) : undefined;
-  if (document.kind === 'text') {
+  const kind =
+    nature.kube === undefined && storedType(stored.value) === undefined ? classifyKey(key) : undefined;
+  if (document.kind === 'text' && document.format !== 'diff') {
     const { text, format } = document;
     const masked = masker.mask(text.slice(0, length), kind);
-    return masker.hasMasked ? textDocument(text.length > length ? dropCutCredential(masked) : masked, format) : undefined;
+    return masker.hasMasked
+      ? textDocument(text.length > length ? dropCutCredential(masked) : masked, format)
+      : undefined;
   }
   if (nature.kube !== undefined) {
     maskValue(key, nature.kube, masker);
   }
   masker.mask(nature.text?.slice(0, length) ?? fromBytes(stored.value.subarray(0, length)), kind);
-  return masker.hasMasked ? maskedBytes : undefined;
+  return masker.hasMasked ? maskedWhole : undefined;
 }
 
-const previews = new WeakMap<PresentContent, { readonly length: number; readonly masked: ValueDocument | undefined }>();
+const previews = new WeakMap<
+  PresentContent,
+  { readonly length: number; readonly masked: ValueDocument | undefined }
+>();
 
 /** Returns the document with its credentials masked. Undefined if it has none up to the row `last`. */
-export function maskPreview(key: ByteString, content: PresentContent, last: ViewportPosition): ValueDocument | undefined {
+export function maskPreview(
+  key: ByteString,
+  content: PresentContent,
+  last: ViewportPosition,
+): ValueDocument | undefined {
   const { document } = content;
-  const end = document.kind === 'text' ? (document.starts[last.line] ?? 0) + last.offset : last.line * lineBytesMax;
+  const end =
+    document.kind === 'text' ? (document.starts[last.line] ?? 0) + last.offset : last.line * lineBytesMax;
   const known = previews.get(content);
   if (known !== undefined && known.length >= end + stepLength) {
     return known.masked;

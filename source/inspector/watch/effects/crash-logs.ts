@@ -1,4 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { CredentialMasker } from '../../../base/credentials/masker.js';
 import { filterInSteps, type Steps, visitInSteps } from '../../../base/steps.js';
 import { type HostFiles, openHost } from '../../../host/host-files.js';
 import { PodFollower, safeLogText } from '../../../host/logs/follow/pod-follower.js';
@@ -106,7 +107,7 @@ async function readLastLine(
     const none = follower.containers.length === 0 ? '(the run that crashed has no log file)' : '(empty)';
     return last === undefined
       ? none
-      : safeLogText(last.trim().slice(0, lineLengthMax)).replaceAll('\t', '  ');
+      : safeLogText(new CredentialMasker().mask(last.trim()).slice(0, lineLengthMax)).replaceAll('\t', '  ');
   } catch (error) {
     return safeLogText(`(${describeFailure(root, error)})`);
   } finally {

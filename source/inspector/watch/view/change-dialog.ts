@@ -12,6 +12,7 @@ import {
 import type { Row } from '../../../base/text/row.js';
 import { cutRow, rowText, span } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
+import { markValue } from '../../../base/text/value-spans.js';
 import { findChangedObject, findIdentifyingValue } from '../../../keyspace/watch/changed-object.js';
 import { describeChange } from '../../../keyspace/watch/describe-change.js';
 import { findWriterOfChange } from '../../../keyspace/watch/incremental-filter.js';
@@ -40,7 +41,10 @@ function labelledRows(label: string, text: string, columns: number): readonly Ro
   const lines = wrap(text, columns - labelWidth);
   const shown = lines.length > keyLinesMax ? [...lines.slice(0, keyLinesMax - 1), `…${lines.at(-1)}`] : lines;
   return shown.map(
-    (line, index): Row => [span(fit(index === 0 ? label : '', labelWidth), 'dim'), span(line)],
+    (line, index): Row => [
+      span(fit(index === 0 ? label : '', labelWidth), 'dim'),
+      label === 'what' ? markValue(span(line)) : span(line),
+    ],
   );
 }
 
@@ -135,7 +139,7 @@ function comparisonRows(
     return [[span('The previous value is not known.', 'warning')]];
   }
   const isMasked = !isRevealed && holdsSecrets(change);
-  const rows = differenceRows(change, columns, { isMasked, showsManagers });
+  const rows = differenceRows(change, columns, { isMasked, showsManagers }).map((row) => row.map(markValue));
   return isMasked ? [...rows, [span('Values of Secrets are masked. Press x to show them.', 'dim')]] : rows;
 }
 

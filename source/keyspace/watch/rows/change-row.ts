@@ -4,6 +4,7 @@ import { cellWidth, fit, fitRight, takeLastCells } from '../../../base/text/cell
 import { byteSize, clockTime, clockTimeMs, formatNumber } from '../../../base/text/quantities.js';
 import type { Row, Span, Tone } from '../../../base/text/row.js';
 import { cutRow, fitRow, rowText, rowWidth, span } from '../../../base/text/rows.js';
+import { markValue } from '../../../base/text/value-spans.js';
 import { findIdentifyingValue } from '../changed-object.js';
 import type { ChangeWords, LoggedChange } from '../log-entry.js';
 import { previewChange } from '../preview.js';
@@ -88,13 +89,16 @@ function writerText(writer: string, width: number): string {
 function wordsRow(change: LoggedChange, words: ChangeWords | undefined, width: number, column: number): Row {
   const parts = listParts(change, words);
   if (parts.length === 0) {
-    return fitRow([span(previewChange(change), 'dim')], width);
+    return fitRow([span(previewChange(change), 'dim')], width).map(markValue);
   }
   const room = width - column;
   if (!words?.writer || column === 0 || measureMainPart(parts) > room) {
-    return fitRow(fitParts(parts, width), width);
+    return fitRow(fitParts(parts, width), width).map(markValue);
   }
-  return [...fitRow(fitParts(parts, room), room), span(writerText(words.writer, column), 'dim')];
+  return [
+    ...fitRow(fitParts(parts, room), room).map(markValue),
+    span(writerText(words.writer, column), 'dim'),
+  ];
 }
 
 /** Revisions differ in their last digits, so a long revision loses its first digits. */
@@ -112,7 +116,8 @@ function figuresRow({ size, revision }: LoggedChange, columns: Columns): Row {
 }
 
 /** Every row of a flood is new in each frame, and each colour is more text to send to the terminal. */
-const keepSignColour = ({ text, tone, bold }: Span): Span => span(text, bold === true ? tone : undefined);
+const keepSignColour = ({ text, tone, bold, isValue }: Span): Span =>
+  isValue ? { text, isValue } : span(text, bold === true ? tone : undefined);
 
 /** Returns a row of exactly `width` cells. */
 export function changeRow(change: LoggedChange, width: number, options: RowOptions = {}): Row {

@@ -1,5 +1,6 @@
 /** The description of a change on a screen. Unlike the text for a pipe, it has the cause of a pod's failure. */
 
+import { CredentialMasker } from '../../../base/credentials/masker.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { describeValue, type KubeObject } from '../../../kubernetes/codec/describe.js';
 import { findChangeCause } from '../../../kubernetes/tail/change-cause.js';
@@ -7,9 +8,8 @@ import { readWriteTime } from '../../history/log/write-time.js';
 import { type PhraseRatings, summariseObject } from '../../history/summarise-object.js';
 import { describeMaskedChange } from '../describe-change.js';
 import type { ChangeWords, LoggedChange } from '../log-entry.js';
-import { mayBeInScope } from '../pod-scope.js';
-import { CredentialMasker } from '../../../base/credentials/masker.js';
 import { maskValue } from '../mask-value.js';
+import { mayBeInScope } from '../pod-scope.js';
 
 function readObject(value: Uint8Array | undefined): KubeObject | undefined {
   const described = value && maskValue('', describeValue(value), new CredentialMasker());

@@ -20,7 +20,7 @@ const text = (entry: LogEntry, width: number): string =>
 
 const say = (base: LoggedChange, words: ChangeWords): LoggedChange => ({
   ...base,
-  notes: { described: { words } },
+  notes: { masked: { words } },
 });
 
 describe('a line of the log', () => {
