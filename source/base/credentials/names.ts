@@ -60,9 +60,10 @@ export function classifyKey(key: string): NameKind | undefined {
 
 const switchOrReference =
   /^(?:|true|false|yes|no|on|off|null|none|~|enabled|disabled|required|optional|\[\]|\{\}|\$\{\w+\}|\$\(\w+\))$/iu;
+const filePath = /^\/(?:etc|home|mnt|opt|root|run|srv|usr|var)\/[\w./-]+$/u;
 const methodOrCount =
   /^(?:basic|bearer|digest|jwt|ldap|m?tls|oauth2?|oidc|rbac|saml|simple|token|password|\d{1,5})$/iu;
 
 /** True for a value that is no credential in spite of its name: `use_token: true`, `auth: ldap`. */
 export const isHarmless = (value: string, kind: NameKind): boolean =>
-  switchOrReference.test(value) || (kind !== 'single' && methodOrCount.test(value));
+  switchOrReference.test(value) || filePath.test(value) || (kind !== 'single' && methodOrCount.test(value));

@@ -67,6 +67,7 @@ test('harmless values with similar names stay', () => {
   for (const text of [
     'use_token: true',
     'auth: ldap',
+    '--kubelet-client-key=/etc/kubernetes/pki/client.key',
     'http://auth:8080/a@b',
     'acme/auth:1.2',
     'acme/vault-token:1.2',
