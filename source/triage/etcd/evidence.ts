@@ -325,6 +325,8 @@ export interface DiskEvidence extends Pick<FreeSpace, 'freeBytes' | 'inodes' | '
   /** The data directory, or the WAL directory. */
   readonly directory: string;
   readonly holds: 'database' | 'log' | 'both';
+  /** The page size of the database on it. Missing if that file cannot be read. */
+  readonly pageBytes?: number;
   /** The bytes that etcd can write beyond `freeBytes`, because it runs as root. */
   readonly reservedBytes: number;
   /** Names the files that fill it. Only searched while it is almost full. Safe text. */

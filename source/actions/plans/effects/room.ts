@@ -18,11 +18,12 @@ import {
 import { hasAlarm } from '../../../triage/etcd/rules/alarms.js';
 import { usableBytes } from '../../../triage/etcd/rules/disk-space.js';
 import { measureQuotaUse } from '../../../triage/etcd/rules/storage.js';
+import { findPageBytes } from '../page-size.js';
 import type { PlanCheck } from '../plan.js';
 import { cautionCheck, failCheck, passCheck } from '../plan-checks.js';
 import type { KeysEffect } from './effect.js';
 import type { MemberDisks } from './member-disks.js';
-import type { WriteVolume } from './write-volume.js';
+import { scaleToPages, type WriteVolume } from './write-volume.js';
 
 /** The share of the quota above which a plan warns, and which a test must not exceed. */
 const muchShare = 0.8;
@@ -51,7 +52,7 @@ export function checkRoom(
   const quotas = needsQuota
     ? findRespondingMembers(evidence).flatMap((each) =>
         effect.kind === 'writes-keys'
-          ? [checkQuota(each, effect, next, () => adviseOnQuota(evidence))]
+          ? [checkQuota(each, effect, next, evidence)]
           : checkDeletion(each, effect, next),
       )
     : [];
@@ -98,7 +99,7 @@ function checkQuota(
   responding: RespondingMember,
   effect: KeysEffect,
   next: WriteVolume,
-  advise: () => Text,
+  evidence: ClusterEvidence,
 ): PlanCheck {
   const name = memberLabel(responding.member);
   const use = measureQuotaUse(responding);
@@ -113,11 +114,15 @@ function checkQuota(
     return failCheck(`${text}: choose a smaller load or a shorter duration, or free space first`);
   }
   if (share > 1 - scaleReserve(quotaReserveShare * use.bytes, effect.volume) / use.bytes) {
-    return failCheck(message`${text}: ${advise()}`);
+    return failCheck(message`${text}: ${adviseOnQuota(evidence)}`);
   }
-  // The leaf may also hold earlier values of this size. That is not known, so it is no reason to refuse.
-  if (predictFileBytes(responding, effect, next, Infinity) >= use.bytes) {
-    return cautionCheck(message`${text}, but etcd's copies of values this large may fill it: ${advise()}`);
+  // The leaf may also hold earlier values of this size, and larger pages may waste more. Neither is certain, so neither refuses.
+  if (
+    predictFileBytes(responding, effect, scaleToPages(next, findPageBytes(evidence)), Infinity) >= use.bytes
+  ) {
+    return cautionCheck(
+      message`${text}, but etcd's copies of values this large may fill it: ${adviseOnQuota(evidence)}`,
+    );
   }
   return use.assumed || share > muchShare ? cautionCheck(text) : passCheck(text);
 }

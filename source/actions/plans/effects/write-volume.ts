@@ -1,3 +1,5 @@
+import { usualPageBytes } from '../page-size.js';
+
 /** The space that writes take in etcd, in bytes. */
 export interface WriteVolume {
   /** The pages that the database needs. */
@@ -12,20 +14,19 @@ export interface WriteVolume {
 
 export const noWrites: WriteVolume = { storedBytes: 0, requestBytes: 0, largestBytes: 0 };
 
-const pageBytes = 4096;
 const pageHeaderBytes = 16;
 /** bbolt's element header, the revision as its key, and the other fields of a KeyValue. */
 const recordOverheadBytes = 64;
 /** etcd fills the leaves of its `key` bucket to 90 %. */
-const leafBytes = 0.9 * pageBytes - pageHeaderBytes;
+const filledPart = 0.9;
 
 /**
  * Estimates the database space of one revision of a key. bbolt keeps at least two records in a leaf, and rounds the leaf
  * up to whole pages. A value of 2,050 bytes therefore takes 4,096.
  */
-function measureRecord(keyAndValueBytes: number): number {
+function measureRecord(keyAndValueBytes: number, pageBytes = usualPageBytes): number {
   const bytes = keyAndValueBytes + recordOverheadBytes;
-  const perLeaf = Math.max(2, Math.floor(leafBytes / bytes));
+  const perLeaf = Math.max(2, Math.floor((filledPart * pageBytes - pageHeaderBytes) / bytes));
   const branchBytes = 40;
   return (Math.ceil((pageHeaderBytes + perLeaf * bytes) / pageBytes) * pageBytes + branchBytes) / perLeaf;
 }
@@ -50,6 +51,13 @@ export const measureWrites = (count: number, keyAndValueBytes: number): WriteVol
   storedBytes: count * measureRecord(keyAndValueBytes),
   requestBytes: count * (keyAndValueBytes + recordOverheadBytes),
   largestBytes: count === 0 ? 0 : keyAndValueBytes,
+});
+
+/** Converts a volume to another page size, as if all its records were like the largest. */
+export const scaleToPages = (volume: WriteVolume, pageBytes: number): WriteVolume => ({
+  ...volume,
+  storedBytes:
+    volume.storedBytes * (measureRecord(volume.largestBytes, pageBytes) / measureRecord(volume.largestBytes)),
 });
 
 export function addVolumes(one: WriteVolume, other: WriteVolume): WriteVolume {

@@ -1,10 +1,12 @@
 import { stat } from 'node:fs/promises';
+import { openDatabase } from '../../../../node-core/formats/bbolt/reader.js';
 import { errorCode } from '../../../../node-core/shared/disk-error.js';
 import { locateWal } from '../../../../node-core/shared/wal-location.js';
 import { readFreeSpace } from '../../../base/files/free-space.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { tryRead } from '../../../host/failed-reads.js';
 import type { HostFiles } from '../../../host/host-files.js';
+import { withFile } from '../../../host/read-file.js';
 import { observe } from '../../collect/observe.js';
 import type { DiskEvidence, ProbeResult } from '../../etcd/evidence.js';
 import { isAlmostFull } from '../../etcd/rules/disk-space.js';
@@ -40,12 +42,27 @@ async function listDisks(host: HostFiles, etcd: MemberFiles): Promise<readonly D
   const wal = await (walDirectory === undefined
     ? tryRead(locateWal(dataDirectory), (path) => readDisk(host, etcd, path))
     : readDisk(host, etcd, walDirectory));
+  const pages = await readPageSize(host, dataDirectory);
   return wal === undefined || wal.device === data.device
-    ? [{ ...data, holds: 'both' }]
+    ? [{ ...data, ...pages, holds: 'both' }]
     : [
-        { ...data, holds: 'database' },
+        { ...data, ...pages, holds: 'database' },
         { ...wal, holds: 'log' },
       ];
+}
+
+async function readPageSize(
+  host: HostFiles,
+  dataDirectory: string,
+): Promise<Pick<DiskEvidence, 'pageBytes'>> {
+  try {
+    const path = await host.actualPath(`${dataDirectory}/member/snap/db`);
+    const { pageBytes } = await withFile(path, openDatabase);
+    return { pageBytes };
+  } catch {
+    // Only estimates use the page size. Other probes report a database that cannot be read.
+    return {};
+  }
 }
 
 async function readDisk(

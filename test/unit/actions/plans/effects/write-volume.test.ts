@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import {
   measureWrite,
   measureWrites,
+  scaleToPages,
   sumVolumes,
 } from '../../../../../source/actions/plans/effects/write-volume.js';
 
@@ -53,4 +54,8 @@ test('a sum adds the sizes, and keeps the first of the largest requests', () => 
     largestBytes: 9,
     largestKey: 'b',
   });
+});
+
+test('two values of 33 kB take two pages of 64 KiB', () => {
+  assert.equal(Math.round(scaleToPages(measureWrites(2, 33_000), 65_536).storedBytes), 2 * 65_536 + 40);
 });

@@ -1,0 +1,11 @@
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { findMemberOnHost } from '../../triage/etcd/host.js';
+import { findValue } from '../../triage/etcd/probe-result.js';
+
+export const usualPageBytes = 4_096;
+
+/** bbolt uses the system's page size, which can be 16 or 64 KiB on ARM64. etcd's API does not report it. */
+export function findPageBytes(evidence: ClusterEvidence): number {
+  const disks = findMemberOnHost(evidence) && findValue(evidence.host?.disks);
+  return disks?.[0]?.pageBytes ?? usualPageBytes;
+}
