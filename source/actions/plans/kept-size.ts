@@ -5,76 +5,66 @@
 
 import { sumOf } from '../../base/collections.js';
 import { leaseBytes } from '../../keyspace/leases/pile.js';
-import type { RevisionRange } from './compact-target.js';
-import type { SizeRange } from './space-estimate.js';
+import type { KeptSize } from './space-estimate.js';
 
-/** Versions of keys. `bytes` counts their keys and values. */
-interface Records {
-  readonly count: number;
+/** A version of a key. `bytes` counts its key and value. */
+export interface KeptRecord {
+  readonly key: string;
+  readonly revision: number;
   readonly bytes: number;
+  readonly isDeletion?: boolean;
 }
 
-export interface KeptRecords extends RevisionRange {
-  /** The revision of the compaction. */
-  readonly revision: number;
+export interface KeptRecords {
+  readonly records: readonly KeptRecord[];
+  /** True if `records` has everything that the compaction keeps. */
+  readonly isComplete: boolean;
+  /** A sample's low estimate of the keys and values that `records` lacks. */
+  readonly unreadBytes: number;
   readonly usedBytes: number;
-  /** The keys at `revision`. `errorBytes` is the uncertainty of a sample. */
-  readonly keys: Records & { readonly errorBytes: number };
-  /** The changes in the newest `revisions`, which may be fewer than are kept. */
-  readonly changes: Records & { readonly revisions: number };
+  readonly pageBytes: number;
   readonly leases: number;
 }
 
-const pageBytes = 4_096;
 /** etcd fills a leaf page to 90 %. */
-const filledBytes = pageBytes * 0.9;
-/** bbolt's element header, the revision as its key, and the other fields of a KeyValue. */
-const recordOverheadBytes = 48;
+const filledPart = 0.9;
+const pageHeaderBytes = 16;
+/** bbolt's element header, the revision as its key, and the other fields of a KeyValue, whose lengths vary. */
+const recordOverheadBytes = { min: 42, max: 64 };
 /** The meta pages, and the buckets of members and users. */
-const emptyFileBytes = 20_480;
-/** Values of mixed sizes waste no more than this in practice. */
-const mixedRatioMax = 1.4;
+const emptyFilePages = { min: 4, max: 10 };
 /** Branch pages, and the pages that the commits of a defragmentation leave free. */
 const slackRatio = 1.05;
+/** bbolt does not split a leaf with so few records. The next write copies the last leaf. */
+const lastLeafRecords = 4;
 
-type Bounds = readonly [low: number, high: number];
-
-export function estimateKeptSize(data: KeptRecords): SizeRange {
-  const { keys, changes, leases, revision, oldest, newest, usedBytes } = data;
-  const [keysLow] = estimatePages({ ...keys, bytes: Math.max(0, keys.bytes - keys.errorBytes) });
-  const [, keysHigh] = estimatePages({ ...keys, bytes: keys.bytes + keys.errorBytes });
-  const [changesLow, changesHigh] = estimatePages(changes);
-  // A revision that was not replayed is either like the newest revisions, or like the mean of all history.
-  const unread = Math.max(0, newest - revision - changes.revisions);
-  const sizes = [
-    Math.max(0, usedBytes - keysHigh) / Math.max(1, newest - oldest),
-    ...(changes.revisions === 0 ? [0] : [changesLow / changes.revisions, changesHigh / changes.revisions]),
-  ];
-  const fixed = emptyFileBytes + leases * leaseBytes.min;
-  const parts: readonly Bounds[] = [
-    [fixed, fixed],
-    [keysLow, keysHigh],
-    [changesLow, changesHigh],
-    [unread * Math.min(...sizes), unread * Math.max(...sizes)],
-  ];
-  return {
-    low: Math.round(sumOf(parts, ([low]) => low)),
-    high: Math.round(sumOf(parts, ([, high]) => high) * slackRatio),
+export function estimateKeptSize(data: KeptRecords): KeptSize {
+  const { isComplete, unreadBytes, usedBytes, pageBytes, leases } = data;
+  const records = data.records.toSorted((a, b) => a.revision - b.revision);
+  const latest = new Map(records.map(({ key, bytes, isDeletion }) => [key, isDeletion ? 0 : bytes]));
+  const currentBytes = sumOf([...latest.values()], (bytes) => bytes);
+  const measure = (end: 'min' | 'max'): number => {
+    const sizes = records.map(({ bytes }) => bytes + recordOverheadBytes[end]);
+    return (emptyFilePages[end] + countLeafPages(sizes, pageBytes)) * pageBytes + leases * leaseBytes[end];
   };
+  const low = Math.round(measure('min') + unreadBytes);
+  // Any record that was not read may be large, so only the space in use bounds an incomplete read.
+  const high = isComplete
+    ? Math.round(measure('max') * slackRatio) + sumOf(records.slice(-lastLeafRecords), ({ bytes }) => bytes)
+    : usedBytes;
+  return { low: Math.min(low, high), high, currentBytes, isComplete };
 }
 
-/**
- * A leaf has at least two records, and takes whole pages. Only the mean size is known, so the bounds are the pages for
- * records of equal size, and for records of mixed sizes.
- */
-function estimatePages({ count, bytes }: Records): Bounds {
-  if (count === 0) {
-    return [0, 0];
+/** Packs records as a defragmentation does: a leaf has at least two records, and takes whole pages. */
+function countLeafPages(sizes: readonly number[], pageBytes: number): number {
+  let [pages, leafBytes, leafRecords] = [0, pageHeaderBytes, 0];
+  for (const size of sizes) {
+    if (leafRecords >= 2 && leafBytes + size > pageBytes * filledPart) {
+      pages += Math.ceil(leafBytes / pageBytes);
+      [leafBytes, leafRecords] = [pageHeaderBytes, 0];
+    }
+    leafBytes += size;
+    leafRecords += 1;
   }
-  const size = bytes / count + recordOverheadBytes;
-  const perLeaf = Math.max(2, Math.floor(filledBytes / size));
-  const equal = (Math.ceil((perLeaf * size) / pageBytes) * pageBytes) / perLeaf;
-  const mixedRatio = perLeaf > 2 ? pageBytes / (filledBytes - size / 2) : 1 + pageBytes / 4 / size;
-  const mixed = size * Math.min(mixedRatioMax, mixedRatio);
-  return [count * Math.min(equal, mixed), count * Math.max(equal, mixed)];
+  return pages + Math.ceil(leafBytes / pageBytes);
 }

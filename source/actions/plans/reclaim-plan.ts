@@ -43,11 +43,12 @@ import {
   type SnapshotChoice,
 } from './snapshot-first.js';
 import {
+  correctCurrentBytes,
   describeShrinking,
   estimateSpace,
   hasFreePages,
+  type KeptSize,
   keepsMostHistory,
-  type SizeRange,
 } from './space-estimate.js';
 
 export interface ReclaimFacts extends DefragmentFacts {
@@ -58,7 +59,7 @@ export interface ReclaimFacts extends DefragmentFacts {
   /** The estimated size of the current values. */
   readonly liveBytes?: number | undefined;
   /** The size of what the compaction keeps. Undefined if it was not measured. */
-  readonly kept?: SizeRange | undefined;
+  readonly kept?: KeptSize | undefined;
   readonly snapshot: SnapshotChoice;
 }
 
@@ -105,6 +106,7 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget | undefined
   if (steps.length === 0) {
     return { kind: 'needless', reason: explainNeedless(evidence, oldestRevision.value) };
   }
+  const currentBytes = findCurrentBytes(facts);
   const space = estimateResult(facts, defragment);
   return {
     kind: 'plan',
@@ -131,8 +133,8 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget | undefined
           snapshot.kind === 'save' ? { bytes: measureSnapshot(evidence), space: snapshot.space } : undefined,
         ),
         ...(changes.length === 0 ? [] : checkSnapshot(snapshot)),
-        ...(isFull ? checkLiveValues(facts) : []),
-        ...checkKeptHistory(facts),
+        ...(isFull ? checkLiveValues(evidence, currentBytes) : []),
+        ...checkKeptHistory(facts, currentBytes),
       ],
       undo:
         compaction === undefined
@@ -145,6 +147,9 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget | undefined
     },
   };
 }
+
+const findCurrentBytes = ({ kept, liveBytes }: ReclaimFacts): number | undefined =>
+  liveBytes === undefined ? undefined : correctCurrentBytes(kept, liveBytes);
 
 const estimateResult = ({ evidence, kept }: ReclaimFacts, defragment: readonly PlanStep[]) =>
   defragment.length === 0 ? undefined : estimateSpace(listStatuses(evidence), kept);
@@ -220,7 +225,7 @@ function isFragmented(responding: RespondingMember, largestBytes: number): boole
 }
 
 /** Only a caution, because the size is an estimate. */
-function checkLiveValues({ evidence, liveBytes = 0 }: ReclaimFacts): readonly PlanCheck[] {
+function checkLiveValues(evidence: ClusterEvidence, liveBytes = 0): readonly PlanCheck[] {
   const shares = findRespondingMembers(evidence)
     .map(measureQuotaUse)
     .map((use) => (use === undefined || use.assumed ? 0 : liveBytes / use.bytes));
@@ -229,7 +234,10 @@ function checkLiveValues({ evidence, liveBytes = 0 }: ReclaimFacts): readonly Pl
   return share < mostlyLivePart ? [] : [cautionCheck(text)];
 }
 
-function checkKeptHistory({ evidence, kept, liveBytes }: ReclaimFacts): readonly PlanCheck[] {
+function checkKeptHistory(
+  { evidence, kept }: ReclaimFacts,
+  liveBytes: number | undefined,
+): readonly PlanCheck[] {
   const text = message`the history that is kept takes most of the file, as after a mass deletion. To drop all history, and every undo with it: ${onExamined('reclaim', '--keep', '0', '--snapshot', 'FILE')}`;
   return keepsMostHistory(listStatuses(evidence), kept, liveBytes) ? [cautionCheck(text)] : [];
 }

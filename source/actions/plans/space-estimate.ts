@@ -9,6 +9,19 @@ export interface SizeRange {
   readonly high: number;
 }
 
+/** The size of what a compaction keeps. */
+export interface KeptSize extends SizeRange {
+  /** The current keys and values among the versions that were read. */
+  readonly currentBytes: number;
+  /** True if all kept versions were read. */
+  readonly isComplete: boolean;
+}
+
+/** Corrects the sampled size of the current keys, because a sample misses a few large values among many small values. */
+export function correctCurrentBytes(kept: KeptSize | undefined, sampledBytes: number): number {
+  return kept?.isComplete ? kept.currentBytes : Math.max(sampledBytes, kept?.currentBytes ?? 0);
+}
+
 /** The largest file of the members, before and after a plan. */
 export interface SpaceEstimate {
   readonly before: number;
@@ -46,7 +59,7 @@ export function hasFreePages({ dbSize, dbSizeInUse = 0 }: FileStatus): boolean {
 }
 
 /** The middle of such a range is within a fifth of both ends. */
-const narrowRatio = 1.5;
+export const narrowRatio = 1.5;
 
 /** Returns `about 26 MB`, `12 MB to 40 MB`, `at most 142 MB` or `unknown`. */
 export function describeRange(range: SizeRange | undefined): string {

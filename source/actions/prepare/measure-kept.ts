@@ -5,42 +5,51 @@ import { replayRecent, sizeOf } from '../../keyspace/history/replay-recent.js';
 import type { MeasuringPorts } from '../../keyspace/largest-kinds.js';
 import type { LeaseCount } from '../../keyspace/leases/pile.js';
 import { sumOfRows } from '../../keyspace/search/describe-usage.js';
+import { KeyScan } from '../../keyspace/search/key-scan.js';
 import { sampleUsage, surveyUsage, type UsagePorts } from '../../keyspace/search/usage.js';
+import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
 import { defaultSeparator } from '../../keyspace/tree/separator.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { measureUsedBytes } from '../../triage/etcd/lease-space.js';
 import { listStatuses } from '../../triage/etcd/responding-members.js';
-import { estimateKeptSize, type KeptRecords } from '../plans/kept-size.js';
-import type { SizeRange } from '../plans/space-estimate.js';
+import { estimateKeptSize, type KeptRecord, type KeptRecords } from '../plans/kept-size.js';
+import { findPageBytes } from '../plans/page-size.js';
+import type { KeptSize } from '../plans/space-estimate.js';
 
 interface KeptPorts extends MeasuringPorts {
   readonly client: EtcdClient;
 }
 
-type Compaction = Omit<KeptRecords, 'keys' | 'changes'>;
+type RecordsRead = Pick<KeptRecords, 'records' | 'isComplete'>;
+type KeysRead = RecordsRead & Pick<KeptRecords, 'unreadBytes'>;
+
+interface Compaction extends Omit<KeptRecords, keyof KeysRead> {
+  readonly revision: number;
+  readonly newest: number;
+}
 
 export const describeCompaction = (
   evidence: ClusterEvidence,
-  oldest: number,
   revision: number,
   leases: LeaseCount | undefined,
 ): Compaction => ({
-  oldest,
   revision,
   newest: Math.max(...listStatuses(evidence).map((status) => status.revision)),
   usedBytes: measureUsedBytes(evidence),
+  pageBytes: findPageBytes(evidence),
   leases: leases?.count ?? 0,
 });
 
 /** A plan must not wait for long, and its reads must not load a cluster that is in trouble. */
 const timeMaxMs = 5_000;
-const replayLimits = { bytesMax: 4 * 1000 ** 2, changesMax: 5_000 };
+const scanBytesMax = 64 * 1000 ** 2;
+const replayLimits = { bytesMax: 32 * 1000 ** 2, changesMax: 50_000 };
 
 /** Estimates the size of what a compaction keeps. Undefined if that cannot be read in a few seconds. */
 export async function measureKept(
   { client, reads, signal }: KeptPorts,
   compaction: Compaction,
-): Promise<SizeRange | undefined> {
+): Promise<KeptSize | undefined> {
   if (reads === undefined) {
     return undefined;
   }
@@ -49,16 +58,43 @@ export async function measureKept(
     ...(signal ? [signal] : []),
   ]);
   const [keys, changes] = await Promise.all([
-    sampleKeys({ ...reads, signal: limited }, compaction.revision).catch(() => undefined),
-    replayChanges(client, compaction, limited).catch(() => undefined),
+    readKeys({ ...reads, signal: limited }, compaction.revision).catch(() => undefined),
+    replayChanges(client, compaction, limited).catch(() => ({ records: [], isComplete: false })),
   ]);
   return (
     keys &&
-    estimateKeptSize({ ...compaction, keys, changes: changes ?? { count: 0, bytes: 0, revisions: 0 } })
+    estimateKeptSize({
+      ...compaction,
+      records: [...keys.records, ...changes.records],
+      isComplete: keys.isComplete && changes.isComplete,
+      unreadBytes: keys.unreadBytes,
+    })
   );
 }
 
-async function sampleKeys(ports: UsagePorts, revision: number): Promise<KeptRecords['keys'] | undefined> {
+/** Reads the size of every key, unless a sample shows that this is expensive. */
+async function readKeys(ports: UsagePorts, revision: number): Promise<KeysRead> {
+  const { keys, bytes = 0, errorBytes } = await sampleKeys(ports, revision);
+  const leastBytes = bytes - errorBytes;
+  const isCheap = keys <= unaskedKeysMax && leastBytes <= scanBytesMax;
+  // A stream would continue to send values after the limit.
+  const { stream: _, ...paged } = ports;
+  const scan = new KeyScan({ prefix: '', revision, isPast: true, withValues: true }, paged);
+  const records: KeptRecord[] = [];
+  while (isCheap && !scan.done && scan.cost.bytes <= scanBytesMax) {
+    const page = await scan.next(ports.signal).catch(() => undefined);
+    if (page === undefined) {
+      break;
+    }
+    for (const { key, value, modRevision } of page) {
+      records.push({ key, revision: modRevision, bytes: key.length + (value?.length ?? 0) });
+    }
+  }
+  const unreadBytes = scan.done ? 0 : Math.max(0, leastBytes - scan.cost.bytes);
+  return { records, isComplete: scan.done, unreadBytes };
+}
+
+async function sampleKeys(ports: UsagePorts, revision: number) {
   const request = {
     by: 'prefix',
     prefix: '',
@@ -68,25 +104,25 @@ async function sampleKeys(ports: UsagePorts, revision: number): Promise<KeptReco
     isPast: true,
   } as const;
   const survey = await surveyUsage(request, ports);
-  const { keys, bytes, errorBytes } = sumOfRows(await sampleUsage(survey, true, ports));
-  return bytes === undefined ? undefined : { count: keys, bytes, errorBytes };
+  return sumOfRows(await sampleUsage(survey, true, ports));
 }
 
 async function replayChanges(
   client: EtcdClient,
   { revision, newest }: Compaction,
   signal: AbortSignal,
-): Promise<KeptRecords['changes'] | undefined> {
+): Promise<RecordsRead> {
   if (revision >= newest) {
-    return undefined;
+    return { records: [], isComplete: true };
   }
-  const createTally = () => ({
-    bytes: 0,
-    add(_key: string, kv: KeyValue): void {
-      this.bytes += sizeOf(kv);
-    },
-  });
+  const createTally = () => {
+    const records: KeptRecord[] = [];
+    const add = (key: string, kv: KeyValue): void => {
+      records.push({ key, revision: kv.modRevision, bytes: sizeOf(kv), isDeletion: kv.version === 0 });
+    };
+    return { records, add };
+  };
   const request = { after: revision, newest, ranges: { prefixes: [''], keys: [] }, ...replayLimits };
-  const { tally, changes, after } = await replayRecent(request, { client, signal }, createTally);
-  return { count: changes, bytes: tally.bytes, revisions: newest - after };
+  const { tally, after } = await replayRecent(request, { client, signal }, createTally);
+  return { records: tally.records, isComplete: after === revision };
 }

@@ -1,3 +1,4 @@
+import { byteSize } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { requireRaft } from '../../etcd/client/capabilities.js';
@@ -28,7 +29,7 @@ import { findRememberedMembers } from '../plans/new-member-log.js';
 import { type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js';
 import { planReclaim } from '../plans/reclaim-plan.js';
 import type { SnapshotChoice } from '../plans/snapshot-first.js';
-import type { SizeRange } from '../plans/space-estimate.js';
+import { correctCurrentBytes, type KeptSize, narrowRatio } from '../plans/space-estimate.js';
 import { describeCompaction, measureKept } from './measure-kept.js';
 
 /** The I/O for a plan that drops history. The clock and the reads find the revision of a time. */
@@ -59,17 +60,15 @@ export async function prepareCompact(
 /** Plans twice, because the first plan chooses the revision that is measured. */
 async function planWithKeptSize(
   ports: HistoryPorts,
-  { evidence, oldestRevision, leases }: CompactFacts & { readonly leases?: LeaseCount | undefined },
-  plan: (kept: SizeRange | undefined) => PlanResult,
+  { evidence, leases }: CompactFacts & { readonly leases?: LeaseCount | undefined },
+  plan: (kept: KeptSize | undefined) => PlanResult,
 ): Promise<PlanResult> {
   const planned = plan(undefined);
   const step =
     planned.kind === 'plan' ? planned.plan.steps.find((each) => each.kind === 'compact') : undefined;
-  return step === undefined || !oldestRevision.known
+  return step === undefined
     ? planned
-    : plan(
-        await measureKept(ports, describeCompaction(evidence, oldestRevision.value, step.revision, leases)),
-      );
+    : plan(await measureKept(ports, describeCompaction(evidence, step.revision, leases)));
 }
 
 /** The revision of a time is an estimate. */
@@ -124,20 +123,32 @@ export async function prepareReclaim(
     return snapshot;
   }
   const leases = await countLeases(ports, evidence, largest.liveBytes);
-  const usage = [...largest.usage, ...describeLeases(leases, evidence)];
   const facts = {
     evidence,
     contextName,
     limits,
     oldestRevision,
     ...largest,
-    usage,
     leases,
     snapshot,
   };
   // Nothing older than that time is left, so all history is kept.
   const wanted = dated?.kind === 'needless' ? ({ kind: 'revision', revision: 0 } as const) : dated;
-  return planWithKeptSize(ports, facts, (kept) => planReclaim({ ...facts, kept }, wanted));
+  return planWithKeptSize(ports, facts, (kept) => {
+    const usage = [
+      ...(correctUsage(kept, largest.liveBytes) ?? largest.usage),
+      ...describeLeases(leases, evidence),
+    ];
+    return planReclaim({ ...facts, usage, kept }, wanted);
+  });
+}
+
+/** Describes the current values if a full read contradicts their sample. */
+function correctUsage(kept: KeptSize | undefined, sampledBytes = 0): readonly Text[] | undefined {
+  const bytes = correctCurrentBytes(kept, sampledBytes);
+  return kept?.isComplete && Math.max(bytes, sampledBytes) > Math.min(bytes, sampledBytes) * narrowRatio
+    ? [`Current keys and values: ${byteSize(bytes)}. The rest is history, leases and overhead.`]
+    : undefined;
 }
 
 /** Undefined unless leases may fill the database. */

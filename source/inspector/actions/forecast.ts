@@ -29,6 +29,8 @@ const changedPart = 0.2;
 const changedBytesMin = 1000 ** 2;
 /** Bounds the measurements on a small cluster, whose kept history is replaced quickly. */
 const changedRevisionsMin = 1_000;
+/** A measurement reads the kept data, so more data is measured less often. */
+const readBytesPerRevision = 1_000;
 
 export function measureIfDue(state: ActionsState): ActionsStep {
   const { space, evidence, dialog, isFile } = state;
@@ -43,7 +45,8 @@ export function measureIfDue(state: ActionsState): ActionsStep {
   const isResized =
     measured === undefined ||
     Math.abs(usedBytes - measured.usedBytes) > Math.max(changedBytesMin, measured.usedBytes * changedPart);
-  const revisionsMax = Math.max(changedRevisionsMin, findCompaction(space)?.keptRevisions ?? 0);
+  const { keptRevisions = 0, kept } = findCompaction(space) ?? {};
+  const revisionsMax = Math.max(changedRevisionsMin, keptRevisions, (kept?.low ?? 0) / readBytesPerRevision);
   if (!isResized && revision - measured.revision <= revisionsMax) {
     return step(state);
   }

@@ -6,6 +6,8 @@ interface Compaction {
   readonly keptRevisions: number;
   /** Undefined if it was not measured. */
   readonly kept: SizeRange | undefined;
+  /** The bytes of current keys that the overview's sample has missed. Negative if the sample was too high. */
+  readonly missedBytes?: number;
 }
 
 export type Forecast =
@@ -32,3 +34,11 @@ export const initialSpace: SpaceState = {
 
 export const findCompaction = ({ forecast }: SpaceState): Compaction | undefined =>
   forecast?.kind === 'compaction' ? forecast.compaction : undefined;
+
+export function correctCurrentKeys(space: SpaceState): CurrentKeys {
+  const { currentKeys } = space;
+  const missedBytes = findCompaction(space)?.missedBytes ?? 0;
+  return currentKeys.kind === 'measured'
+    ? { ...currentKeys, bytes: Math.max(0, currentKeys.bytes + missedBytes) }
+    : currentKeys;
+}

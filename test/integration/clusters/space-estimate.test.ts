@@ -6,6 +6,8 @@ import { connect } from '../../support/etcd/connect.js';
 import { chooseVersions, etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { runProgram } from '../../support/program/run-program.js';
+import { scaleRounds } from '../../support/rounds.js';
+import { type SeededRandom, seededRandom } from '../../support/seeded-random.js';
 import { test } from '../../support/untimed-test.js';
 
 const writers = 50;
@@ -53,6 +55,13 @@ const cases: readonly {
   readonly keepsMost?: true;
 }[] = [
   { name: 'one busy key', fill: (client) => write(client, 2_000, () => ['/state', 15_000]) },
+  {
+    name: 'a few large values among many small values',
+    fill: async (client) => {
+      await write(client, 3_000, (index) => [`/objects/${index}`, index % 331 === 7 ? 1e6 : 100]);
+      await write(client, 400, () => ['/leader', 40]);
+    },
+  },
   { name: 'a mass deletion in the kept history', fill: deleteMany, keepsMost: true },
   { name: 'a mass deletion, with --keep 0', fill: deleteMany, flags: ['--keep', '0'] },
   {
@@ -113,4 +122,70 @@ for (const version of chooseVersions(etcdVersions)) {
       );
     });
   }
+}
+
+const distributions: readonly ((random: SeededRandom, usual: number) => number)[] = [
+  (_, usual) => usual,
+  (random, usual) => random.below(2 * usual),
+  (random) => 2 ** random.below(15),
+  (random) => (random.below(150) === 0 ? 100_000 + random.below(400_000) : 100),
+  (random) => Math.floor(300_000 / (1 + random.below(2_000))),
+];
+
+/** Writes three phases, each with its own sizes and number of keys. A phase may end with a mass deletion. */
+async function writeGenerated(client: EtcdClient, random: SeededRandom): Promise<void> {
+  for (const directory of ['/a', '/b', '/c']) {
+    const [size, usual, keys] = [
+      random.pick(distributions),
+      random.below(5_000),
+      random.pick([1, 30, 1_000]),
+    ];
+    await write(client, 100 + random.below(300), (index) => [
+      `${directory}/${index % keys}`,
+      size(random, usual),
+    ]);
+    if (random.chance(25)) {
+      await client.kv.deleteRange({
+        key: Buffer.from(`${directory}/`),
+        rangeEnd: Buffer.from(`${directory}0`),
+      });
+    }
+  }
+}
+
+for (const version of chooseVersions(etcdVersions)) {
+  test(`etcd ${version}: the estimate holds for generated sizes`, async (t) => {
+    if (!haveEtcd(t, version)) {
+      return;
+    }
+    // The status counts only committed pages, so each write is committed at once.
+    const etcd = await startEtcd({ version, members: 1, flags: ['--backend-batch-limit=1'] });
+    t.after(etcd.stop);
+    const client = connect(t, { endpoints: etcd.endpoints });
+    const env = { XDG_STATE_HOME: await emptyFolder(t) };
+    const shrink = async (kept: number): Promise<number> => {
+      const { header } = await client.maintenance.status();
+      await client.kv.compact({ revision: (header?.revision ?? 0) - kept, physical: true });
+      await client.maintenance.defragment();
+      return (await client.maintenance.status()).dbSize;
+    };
+    // The seeds are fixed, because an estimate may miss a rare distribution.
+    for (let seed = 1; seed <= scaleRounds(100); seed += 1) {
+      const random = seededRandom(seed);
+      await writeGenerated(client, random);
+      const kept = random.pick([0, 20, 150]);
+      const flags = ['--keep', String(kept), '-w', 'json', '--endpoints', etcd.endpoints.join()];
+      const dry = await runProgram(['reclaim', '--dry-run', ...flags], { env });
+      assert.equal(dry.code, 0, dry.stderr);
+      const { dbSizeBytesAfterMin: low, dbSizeBytesAfterMax: high } = (JSON.parse(dry.stdout) as Plan).space;
+      const result = await shrink(kept);
+      const figures = `seed ${seed}: ${low} to ${high}, result ${result}`;
+      t.diagnostic(figures);
+      const middle = (low + high) / 2;
+      assert.ok(result >= Math.min(low, middle / 1.5) && result <= Math.max(high, middle * 1.5), figures);
+      await write(client, 1, () => ['/last', 0]);
+      await client.kv.deleteRange({ key: Buffer.from('/'), rangeEnd: Buffer.from('0') });
+      await shrink(0);
+    }
+  });
 }

@@ -1,4 +1,5 @@
 import { chooseCompaction } from '../../../actions/plans/reclaim-target.js';
+import { correctCurrentBytes } from '../../../actions/plans/space-estimate.js';
 import { describeCompaction, measureKept } from '../../../actions/prepare/measure-kept.js';
 import { findOldestRevision } from '../../../actions/prepare/prepare-plan.js';
 import { safeText } from '../../../base/text/safe-text.js';
@@ -25,10 +26,11 @@ export async function measureForecast(
     return { kind: 'little-history' };
   }
   const { client, signal } = services;
-  const compaction = describeCompaction(evidence, oldest.value, revision, findValue(evidence.leases));
+  const compaction = describeCompaction(evidence, revision, findValue(evidence.leases));
   const kept =
     liveBytes === undefined
       ? undefined
       : await measureKept({ client, signal, reads: getStoredReads(services) }, compaction);
-  return { kind: 'compaction', compaction: { keptRevisions: newest - revision, kept } };
+  const missedBytes = liveBytes === undefined ? 0 : correctCurrentBytes(kept, liveBytes) - liveBytes;
+  return { kind: 'compaction', compaction: { keptRevisions: newest - revision, kept, missedBytes } };
 }

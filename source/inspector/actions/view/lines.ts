@@ -14,7 +14,7 @@ import { labelledMessages, labelledRows, paragraph } from '../../components/plan
 import { withholdUndo } from '../earlier-changes.js';
 import { type ActionGroup, actionItems } from '../list.js';
 import { findSelectedChange } from '../session-log.js';
-import { findCompaction } from '../space-state.js';
+import { correctCurrentKeys, findCompaction } from '../space-state.js';
 import type { ActionsState } from '../state.js';
 import { describeOutlook } from './outlook.js';
 import { spaceBarRows } from './space-bars.js';
@@ -57,11 +57,14 @@ function spaceRows({ evidence, findings, space }: ActionsState, width: number): 
   const { severity, text } = describeSize({ evidence, findings, file: undefined });
   const sign = severity === undefined ? [] : [severitySign(severity), span(' ')];
   const heading = headingRow('Space', [...sign, span(`${text} `)], width);
-  return [heading, ...(evidence === undefined ? [] : spaceBarRows(evidence, space.currentKeys, width))];
+  return [
+    heading,
+    ...(evidence === undefined ? [] : spaceBarRows(evidence, correctCurrentKeys(space), width)),
+  ];
 }
 
 function remarkRows({ evidence, space }: ActionsState, width: number): readonly Row[] {
-  const { currentKeys } = space;
+  const currentKeys = correctCurrentKeys(space);
   if (evidence === undefined) {
     return [];
   }

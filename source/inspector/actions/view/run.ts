@@ -23,7 +23,7 @@ import { columnWidth } from '../../components/table.js';
 import type { ActionsDialog, RunningDialog, StepProgress } from '../dialog.js';
 import { deletesOneRow } from '../keys-form.js';
 import { classifyOutcome, findUndoable } from '../session-log.js';
-import type { SpaceState } from '../space-state.js';
+import { correctCurrentKeys, type SpaceState } from '../space-state.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 import { close, copy, createLeaveBinding, openDetails, undoResult } from './bindings.js';
 import { commandRows, nextRows } from './command-rows.js';
@@ -79,12 +79,12 @@ export function runningView(
 function barRows(
   { space: estimate, evidence }: MaintenancePlan,
   results: RunResult['steps'],
-  { currentKeys }: SpaceState,
+  space: SpaceState,
   width: number,
 ): readonly Row[] {
   return estimate === undefined || evidence === undefined
     ? []
-    : [...spaceBarRows(evidence, currentKeys, width, joinSizes(results)), []];
+    : [...spaceBarRows(evidence, correctCurrentKeys(space), width, joinSizes(results)), []];
 }
 
 /** The reason why a step waits is shown below the steps, because it may be long. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { estimateKeptSize } from '../../../../source/actions/plans/kept-size.js';
+import { estimateKeptSize, type KeptRecords } from '../../../../source/actions/plans/kept-size.js';
 import {
   describeRange,
   describeShrinking,
@@ -18,14 +18,33 @@ test('an estimate says how much is known', () => {
   assert.equal(describe([file], { low: 150e6, high: 190e6 }), '170 MB → about 142 MB', 'no file grows');
 });
 
-test('kept revisions that were not read widen the estimate, if the newest revisions are unlike the older', () => {
-  const estimate = (revisions: number) =>
-    estimateKeptSize({
-      ...{ oldest: 1, revision: 90_001, newest: 100_001, usedBytes: 1e9, leases: 0 },
-      keys: { count: 10, bytes: 10e6, errorBytes: 0 },
-      changes: { count: revisions, bytes: revisions * 50, revisions },
-    });
-  assert.match(describeRange(estimate(10_000)), /^about 11 MB$/u);
-  // A tenth of 1 GB of history may be in the kept revisions.
-  assert.match(describeRange(estimate(100)), /^11 MB to 11\d MB$/u);
+const records = Array.from({ length: 1_000 }, (_, revision) => ({
+  key: `/${revision % 10}`,
+  revision,
+  bytes: 33_000,
+}));
+const estimate = (change: Partial<KeptRecords>) =>
+  estimateKeptSize({
+    records,
+    isComplete: true,
+    unreadBytes: 0,
+    usedBytes: 900e6,
+    pageBytes: 4_096,
+    leases: 0,
+    ...change,
+  });
+
+test('only the space in use bounds an incomplete read', () => {
+  assert.match(describeRange(estimate({})), /^about 3\d MB$/u);
+  assert.match(describeRange(estimate({ isComplete: false })), /^3\d MB to 900 MB$/u);
+  assert.match(describeRange(estimate({ isComplete: false, unreadBytes: 100e6 })), /^13\d MB to 900 MB$/u);
+});
+
+test('a value of more than half a page takes a whole page', () => {
+  assert.match(describeRange(estimate({ pageBytes: 65_536 })), /^about 6\d MB$/u);
+});
+
+test('the current keys are the last versions that are not deleted', () => {
+  const deletion = { key: '/0', revision: 1_000, bytes: 2, isDeletion: true };
+  assert.equal(estimate({ records: [deletion, ...records] }).currentBytes, 9 * 33_000);
 });
