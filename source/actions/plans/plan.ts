@@ -70,6 +70,12 @@ export interface MaintenancePlan {
   readonly happens: readonly Text[];
   /** Set for a plan that defragments. */
   readonly space?: SpaceEstimate | undefined;
+  /** The data that stays after `reclaim`. `usage` has sentences about the keys and leases. */
+  readonly remaining?: {
+    readonly usage: readonly Text[];
+    readonly currentBytes: number | undefined;
+    readonly revisions: number;
+  };
   /** Commands that do the same by hand. Empty when there are none. */
   readonly sameAs: readonly TypedCommand[];
   /** The checks of this action alone. `checkPlan` adds the checks that follow from the effects of the steps. */

@@ -116,6 +116,11 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget | undefined
       found: [...found, ...describeProgress(evidence, compaction === undefined, defragment, isFull)],
       background: found,
       space,
+      remaining: {
+        usage: facts.usage,
+        currentBytes,
+        revisions: countKeptRevisions(evidence, compaction, oldestRevision.value),
+      },
       happens: [
         ...(space === undefined ? [] : [`Size of the database: ${describeShrinking(space)}.`]),
         ...describeSnapshot(snapshot, save),
@@ -191,6 +196,12 @@ function planCompaction(
 
 const findNewestRevision = (evidence: ClusterEvidence): number =>
   Math.max(...findRespondingMembers(evidence).map(({ status }) => status.revision));
+
+const countKeptRevisions = (
+  evidence: ClusterEvidence,
+  compaction: Compaction | undefined,
+  oldest: number,
+): number => findNewestRevision(evidence) - (compaction?.revision ?? oldest);
 
 type DefragmentSteps = { readonly kind: 'steps'; readonly steps: readonly PlanStep[] } | RefusedPlan;
 

@@ -23,7 +23,7 @@ const worthwhileBytes = 2 * 1000 ** 2;
 /** History that takes more of the database is large. */
 const largePart = 0.25;
 /** A run ends by writing and deleting a test key. */
-const testWriteRevisions = 2;
+export const testWriteRevisions = 2;
 
 /** Returns the revision to compact at, or undefined if there is too little to drop. */
 export function chooseCompaction(

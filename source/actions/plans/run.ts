@@ -15,6 +15,7 @@ import { canResume, restartAdvice } from './interruption.js';
 import { joinSizes } from './join-sizes.js';
 import { replacementDetails } from './new-member-log.js';
 import { canRun, changesCluster, type MaintenancePlan, type PlanStep } from './plan.js';
+import { describeRemainingSpace } from './remaining-space.js';
 import { formatRevisions } from './revision-ranges.js';
 import { findDropReason } from './same-cluster.js';
 import { settleUndo } from './settle-undo.js';
@@ -52,7 +53,7 @@ export type StepResult = StepOutcome;
 /** `stopped` means that the run ended on request, between two steps. */
 export interface RunResult {
   readonly outcome: 'done' | 'stopped' | 'failed';
-  /** One sentence, safe text. */
+  /** One sentence, which advice may follow. Safe text. */
   readonly message: string;
   readonly steps: readonly StepResult[];
   readonly auditPath: string;
@@ -148,7 +149,7 @@ export async function runPlan(
     }
     return endRun('failed', safeText(error.message));
   }
-  return endRun('done', doneText(plan, steps));
+  return endRun('done', doneText(plan, steps, ports));
 }
 
 function explainNoRun(plan: MaintenancePlan, { isReadOnly }: MaintenancePorts): string | undefined {
@@ -158,9 +159,17 @@ function explainNoRun(plan: MaintenancePlan, { isReadOnly }: MaintenancePorts): 
   return canRun(plan) ? undefined : 'the plan’s checks do not pass; nothing was done';
 }
 
-function doneText({ action, title }: MaintenancePlan, steps: readonly StepResult[]): string {
+function doneText(
+  plan: MaintenancePlan,
+  steps: readonly StepResult[],
+  { commandFlags }: MaintenancePorts,
+): string {
+  const { action, title } = plan;
   if (action === 'reclaim') {
-    return freedText(steps);
+    const remaining = describeRemainingSpace(plan, joinSizes(steps)).map((text) =>
+      renderText(text, commandFlags),
+    );
+    return remaining.length === 0 ? freedText(steps) : `${freedText(steps)}, but ${remaining.join(' ')}`;
   }
   // Only the step knows the id of a new lease, and which leases it has kept.
   return `done: ${(action === 'grant-lease' || action === 'revoke-leases' ? steps[0]?.message : undefined) ?? title}`;

@@ -189,3 +189,25 @@ for (const version of chooseVersions(etcdVersions)) {
     }
   });
 }
+
+test('reclaim says what still fills a file, and its next step frees the space', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const etcd = await startEtcd({ version: '3.6', members: 1, flags: ['--quota-backend-bytes=10000000'] });
+  t.after(etcd.stop);
+  const client = connect(t, { endpoints: etcd.endpoints });
+  const env = { XDG_STATE_HOME: await emptyFolder(t) };
+  const reclaim = async (kept: string): Promise<string> => {
+    const flags = ['--keep', kept, '--endpoints', etcd.endpoints.join()];
+    const done = await runProgram(['reclaim', '--no-snapshot', '--yes', ...flags], { env });
+    assert.equal(done.code, 0, done.stderr);
+    return done.stdout;
+  };
+  await write(client, 1_050, (index) => [`/jobs/${index}`, 8_000]);
+  assert.match(await reclaim('10'), /still uses 8\d % of its quota\. .*most in \/jobs\/.*delete keys/u);
+  await write(client, 200, () => ['/leader', 10]);
+  await client.kv.deleteRange({ key: Buffer.from('/jobs/'), rangeEnd: Buffer.from('/jobs0') });
+  assert.match(await reclaim('10'), /still uses 8\d % of its quota\. .*10 kept revisions.*--keep 0/u);
+  assert.match(await reclaim('0'), /done: freed 8\.\d MB on 1 member\n/u);
+});

@@ -1,0 +1,45 @@
+import { formatCount, percent } from '../../base/text/quantities.js';
+import { message, type Text } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { findRespondingMembers, memberLabel } from '../../triage/etcd/responding-members.js';
+import { nameSnapshot } from '../../triage/etcd/rules/advised-commands.js';
+import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
+import { measureKnownUse } from '../../triage/etcd/rules/storage.js';
+import type { MaintenancePlan } from './plan.js';
+import { mostlyLivePart, nearlyFullPart, testWriteRevisions } from './reclaim-target.js';
+import type { SizeChange } from './steps.js';
+
+/** Says what fills a file that is still nearly full after `reclaim`, and what to do next. Empty if all files have room. */
+export function describeRemainingSpace(
+  { evidence, remaining }: MaintenancePlan,
+  sizes: readonly SizeChange[],
+): readonly Text[] {
+  if (evidence === undefined || remaining === undefined) {
+    return [];
+  }
+  const [fullest] = sizes
+    .map((change) => measureShare(evidence, change))
+    .toSorted((a, b) => b.share - a.share);
+  if (fullest === undefined || fullest.share < nearlyFullPart) {
+    return [];
+  }
+  const { usage, revisions, currentBytes = 0 } = remaining;
+  const isHistory = revisions > testWriteRevisions && currentBytes < fullest.bytes * mostlyLivePart;
+  const next = isHistory
+    ? message`To drop the ${formatCount(revisions, 'kept revision')}, and every undo with them: ${onExamined('reclaim', '--keep', '0', '--snapshot', nameSnapshot(evidence))}`
+    : message`Raise the quota, or delete keys and free the space again. To find the keys: ${onExamined('du')}`;
+  return [`${fullest.member} still uses ${percent(fullest.share)} of its ${fullest.limit}.`, ...usage, next];
+}
+
+function measureShare(evidence: ClusterEvidence, { member, before, after }: SizeChange) {
+  const responding = findRespondingMembers(evidence).find((each) => memberLabel(each.member) === member);
+  const quota = responding && measureKnownUse(responding)?.bytes;
+  const bytes = after.dbSize;
+  if (quota !== undefined) {
+    return { member, bytes, share: bytes / quota, limit: 'quota' };
+  }
+  // Before etcd 3.6, the status has no quota. A file that has raised the alarm was about as large.
+  const share = hasAlarm(evidence, 'NOSPACE') ? bytes / before.dbSize : 0;
+  return { member, bytes, share, limit: 'former size' };
+}
