@@ -17,11 +17,8 @@ interface Bar {
   readonly quota: number | undefined;
 }
 
-/** Far below its quota, a file would be too short to show its parts. */
-const quotaShownFrom = 0.25;
-
 /**
- * Draws a bar for each member, and the legend. All bars have one scale.
+ * Draws a bar for each member, and the legend. The full width is the quota, as in the overview, or else the largest file.
  * @param changes the sizes that a run has reported since `evidence`. Undefined outside a run
  */
 export function spaceBarRows(
@@ -35,7 +32,7 @@ export function spaceBarRows(
     1,
     ...bars.map(({ sizes, before }) => Math.max(sizes?.dbSize ?? 0, before?.dbSize ?? 0)),
   );
-  const quotas = bars.map(({ quota = 0 }) => (largest >= quota * quotaShownFrom ? quota : 0));
+  const quotas = bars.map(({ quota = 0 }) => quota);
   const scale = Math.max(largest, ...quotas);
   const nameWidth = columnWidth(
     bars.map(({ name }) => name),

@@ -48,8 +48,8 @@ test('a run shows a bar per member: what is over, elapsed and left, what waits',
   ]);
   assert.equal(title, 'Defragment 3 members ─ running');
   const steps = lines.slice(lines.indexOf('') + 1);
-  assert.match(lines[0] ?? '', /^m1 +█+░+ +412 MB$/);
-  assert.match(lines[1] ?? '', /^m2 +█+ +412 MB → 250 MB$/);
+  assert.match(lines[0] ?? '', /^m1 +█+░+·+ +412 MB$/);
+  assert.match(lines[1] ?? '', /^m2 +█+·+ +412 MB → 250 MB$/);
   assert.match(steps[0] ?? '', /^defragment m2 +✔ m2 freed 162 MB {2}2\.9 s$/);
   assert.match(steps[1] ?? '', /^defragment m3 +█{9}▌?░+ +1\.0 s, about 1\.5 s left$/);
   assert.match(steps[2] ?? '', /^leadership to m2 +░{24} {2}waiting$/);
@@ -85,7 +85,7 @@ test('the end tells what each member gave back, and where the audit log is', () 
   const result = { outcome: 'done', message: 'done', steps: [done], auditPath: '/state/audit.log' } as const;
   const text = linesOf({ kind: 'ended', plan: planOf(), result }).join('\n');
   assert.match(text, /✔ m2 freed 162 MB {2}2\.9 s/);
-  assert.match(text, /^m2 +█+ +412 MB → 250 MB$/m);
+  assert.match(text, /^m2 +█+·+ +412 MB → 250 MB$/m);
   assert.match(text, /\/state\/audit\.log/);
 });
 
