@@ -13,6 +13,8 @@ export interface KeptRecord {
   readonly revision: number;
   readonly bytes: number;
   readonly isDeletion?: boolean;
+  /** True for a deletion at the compaction's own revision, which only newer releases of etcd keep. */
+  readonly mayBeDropped?: boolean;
 }
 
 export interface KeptRecords {
@@ -44,7 +46,9 @@ export function estimateKeptSize(data: KeptRecords): KeptSize {
   const latest = new Map(records.map(({ key, bytes, isDeletion }) => [key, isDeletion ? 0 : bytes]));
   const currentBytes = sumOf([...latest.values()], (bytes) => bytes);
   const measure = (end: 'min' | 'max'): number => {
-    const sizes = records.map(({ bytes }) => bytes + recordOverheadBytes[end]);
+    const sizes = records
+      .filter(({ mayBeDropped }) => end === 'max' || !mayBeDropped)
+      .map(({ bytes }) => bytes + recordOverheadBytes[end]);
     return (emptyFilePages[end] + countLeafPages(sizes, pageBytes)) * pageBytes + leases * leaseBytes[end];
   };
   const low = Math.round(measure('min') + unreadBytes);

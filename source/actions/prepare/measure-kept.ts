@@ -112,17 +112,23 @@ async function replayChanges(
   { revision, newest }: Compaction,
   signal: AbortSignal,
 ): Promise<RecordsRead> {
-  if (revision >= newest) {
-    return { records: [], isComplete: true };
-  }
   const createTally = () => {
     const records: KeptRecord[] = [];
     const add = (key: string, kv: KeyValue): void => {
-      records.push({ key, revision: kv.modRevision, bytes: sizeOf(kv), isDeletion: kv.version === 0 });
+      const [isDeletion, isLater] = [kv.version === 0, kv.modRevision > revision];
+      if (isLater || isDeletion) {
+        records.push({
+          key,
+          revision: kv.modRevision,
+          bytes: sizeOf(kv),
+          isDeletion,
+          mayBeDropped: !isLater,
+        });
+      }
     };
     return { records, add };
   };
-  const request = { after: revision, newest, ranges: { prefixes: [''], keys: [] }, ...replayLimits };
+  const request = { after: revision - 1, newest, ranges: { prefixes: [''], keys: [] }, ...replayLimits };
   const { tally, after } = await replayRecent(request, { client, signal }, createTally);
-  return { records: tally.records, isComplete: after === revision };
+  return { records: tally.records, isComplete: after < revision };
 }
