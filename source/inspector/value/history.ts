@@ -42,7 +42,7 @@ export interface PastState {
   readonly steps: readonly HistoryStep[];
   readonly at: number;
   readonly compare: Compare;
-  /** Set for a Kubernetes object: its revisions are chosen from a list. */
+  /** Set if the revisions are chosen from a list, which is always so for a Kubernetes object. */
   readonly list?: { readonly isShown: boolean; readonly top: number };
   /** By revision, the rows of that list. */
   readonly changes?: ReadonlyMap<number, DescribedChange>;
@@ -73,7 +73,7 @@ export type HistoryEvent =
       readonly bypassUsers?: PastState['bypassUsers'];
     }
   | ({ readonly type: 'history-described'; readonly revision: number } & DescribedChange)
-  /** Back from a revision to the list. */
+  /** Shows the list of revisions. */
   | { readonly type: 'history-listed' }
   | { readonly type: 'history-failed'; readonly reason: string }
   /** Moves to older revisions, or to newer revisions if negative. */
@@ -81,8 +81,8 @@ export type HistoryEvent =
   /** Turns this comparison on, or off if it was on. */
   | { readonly type: 'history-compared'; readonly compare: 'older' | 'newer' };
 
-export function openPast(compare: Compare, isObject: boolean): PastState {
-  const list = isObject && { list: { isShown: compare === 'none', top: 0 } };
+export function openPast(compare: Compare, hasList: boolean): PastState {
+  const list = hasList && { list: { isShown: compare === 'none', top: 0 } };
   return {
     steps: [],
     at: 0,

@@ -282,17 +282,22 @@ function moveInList(
   });
 }
 
-function openHistory(state: ValueState, compare: Compare, isObject: boolean): ValueStep {
+function openHistory(state: ValueState, compare: Compare, hasList: boolean): ValueStep {
   const { key, moment, past } = state;
   return key === undefined || past !== undefined
     ? step(state)
-    : step({ ...showPast(state, openPast(compare, isObject)), search: isObject ? undefined : state.search }, [
-        { type: 'read-history', key, revision: moment, ...(isObject && { describes: true }) },
+    : step({ ...showPast(state, openPast(compare, hasList)), search: hasList ? undefined : state.search }, [
+        { type: 'read-history', key, revision: moment, ...(hasList && { describes: true }) },
       ]);
 }
 
 function reduceHistory(state: ValueState, event: HistoryEvent): Step<ValueState, ValueEffect> {
   const { key = '', past } = state;
+  if (event.type === 'history-listed' && past?.list === undefined) {
+    // A history without a list has not described its revisions, so it is read again.
+    const isOpenedOnHistory = past !== undefined && state.isOpenedOnHistory;
+    return openHistory({ ...state, past: undefined, isOpenedOnHistory }, 'none', true);
+  }
   switch (event.type) {
     case 'history-opened':
       return openHistory(

@@ -1,9 +1,20 @@
+import { describeValue, type KubeValue } from '../../kubernetes/codec/describe.js';
 import { describeUnseen } from './describe-end.js';
 import { isCreation } from './is-creation.js';
 import type { HistoryEnd, HistoryStep } from './key-history.js';
-import { decodeObject } from './object-changes.js';
 import { summariseObject } from './summarise-object.js';
-import { describeDiff, diffValues, isAboutEncryption } from './value-diff.js';
+import { describeDiff, diffValues, isAboutEncryption, type ValueDiff } from './value-diff.js';
+
+/** Returns the difference of two values, and both values decoded, as far as a description may show them. */
+export type CompareValues = (
+  before: Uint8Array,
+  after: Uint8Array,
+) => { readonly diff: ValueDiff; readonly sides: readonly (KubeValue | undefined)[] };
+
+const compareUnmasked: CompareValues = (before, after) => ({
+  diff: diffValues(before, after),
+  sides: [describeValue(before), describeValue(after)],
+});
 
 const unreadValues: Partial<Record<HistoryEnd['kind'], string>> = {
   compacted: 'the value before it is compacted',
@@ -20,6 +31,7 @@ export function describeStep(
   older: HistoryStep | undefined,
   end: HistoryEnd | undefined,
   isSecret: boolean,
+  compare = compareUnmasked,
 ): string {
   if (step.kind === 'deleted') {
     const words = describeDeletion(step.isLeaseEnd, older);
@@ -31,7 +43,7 @@ export function describeStep(
   if (older?.kind !== 'written') {
     return (end && unreadValues[end.kind]) ?? 'the value before it was not read';
   }
-  const words = describeValueChange(older.kv.value, step.kv.value, isSecret);
+  const words = describeValueChange(compare(older.kv.value, step.kv.value), isSecret);
   return step.kv.lease === older.kv.lease ? words : `${words}; lease changed`;
 }
 
@@ -46,13 +58,12 @@ function describeDeletion(isLeaseEnd: boolean | undefined, older: HistoryStep | 
  * Describes what happened to a Kubernetes object, and who wrote it. For other values it shows the first
  * difference.
  */
-function describeValueChange(before: Uint8Array, after: Uint8Array, isSecret: boolean): string {
-  const diff = diffValues(before, after);
+function describeValueChange({ diff, sides }: ReturnType<CompareValues>, isSecret: boolean): string {
   if (diff.kind === 'same' || isAboutEncryption(diff)) {
     return describeDiff(diff);
   }
-  const [old, now] = isSecret ? [] : [decodeObject(before), decodeObject(after)];
-  if (old === undefined || now === undefined) {
+  const [old, now] = isSecret ? [] : sides;
+  if (old?.kind !== 'object' || now?.kind !== 'object') {
     return isSecret ? 'value changed, masked' : describeDiff(diff);
   }
   const { words, writer } = summariseObject(old, now);

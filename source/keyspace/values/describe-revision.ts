@@ -1,7 +1,7 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { diffObjects } from '../../kubernetes/codec/diff.js';
 import type { KubeMap } from '../../kubernetes/codec/tree.js';
-import { describeStep } from '../history/describe-step.js';
+import { type CompareValues, describeStep } from '../history/describe-step.js';
 import type { HistoryEnd, HistoryStep } from '../history/key-history.js';
 import { decodeObject } from '../history/object-changes.js';
 import { detectNature } from './document.js';
@@ -18,10 +18,11 @@ export function describeRevision(
   key: ByteString,
   { step, older, end }: StepPair,
   showsSecrets: boolean,
+  compare?: CompareValues,
 ): string {
   const isSecret = (each: HistoryStep | undefined): boolean =>
     each?.kind === 'written' && detectNature(key, each.kv.value).isSecret;
-  return describeStep(step, older, end, !showsSecrets && (isSecret(step) || isSecret(older)));
+  return describeStep(step, older, end, !showsSecrets && (isSecret(step) || isSecret(older)), compare);
 }
 
 /** Kinds without a `spec`, such as a ConfigMap or a Role, have their desired state in other members. */

@@ -43,6 +43,7 @@ function isPossiblySecret(change: LoggedChange, value: KubeValue | undefined): b
   return isSecretKey(change.key) && !(value?.kind === 'object' && isSecret(value));
 }
 
+type Values = Pick<LoggedChange, 'key' | 'before' | 'after'>;
 type Sides = readonly [before: KubeValue | undefined, after: KubeValue | undefined];
 
 /** Returns the two values as a description may show them. */
@@ -56,7 +57,7 @@ const maskSides: Censor = (key, [before, after]) => {
   ];
 };
 
-const decodeSides = ({ key, before, after }: LoggedChange, censor: Censor): Sides =>
+const decodeSides = ({ key, before, after }: Values, censor: Censor): Sides =>
   censor(key, [before && describeValue(before), after && describeValue(after)]);
 
 function readContent(value: Uint8Array | undefined): KubeValue | undefined {
@@ -65,7 +66,7 @@ function readContent(value: Uint8Array | undefined): KubeValue | undefined {
 }
 
 /** Compares two values by their texts, which may be stored in a format such as gzip. */
-function diffContents({ key, before, after }: LoggedChange, censor: Censor): ValueDiff {
+function diffContents({ key, before, after }: Values, censor: Censor): ValueDiff {
   const diff = diffValues(before, after);
   if (diff.kind === 'bytes') {
     return diff;
@@ -78,6 +79,12 @@ function diffContents({ key, before, after }: LoggedChange, censor: Censor): Val
   const [old, now] = shown.map((side) => (side?.kind === 'text' ? Buffer.from(side.text) : undefined));
   return { ...diff, ...diffStoredValues(old, now) };
 }
+
+/** Compares two values of a key without their credentials. */
+export const compareMasked = (values: Values) => ({
+  diff: diffContents(values, maskSides),
+  sides: decodeSides(values, maskSides),
+});
 
 /** etcd reports the end of a lease as a deletion of its keys, and nothing tells the two apart. */
 function describeEndOfLease({ was }: LoggedChange, before: KubeValue | undefined): readonly string[] {

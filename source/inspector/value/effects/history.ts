@@ -7,6 +7,7 @@ import { BypassCheck } from '../../../keyspace/history/timeline/bypass-check.js'
 import { Budget, type BudgetRates } from '../../../keyspace/tree/budget.js';
 import { changesSpec, describeRevision, type StepPair } from '../../../keyspace/values/describe-revision.js';
 import { isLarge } from '../../../keyspace/values/document.js';
+import { compareMasked } from '../../../keyspace/watch/describe-change.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { createDecryptingClient } from '../../../kubernetes/encryption/decrypting-client.js';
 import { getSessionPast } from '../../effects/past.js';
@@ -66,7 +67,9 @@ export class HistoryRun {
     this.#dispatch({
       type: 'history-described',
       revision: revisionOf(step),
-      change: isSlow ? 'a large object: ⏎ compares it' : describeRevision(key, pair, false),
+      change: isSlow
+        ? 'a large value: ⏎ compares it'
+        : describeRevision(key, pair, false, (before, after) => compareMasked({ key, before, after })),
       isSpec: !isSlow && changesSpec(pair),
     });
   }

@@ -129,6 +129,15 @@ const historyBindings: readonly ValueBinding[] = [
     run: () => [{ type: 'history-moved', by: -1 }],
   },
   {
+    keys: ['@'],
+    action: 'value.versions',
+    isOnRow: true,
+    description: 'list the versions of the key, with what each one changed',
+    hint: ({ past }) => (past !== undefined && past.list === undefined ? 'list' : undefined),
+    disabled: (state) => (isListing(state) ? listed : explainNoKey(state.key)),
+    run: () => [{ type: 'history-listed' }],
+  },
+  {
     keys: ['d'],
     action: 'value.diff',
     description: 'show or hide what this revision changed',

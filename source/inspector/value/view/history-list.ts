@@ -1,4 +1,4 @@
-// The changes of a Kubernetes object, one row each, as `kube history` lists them.
+// The changes of a key, one row each, as `history` and `kube history` list them.
 
 import { cutMiddle } from '../../../base/text/cells.js';
 import { listWindow } from '../../../base/text/list-window.js';

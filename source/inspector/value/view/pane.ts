@@ -9,6 +9,7 @@ import { formatNames, lineCount } from '../../../keyspace/values/document.js';
 import { keyName } from '../../../keyspace/watch/rows/key-name.js';
 import { storedBytesOf } from '../../../kubernetes/codec/decryption-record.js';
 import { explainFailedDecryption } from '../../../kubernetes/codec/describe-storage.js';
+import { isRegistryKey } from '../../../kubernetes/codec/registry-key.js';
 import { messageLines } from '../../components/message-lines.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { createTypingHandler } from '../../components/text-field.js';
@@ -104,7 +105,7 @@ function linesText(state: ValueState): string {
   const { cursor, viewport } = state.view;
   const document = shownDocument(state);
   if (document === undefined || isEmpty(state)) {
-    return isListing(state) ? specLegend : '';
+    return isListing(state) && isRegistryKey(state.key ?? '', storedValue(state)) ? specLegend : '';
   }
   const lines = lineCount(document, viewport.columns);
   const wrapped = viewport.wrap && document.kind === 'text' ? ' · wrapped' : '';
@@ -261,8 +262,8 @@ export const valuePane: PaneModel<ValueState, ValueEvent> = {
   name: 'Value',
   bindings: valueBindings,
   subject: ({ key }) => ({ key }),
-  footer: ['x', '/', 'c', 'e', 'h', 'l', 'f', 'u', 'd', 'return'],
-  listUrgentHints: ({ past }) => (past === undefined ? [] : ['x', 'h', 'l', 'u', 'd']),
+  footer: ['x', '/', 'c', 'e', 'h', 'l', 'f', 'u', 'd', '@', 'return'],
+  listUrgentHints: ({ past }) => (past === undefined ? [] : ['x', 'h', 'l', 'u', 'd', '@']),
   close: ({ past }) => past && { type: 'history-closed' },
   view,
   dialog: valueDialog,

@@ -158,3 +158,21 @@ test('h lists the changes of an object, marks the changes of its spec, and ⏎ s
     );
   }
 });
+
+test('@ lists the versions of any key without its credentials, and ⏎ opens one', async () => {
+  const past: Past = [
+    [29_000_000, '{"host":"db1","password":"Xk29fjq1"}'],
+    [29_100_000, '{"host":"db2","password":"Xk29fjq1"}'],
+    [29_253_000, '{"host":"db2","password":"Zr77pwm4"}'],
+  ];
+  await withPast([80, 24], '/config/db', past, async (screen) => {
+    await screen.press('@');
+    await screen.advance(1_000);
+    assert.match(screen.frame, /29,253,000.*29,100,000.*db1.*db2.*29,000,000.*created/su);
+    assert.doesNotMatch(screen.frame, /Xk29|Zr77|same value|spec or data/u);
+    await screen.press('return');
+    assert.match(screen.frame, /Xk29fjq1.*Zr77pwm4/su);
+    await screen.press('escape');
+    assert.match(screen.frame, /REVISION +TIME/u);
+  });
+});
