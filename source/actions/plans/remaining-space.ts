@@ -1,6 +1,6 @@
 import { formatCount, percent } from '../../base/text/quantities.js';
-import { message, type Text } from '../../messages/message.js';
-import { onExamined } from '../../messages/typed-command.js';
+import { joinTexts, type Text } from '../../messages/message.js';
+import { onExamined, type TypedCommand } from '../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findRespondingMembers, memberLabel } from '../../triage/etcd/responding-members.js';
 import { nameSnapshot } from '../../triage/etcd/rules/advised-commands.js';
@@ -10,26 +10,39 @@ import type { MaintenancePlan } from './plan.js';
 import { mostlyLivePart, nearlyFullPart, testWriteRevisions } from './reclaim-target.js';
 import type { SizeChange } from './steps.js';
 
-/** Says what fills a file that is still nearly full after `reclaim`, and what to do next. Empty if all files have room. */
+/** `text` has no final punctuation, because it introduces the command. */
+export interface SpaceAdvice {
+  readonly text: Text;
+  readonly commands: readonly [TypedCommand];
+}
+
+/** Says what fills a file that is still nearly full after `reclaim`, and what to do next. Undefined if all files have room. */
 export function describeRemainingSpace(
   { evidence, remaining }: MaintenancePlan,
   sizes: readonly SizeChange[],
-): readonly Text[] {
+): SpaceAdvice | undefined {
   if (evidence === undefined || remaining === undefined) {
-    return [];
+    return undefined;
   }
   const [fullest] = sizes
     .map((change) => measureShare(evidence, change))
     .toSorted((a, b) => b.share - a.share);
   if (fullest === undefined || fullest.share < nearlyFullPart) {
-    return [];
+    return undefined;
   }
   const { usage, revisions, currentBytes = 0 } = remaining;
   const isHistory = revisions > testWriteRevisions && currentBytes < fullest.bytes * mostlyLivePart;
-  const next = isHistory
-    ? message`To drop the ${formatCount(revisions, 'kept revision')}, and every undo with them: ${onExamined('reclaim', '--keep', '0', '--snapshot', nameSnapshot(evidence))}`
-    : message`Raise the quota, or delete keys and free the space again. To find the keys: ${onExamined('du')}`;
-  return [`${fullest.member} still uses ${percent(fullest.share)} of its ${fullest.limit}.`, ...usage, next];
+  const state = `${fullest.member} still uses ${percent(fullest.share)} of its ${fullest.limit}.`;
+  const advise = (next: string, command: TypedCommand): SpaceAdvice => ({
+    text: joinTexts([state, ...usage, next], ' '),
+    commands: [command],
+  });
+  return isHistory
+    ? advise(
+        `To drop the ${formatCount(revisions, 'kept revision')}, and every undo with them`,
+        onExamined('reclaim', '--keep', '0', '--snapshot', nameSnapshot(evidence)),
+      )
+    : advise('Raise the quota, or delete keys and free the space again. To find the keys', onExamined('du'));
 }
 
 function measureShare(evidence: ClusterEvidence, { member, before, after }: SizeChange) {

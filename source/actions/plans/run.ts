@@ -166,10 +166,10 @@ function doneText(
 ): string {
   const { action, title } = plan;
   if (action === 'reclaim') {
-    const remaining = describeRemainingSpace(plan, joinSizes(steps)).map((text) =>
-      renderText(text, commandFlags),
-    );
-    return remaining.length === 0 ? freedText(steps) : `${freedText(steps)}, but ${remaining.join(' ')}`;
+    const advice = describeRemainingSpace(plan, joinSizes(steps));
+    return advice === undefined
+      ? freedText(steps)
+      : `${freedText(steps)}, but ${renderText(advice.text, commandFlags)}: ${commandText(advice.commands[0], commandFlags)}`;
   }
   // Only the step knows the id of a new lease, and which leases it has kept.
   return `done: ${(action === 'grant-lease' || action === 'revoke-leases' ? steps[0]?.message : undefined) ?? title}`;

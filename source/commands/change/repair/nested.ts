@@ -2,12 +2,14 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
+import { joinSizes } from '../../../actions/plans/join-sizes.js';
 import {
   failedChecks,
   type MaintenancePlan,
   type PlanResult,
   refusePlan,
 } from '../../../actions/plans/plan.js';
+import { describeRemainingSpace, type SpaceAdvice } from '../../../actions/plans/remaining-space.js';
 import { type MaintenancePorts, type RunEvent, runPlan } from '../../../actions/plans/run.js';
 import type { RemedyStep } from '../../../actions/repair/remedy.js';
 import { explainUnconfirmed } from '../../../actions/repair/repair-plan.js';
@@ -34,6 +36,7 @@ const catchUpMaxMs = 15 * minuteMs;
 interface NestedTask extends StepTask {
   /** Gets each plan of the command, also a plan that must not run. */
   onPlan(plan: MaintenancePlan): void;
+  onAdvice(advice: SpaceAdvice): void;
 }
 
 export class NestedCommands {
@@ -85,7 +88,7 @@ export class NestedCommands {
     planned: PlanResult,
     previewed: PlanResult | undefined,
     ports: MaintenancePorts,
-    { stop, onWait, onPlan }: NestedTask,
+    { stop, onWait, onPlan, onAdvice }: NestedTask,
     onBegin: () => void,
   ): Promise<string> {
     const render = (text: Text) => renderText(text, ports.commandFlags);
@@ -126,6 +129,10 @@ export class NestedCommands {
       throw new ExpectedError(
         isLate ? `the member has not caught up within ${duration(catchUpMaxMs)}` : result.message,
       );
+    }
+    const advice = describeRemainingSpace(plan, joinSizes(result.steps));
+    if (advice !== undefined) {
+      onAdvice(advice);
     }
     return (plan.steps.length === 1 ? result.steps[0]?.message : undefined) ?? result.message;
   }

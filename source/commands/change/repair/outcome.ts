@@ -212,7 +212,7 @@ export async function finishRepair(
   if (session.mayChange) {
     await removeJournal(invocation.io.env);
   }
-  const next = remedy.afterwards ?? [];
+  const next = [...session.advice, ...(remedy.afterwards ?? [])];
   const common = { findings, result, headline: critical, next, journal };
   if (shortfall === undefined && critical !== undefined) {
     const again = {

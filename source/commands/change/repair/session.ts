@@ -6,6 +6,7 @@ import { makeDirectory } from '../../../../node-core/shared/make-directory.js';
 import { checkHostSteps } from '../../../actions/plans/effects/check-plan.js';
 import { checkRootRole } from '../../../actions/plans/effects/root-role.js';
 import type { MaintenancePlan, PlanCheck } from '../../../actions/plans/plan.js';
+import type { SpaceAdvice } from '../../../actions/plans/remaining-space.js';
 import { runProgram } from '../../../actions/plans/run-program.js';
 import { type Journal, nameRepairDirectory, writeJournal } from '../../../actions/repair/journal.js';
 import type {
@@ -41,6 +42,8 @@ export class RepairSession {
   confirmedGaps: readonly Gap[] = [];
   /** True once a step has read the stopped member's data, and found it damaged. */
   hasFoundDamage = false;
+  /** The advice that follows from the results of the steps. */
+  readonly advice: SpaceAdvice[] = [];
   /** Ends the work that a step has left running. */
   readonly end = new AbortController();
   readonly #commands: ProgramCommands;
@@ -142,6 +145,7 @@ export class RepairSession {
           ? runProgram(step, io.env).then(() => undefined)
           : this.#nest(this.journal).run(step, step === preview?.step ? preview.planned : undefined, {
               ...task,
+              onAdvice: (advice) => this.advice.push(advice),
               onPlan: ({ salvage }) => {
                 this.hasFoundDamage ||= salvage !== undefined;
               },
