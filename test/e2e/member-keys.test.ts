@@ -27,7 +27,7 @@ async function enter(shell: Shell, text: string): Promise<void> {
   shell.type('\r');
 }
 
-test('at 80×24, the keys of the Members pane lead, move and remove a member', async (t) => {
+test('at 80×24, the keys of the Members pane defragment, lead, move and remove a member', async (t) => {
   if (!haveEtcd(t, '3.7')) {
     return;
   }
@@ -41,6 +41,8 @@ test('at 80×24, the keys of the Members pane lead, move and remove a member', a
   const follower = [...members.matchAll(/(m\d) +follower/gu)].at(-1)?.[1] ?? '';
   shell.type('j'.repeat(Number(follower.slice(1)) - 1));
   await shell.see(new RegExp(`❯\\S ${follower}`, 'u'));
+  shell.type('F');
+  await confirm(shell, new RegExp(`Defragment ${follower} .*checks passed`, 'su'));
   shell.type('L');
   await confirm(shell, new RegExp(`Make ${follower} the leader`, 'u'));
   await shell.see(new RegExp(`${follower} +leader`, 'u'));
@@ -64,6 +66,6 @@ test('at 80×24, the keys of the Members pane lead, move and remove a member', a
     [...log.matchAll(/"action":"([^"]+)"/gu)]
       .map(([, action]) => action)
       .filter((each) => each !== 'confirm'),
-    ['move-leader', 'update-member', 'move-leader', 'remove-member'],
+    ['defragment', 'move-leader', 'update-member', 'move-leader', 'remove-member'],
   );
 });

@@ -21,6 +21,9 @@ import { defragmentPauseMs, estimateSpace } from './space-estimate.js';
 
 type DefragmentStep = Extract<PlanStep, { kind: 'defragment' | 'move-leader' }>;
 
+/** All voting members, or the members with these ids. */
+export type ChosenMembers = 'all' | ReadonlySet<bigint>;
+
 export interface DefragmentFacts {
   readonly evidence: ClusterEvidence;
   /** The operator's name for the cluster. */
@@ -36,7 +39,7 @@ export interface DefragmentFacts {
  * Plans to defragment one member at a time: followers first, and the leader last, after it has handed over
  * the leadership.
  */
-export function planDefragment(facts: DefragmentFacts, members: 'all' | ReadonlySet<bigint>): PlanResult {
+export function planDefragment(facts: DefragmentFacts, members: ChosenMembers): PlanResult {
   const { evidence, contextName, limits } = facts;
   if (limits !== undefined) {
     return refusePlan(`only root may defragment: ${limits.inWords}`);
@@ -94,10 +97,7 @@ function titleOf(chosen: readonly RespondingMember[]): string {
     : `Defragment ${formatCount(chosen.length, 'member')}`;
 }
 
-function orderMembers(
-  evidence: ClusterEvidence,
-  members: 'all' | ReadonlySet<bigint>,
-): readonly RespondingMember[] {
+function orderMembers(evidence: ClusterEvidence, members: ChosenMembers): readonly RespondingMember[] {
   const leader = findRespondingLeader(evidence);
   return findRespondingMembers(evidence)
     .filter(({ member, status }) => !member.isLearner && (members === 'all' || members.has(status.memberId)))

@@ -22,7 +22,7 @@ import {
 } from '../../triage/etcd/responding-members.js';
 import { type CompactFacts, planCompact } from '../plans/compact-plan.js';
 import type { CompactTarget, DatedTarget } from '../plans/compact-target.js';
-import { planDefragment } from '../plans/defragment-plan.js';
+import { type ChosenMembers, planDefragment } from '../plans/defragment-plan.js';
 import { type AlarmKind, planDisarm } from '../plans/disarm-plan.js';
 import type { MembershipFacts } from '../plans/membership-plan.js';
 import { findRememberedMembers } from '../plans/new-member-log.js';
@@ -183,9 +183,13 @@ export async function chooseSnapshot(
   return findSnapshot(path, client, nowMs(), signal);
 }
 
-export async function prepareDefragment(ports: ObservePorts, contextName: string): Promise<PlanResult> {
+export async function prepareDefragment(
+  ports: ObservePorts,
+  contextName: string,
+  members: ChosenMembers = 'all',
+): Promise<PlanResult> {
   const [limits, evidence] = await Promise.all([ports.client.auth.limits(), collectHostEvidence(ports)]);
-  return planDefragment({ evidence, contextName, limits }, 'all');
+  return planDefragment({ evidence, contextName, limits }, members);
 }
 
 export async function prepareDisarm(

@@ -1,4 +1,5 @@
 import { confirmationFor } from '../../actions/plans/confirmation.js';
+import type { ChosenMembers } from '../../actions/plans/defragment-plan.js';
 import type { AlarmKind } from '../../actions/plans/disarm-plan.js';
 import { defaultLoadOptions } from '../../actions/plans/load/load-options.js';
 import type { MemberChange } from '../../actions/plans/member-change.js';
@@ -7,7 +8,7 @@ import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { mayBeHealthy, memberLabel } from '../../triage/etcd/responding-members.js';
 import { revisionsToKeep } from '../../triage/etcd/rules/advised-commands.js';
 import { alarmsOf } from '../../triage/etcd/rules/alarms.js';
-import type { Intent } from '../state/intent.js';
+import type { Intent, MemberAction } from '../state/intent.js';
 import { replacedText } from '../state/session.js';
 import { step } from '../state/step.js';
 import type { ActionsDialog } from './dialog.js';
@@ -99,7 +100,7 @@ export function chooseAction(state: ActionsState): ActionsStep {
     case 'rescue':
       return beginPlanning(state, 'rescue', { type: 'plan-rescue' });
     case 'defragment':
-      return beginPlanning(state, 'defragment', { type: 'plan-defragment', contextName: state.contextName });
+      return beginDefragment(state, 'all');
     case 'disarm':
       return beginPlanning(state, 'disarm', {
         type: 'plan-disarm',
@@ -128,7 +129,7 @@ export function showRecovery(state: ActionsState): ActionsStep {
 /** Asks for the name and the URL of a new member first. Other changes can be planned at once. */
 export function beginMemberChange(
   state: ActionsState,
-  change: MemberChange['kind'],
+  change: MemberAction,
   id: bigint | undefined,
 ): ActionsStep {
   if (state.isFile || state.isPast || state.dialog !== undefined) {
@@ -141,8 +142,16 @@ export function beginMemberChange(
     const text = change === 'replace' ? `${member?.name ?? ''} ${url}`.trim() : url;
     return step({ ...state, dialog: { kind: 'member', change, id, name, text, problem: undefined } });
   }
-  return id === undefined ? step(state) : planMember(state, { kind: change, id });
+  if (id === undefined) {
+    return step(state);
+  }
+  return change === 'defragment'
+    ? beginDefragment(state, new Set([id]))
+    : planMember(state, { kind: change, id });
 }
+
+const beginDefragment = (state: ActionsState, members: ChosenMembers): ActionsStep =>
+  beginPlanning(state, 'defragment', { type: 'plan-defragment', members, contextName: state.contextName });
 
 export const planMember = (state: ActionsState, change: MemberChange | 'add-own'): ActionsStep =>
   beginPlanning(state, 'members', {

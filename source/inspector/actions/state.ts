@@ -1,4 +1,5 @@
 import type { CompactTarget } from '../../actions/plans/compact-target.js';
+import type { ChosenMembers } from '../../actions/plans/defragment-plan.js';
 import type { AlarmKind } from '../../actions/plans/disarm-plan.js';
 import type { LoadOptions } from '../../actions/plans/load/load-options.js';
 import type { MemberChange } from '../../actions/plans/member-change.js';
@@ -179,7 +180,7 @@ export type ActionsEffect =
     }
   /** Cancels `plan-keys` or `write-report`. */
   | { readonly type: 'stop-reading' }
-  | { readonly type: 'plan-defragment'; readonly contextName: string }
+  | { readonly type: 'plan-defragment'; readonly members: ChosenMembers; readonly contextName: string }
   | { readonly type: 'plan-rescue' }
   | { readonly type: 'check-history'; readonly writes: readonly SeenWrite[] }
   | {

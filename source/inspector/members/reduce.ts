@@ -1,4 +1,3 @@
-import type { MemberChange } from '../../actions/plans/member-change.js';
 import { cacheLast } from '../../base/cache-last.js';
 import type { ConnectionState } from '../../etcd/client/api.js';
 import type { ForeignCluster } from '../../etcd/identity/foreign-cluster.js';
@@ -24,7 +23,7 @@ import { type Finding, ignoreWarnings } from '../../triage/finding.js';
 import type { RecentPast } from '../../triage/recent/recent-past.js';
 import { countFindings, worstSeverity } from '../../triage/severity.js';
 import { followRow, moveInList } from '../components/list-cursor.js';
-import type { Intent } from '../state/intent.js';
+import type { Intent, MemberAction } from '../state/intent.js';
 import type { SessionEvent, SessionFacts, ShownFile } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';
 import { type ClusterSummary, revisionRates, unknownCluster } from '../state/summary.js';
@@ -104,7 +103,7 @@ export type MembersEvent =
   | { readonly type: 'cursor-placed'; readonly cursor: number }
   | { readonly type: 'details-toggled' }
   | { readonly type: 'focus-changed'; readonly hasFocus: boolean }
-  | { readonly type: 'change-chosen'; readonly change: MemberChange['kind'] }
+  | { readonly type: 'change-chosen'; readonly change: MemberAction }
   | OwnEvent;
 
 export type MembersEffect = ProbeEffect | OwnEffect;

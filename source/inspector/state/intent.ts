@@ -27,6 +27,9 @@ export const paneIds = [
 
 export type PaneId = (typeof paneIds)[number];
 
+/** A plan that Members can request. */
+export type MemberAction = MemberChange['kind'] | 'defragment';
+
 /** A marked row of Keys: a key, or a directory whose path ends with the separator. */
 export interface Mark {
   readonly path: ByteString;
@@ -200,7 +203,7 @@ export type Intent =
   /** Plan a change of the members. `id` is the selected member; undefined to add a member. */
   | {
       readonly type: 'change-member';
-      readonly change: MemberChange['kind'];
+      readonly change: MemberAction;
       readonly id: bigint | undefined;
     }
   /** Select a member, such as a member that does not respond. */

@@ -96,7 +96,7 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
       return;
     }
     case 'plan-defragment':
-      void reportPlan('defragment', () => prepareDefragment(services, effect.contextName));
+      void reportPlan('defragment', () => prepareDefragment(services, effect.contextName, effect.members));
       return;
     case 'plan-disarm':
       void reportPlan('disarm', () => prepareDisarm(services, effect.alarm, effect.contextName));

@@ -1,8 +1,8 @@
-import type { MemberChange } from '../../../actions/plans/member-change.js';
 import type { MemberEvidence } from '../../../triage/etcd/evidence.js';
 import { findLeader, memberLabel } from '../../../triage/etcd/responding-members.js';
 import { describeNoMembers } from '../../../triage/etcd/sql-store/store.js';
 import type { Binding } from '../../keymap/binding.js';
+import type { MemberAction } from '../../state/intent.js';
 import { explainNoPlan } from '../../state/session.js';
 import type { MembersEvent, MembersState } from '../reduce.js';
 
@@ -10,7 +10,7 @@ type Explain = (member: MemberEvidence, state: MembersState) => string | undefin
 
 /** @param explain returns why the change makes no sense for the selected member */
 function createBinding(
-  change: MemberChange['kind'],
+  change: MemberAction,
   key: string,
   action: string,
   description: string,
@@ -79,4 +79,5 @@ export const memberChangeBindings: readonly Binding<MembersState, MembersEvent>[
   createBinding('remove', 'delete', 'remove', 'remove the selected member', always),
   createBinding('update', 'e', 'update', 'change the peer URL of the selected member', always),
   createBinding('lead', 'L', 'lead', 'make the selected member the leader', explainNoLeader),
+  createBinding('defragment', 'F', 'defragment', 'defragment only the selected member', always),
 ];
