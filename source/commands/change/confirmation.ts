@@ -1,5 +1,6 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { shellWord } from '../../../node-core/shared/shell-word.js';
+import { isNamedLikeMember } from '../../actions/plans/confirmation.js';
 import { listDoubts, type MaintenancePlan, type PlanResult, refusePlan } from '../../actions/plans/plan.js';
 import { findPlanChange, hasHostSteps } from '../../actions/plans/plan-change.js';
 import { InvariantError } from '../../base/errors/invariant-error.js';
@@ -39,8 +40,9 @@ export async function confirmPlan(plan: MaintenancePlan, io: CommandIo): Promise
     );
   }
   const declined = `not confirmed: the answer was not ${plan.confirmation}; nothing was done`;
+  const note = isNamedLikeMember(plan) ? "This asks for the cluster's name, not a member's.\n" : '';
   const typed = await (io.screen?.askName() ??
-    askLine(`Type ${plan.confirmation} to confirm: `, declined, io));
+    askLine(`${note}Type ${plan.confirmation} to confirm: `, declined, io));
   if (typed.trim() !== plan.confirmation) {
     throw new ExpectedError(declined);
   }

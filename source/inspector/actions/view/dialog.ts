@@ -1,3 +1,4 @@
+import { isNamedLikeMember } from '../../../actions/plans/confirmation.js';
 import { canRun, changesCluster, type MaintenancePlan } from '../../../actions/plans/plan.js';
 import { nameCluster } from '../../../actions/plans/plan-sections.js';
 import { acceptsShortConfirmation, shortConfirmation } from '../../../actions/plans/short-confirmation.js';
@@ -7,6 +8,7 @@ import type { CommandFlags } from '../../../messages/command-flags.js';
 import type { DialogModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { messageRows, paragraph } from '../../components/plan-rows.js';
 import { allowChangesBinding, readOnlyRows } from '../../components/read-only.js';
+import { clusterNameHint } from '../../components/text-field.js';
 import type { ActionsDialog } from '../dialog.js';
 import { actionItems, type PlannedId } from '../list.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
@@ -154,6 +156,7 @@ function confirmView(
   const isOnlyShown = !state.isWritable && changesCluster(plan);
   const name = acceptsShortConfirmation(plan) ? shortConfirmation : safeText(plan.confirmation);
   const label = isMistyped === true ? `Not started: this is not ${name}:` : `Type ${name} to confirm:`;
+  const hint = name !== shortConfirmation && isNamedLikeMember(plan) && clusterNameHint;
   return {
     title: [
       span(plan.title, 'plain', true),
@@ -168,7 +171,7 @@ function confirmView(
       ...(canRun(plan) ? [] : nextRows(plan, flags, width)),
       ...planRows(dialog, flags, width),
     ],
-    ...(asksForName(state, plan) ? { prompt: { label, text: typed } } : {}),
+    ...(asksForName(state, plan) ? { prompt: { label, text: typed, ...hint } } : {}),
     bindings: listConfirmBindings(plan, isOnlyShown, details.length > 0, state),
   };
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as etcd from '../../../../proto/generated/etcdserverpb.js';
+import { isNamedLikeMember } from '../../../../source/actions/plans/confirmation.js';
 import { EtcdError } from '../../../../source/etcd/client/errors.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
 import { eventually } from '../../../support/eventually.js';
@@ -85,3 +86,18 @@ for (const size of sizes) {
     });
   });
 }
+
+test("a prompt is explained only if the cluster's name is also a member's name", async () => {
+  await withScreen({ client: new FakeClient(demoCluster).up(), writable: true }, async (screen) => {
+    await screen.press('4', 'F');
+    await eventually('the plan', () =>
+      screen.advance(100).then(() => screen.frame.includes('Type prod-a to confirm')),
+    );
+    assert.doesNotMatch(screen.frame, /cluster's name/u);
+    const { dialog } = screen.inspector.runtime.getState().actions;
+    assert.ok(dialog?.kind === 'confirm');
+    assert.ok(isNamedLikeMember({ ...dialog.plan, confirmation: 'm1' }));
+    assert.ok(isNamedLikeMember({ ...dialog.plan, confirmation: 'm1:2479' }));
+    assert.ok(!isNamedLikeMember({ ...dialog.plan, confirmation: 'm1', action: 'repair' }));
+  });
+});
