@@ -19,6 +19,8 @@ export interface ReaderPage {
   readonly isFullScreen?: boolean;
   /** The rows of the line at the cursor, if the page has one: the first, and the row after the last. */
   readonly selected?: readonly [from: number, to: number] | undefined;
+  /** True if the rows mark the cursor themselves, because a row has several entries. */
+  readonly hasOwnCursor?: boolean;
 }
 
 /** The greatest width with the border, in cells. Longer lines are hard to read. */
@@ -56,6 +58,11 @@ const hints = [
   { key: 'c', text: 'copy' },
 ];
 
+const helpHints = [
+  { key: '⏎', text: 'run' },
+  ...hints.map((hint) => (hint.key === '/' ? { ...hint, text: 'search everything' } : hint)),
+];
+
 interface ReaderProps {
   readonly page: ReaderPage;
   /** Index of the first visible line. */
@@ -65,14 +72,13 @@ interface ReaderProps {
 
 export function Reader({ page, top: wanted, screen }: ReaderProps): ReactNode {
   const top = findReaderTop(page, wanted, screen);
-  const shownHints = useSpelledHints(
-    page.selected === undefined ? hints : [{ key: '⏎', text: 'run' }, ...hints],
-  );
+  const shownHints = useSpelledHints(page.selected === undefined ? hints : helpHints);
   const { columns, rows } = readerRoom(screen, page.isFullScreen);
   const promptRows = page.prompt ? 1 : 0;
-  const visible = page.rows
-    .slice(top, top + rows - promptRows)
-    .map((row, index) => ({ row, selected: top + index === page.selected?.[0] }));
+  const visible = page.rows.slice(top, top + rows - promptRows).map((row, index) => ({
+    row,
+    selected: page.hasOwnCursor !== true && top + index === page.selected?.[0],
+  }));
   const hidden = scrollingRow({ above: top, below: page.rows.length - top - visible.length }, 'plain');
   const listRows = page.isFullScreen === true ? rows - promptRows : visible.length;
   return (

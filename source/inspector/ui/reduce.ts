@@ -300,7 +300,7 @@ function updateUi(state: UiState, event: UiEvent | SessionEvent): UiState {
       return openReader(state, event.page);
     case 'reader-filtered': {
       const { filter, isTyping } = event;
-      const cursor = filter === state.reader?.filter ? state.reader.cursor : 0;
+      const cursor = filter !== '' && filter === state.reader?.filter ? state.reader.cursor : 0;
       return {
         ...state,
         reader: state.reader && { ...state.reader, filter, isTyping, top: 0, topMax: 0, cursor },

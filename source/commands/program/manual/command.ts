@@ -20,7 +20,7 @@ async function printManual({ io }: Invocation, commands: ProgramCommands): Promi
   const [inspector, list, { keySections }, namedCommands, { programVersion }] = await Promise.all([
     commands.inspector(),
     commands.list().then((all) => Promise.all(all.map(addRawFlags))),
-    import('../../../inspector/app/input/help.js'),
+    import('../../../inspector/app/input/help/sections.js'),
     listNamedCommands(),
     import('../../../base/version.js'),
   ]);

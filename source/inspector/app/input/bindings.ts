@@ -33,10 +33,11 @@ function showNeighbourPane(state: AppState, by: 1 | -1): readonly AppEvent[] {
   return showPane(state, tabbed.at((tabbed.indexOf(focus) + by) % tabbed.length) ?? focus);
 }
 
-/** One number shortcut per pane. The help lists them as a single line. */
+/** One number shortcut per pane. The manual page lists them as a single line. */
 export const numberedBindings: readonly AppBinding[] = paneIds.map((pane) => ({
   keys: [paneKey(pane)],
   action: `app.show-${pane}`,
+  name: panes[pane].name,
   description: `show ${pane}`,
   disabled: (state) => (listTabbedPanes(state).includes(pane) ? undefined : describeNoKubernetes(state)),
   run: (state) => showPane(state, pane),
@@ -227,7 +228,7 @@ export const globalBindings: readonly AppBinding[] = [
   {
     keys: ['?'],
     action: 'app.help',
-    description: 'show what the selection can do, then all shortcuts; / searches them',
+    description: 'show what the selection can do; / then searches all shortcuts, commands and actions',
     hint: 'help',
     run: () => [{ to: 'ui', event: { type: 'reader-opened', page: 'help' } }],
   },

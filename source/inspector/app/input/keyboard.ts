@@ -20,7 +20,7 @@ import { isTooSmall } from '../layout/layout.js';
 import { type DialogHostId, findTypingHandler } from '../layout/panes.js';
 import { type AppBinding, dismissNotice, globalBindings } from './bindings.js';
 import { needsCursor } from './cursor-guard.js';
-import { createHelp } from './menu.js';
+import { createHelp } from './help/menu.js';
 import { handlePaletteKey } from './palette/palette.js';
 import { findPendingView } from './pending-view.js';
 import { handleQuestionKey, quit } from './quit-question.js';

@@ -17,12 +17,13 @@ import { certificateRows, listCertificates } from '../../members/view/certificat
 import { partRows } from '../../objects/view/description.js';
 import { describeLogsPage, logsPageRows } from '../../objects/view/logs.js';
 import { type AppEvent, type AppState, fieldEvents } from '../../state/app.js';
-import type { KeyHelp, KeySection, OpenHelp } from '../../ui/help.js';
+import type { KeyHelp, OpenHelp } from '../../ui/help.js';
 import { isFullScreenPage, type Reader } from '../../ui/reduce.js';
 import { numberedBindings } from './bindings.js';
 import { copyText } from './copy-selection.js';
-import { helpRows } from './help.js';
-import { findMenuAction, isRefused, runHelpLine } from './menu.js';
+import { findMenuAction, isRefused, runHelpLine } from './help/menu.js';
+import { matchRows, measureMenu, menuRows } from './help/rows.js';
+import { findHelpSections, isSearching } from './help/search.js';
 import { closePage, closingKeys } from './page-closing.js';
 
 type TextTest = (...texts: readonly string[]) => boolean;
@@ -32,26 +33,28 @@ export function createTextTest(filter: string): TextTest {
   return (...texts) => matches(texts.join(' ').toLowerCase());
 }
 
-export const findShortcuts = ({ help }: Reader, has: TextTest): readonly KeySection[] =>
-  (help?.sections ?? [])
-    // The first title names the selected row, which is not what the user searches for.
-    .map(({ title, lines }, at) => ({
-      title,
-      lines: lines.filter((line) => has(at === 0 ? '' : title, line.keys, line.name ?? '', line.description)),
-    }))
-    .filter(({ lines }) => lines.length > 0);
+const listHelpLines = (reader: Reader) => findHelpSections(reader).flatMap(({ lines }) => lines);
 
-/** Draws the entries that pass the test. A match in a heading keeps its whole section. */
-function drawPage(state: AppState, reader: Reader, has: TextTest, columns: number): ReaderPage {
+function drawHelp(state: AppState, reader: Reader, columns: number): ReaderPage {
+  const { help, cursor } = reader;
+  const sections = findHelpSections(reader);
+  const look = {
+    selected: sections.flatMap(({ lines }) => lines)[cursor],
+    isRefused: (line: KeyHelp) => help !== undefined && isRefused(state, help, line),
+  };
+  const room = { ...readerRoom(state.ui), columns };
+  return {
+    name: 'Shortcuts',
+    ...(isSearching(reader) ? matchRows(sections, columns, look) : menuRows(sections, room, look)),
+  };
+}
+
+/** Draws the entries that pass the filter. A match in a heading keeps its whole section. */
+function drawPage(state: AppState, reader: Reader, columns: number): ReaderPage {
+  const has = createTextTest(reader.filter);
   switch (reader.page) {
-    case 'help': {
-      const { help, cursor } = reader;
-      const look = {
-        cursor,
-        isRefused: (line: KeyHelp) => help !== undefined && isRefused(state, help, line),
-      };
-      return { name: 'Shortcuts', ...helpRows(findShortcuts(reader, has), columns, look) };
-    }
+    case 'help':
+      return drawHelp(state, reader, columns);
     case 'notices': {
       const found = state.ui.notices
         .filter(({ text, sinceMs }) => has(clockTime(sinceMs), text))
@@ -102,15 +105,16 @@ export function readerPage(state: AppState, reader: Reader): ReaderPage {
   const { filter, isTyping } = reader;
   const isFullScreen = isFullScreenPage(reader.page);
   const { columns } = readerRoom(state.ui, isFullScreen);
-  const { name, rows, selected } = drawPage(state, reader, createTextTest(filter), columns);
-  const hidden = rows.length > 0 ? 0 : drawPage(state, reader, () => true, columns).rows.length;
+  const { name, rows, ...cursor } = drawPage(state, reader, columns);
+  const hidden =
+    rows.length > 0 ? 0 : drawPage(state, { ...reader, filter: '', isTyping: true }, columns).rows.length;
   const none = hidden === 0 ? (emptyTexts[reader.page] ?? '') : explainNoMatch(filter, hidden, 'line', false);
   return {
     name: filter === '' || isTyping ? name : `${name} /${safeText(filter)}`,
     rows: rows.length > 0 ? rows : paragraph(none, columns, 'dim'),
     prompt: isTyping ? filterField(filter, false) : undefined,
     isFullScreen,
-    selected,
+    ...cursor,
   };
 }
 
@@ -133,13 +137,25 @@ const setFilter = (filter: string, isTyping: boolean): AppEvent => ({
   event: { type: 'reader-filtered', filter, isTyping },
 });
 
-const listHelpLines = (reader: Reader) =>
-  findShortcuts(reader, createTextTest(reader.filter)).flatMap(({ lines }) => lines);
-
 function moveInHelp(state: AppState, reader: Reader, by: number): readonly AppEvent[] {
   const cursor = clampIndex(reader.cursor + by, listHelpLines(reader).length);
   const top = findReaderTop(readerPage(state, { ...reader, cursor }), reader.top, state.ui);
   return [{ to: 'ui', event: { type: 'help-moved', cursor, top } }];
+}
+
+/** Moves to the next column of the menu, if the section has one in that direction. */
+function moveAcross(state: AppState, reader: Reader, direction: -1 | 1): readonly AppEvent[] {
+  const sections = findHelpSections(reader);
+  const heights = measureMenu(sections, readerRoom(state.ui));
+  const owners = sections.flatMap(({ lines }, index) => lines.map(() => index));
+  const by = direction * (heights[owners[reader.cursor] ?? 0] ?? 0);
+  return owners[reader.cursor + by] === owners[reader.cursor] ? moveInHelp(state, reader, by) : [];
+}
+
+/** True if return in the search field runs the selected match. Otherwise it only leaves the field. */
+function canRunMatch(reader: Reader): boolean {
+  const line = listHelpLines(reader)[reader.cursor];
+  return line !== undefined && (reader.cursor > 0 || (reader.filter !== '' && line.mayActAtOnce !== true));
 }
 
 /** Return runs the line at the cursor, and a shortcut of the menu runs its own line. */
@@ -153,6 +169,9 @@ function runInHelp(
     const line = listHelpLines(reader)[reader.cursor];
     return line && runHelpLine(state, help, line.action);
   }
+  if ((key === 'left' || key === 'right') && !isSearching(reader)) {
+    return moveAcross(state, reader, key === 'left' ? -1 : 1);
+  }
   const action = findMenuAction(help, key);
   return action === undefined ? undefined : runHelpLine(state, help, action);
 }
@@ -164,7 +183,7 @@ export function handleReaderKey(state: AppState, reader: Reader, press: KeyPress
   const pageSize = Math.ceil(Math.min(pageMax, readerRoom(state.ui).rows) / (help === undefined ? 1 : 2));
   const scroll = (by: number): readonly AppEvent[] =>
     help === undefined ? scrollPage(reader, by) : moveInHelp(state, reader, by);
-  if (isTyping) {
+  if (isTyping && !(press.name === 'return' && canRunMatch(reader))) {
     const events = createFilterHandler(filter, setFilter, { onMove: scroll, pageSize })(press);
     return fieldEvents<AppEvent>(events, (event) => event);
   }
@@ -172,7 +191,7 @@ export function handleReaderKey(state: AppState, reader: Reader, press: KeyPress
     return [setFilter('', press.name === '/')];
   }
   if (press.name === 'c') {
-    const { rows } = drawPage(state, reader, createTextTest(filter), copiedColumns);
+    const { rows } = drawPage(state, reader, copiedColumns);
     return copyText(rows.map(rowText).join('\n'));
   }
   const pane = findBinding(numberedBindings, press);

@@ -81,7 +81,7 @@ export function explainUnusedKey(state: AppState, press: KeyPress): string {
   const lead = `${keyLabel(press.name)} does nothing in ${panes[focus].name}.${condition}`;
   const uses = listTabbedPanes(state).flatMap((id) => findUse(state, id, press));
   if (uses.length === 0) {
-    return `${lead} ? shows all shortcuts.`;
+    return `${lead} ? shows the shortcuts.`;
   }
   const sentences = uses.map(
     ({ place, description, condition }) => `In ${place}: ${description}${condition}.`,

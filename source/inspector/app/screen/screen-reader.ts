@@ -8,10 +8,11 @@ import { hideValues } from '../../../base/text/value-spans.js';
 import { hintsOf } from '../../keymap/labels.js';
 import type { AppState } from '../../state/app.js';
 import type { Reader } from '../../ui/reduce.js';
+import { findHelpSections } from '../input/help/search.js';
 import { spokenPalette } from '../input/palette/palette.js';
 import { findPendingView } from '../input/pending-view.js';
 import { spokenQuestion } from '../input/quit-question.js';
-import { createTextTest, findShortcuts, readerPage } from '../input/reader.js';
+import { readerPage } from '../input/reader.js';
 import { listDialogShortcuts } from '../input/shortcuts.js';
 import { findDialogHost } from '../layout/dialogs.js';
 import { contentOf, type DialogHostId, dialogOf, panes } from '../layout/panes.js';
@@ -104,11 +105,13 @@ const cursorLead = 'Enter runs ';
 
 function spokenPage(state: AppState, reader: Reader): readonly string[] {
   const { name, rows, prompt } = readerPage(state, reader);
-  const sections = findShortcuts(reader, createTextTest(reader.filter));
+  const sections = findHelpSections(reader);
   const selected = sections.flatMap(({ lines }) => lines)[reader.cursor];
   const help = sections.flatMap(({ title, lines }) => [
     title,
-    ...lines.map((line) => `${line === selected ? cursorLead : ''}${line.keys}: ${line.description}`),
+    ...lines.map(
+      (line) => `${line === selected ? cursorLead : ''}${line.keys || line.name}: ${line.description}`,
+    ),
   ]);
   const lines = help.length > 0 ? help : [name, ...rows.map((row) => formatSpoken(readRow(state, row)))];
   const top =

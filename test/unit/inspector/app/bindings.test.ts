@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { globalBindings } from '../../../../source/inspector/app/input/bindings.js';
-import { keySections } from '../../../../source/inspector/app/input/help.js';
+import { keySections } from '../../../../source/inspector/app/input/help/sections.js';
 import { panes } from '../../../../source/inspector/app/layout/panes.js';
 import { findListStep } from '../../../../source/inspector/keymap/list-bindings.js';
 import { paneIds } from '../../../../source/inspector/state/intent.js';

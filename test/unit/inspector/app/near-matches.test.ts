@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { before, describe, test } from 'node:test';
-import { keySections } from '../../../../source/inspector/app/input/help.js';
+import { keySections } from '../../../../source/inspector/app/input/help/sections.js';
 import { commands } from '../../../../source/inspector/app/input/palette/commands.js';
 import { paletteContent } from '../../../../source/inspector/app/input/palette/palette.js';
 import { findCommand, parseLine } from '../../../../source/inspector/app/input/palette/suggestions.js';

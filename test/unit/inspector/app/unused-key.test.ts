@@ -115,7 +115,7 @@ describe('a key that does nothing', () => {
       'Notice: Del does nothing in Watch. It acts on a member, or on a key or directory, if one is selected. In Value (2): delete the key (needs :write).',
     );
     assert.doesNotMatch(explain(writable, 'delete') ?? '', /:write/u);
-    assert.equal(explain(empty, 'O'), 'Notice: O does nothing in Watch. ? shows all shortcuts.');
+    assert.equal(explain(empty, 'O'), 'Notice: O does nothing in Watch. ? shows the shortcuts.');
   });
 
   test('is explained until the next key, and hides no notice', async () => {

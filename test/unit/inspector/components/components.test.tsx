@@ -8,7 +8,7 @@ import { listWindow } from '../../../../source/base/text/list-window.js';
 import { progressBar } from '../../../../source/base/text/progress-bar.js';
 import { rowText, rowWidth, span } from '../../../../source/base/text/rows.js';
 import { safeText } from '../../../../source/base/text/safe-text.js';
-import { helpRows } from '../../../../source/inspector/app/input/help.js';
+import { matchRows } from '../../../../source/inspector/app/input/help/rows.js';
 import { Dialog, dialogRoom, dialogTopMax } from '../../../../source/inspector/components/dialog.js';
 import { hintsRow } from '../../../../source/inspector/components/hints.js';
 import { Line } from '../../../../source/inspector/components/line.js';
@@ -180,7 +180,7 @@ describe('help', () => {
   const screen = { columns: 80, rows: 24 };
   const page = {
     name: 'Shortcuts',
-    ...helpRows([{ title: 'Everywhere', lines }], readerRoom(screen).columns),
+    ...matchRows([{ title: 'Everywhere', lines }], readerRoom(screen).columns),
   };
 
   test('scrolls to its end and no further', () => {
@@ -203,7 +203,7 @@ describe('help', () => {
     const rows = drawPage(
       {
         name: 'Shortcuts',
-        ...helpRows([{ title: 'Keys', lines: [{ keys: 'x', description }] }], readerRoom(narrow).columns),
+        ...matchRows([{ title: 'Keys', lines: [{ keys: 'x', description }] }], readerRoom(narrow).columns),
       },
       0,
       narrow,

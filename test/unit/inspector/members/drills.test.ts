@@ -138,10 +138,7 @@ test('on a cluster that somebody else has started there is nothing to stop membe
     await screen.type('-lose-leader');
     await screen.press('return');
     assert.match(screen.frame, /Drills need their own cluster: run etcdscope local/u);
-    await screen.press('escape', '?');
-    for (let page = 0; page < 20; page += 1) {
-      assert.doesNotMatch(screen.frame, /local clusters only/u);
-      await screen.press('pagedown');
-    }
+    await screen.press('escape', '?', '/', 'local clusters only');
+    assert.match(screen.frame, /nothing matches/u);
   });
 });

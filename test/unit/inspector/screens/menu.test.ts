@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { findHelpSections } from '../../../../source/inspector/app/input/help/search.js';
+import { handleKey } from '../../../../source/inspector/app/input/keyboard.js';
 import { paletteContent } from '../../../../source/inspector/app/input/palette/palette.js';
 import { type AppState, reduceApp } from '../../../../source/inspector/state/app.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
@@ -11,13 +13,61 @@ import { objectsCluster } from '../objects/objects-cluster.js';
 const stateOf = (screen: Screen) => screen.inspector.runtime.getState();
 const keys = { '/app/a': '1', '/app/b': '2' };
 
-/** Moves the cursor of the open help to an action. */
-function choose(state: AppState, action: string): AppState {
-  const lines = state.ui.reader?.help?.sections.flatMap((section) => section.lines) ?? [];
-  const index = lines.findIndex((line) => line.action === action);
+/** Moves the cursor of the open help to an action: in the menu, or else in the list of the search. */
+function choose(menu: AppState, action: string): AppState {
+  const state = menu.ui.reader?.help?.menu.includes(action) ? menu : pressKeys(menu, '/').state;
+  assert.ok(state.ui.reader);
+  const index = findHelpSections(state.ui.reader)
+    .flatMap(({ lines }) => lines)
+    .findIndex((line) => line.action === action);
   assert.ok(index >= 0, action);
-  return pressKeys(state, ...Array.from({ length: index }, () => 'down')).state;
+  return reduceApp(state, { to: 'ui', event: { type: 'help-moved', cursor: index, top: 0 } }).state;
 }
+
+test('at 80×24, the menu of every pane fits on the screen, with all its entries and the panes', async () => {
+  const client = new FakeClient(objectsCluster).up();
+  const [pod = '', value] =
+    Object.entries(objectsCluster.keys ?? {}).find(([key]) => key.includes('/pods/')) ?? [];
+  await withScreen({ client, columns: 80, rows: 24, writable: true }, async (screen) => {
+    await screen.advance(1_000);
+    client.write(pod, value, screen.clock.nowMs());
+    await screen.press(':', `key ${pod}`);
+    for (const typed of '\r0234567') {
+      await screen.type(typed);
+      await screen.advance(500);
+      await screen.press('?');
+      assert.match(screen.frame, /Panes.*4 +Members.*─ ⏎ run/su);
+      for (const { name = '' } of stateOf(screen).ui.reader?.help?.sections.flatMap(({ lines }) => lines) ??
+        []) {
+        assert.ok(screen.frame.includes(` ${name} `), name);
+      }
+      await screen.press('escape');
+    }
+    await screen.press('?', 'end', 'left');
+    assert.match(screen.frame, /❯5 +Triage +7 +Objects/u);
+    await screen.press('return');
+    assert.equal(stateOf(screen).ui.focus, 'triage');
+  });
+});
+
+test('return runs a match from any pane: an action, a command or a shortcut', async () => {
+  const start = await captureState(keys, { writable: true }, '0');
+  const run = (word: string) => pressKeys(start, ...`?/${word}`, 'return').state;
+  assert.deepEqual(run('defrag').actions.dialog, { kind: 'planning', action: 'defragment' });
+  assert.equal(run('compact').actions.dialog?.kind, 'target');
+  assert.equal(run('certificates').ui.reader?.page, 'certificates');
+  assert.equal(run(':skin').ui.palette?.text, 'skin ');
+  assert.equal(run('reload').ui.focus, 'keys');
+});
+
+test('a first match that changes something without a plan needs a second return', async () => {
+  const start = await captureState(keys, { writable: true }, '0');
+  const { state } = pressKeys(start, ...'?/:save');
+  const saves = (from: AppState) =>
+    handleKey(from, { name: 'return', text: '' }).some(({ event }) => event.type === 'settings-kept');
+  assert.equal(saves(state), false);
+  assert.equal(saves(pressKeys(state, 'return').state), true);
+});
 
 test('the help begins with what the selection can do, and each line does what its shortcut does', async () => {
   await withScreen(
@@ -26,7 +76,7 @@ test('the help begins with what the selection can do, and each line does what it
       await screen.type(':key /app/a\r');
       const start = stateOf(screen);
       await screen.press('?');
-      assert.match(screen.frame, /Selected: \/app\/a.*❯⏎ +open.* M +rename.* C +duplicate/su);
+      assert.match(screen.frame, /Selected: \/app\/a.*❯⏎ +open.* C +duplicate.* M +rename/su);
       const help = stateOf(screen);
       for (const [action, shortcut] of [
         ['keys.enter', 'return'],
@@ -47,9 +97,9 @@ test('the help begins with what the selection can do, and each line does what it
       assert.equal(pressKeys(help, 'M').state.actions.dialog?.kind, 'keys-form');
       assert.match(
         pressKeys(choose(help, 'members.remove'), 'return').state.ui.toast?.text ?? '',
-        /another pane/u,
+        /selection of Members. Go there first/u,
       );
-      await screen.press('/', 'duplic', 'return', 'return');
+      await screen.press('/', 'duplic', 'return');
       assert.deepEqual(stateOf(screen).actions.dialog, pressKeys(start, 'C').state.actions.dialog);
     },
   );
@@ -59,7 +109,7 @@ test('a row that vanishes behind the help is no target, and the lines stay in pl
   const client = new FakeClient({ ...demoCluster, keys }).up();
   await withScreen({ client, writable: true }, async (screen) => {
     await screen.type(':key /app/a\r');
-    await screen.press('?', '/', 'delete plan first', 'return');
+    await screen.press('?', '/', 'delete plan first');
     client.write('/app/a', undefined, screen.clock.nowMs());
     await screen.advance(500);
     assert.match(screen.frame, /Selected: \/app\/a.*❯Del /su);

@@ -120,19 +120,21 @@ describe('the screen', () => {
     });
   });
 
-  test('shows all shortcuts on ?, and the panes get no input meanwhile', async () => {
+  test('shows the menu on ?, all shortcuts on /, and the panes get no input meanwhile', async () => {
     for (const [columns, rows] of sizes) {
       await withScreen(open(columns, rows), async (screen) => {
         const before = screen.frame;
         await screen.press('?');
         assertGolden(screen, `help-${columns}x${rows}`);
-        await screen.press('z', 'end');
+        await screen.press('z', '/', 'end');
         assert.match(screen.frame, /╭ Shortcuts/);
-        assert.match(screen.frame, /─ ↑ \d+ above {2}⏎ run/, 'nothing more below');
-        await screen.press('g');
-        assert.match(screen.frame, /↓ \d+ more lines {2}⏎ run/);
-        await screen.press('G', 'ctrl+u', 'pagedown');
-        assert.match(screen.frame, /─ ↑ \d+ above {2}⏎ run/);
+        assert.match(screen.frame, /─ ↑ \d+ above +─/, 'nothing more below');
+        await screen.press('home');
+        assert.match(screen.frame, /─ ↓ \d+ more lines +─/);
+        await screen.press('end', 'pageup', 'pagedown');
+        assert.match(screen.frame, /─ ↑ \d+ above +─/);
+        await screen.press('escape');
+        assertGolden(screen, `help-${columns}x${rows}`);
         await screen.press('escape');
         assert.equal(screen.frame, before);
       });

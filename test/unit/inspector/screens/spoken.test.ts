@@ -49,7 +49,7 @@ describe('with a screen reader', () => {
       await screen.press('?');
       assert.match(screen.frame, /^Selected: .*\nEnter runs ⏎: open the directory/m);
       assert.match(screen.frame, /^Keys$/m);
-      await screen.press('/', 'draw', 'return');
+      await screen.press('/', 'redraw');
       assert.match(screen.frame, /^Everywhere$/m);
       assert.match(screen.frame, /^Enter runs ctrl\+l: draw the screen again$/m);
     });

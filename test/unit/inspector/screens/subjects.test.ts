@@ -130,10 +130,10 @@ test('80 columns have room for the main actions, and a console names Enter', asy
       await screen.type(':key /config/limits\r');
       assert.match(footerOf(screen), /Enter open.*N new {2}Del delete.*q quit/u);
       await screen.press('?');
-      assert.match(screen.frame, /Enter +open +open the directory.*Enter run/su);
-      await screen.press('/', 'close a dir', 'return');
+      assert.match(screen.frame, /Enter +open .*open the directory.*Enter run/su);
+      await screen.press('/', 'close a dir');
       assert.match(screen.frame, /Left h +close a directory/u);
-      await screen.press('q', 'return');
+      await screen.press('escape', 'q', 'return');
       await see(screen, /\/ search {2}c copy {2}e edit {2}h history/u);
       await screen.press('0');
       await see(screen, /- Enter all checks -/u);

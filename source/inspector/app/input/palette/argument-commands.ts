@@ -132,6 +132,18 @@ function chooseWithText(state: AppState, id: ActionId, text: string): readonly A
 
 const planBinding = panes.actions.bindings.find(({ action }) => action === 'actions.plan');
 
+/** The rows of the Actions pane under their own names, for the search of the help. */
+export const actionCommands: readonly Command[] = actionItems.map(
+  ({ id, name, purpose, commands }, cursor) => ({
+    name,
+    aliases: commands,
+    description: purpose,
+    keys: '',
+    disabled: ({ actions }) => planBinding?.disabled?.({ ...actions, cursor }),
+    run: (state) => chooseAction(state, id),
+  }),
+);
+
 /** All actions that change the cluster are disabled for the same reasons as the first action. */
 const explainActionsDisabled = ({ actions }: AppState): ShortcutRefusal | undefined =>
   planBinding?.disabled?.({ ...actions, cursor: 0 });

@@ -62,6 +62,18 @@ function typeText(state: AppState, text: string): readonly AppEvent[] {
   return asked === undefined ? [setText(text)] : [setText(text), asked];
 }
 
+/** Runs a command that was chosen outside the palette. The palette opens if the command needs an argument. */
+export function startCommand(state: AppState, command: Command): readonly AppEvent[] {
+  const reason = explainRefusal(state, command);
+  if (reason !== undefined) {
+    return [toUi({ type: 'notify', tone: 'warning', text: formatRefusal(reason) })];
+  }
+  const { isRequired, values } = command.argument ?? {};
+  return isRequired === true || values !== undefined
+    ? typeText(state, `${command.name} `)
+    : command.run(state, '');
+}
+
 /** Runs the selected line, or else the typed text, which then reports what is wrong with it. */
 function runSelected(state: AppState, text: string): readonly AppEvent[] {
   const suggestions = suggestionsFor(state);

@@ -29,7 +29,7 @@ const listCommands = (state: AppState): readonly Command[] =>
   [...commands, ...listOtherKindCommands(state)].filter(({ isOffered }) => isOffered?.(state) !== false);
 
 /** Leaves out the Kubernetes commands if the cluster has no Kubernetes. */
-function listSuggestedCommands(state: AppState): readonly Command[] {
+export function listSuggestedCommands(state: AppState): readonly Command[] {
   return hasKubernetes(state)
     ? listCommands(state)
     : listCommands(state).filter(({ needs }) => needs === undefined);

@@ -1,21 +1,25 @@
 /** The help as a menu: what the selection can do comes first, and each line can be run. */
 
-import { toBytes } from '../../../base/bytes/byte-string.js';
-import { cacheLast } from '../../../base/cache-last.js';
-import { keyText, safeText } from '../../../base/text/safe-text.js';
-import { chooseBinding } from '../../keymap/binding.js';
-import { keyLabel } from '../../keymap/labels.js';
-import { isMovement } from '../../keymap/list-bindings.js';
-import type { AppEvent, AppState } from '../../state/app.js';
-import type { KeyHelp, KeySection, OpenHelp } from '../../ui/help.js';
-import { findDialogHost } from '../layout/dialogs.js';
-import { contentOf, panes } from '../layout/panes.js';
-import { type AppBinding, copyBinding, globalBindings } from './bindings.js';
-import { needsCursor } from './cursor-guard.js';
-import { keySections } from './help.js';
-import { explainRefusal } from './refusal.js';
-import { listPaneBindings, listPaneShortcuts, listSubjectShortcuts } from './shortcuts.js';
-import { selectionOf } from './subjects/action.js';
+import { toBytes } from '../../../../base/bytes/byte-string.js';
+import { cacheLast } from '../../../../base/cache-last.js';
+import { keyText, safeText } from '../../../../base/text/safe-text.js';
+import { chooseBinding } from '../../../keymap/binding.js';
+import { keyLabel } from '../../../keymap/labels.js';
+import { isMovement } from '../../../keymap/list-bindings.js';
+import type { AppEvent, AppState } from '../../../state/app.js';
+import type { KeyHelp, KeySection, OpenHelp } from '../../../ui/help.js';
+import { findDialogHost } from '../../layout/dialogs.js';
+import { contentOf, panes } from '../../layout/panes.js';
+import { type AppBinding, copyBinding, globalBindings, numberedBindings } from '../bindings.js';
+import { needsCursor } from '../cursor-guard.js';
+import { actionCommands } from '../palette/argument-commands.js';
+import { startCommand } from '../palette/palette.js';
+import { findCommand, listSuggestedCommands } from '../palette/suggestions.js';
+import { explainRefusal } from '../refusal.js';
+import { listPaneBindings, listPaneShortcuts, listSubjectShortcuts } from '../shortcuts.js';
+import { selectionOf } from '../subjects/action.js';
+import { addAliases, createIndex } from './search.js';
+import { describeBinding } from './sections.js';
 
 const findMember = ({ members }: AppState, index: number | undefined) =>
   members.gone ?? members.evidence?.members[index ?? -1];
@@ -63,47 +67,51 @@ export function createHelp(state: AppState): OpenHelp {
       each.disabled?.(state) === undefined &&
       listKeys(each).length > 0,
   );
+  const commands = listSuggestedCommands(state);
   const createSection = (title: string, bindings: readonly AppBinding[]): KeySection => ({
     title,
     lines: bindings
       .toSorted((one, other) => rank(one) - rank(other))
       .map((each) => ({
+        ...addAliases(describeBinding(each), commands),
         keys: listKeys(each).map(keyLabel).join(' '),
         name: nameBinding(state, each),
-        description: each.description,
-        action: each.action,
       })),
   });
   const menu = working.map(({ action }) => action);
-  const [own, ...others] = keySections(state).map(({ title, lines }) => ({
-    title,
-    lines: lines.filter(({ action = '' }) => !menu.includes(action)),
-  }));
-  const { title, lines } = createSection(
-    panes[focus].name,
-    working.filter((each) => !isOfRow(state, each)),
-  );
   const sections = [
     createSection(
       nameSelection(state),
       working.filter((each) => isOfRow(state, each)),
     ),
-    { title, lines: [...lines, ...(own?.lines ?? [])] },
-    ...others,
+    createSection(
+      panes[focus].name,
+      working.filter((each) => !isOfRow(state, each)),
+    ),
+    createSection(
+      'Panes',
+      numberedBindings.filter(({ disabled }) => disabled?.(state) === undefined),
+    ),
   ];
-  return { sections, menu, subject: selectionOf(state, focus).subject, rowId: identifyRow(state) };
+  return {
+    sections,
+    index: createIndex(state, menu),
+    menu,
+    subject: selectionOf(state, focus).subject,
+    rowId: identifyRow(state),
+  };
 }
 
 /**
  * Returns the binding of a line, or why the line cannot run. If the cursor of a live list has followed another
  * row meanwhile, a view still opens for the row that the help names, and a change is refused.
  */
-function findRunnable(state: AppState, help: OpenHelp, action: string | undefined): AppBinding | string {
+function findRunnable(state: AppState, help: OpenHelp, action: string): AppBinding | string {
   const shortcuts = listPaneShortcuts(state);
   const isMeant = (each: AppBinding): boolean => each.action === action;
   const isGlobal = globalBindings.some((each) => each !== copyBinding && isMeant(each));
   let binding = shortcuts.find(isMeant);
-  if (!isGlobal && identifyRow(state) !== help.rowId && (binding || help.menu.includes(action ?? ''))) {
+  if (!isGlobal && identifyRow(state) !== help.rowId && (binding || help.menu.includes(action))) {
     const { subject } = help;
     const earlier = listSubjectShortcuts({ app: state, pane: state.ui.focus, subject }).find(isMeant);
     const needsNoRow = binding !== undefined && subject.cursor === 'hidden' && !isOfRow(state, binding);
@@ -113,27 +121,27 @@ function findRunnable(state: AppState, help: OpenHelp, action: string | undefine
     }
   }
   if (binding === undefined) {
-    return action === undefined
-      ? 'Press the number of a pane.'
-      : 'This shortcut needs another pane or selection.';
+    return 'This shortcut needs another pane or selection.';
   }
   return explainRefusal(state, shortcuts, binding) ?? binding;
 }
 
-/** True for a line of the focused pane or the selection that is refused now. Other lines are a reference. */
+const isOfFocus = (state: AppState, help: OpenHelp, action: string): boolean =>
+  help.menu.includes(action) || listPaneShortcuts(state).some((each) => each.action === action);
+
+/** True for a line of the focused pane or the selection that is refused now. */
 export const isRefused = (state: AppState, help: OpenHelp, { action = '' }: KeyHelp): boolean =>
-  (help.menu.includes(action) || listPaneShortcuts(state).some((each) => each.action === action)) &&
-  typeof findRunnable(state, help, action) === 'string';
+  isOfFocus(state, help, action) && typeof findRunnable(state, help, action) === 'string';
 
 /** Closes the help and runs a line. A dialog that has opened behind the help takes the keys, so nothing runs. */
-export function runHelpLine(
-  state: AppState,
-  help: OpenHelp,
-  action: string | undefined,
-): readonly AppEvent[] {
+export function runHelpLine(state: AppState, help: OpenHelp, action = ''): readonly AppEvent[] {
   const closed: AppEvent = { to: 'ui', event: { type: 'reader-closed' } };
   if (findDialogHost(state) !== undefined) {
     return [closed];
+  }
+  const command = actionCommands.find(({ name }) => name === action) ?? findCommand(state, action);
+  if (command !== undefined && !isOfFocus(state, help, action)) {
+    return [closed, ...startCommand(state, command)];
   }
   const found = findRunnable(state, help, action);
   return typeof found === 'string'
