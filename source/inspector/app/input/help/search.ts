@@ -14,7 +14,7 @@ const describeCommand = ({ name, aliases = [], description, isChange = false }: 
   keys: `:${name}`,
   description,
   action: name,
-  aliases: [name, ...aliases],
+  aliases: [name, ...aliases].map((each) => `:${each}`),
   mayActAtOnce: isChange,
 });
 
