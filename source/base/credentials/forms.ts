@@ -1,8 +1,16 @@
 /** Recognizes a credential by its form, whatever its name is. */
 
-/** The prefixes that issuers give their tokens. Secret scanners such as gitleaks look for them, too. */
-const tokenPrefixes =
-  'gh[pousr]_|github_pat_|gl(?:pat|cbt|rt|dt)-|glsa_|xox[abeprs]-|[sr]k_(?:live|test|prod)_|sk-(?:ant-|proj-|svcacct-|admin-|(?=\\w{20}))|AIza|AKIA|ASIA(?=[A-Z2-7]{16})|(?:npm|hf)_(?=[A-Za-z0-9]{30})|hv[sb]\\.|SG\\.|AGE-SECRET-KEY-|eyJ(?=[\\w-]+\\.)';
+/** The prefixes that issuers give their tokens, checked against the rules of gitleaks. */
+const tokenPrefixes = [
+  // Source code and packages.
+  'gh[pousr]_|github_pat_|gl(?:pat|cbt|rt|dt|ptt|agent|oas)-|(?:npm|hf)_(?=[A-Za-z0-9]{30})|pypi-AgEI|AKCp',
+  // Clouds, OpenShift, Vault and age.
+  'AIza|AKIA|ASIA(?=[A-Z2-7]{16})|LTAI|do[opr]_v1_|hv[sb]\\.|AGE-SECRET-KEY-',
+  // Monitoring, messages, payments and models.
+  'glsa_|eyJrIjoi|dt0c01\\.|sntry[su]_|xox[abeoprs]-|SG\\.|[sr]k_(?:live|test|prod)_|sk-(?:ant-|proj-|svcacct-|admin-|(?=\\w{20}))',
+  // A JWT.
+  'eyJ(?=[\\w-]+\\.)',
+].join('|');
 
 /**
  * In each pattern, the first group stays and the second group is the credential. The time is linear, because each

@@ -34,6 +34,8 @@ test('a key or a form names a credential', () => {
     assert.equal(mask('QZJ', key), '••••', key);
   }
   for (const text of [
+    `LTAI${'Q'.repeat(20)}`,
+    `glagent-${'Q'.repeat(50)}`,
     `ghp_${'Q'.repeat(36)}`,
     'eyJQQQQQQQQ.eyJZZZZ.JJJJ',
     'redis://:QZJ@a',
