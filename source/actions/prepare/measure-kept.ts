@@ -1,6 +1,7 @@
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { scaleTimeout } from '../../host/probe-budget.js';
+import { unaskedChangesMax } from '../../keyspace/history/replay-limit.js';
 import { replayRecent, sizeOf } from '../../keyspace/history/replay-recent.js';
 import type { MeasuringPorts } from '../../keyspace/largest-kinds.js';
 import type { LeaseCount } from '../../keyspace/leases/pile.js';
@@ -43,7 +44,7 @@ export const describeCompaction = (
 /** A plan must not wait for long, and its reads must not load a cluster that is in trouble. */
 const timeMaxMs = 5_000;
 const scanBytesMax = 64 * 1000 ** 2;
-const replayLimits = { bytesMax: 32 * 1000 ** 2, changesMax: 50_000 };
+const replayLimits = { bytesMax: 32 * 1000 ** 2, changesMax: unaskedChangesMax };
 
 /** Estimates the size of what a compaction keeps. Undefined if that cannot be read in a few seconds. */
 export async function measureKept(
