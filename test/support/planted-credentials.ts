@@ -12,6 +12,8 @@ export const formats: Readonly<Record<string, Format>> = {
   jsonInJson: (host, name, credential) => JSON.stringify({ a: JSON.stringify({ host, [name]: credential }) }),
   valueFirst: (host, name, value) => JSON.stringify({ host, name, value }, ['host', 'value', 'name']),
   yaml: (host, name, credential) => `${name}: ${credential} ${credential}\nhost: ${host}\n`,
+  jsonSection: (host, _, key) => JSON.stringify({ host, 'key-auth': { key } }),
+  yamlSection: (host, _, credential) => `key-auth:\n  host: ${host}\n  key: ${credential}\n`,
   yamlBlock: (host, name, credential) => `${name}: |\n  ${credential}\nhost: ${host}\n`,
   yamlEnv: (host, name, credential) => `host: ${host}\nenv:\n- name: ${name}\n  value: ${credential}\n`,
   env: (host, name, credential) => `export ${name}='${credential}'\nHOST=${host}\n`,

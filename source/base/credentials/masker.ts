@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { findFieldValue } from './fields.js';
 import { credentialForms, formHint } from './forms.js';
-import { classifyName, isHarmless, type NameKind, nameHint } from './names.js';
+import { classifyField, isHarmless, type NameKind, nameHint } from './names.js';
 
 /** It has one length, so that it does not tell the credential's length. */
 const mask = '••••';
@@ -19,6 +19,13 @@ function readLaterName(text: string, at: number): string {
   laterName.lastIndex = at;
   return laterName.exec(text)?.[1] ?? '';
 }
+
+/** The name of the object or mapping that is open at the end of a text, in JSON or YAML. */
+const openSection = /(?<![\w-])([\w-]+)["']?:(?:\s*\{[^{}]*|\r?\n(?: +[\w-]+: [^\n]*\n)* +)$/u;
+const sectionMax = 200;
+
+const readSection = (text: string, at: number): string =>
+  openSection.exec(text.slice(Math.max(0, at - sectionMax), at))?.[1] ?? '';
 
 const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' };
 
@@ -114,7 +121,7 @@ export class CredentialMasker {
     const nameEnd = index + token.length;
     const written = quoted ?? token;
     const name = written === 'value' ? readLaterName(text, nameEnd) : written;
-    const kind = /=|^-.* /u.test(name) ? undefined : classifyName(name);
+    const kind = /=|^-.* /u.test(name) ? undefined : classifyField(name, () => readSection(text, index));
     const extent = kind && findFieldValue(text, [index, nameEnd], kind);
     if (kind === undefined || extent === undefined) {
       return undefined;

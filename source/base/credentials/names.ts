@@ -50,6 +50,10 @@ export function classifyName(name: string): NameKind | undefined {
   return kind ?? (passwordWithOwner.test(words) ? 'single' : undefined);
 }
 
+/** `key` alone usually names a label or an entry. In a section such as APISIX's `key-auth`, it is a credential. */
+export const classifyField = (name: string, readSection: () => string): NameKind | undefined =>
+  classifyName(name === 'key' && /(?:auth|api|jwt)$/iu.test(readSection()) ? 'auth.key' : name);
+
 /** The directory counts too, as in `/api/key` and `/passwords/alice`. */
 export function classifyKey(key: string): NameKind | undefined {
   const [name = '', directory = ''] = key.slice(-nameMax).split('/').reverse();

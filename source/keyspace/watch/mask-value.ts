@@ -2,7 +2,7 @@
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { CredentialMasker } from '../../base/credentials/masker.js';
-import { classifyKey, classifyName, type NameKind } from '../../base/credentials/names.js';
+import { classifyField, classifyKey, classifyName, type NameKind } from '../../base/credentials/names.js';
 import type { KubeValue } from '../../kubernetes/codec/describe.js';
 import { isSecret } from '../../kubernetes/codec/mask.js';
 import { isList, isMap, type KubeMap, type KubeTree, textAt } from '../../kubernetes/codec/tree.js';
@@ -23,7 +23,9 @@ function maskMap(map: KubeMap, masker: CredentialMasker, kind: NameKind | undefi
   let masked: Map<string, KubeTree> | undefined;
   for (const [name, member] of map) {
     const own =
-      name === 'value' || name === 'Value' ? (classifyName(readName(map)) ?? kind) : classifyName(name);
+      name === 'value' || name === 'Value'
+        ? (classifyName(readName(map)) ?? kind)
+        : classifyField(name, () => place);
     const shown =
       name === 'managedFields'
         ? member
