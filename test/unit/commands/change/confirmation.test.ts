@@ -5,6 +5,7 @@ import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { type MaintenancePlan, type PlanResult, refusePlan } from '../../../../source/actions/plans/plan.js';
 import { cautionCheck, doubtCheck, unreadCheck } from '../../../../source/actions/plans/plan-checks.js';
 import type { RepairScreen } from '../../../../source/actions/repair/screen.js';
+import { confirmPlan } from '../../../../source/commands/change/confirmation.js';
 import { confirmAndRunPlan } from '../../../../source/commands/change/run-maintenance.js';
 import type { Invocation } from '../../../../source/commands/shared/command.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
@@ -91,6 +92,22 @@ test('--yes passes a warning, but not a single doubt', async (t) => {
   assert.equal(await runWith(t, 0, { yes: true }), 'ran');
   assert.match(await runWith(t, 1, { yes: true }), /--yes is not enough.*doubt 1.*--confirm m1/u);
   assert.match(await runWith(t, 2, { yes: true, typed: 'm1' }), /doubt 1; doubt 2/u);
+});
+
+test("the prompt says that it asks for the cluster's name only if a member has that name", async () => {
+  const readPrompt = async (confirmation: string) => {
+    const plan = { action: 'move-leader', confirmation, evidence: { members: [{ name: 'm1' }] } };
+    const io = {
+      stdin: Object.assign(new PassThrough(), { isTTY: true }),
+      stderr: new PassThrough(),
+      signal: new AbortController().signal,
+    };
+    io.stdin.write(`${confirmation}\n`);
+    await confirmPlan(plan as unknown as MaintenancePlan, io as unknown as Invocation['io']);
+    return String(io.stderr.read());
+  };
+  assert.match(await readPrompt('m1'), /cluster's name.*\nType m1 to confirm/u);
+  assert.doesNotMatch(await readPrompt('prod'), /cluster's name/u);
 });
 
 test('only the right name passes a doubt', async (t) => {
