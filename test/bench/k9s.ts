@@ -59,10 +59,9 @@ export const k9s: Bench = {
     compare('start to a failing pod', 'ms', startGoal, inspectorMs, peerMs);
     compare('  with tail pods', 'ms', startGoal, tailMs, peerMs);
     compare('  the baseline', 'ms', undefined, baselineMs, peerMs);
-    const [peer, ...rests] = await measureRests(host);
-    const peerMegabytes = peer?.residentMegabytes ?? 0;
-    for (const [index, view] of Object.keys(views).entries()) {
-      const [ours, earlier] = rests.slice(2 * index);
+    for (const [view, shortcut] of Object.entries(views)) {
+      const [peer, ours, earlier] = await measureRests(host, shortcut);
+      const peerMegabytes = peer?.residentMegabytes ?? 0;
       const memoryGoal = {
         must: roundRatio((earlier?.residentMegabytes ?? 0) / peerMegabytes),
         aim: aims.memory,
@@ -136,15 +135,14 @@ async function measureStarts(host: RealHost, commands: readonly string[]): Promi
   return timesMs.map((each) => median(each.slice(1)));
 }
 
-async function measureRests(host: RealHost) {
+/** One view at a time, because all inspectors wake at the full second, and many would slow each other down. */
+async function measureRests(host: RealHost, shortcut: string) {
   await using cleanup = new AsyncDisposableStack();
   const pids = [cleanup.use(await openSession(host, peerCommand)).pid];
-  for (const shortcut of Object.values(views)) {
-    for (const command of ['etcdscope', baselineCommand]) {
-      const { pid, screen } = cleanup.use(await openSession(host, command));
-      screen.type(shortcut);
-      pids.push(pid);
-    }
+  for (const command of ['etcdscope', baselineCommand]) {
+    const { pid, screen } = cleanup.use(await openSession(host, command));
+    screen.type(shortcut);
+    pids.push(pid);
   }
   await pause(settleMs);
   return await Promise.all(
