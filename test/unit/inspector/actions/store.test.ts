@@ -62,7 +62,7 @@ const runDone: RunResult = {
 
 test('read-only, an action is planned but cannot be run', () => {
   const { state, effects } = after([session(false), { type: 'cursor-moved', by: 2 }, choose]);
-  assert.deepEqual(effects, [{ type: 'plan-defragment', contextName: 'prod-a' }]);
+  assert.deepEqual(effects, [{ type: 'plan-defragment', contextName: 'prod-a', members: 'all' }]);
   const forged = {
     ...state,
     dialog: { kind: 'confirm', plan: planOf(), typed: 'prod-a', showsSecrets: false },
