@@ -8,7 +8,7 @@ import {
 import { sortOrders } from '../../source/inspector/keys/sort.js';
 import type { KeyChange } from '../../source/inspector/keys/tree.js';
 import type { Discovery } from '../../source/keyspace/tree/discovery.js';
-import { noCost } from '../../source/keyspace/tree/listing.js';
+import { noCost } from '../../source/keyspace/tree/listing-cost.js';
 import type { Bench } from './bench.js';
 import { median } from './support/statistics.js';
 

@@ -14,7 +14,8 @@ import {
 } from '../../keyspace/leases/locks.js';
 import { Budget, ratesFor } from '../../keyspace/tree/budget.js';
 import type { Discovery } from '../../keyspace/tree/discovery.js';
-import { DirectoryListing, type ListingCost, noCost } from '../../keyspace/tree/listing.js';
+import { DirectoryListing } from '../../keyspace/tree/listing.js';
+import { type ListingCost, noCost } from '../../keyspace/tree/listing-cost.js';
 import { RangeBatch } from '../../keyspace/tree/range-batch.js';
 import { defaultSeparator, guessSeparator } from '../../keyspace/tree/separator.js';
 import { registryLayout } from '../../kubernetes/codec/registry-children.js';

@@ -4,7 +4,7 @@ import type { SearchExtent, SearchReport } from '../../keyspace/search/key-searc
 import type { UsageProgress, UsageRow } from '../../keyspace/search/usage.js';
 import type { UsageQuery } from '../../keyspace/search/usage-survey.js';
 import type { Discovery, FoundKey } from '../../keyspace/tree/discovery.js';
-import type { ListingCost } from '../../keyspace/tree/listing.js';
+import type { ListingCost } from '../../keyspace/tree/listing-cost.js';
 import { defaultSeparator } from '../../keyspace/tree/separator.js';
 import type { Intent, Mark } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';

@@ -1,7 +1,7 @@
 // The tree of the Keys pane: the directories that were read, and the state of reading each of them.
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
-import { type ListingCost, noCost } from '../../keyspace/tree/listing.js';
+import { type ListingCost, noCost } from '../../keyspace/tree/listing-cost.js';
 import { type Children, type DirectoryEntry, noChildren } from './children.js';
 import type { TreeOrder } from './sort.js';
 

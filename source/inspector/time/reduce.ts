@@ -5,7 +5,7 @@ import { formatNumber } from '../../base/text/quantities.js';
 import type { LoggedMoment, Moment } from '../../keyspace/history/moment.js';
 import { parseMoment, type RequestedMoment } from '../../keyspace/history/parse-moment.js';
 import { addSample, type RevisionClock } from '../../keyspace/history/revision-clock.js';
-import { logLimits } from '../../keyspace/watch/watch-log.js';
+import { logLimits } from '../../keyspace/watch/log-limits.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';

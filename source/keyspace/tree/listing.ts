@@ -7,6 +7,7 @@ import { isRevisionGone } from '../../etcd/client/read-failure.js';
 import type { Budget } from './budget.js';
 import { type Discovery, toFoundKey } from './discovery.js';
 import type { Layout } from './layout.js';
+import { type ListingCost, noCost } from './listing-cost.js';
 import {
   ListingPlan,
   type RangeQuery,
@@ -40,16 +41,6 @@ export interface ListingPorts {
   /** A clock in milliseconds, to measure the time of a listing. */
   nowMs(): number;
 }
-
-export interface ListingCost {
-  readonly requests: number;
-  readonly keysVisited: number;
-  readonly keysRead: number;
-  /** Time spent waiting for responses. Parallel requests count once. */
-  readonly ms: number;
-}
-
-export const noCost: ListingCost = { requests: 0, keysVisited: 0, keysRead: 0, ms: 0 };
 
 export interface ListingStart extends Region {
   /** The probable children. A wrong layout costs more requests, but the result is the same. */

@@ -13,9 +13,9 @@ import { ChangeReader } from '../history/timeline/change-reader.js';
 import type { RevisionRange } from '../history/timeline/timeline.js';
 import { chooseFolds } from './filter.js';
 import { type LogEdge, type LogEntry, wholeBytesMax } from './log-entry.js';
+import type { LogLimits } from './log-limits.js';
 import { markReplayed, toLoggedChange } from './logged-change.js';
 import { copyChange, countBytes } from './packed-changes.js';
-import type { LogLimits } from './watch-log.js';
 
 export interface EarlierRequest {
   /** The newest revision to read. */

@@ -1,6 +1,7 @@
 import type { LoggedChange } from './log-entry.js';
+import { logLimits } from './log-limits.js';
 import { markReplayed } from './logged-change.js';
-import { type LogEntries, logLimits } from './watch-log.js';
+import type { LogEntries } from './watch-log.js';
 
 type KnownTime = Pick<LoggedChange, 'atMs' | 'isReplayed' | 'writtenAfterMs'>;
 

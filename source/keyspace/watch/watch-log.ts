@@ -1,18 +1,10 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { LogEdge, LogEntry, LoggedChange, LoggedMark } from './log-entry.js';
 import { isGap } from './log-entry.js';
+import { type LogLimits, logLimits } from './log-limits.js';
 import { countBytes, PackedChanges } from './packed-changes.js';
 
 /** The log of a watch: a ring buffer with the newest entries. */
-
-/** Limits of a log. Older entries are dropped. */
-export interface LogLimits {
-  readonly entries: number;
-  /** Keys and values together. */
-  readonly bytes: number;
-}
-
-export const logLimits: LogLimits = { entries: 10_000, bytes: 16_000_000 };
 
 /** Entries keep their numbers when the oldest are dropped, and when earlier entries are put before them. */
 export interface LogEntries {

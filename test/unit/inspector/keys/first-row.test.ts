@@ -7,7 +7,7 @@ import {
   reduceKeys,
 } from '../../../../source/inspector/keys/reduce.js';
 import { rowAt, rowIndex } from '../../../../source/inspector/keys/rows.js';
-import { noCost } from '../../../../source/keyspace/tree/listing.js';
+import { noCost } from '../../../../source/keyspace/tree/listing-cost.js';
 
 /**
  * The keys pane while the root is being listed. `/registry/` was looked up, so it is shown before the rows

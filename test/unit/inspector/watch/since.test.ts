@@ -6,9 +6,10 @@ import { initialTime, reduceTime } from '../../../../source/inspector/time/reduc
 import { reduceWatch } from '../../../../source/inspector/watch/reduce.js';
 import { initialWatch } from '../../../../source/inspector/watch/state.js';
 import { KnownTimes } from '../../../../source/keyspace/watch/known-times.js';
+import { logLimits } from '../../../../source/keyspace/watch/log-limits.js';
 import { changeRow } from '../../../../source/keyspace/watch/rows/change-row.js';
 import { markRow } from '../../../../source/keyspace/watch/rows/mark-row.js';
-import { logLimits, WatchLog } from '../../../../source/keyspace/watch/watch-log.js';
+import { WatchLog } from '../../../../source/keyspace/watch/watch-log.js';
 import { change } from '../../../support/inspector/changes.js';
 
 const newest = 50_000;
