@@ -197,7 +197,9 @@ async function readRegular(
 async function readBounded(file: FileHandle, size: number): Promise<Buffer> {
   let bytes = Buffer.alloc(Math.min(Math.max(size, pageBytes), fileBytesMax) + 1);
   let length = 0;
-  for (let more = -1; more !== 0 && length <= fileBytesMax; length += more) {
+  // The buffer has room for more than `size`, so a read that stops there has met the end.
+  const isAtEnd = (more: number): boolean => more === 0 || (more > 0 && length === size);
+  for (let more = -1; !isAtEnd(more) && length <= fileBytesMax; length += more) {
     if (length === bytes.length) {
       bytes = Buffer.concat([bytes], fileBytesMax + 1);
     }
