@@ -138,6 +138,7 @@ export class Runtime {
 
   readonly dispatch = (event: AppEvent): void => {
     this.#inputMs = this.#services.nowMs();
+    this.#paceTicks(this.#inputMs);
     this.#receive({ event });
   };
 
@@ -328,7 +329,7 @@ export class Runtime {
     const delayMs = secondMs - (this.#services.nowMs() % secondMs);
     this.#services.after(delayMs, () => {
       const nowMs = this.#services.nowMs();
-      sharedTicks(this.#services).isIdle = this.#isIdle(nowMs);
+      this.#paceTicks(nowMs);
       this.#receive(
         { event: { to: 'all', event: { type: 'second-passed', nowMs } } },
         this.#isStarting || this.#canSkipFrame(nowMs),
@@ -343,6 +344,16 @@ export class Runtime {
    */
   #canSkipFrame(nowMs: number): boolean {
     return this.#isIdle(nowMs) && nowMs - this.#notifiedMs < idleRedrawMs;
+  }
+
+  #paceTicks(nowMs: number): void {
+    const [ticks, { ui, watch }] = [sharedTicks(this.#services), this.#state];
+    const isSummary = ui.focus === 'overview' || (ui.focus === 'watch' && watch.tail.isShown);
+    ticks.isIdle = this.#isIdle(nowMs);
+    ticks.hidesRenewals = ticks.isIdle && isSummary;
+    if (!ticks.hidesRenewals || nowMs % idleRedrawMs < secondMs) {
+      ticks.runDeferred();
+    }
   }
 
   #isIdle(nowMs: number): boolean {

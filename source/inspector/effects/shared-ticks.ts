@@ -1,5 +1,7 @@
 /** Lets the inspector's timers share their ticks. */
 
+import type { Event } from '../../../proto/generated/mvccpb.js';
+import { fromBytes } from '../../base/bytes/byte-string.js';
 import { collectWhileIdle, relaxHeap } from '../../base/heap-bounds.js';
 import { perSession } from './per-session.js';
 import type { Services } from './services.js';
@@ -16,13 +18,19 @@ const floodChanges = 60;
 /** While the inspector is idle, its clock, ages and figures are at most this old. */
 export const idleRedrawMs = 6_000;
 
+const isRenewal = ({ kv }: Event): boolean =>
+  kv !== undefined && kv.version > 1 && /^\/registry\/(?:master)?leases\//u.test(fromBytes(kv.key));
+
 /**
  * Common times at which everything that follows changes reports them. The screen is then drawn once for all,
  * not once for each.
  */
 class SharedTicks {
-  /** True while the time alone is worth no frame. The runtime sets it each second. */
+  /** True while the time alone is worth no frame. The runtime sets it. */
   isIdle = false;
+  /** True while an idle Overview or pod tail is shown. */
+  hidesRenewals = false;
+  readonly #deferred = new Set<() => void>();
   readonly #ticker: Ticker;
   readonly #waiting = new Set<() => void>();
 
@@ -38,6 +46,21 @@ class SharedTicks {
     this.#waiting.add(callback);
     if (this.#waiting.size === 1) {
       queueMicrotask(() => this.#ticker.schedule(this.isIdle ? tickMs : 0));
+    }
+  }
+
+  /** Leaves a callback to a later tick if its events only renew leases that nobody sees. @returns false if it does not */
+  deferRenewals(events: readonly Event[], callback: () => void): boolean {
+    const isDeferred = this.hidesRenewals && events.every(isRenewal);
+    if (isDeferred) {
+      this.#deferred.add(callback);
+    }
+    return isDeferred;
+  }
+
+  runDeferred(): void {
+    if (this.#deferred.size > 0) {
+      this.#ticker.runNow();
     }
   }
 
@@ -60,10 +83,12 @@ class SharedTicks {
 
   cancel(callback: () => void): void {
     this.#waiting.delete(callback);
+    this.#deferred.delete(callback);
   }
 
   #run(): void {
-    const due = [...this.#waiting];
+    const due = new Set([...this.#deferred, ...this.#waiting]);
+    this.#deferred.clear();
     this.#waiting.clear();
     for (const callback of due) {
       callback();

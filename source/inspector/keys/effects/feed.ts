@@ -84,7 +84,7 @@ export class KeysFeed {
         this.#reached(message.revision);
         if (this.#waiting.length >= flushChanges) {
           this.#flush();
-        } else {
+        } else if (!this.#ticks.deferRenewals(message.events, this.#flush)) {
           this.#ticks.schedule(this.#flush);
         }
         return;

@@ -201,12 +201,15 @@ class LoggedWatch {
         this.#created(message.revision, message.endpoint, atMs);
         break;
       case 'events':
-        this.#changesSinceTick += message.events.length;
         for (const event of message.events) {
           this.#add(event, message);
         }
         this.#lastRevision = message.revision;
         this.#takeOver(message.revision);
+        if (this.#isOnFeed && this.#ticks.deferRenewals(message.events, this.#tick)) {
+          return;
+        }
+        this.#changesSinceTick += message.events.length;
         break;
       case 'interrupted':
         this.#stream = { kind: 'cut', reason: message.error.message };

@@ -67,8 +67,22 @@ test('leases draw no idle screen, and another change does within a tick', async 
     }
     assert.ok(lags.filter((lag) => lag === 0).length <= 3, `${lags}`);
     client.write('/a-new-key', 'value', screen.clock.nowMs());
+    await screen.settle();
     await screen.advance(100);
     assert.match(screen.lines.join('\n'), /a-new-key/u);
+  });
+});
+
+test('a key press on an idle Overview first applies the renewals that it has deferred', async () => {
+  const key = '/registry/leases/kube-system/a';
+  const client = new FakeClient({ ...demoCluster, keys: { [key]: 'first' } }).up();
+  await withScreen({ client, columns: 120, rows: 40 }, async (screen) => {
+    await screen.press('0');
+    await screen.advance(30_000);
+    client.write(key, 'second', screen.clock.nowMs());
+    await screen.settle();
+    await screen.press('1');
+    assert.match(screen.frame, /│.* •/u);
   });
 });
 
