@@ -1,172 +1,128 @@
-/**
- * Splits the `evidence` text of a finding into its statements ("facts"), and abridges findings for the default view.
- */
+/** The facts in the evidence of a finding. All text is safe for a terminal. */
 
-import { posix } from 'node:path';
 import { formatList } from '../base/text/format-list.js';
-import { dropPeriod } from '../base/text/sentence.js';
-import { renderPlain } from '../messages/render.js';
-import { type Finding, type FindingChange, joinSteps, listSteps } from './finding.js';
+import { calendarDay, clockTime } from '../base/text/quantities.js';
+import { safeText } from '../base/text/safe-text.js';
+import type { Entry } from '../host/logs/entry.js';
+import { quoteLine } from '../host/logs/quote.js';
+
+/** A string is one observation in our own words. It is never split, so two observations need a list. */
+export type Fact = string | LogLine | FileLines;
+
+/** Read it with `listFacts` or `formatFacts`, and never in a template string. An empty string is no fact. */
+export type Facts = Fact | readonly Fact[];
+
+export interface LogLine {
+  readonly kind: 'log-line';
+  /** Set if the fact begins with "its log", which means the log of the program in the title. */
+  readonly isOwn?: boolean;
+  /** The words before the line, with their colon and space. */
+  readonly intro: string;
+  /** The program's message, without secrets. The default view abridges it. */
+  readonly line: string;
+  /** The file or journal. With a source, the line is in quotes, and the source and the time follow it. */
+  readonly source?: string;
+  readonly atMs?: number | undefined;
+}
+
+interface FileLines {
+  readonly kind: 'file-lines';
+  readonly path: string;
+  /** Empty for the whole file. */
+  readonly numbers: readonly number[];
+}
+
+/** `the kubelet: LINE` */
+export const quoteLog = (log: string, line: string): LogLine => ({
+  kind: 'log-line',
+  intro: `${log}: `,
+  line,
+});
+
+/** `its log: LINE`, or with a detail, `its log at 10:42:07: LINE` */
+export const quoteOwnLog = (line: string, detail = ''): LogLine => ({
+  ...quoteLog(detail, line),
+  isOwn: true,
+});
+
+/** `"LINE" (SOURCE, 2026-12-26 10:42:07)`. Both arguments may be hostile. */
+export const citeLine = (source: string, entry: Entry): LogLine => ({
+  kind: 'log-line',
+  intro: '',
+  line: quoteLine(entry),
+  source: safeText(source),
+  atMs: entry.atMs,
+});
 
 /** `/etc/kubernetes/manifests/etcd.yaml, line 20` */
-export function locateLines({ path, lines }: Pick<FindingChange, 'path' | 'lines'>): string {
-  const numbers = [...new Set(lines.map(({ number }) => String(number)))];
-  const named = numbers.length > 3 ? [...numbers.slice(0, 3), 'more'] : numbers;
-  return path + (named.length === 0 ? '' : `, ${named.length === 1 ? 'line' : 'lines'} ${formatList(named)}`);
-}
+export const citeFile = (path: string, lines: readonly { readonly number: number }[]): FileLines => ({
+  kind: 'file-lines',
+  path,
+  numbers: [...new Set(lines.map(({ number }) => number))],
+});
 
-/** A semicolon ends a fact, unless it is inside quotes or parentheses. */
-export const splitFacts = (evidence: string): readonly string[] =>
-  (evidence.match(/(?:"[^"]*"|\([^()]*\)|(?!; ).)+(?:; |$)/gsu) ?? []).map((fact) =>
-    fact.replace(/; $/u, ''),
-  );
+export const listFacts = (...parts: readonly (Facts | undefined)[]): readonly Fact[] =>
+  parts.flatMap<Fact>((part) => part ?? []).filter((fact) => fact !== '');
 
-/** Lists the facts that neither the title, the changed lines nor an earlier fact has stated. */
-export function listNewFacts({ title, evidence, change }: Finding): readonly string[] {
-  const shownTexts = [title, ...(change?.lines.length ? [locateLines(change)] : [])];
-  // The facts are appended to `shownTexts`, after these entries.
-  const known = shownTexts.length;
-  for (const fact of splitFacts(evidence)) {
-    const brief = abridgeQuote(fact, `${shownTexts.join(' ')} ${change?.lines.length ? change.path : ''}`);
-    if (!shownTexts.some((text) => `: ${dropPeriod(text)}: `.includes(`: ${dropPeriod(brief)}: `))) {
-      shownTexts.push(brief);
+export const isLogLine = (fact: Fact | undefined): fact is LogLine =>
+  typeof fact === 'object' && fact.kind === 'log-line';
+
+/** Returns the message of the first quoted log line, or an empty string. */
+export const findLogLine = (facts: Facts): string => listFacts(facts).find(isLogLine)?.line ?? '';
+
+export const mapObservations = (facts: Facts, edit: (text: string) => string): readonly Fact[] =>
+  listFacts(facts).map((fact) => (typeof fact === 'string' ? edit(fact) : fact));
+
+/**
+ * Joins parts into running text: the first fact of each part continues the fact before it. A log line keeps its kind
+ * unless more text follows it.
+ */
+export function chainFacts(...parts: readonly Facts[]): readonly Fact[] {
+  const chained: Fact[] = [];
+  for (const [first, ...rest] of parts.map((part) => listFacts(part))) {
+    if (first !== undefined) {
+      const before = formatFacts(chained.pop());
+      chained.push(prefixFact(before, first), ...rest);
     }
   }
-  return shownTexts.slice(known);
+  return chained;
 }
 
-/** Matches a quoted log line with its source and time, as `citeLine` formats it. */
-const citation = /(?<=^|: )"(.*)" \(([^()]*?)(?:, \d{4}-\d\d-\d\d ([\d:]{8}))?\)$/u;
-/** Matches a log line that follows an introduction such as `its log: `. */
-const logQuote =
-  /^((?:its log|the log of [\w -]+?|the kubelet)(?: at [\d:]{8}|, [\d,]+ times?| repeats)?: )(.*)/u;
+const prefixFact = (prefix: string, fact: Fact): Fact =>
+  isLogLine(fact) ? { ...fact, isOwn: false, intro: prefix + formatIntro(fact) } : prefix + formatFact(fact);
 
-function abridgeQuote(fact: string, shownText: string): string {
-  const [, intro, quote] = logQuote.exec(fact) ?? [];
-  return intro !== undefined && quote !== undefined && !citation.test(fact)
-    ? intro + cutError(quote, shownText)
-    : fact.replace(citation, (_, message: string, source: string, time: string | undefined) => {
-        const place = source.startsWith('/var/log/pods/') ? 'the log of its pod' : source;
-        return `"${cutError(message, shownText)}" (${place}${time === undefined ? '' : `, ${time}`})`;
-      });
+/** Names the program if the facts begin with "its log", for a title that no longer names it. */
+export function nameOwnLog(facts: Facts, program: string): readonly Fact[] {
+  const [first, ...rest] = listFacts(facts);
+  return isLogLine(first) && first.isOwn
+    ? [{ ...first, isOwn: false, intro: `the log of ${program}${first.intro}` }, ...rest]
+    : listFacts(facts);
 }
 
-const clauseWordsMin = 6;
-/** The id of a container, and the hash or uid of a pod. */
-const ids = / ?"?\b[\da-f]{64}\b"?|\([\da-f-]{32,36}\)/gu;
+/** Returns the unabridged facts as one text, which is `evidence` in the JSON. */
+export const formatFacts = (facts: Facts | undefined): string => listFacts(facts).map(formatFact).join('; ');
 
-/**
- * Go wraps an error as `outer: inner`. A short end, such as `connection refused`, keeps the clauses before it.
- * @param required a pattern that the result must keep
- */
-export function findInnermostClause(message: string, required = /^/u): string {
-  const clauses = message.replaceAll(ids, '').split(': ');
-  const isInParentheses = (before: string): boolean => before.split('(').length > before.split(')').length;
-  // An error in parentheses is a detail of its clause, such as a failed lookup of a name.
-  const ends = clauses.flatMap((_, index) =>
-    isInParentheses(clauses.slice(0, index).join()) ? [] : clauses.slice(index).join(': '),
-  );
-  return (
-    ends.findLast((end) => end.split(' ').length >= clauseWordsMin && required.test(end)) ??
-    clauses.join(': ')
-  );
+export function formatFact(fact: Fact): string {
+  if (typeof fact === 'string') {
+    return fact;
+  }
+  return fact.kind === 'log-line'
+    ? formatLogLine(fact, (atMs) => `${calendarDay(atMs)} ${clockTime(atMs)}`)
+    : formatFileLines(fact);
 }
 
-/** An absolute path that is no part of a URL or a pattern. */
-const paths = /(?<=^|[\s("'=])(?:\/[\w.@+-]*[\w@+-]){2,}(?![\w@+/*-]|\.[\w*])/gu;
-/** Matches a path, a flag or a line number. */
-const places = new RegExp(String.raw`${paths.source}|(?<![\w-])--[a-z][\w-]+|\bline \d+`, 'gu');
-/** An error of up to this many characters is never abridged. */
-const uncutLengthMax = 60;
+const formatIntro = ({ isOwn, intro }: LogLine): string => (isOwn ? `its log${intro}` : intro);
 
-/**
- * The abridged error must keep one of these words, because its last clause may have only details. For example, `crc
- * mismatch: in file …` must not become `in file …`.
- */
-const failureWords =
-  /\b(?:no|not|cannot|unable|failed|error|invalid|unknown|expired|denied|refused|forbidden|mismatch|exceeded)\b/iu;
-
-/**
- * Abridges a wrapped error to its innermost clause. An outer clause stays if it names a file, a flag or a line that
- * appears neither in that innermost clause nor in `shownText`.
- */
-function cutError(message: string, shownText: string): string {
-  const whole = message.replaceAll(ids, '');
-  const inner = findInnermostClause(whole, failureWords);
-  const outer = whole.slice(0, -inner.length).split(': ');
-  const first = outer.findIndex((clause) =>
-    clause.match(places)?.some((place) => !`${shownText} ${inner}`.includes(place)),
-  );
-  const kept = first < 0 ? inner : outer.slice(first).join(': ') + inner;
-  return kept === whole || whole.length <= uncutLengthMax ? whole : `… ${kept.replace(/^…: /u, '')}`;
+export function formatLogLine(fact: LogLine, formatTime: (atMs: number) => string): string {
+  const { line, source, atMs } = fact;
+  const time = atMs === undefined ? '' : `, ${formatTime(atMs)}`;
+  return formatIntro(fact) + (source === undefined ? line : `"${line}" (${source}${time})`);
 }
 
-/**
- * In a step, a path is abbreviated only after these words. Elsewhere it may be a value to set.
- */
-const placeWords = /\b(?:in|into|from|of|that|line|correct) $/iu;
-
-/**
- * Returns a function that abbreviates each path after its first mention, unless the short form would be ambiguous. Call
- * it for the texts of one finding, in the order in which they are printed.
- */
-export function createPathShortener(texts: readonly string[]): (text: string, isStep?: boolean) => string {
-  const byName = Map.groupBy(new Set(texts.join('\n').match(paths)), (path) => posix.basename(path));
-  const given: string[] = [];
-  const abbreviate = (path: string, before: string, after: string, isStep: boolean): string => {
-    const name = posix.basename(path);
-    const isUnique = byName.get(name)?.length === 1;
-    const isFile = /.\.[a-z]+$/u.test(name) || /^:\d/u.test(after);
-    const elided = isFile && !before.endsWith('=') ? name : `…/${name}`;
-    if (!isStep || !placeWords.test(before)) {
-      return isUnique && !isStep ? elided : path;
-    }
-    // After "that", the step states something about this exact file. Its bare name could be taken for the file in the
-    // default directory.
-    if (isUnique && isFile && !before.endsWith('that ')) {
-      return name;
-    }
-    const pronoun = isFile ? 'this file' : 'this path';
-    return given.at(-1) === path && !after.startsWith(':') ? pronoun : path;
-  };
-  return (text, isStep = false) =>
-    text.replaceAll(paths, (path, offset: number) => {
-      const [before, after] = [text.slice(0, offset), text.slice(offset + path.length)];
-      const shown = given.includes(path) ? abbreviate(path, before, after, isStep) : path;
-      given.push(path);
-      return shown;
-    });
-}
-
-/** The program or the file with which the title begins. */
-const findTitleSubject = ({ title, program }: Finding): string | undefined =>
-  program !== undefined && title.startsWith(`${program} `) ? program : /^\/\S+(?= )/u.exec(title)?.[0];
-
-/**
- * Merges findings that differ only in their program or file, and have the same steps. The merged finding has the title
- * of the first, and names the others in its evidence.
- */
-export function joinAlike(findings: readonly Finding[]): readonly Finding[] {
-  const groups = Map.groupBy(findings, (finding) => {
-    const { code, title, next, change, commands = [] } = finding;
-    const owner = findTitleSubject(finding);
-    const canJoin =
-      owner !== undefined && change === undefined && (commands.length === 0 || listSteps(next).length === 1);
-    return canJoin ? [code, title.slice(owner.length), renderPlain(joinSteps(next))].join('\n') : finding;
-  });
-  return [...groups.values()].flatMap((group) => {
-    const [first, ...others] = group;
-    if (first === undefined || others.length === 0) {
-      // Callers recognize a finding by its identity.
-      return group;
-    }
-    const same = `the same for ${formatList(others.flatMap((each) => findTitleSubject(each) ?? []))}`;
-    const commands = group.flatMap((each) => each.commands ?? []);
-    return {
-      ...first,
-      evidence: [same, ...group.map(({ evidence }) => evidence)].filter(Boolean).join('; '),
-      why: [...new Set(group.map(({ why }) => why))].filter(Boolean).join('; '),
-      commands: [...new Map(commands.map((each) => [renderPlain(each), each])).values()],
-    };
-  });
+function formatFileLines({ path, numbers }: FileLines): string {
+  if (numbers.length === 0) {
+    return path;
+  }
+  const named = numbers.length > 3 ? [...numbers.slice(0, 3), 'more'] : numbers;
+  return `${path}, ${named.length === 1 ? 'line' : 'lines'} ${formatList(named.map(String))}`;
 }

@@ -8,7 +8,8 @@ import type { Text } from '../messages/message.js';
 import { mapProse } from '../messages/message.js';
 import { renderPlain } from '../messages/render.js';
 import { wrapText } from '../messages/wrap-text.js';
-import { createPathShortener, listNewFacts, splitFacts } from './facts.js';
+import { createPathShortener, listNewFacts } from './abridge.js';
+import { formatFact, listFacts } from './facts.js';
 import { type Finding, type FindingChange, startSentence } from './finding.js';
 import { type AdviceItem, listCorrectionItems, listRepairItems, type RepairAdvice } from './repair-advice.js';
 
@@ -53,7 +54,7 @@ export function listDetailLines(
   const layOut = (label: string, prefixWidth: number, lines: readonly string[]): readonly DetailLine[] =>
     lines.map((text, index) => ({ prefix: (index === 0 ? label : '').padEnd(prefixWidth), text }));
   const { title, why, change } = finding;
-  const facts = isBrief ? listNewFacts(finding) : splitFacts(finding.evidence);
+  const facts = isBrief ? listNewFacts(finding) : listFacts(finding.evidence).map(formatFact);
   const items = listAdviceItems(finding, advice, isBrief).map((item) => adaptItem?.(item) ?? item);
   const file = change?.lines.length ? [change.path] : [];
   const above = [title, ...file];

@@ -10,6 +10,7 @@ import { editProse, isMessage, joinTexts } from '../messages/message.js';
 import { placeSettings, renderText } from '../messages/render.js';
 import type { TypedCommand } from '../messages/typed-command.js';
 import type { LinkId } from './chain/links.js';
+import { type Facts, formatFacts } from './facts.js';
 import type { RuleId } from './rule-id.js';
 import { isProblem, type Severity, sortWorstFirst } from './severity.js';
 import type { Trait, TraitTable } from './traits.js';
@@ -74,8 +75,8 @@ export interface Finding<Rule extends RuleId = RuleId> {
   readonly shortTitle?: string;
   /** The reason to care. Empty for an ok finding with nothing to add. */
   readonly why: string;
-  /** The measured figures behind it. Empty when the title has them. */
-  readonly evidence: string;
+  /** The facts behind it. Empty when the title has them. */
+  readonly evidence: Facts;
   /** The next safe steps in words. An empty string when there is nothing to do. */
   readonly next: Steps;
   /** The commands for those steps, in the order to type them. */
@@ -239,9 +240,9 @@ export function joinUnknown<Rule extends RuleId>(
   findings: readonly Finding<Rule>[],
 ): readonly Finding<Rule>[] {
   const canJoin = ({ severity, next }: Finding<Rule>): boolean => severity === 'unknown' && next === '';
-  const alike = Map.groupBy(findings.filter(canJoin), ({ evidence }) => evidence);
+  const alike = Map.groupBy(findings.filter(canJoin), ({ evidence }) => formatFacts(evidence));
   return findings.flatMap((finding) => {
-    const group = (canJoin(finding) ? alike.get(finding.evidence) : undefined) ?? [finding];
+    const group = (canJoin(finding) ? alike.get(formatFacts(finding.evidence)) : undefined) ?? [finding];
     if (group.length === 1) {
       // Callers recognize a finding by its identity.
       return [finding];
@@ -364,7 +365,7 @@ export const findSign = (finding: Finding): ReturnType<typeof severitySign> =>
 
 export function reportUnknown(
   title: string,
-  evidence: string,
+  evidence: Facts,
   next: Text = '',
   subject: string = wholeCluster,
 ): PlainVerdict {

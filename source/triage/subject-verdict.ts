@@ -3,6 +3,7 @@ import type { Diagnosis } from './chain/diagnosis.js';
 import { findNewFault, isControlPlaneProven, isEtcdProven } from './chain/verdict.js';
 import type { ClusterEvidence } from './etcd/evidence.js';
 import { findHostEtcd } from './etcd/host.js';
+import { formatFacts } from './facts.js';
 import type { Finding } from './finding.js';
 import type { JudgedKubernetes, KubernetesCheck } from './kubernetes/check.js';
 import { essentialRules, findWorstSeverity, isEssential, type Severity } from './severity.js';
@@ -64,7 +65,7 @@ function summarizeFindings(
     return createUnknown(findings.length === 0 ? 'checking' : 'unknown');
   }
   if (severity === 'unknown') {
-    return createUnknown('unknown', `unknown: ${worst.evidence || worst.title}`);
+    return createUnknown('unknown', `unknown: ${formatFacts(worst.evidence) || worst.title}`);
   }
   if (severity === 'ok') {
     const ignored = findings.filter((finding) => finding.ignored).length;

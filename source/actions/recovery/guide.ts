@@ -51,6 +51,7 @@ import {
 } from '../../triage/etcd/split-brain.js';
 import { isMisdirected, isPending } from '../../triage/etcd/start/cause.js';
 import { explainAbsentMounts } from '../../triage/etcd/start/mount-cause.js';
+import { formatFacts } from '../../triage/facts.js';
 import { joinSteps, type Verdict } from '../../triage/finding.js';
 import type { RepairAdvice } from '../../triage/repair-advice.js';
 import { describeDataDoubt, describeDifferentData, type KeyCounts } from './different-data.js';
@@ -129,7 +130,7 @@ function addAbsentMounts(guide: RecoveryGuide, evidence: ClusterEvidence): Recov
     ...guide,
     title: fault.title,
     first: [
-      `Do not recover anything yet: ${fault.evidence}.`,
+      `Do not recover anything yet: ${formatFacts(fault.evidence)}.`,
       message`${editProse(joinSteps(fault.next), 0, capitalize)}.`,
     ],
     ways: [
@@ -149,7 +150,7 @@ function describeWrongDirectory(evidence: ClusterEvidence): Partial<RecoveryGuid
   return (
     cause && {
       title: cause.title,
-      first: [`Do not recover anything yet: ${cause.evidence}.`],
+      first: [`Do not recover anything yet: ${formatFacts(cause.evidence)}.`],
       ways: [{ title: 'Correct the setting first', steps: [{ text, lines }] }],
     }
   );
@@ -376,7 +377,7 @@ function describeBrokenPath(
   return {
     title: path.title,
     first: [
-      `${wait} The other members may run, and have all data: ${path.evidence}.`,
+      `${wait} The other members may run, and have all data: ${formatFacts(path.evidence)}.`,
       message`${editProse(joinSteps(path.next), 0, capitalize)}.`,
       ...(mayBeLost
         ? [message`Only if you have seen that the other hosts are lost permanently: ${lastResort}`]

@@ -9,6 +9,7 @@ import { editProse, joinTexts, message, type Text } from '../../messages/message
 import { comment } from '../../messages/script.js';
 import { hostCommand, onExamined, shellCommand } from '../../messages/typed-command.js';
 import { findHostEtcd } from '../../triage/etcd/host.js';
+import { formatFacts } from '../../triage/facts.js';
 import type { PlanHost } from '../plans/effects/host/context.js';
 import {
   type HostStep,
@@ -172,7 +173,8 @@ function describeFindings(
       ? []
       : [`${isResumed ? 'Before the repair: ' : ''}${dropPeriod(finding.title)}. [${finding.code}]`]),
   ];
-  const evidence = nested?.found ?? (finding?.evidence && !isResumed ? [finding.evidence] : []);
+  const facts = formatFacts(finding?.evidence);
+  const evidence = nested?.found ?? (facts && !isResumed ? [facts] : []);
   // A diff shows the problem better than its title does.
   const background = [
     ...(remedy.edits?.length ? problems : []),

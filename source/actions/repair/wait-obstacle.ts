@@ -5,6 +5,7 @@ import { findValue } from '../../triage/etcd/probe-result.js';
 import type { StartCause } from '../../triage/etcd/start/cause.js';
 import type { CauseId } from '../../triage/etcd/start/cause-ids.js';
 import { kubeletMessages } from '../../triage/etcd/start/messages/host.js';
+import { formatFacts } from '../../triage/facts.js';
 import type { ApiServerLog } from '../../triage/kubernetes/evidence.js';
 import type { RemedyContext } from './remedy.js';
 
@@ -72,7 +73,7 @@ export function findWaitObstacle(
   const { causes = [], lastRun } = start ?? {};
   const describe = (prefix: string, { id, title, evidence }: StartCause): WaitObstacle => ({
     id,
-    text: `${prefix}${title} (${evidence})`,
+    text: `${prefix}${title} (${formatFacts(evidence)})`,
   });
   // The kubelet may have removed the logs of the earlier runs.
   const isRepeated = (lastRun?.failures.count ?? 0) > 1 || (lastRun?.restarts ?? 0) > 0;

@@ -1,5 +1,4 @@
 import { maskUrls } from '../../base/text/mask-secrets.js';
-import { calendarDay, clockTime } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { Entry } from './entry.js';
 
@@ -49,10 +48,4 @@ export function quoteLine({ message, fields = {} }: Pick<Entry, 'message' | 'fie
     secrets.reduce((left, secret) => left.replace(secret, '$1…'), maskUrls(bounded)).trim(),
   );
   return text.length > quoteLengthMax ? `${text.slice(0, quoteLengthMax).replace(/\p{Cs}$/u, '')}…` : text;
-}
-
-/** `"MESSAGE" (SOURCE, 2026-12-26 10:42:07)`. Safe text. */
-export function citeLine(source: string, entry: Entry): string {
-  const time = entry.atMs === undefined ? '' : `, ${calendarDay(entry.atMs)} ${clockTime(entry.atMs)}`;
-  return `"${quoteLine(entry)}" (${safeText(source)}${time})`;
 }

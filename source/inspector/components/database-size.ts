@@ -4,6 +4,7 @@ import { findRespondingMembers, type RespondingMember } from '../../triage/etcd/
 import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
 import { fullRatio, measureQuotaUse, quotaWarning } from '../../triage/etcd/rules/storage.js';
 import { describeSqlSize } from '../../triage/etcd/sql-store/size.js';
+import { formatFacts } from '../../triage/facts.js';
 import type { Finding } from '../../triage/finding.js';
 import type { Severity } from '../../triage/severity.js';
 
@@ -47,7 +48,7 @@ export function describeSize({ evidence, file, findings }: SizeFacts): Size {
     ? compareWithQuota(fullest, hasAlarm(evidence, 'NOSPACE'))
     : {
         severity: findings.find(({ rule }) => rule === 'sql-size')?.severity ?? 'ok',
-        text: describeSqlSize(evidence) ?? '',
+        text: formatFacts(describeSqlSize(evidence)),
       };
 }
 

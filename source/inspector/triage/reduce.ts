@@ -4,6 +4,7 @@ import { clampIndex } from '../../base/text/list-window.js';
 import type { Timeline } from '../../keyspace/history/timeline/timeline.js';
 import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.js';
 import type { ClusterEvidence, DataCheck } from '../../triage/etcd/evidence.js';
+import { formatFacts } from '../../triage/facts.js';
 import type { Finding } from '../../triage/finding.js';
 import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
 import type { Examined } from '../../triage/observations.js';
@@ -325,7 +326,9 @@ function moveCursorTo(state: TriageState, wanted: number): TriageState {
 function selectFinding(state: TriageState, finding: Finding | undefined): TriageState {
   const items = listItems(state);
   const isJoined = (item: TriageItem): boolean =>
-    item !== 'passed' && item.severity === finding?.severity && item.evidence === finding.evidence;
+    item !== 'passed' &&
+    item.severity === finding?.severity &&
+    formatFacts(item.evidence) === formatFacts(finding.evidence);
   const wanted =
     items.find((item) => item === finding) ??
     (finding?.severity === 'unknown' ? items.find(isJoined) : undefined);

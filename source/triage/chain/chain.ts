@@ -1,3 +1,4 @@
+import { formatFacts } from '../facts.js';
 import { type Finding, type Rule, runRule } from '../finding.js';
 import type { RuleId } from '../rule-id.js';
 import { isEssential } from '../severity.js';
@@ -65,5 +66,5 @@ export function judgeLink<Evidence>(
   const unknown = findings.find((finding) => finding.severity === 'unknown' && isEssential(finding, needs));
   return unknown === undefined
     ? { id, label, ...prove(evidence) }
-    : { id, label, ...unchecked(unknown.evidence || unknown.title), finding: unknown };
+    : { id, label, ...unchecked(formatFacts(unknown.evidence) || unknown.title), finding: unknown };
 }

@@ -11,6 +11,7 @@ import { quoteLine } from '../../host/logs/quote.js';
 import { listRuntimeFiles, readContainerdFiles } from '../../host/runtime-files.js';
 import { readUnitSources } from '../../host/systemd/read-unit.js';
 import { findYamlValue } from '../../host/yaml/yaml-value.js';
+import { listFacts } from '../facts.js';
 import { findRuntimeUnit } from '../host-probes/services/kubelet-files.js';
 import { cniDirectory } from '../kubernetes/host/pod-network.js';
 import { findUnit } from '../kubernetes/host-state.js';
@@ -87,7 +88,7 @@ export async function findChangedFile(
   }
   if (best?.part === 'runtime' && best.path.includes('containerd')) {
     const { unread } = await readContainerdFiles(host);
-    return { ...best, detail: [best.detail ?? [], listUnread(unread)].flat().join('; ') || undefined };
+    return { ...best, detail: listFacts(best.detail, listUnread(unread)) };
   }
   return best?.part === 'kubelet' && best.path.endsWith('/kubelet')
     ? compareKubeletVersion(comparison, best)

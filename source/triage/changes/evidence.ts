@@ -1,3 +1,4 @@
+import type { Facts } from '../facts.js';
 import type { Advice, Correction, DiffLine } from '../finding.js';
 
 export const staticPods = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
@@ -49,7 +50,7 @@ export interface ManifestChange extends ChangedFile {
    * The reason, as safe text, why the change may not be the cause, or `restored` may not be the last working version.
    * With a doubt, the change is only a correlation.
    */
-  readonly doubt?: string | undefined;
+  readonly doubt?: Facts | undefined;
   /** True if the failure's own error points at another file or part. `doubt` then says so. */
   readonly isOutranked?: boolean;
   /**
@@ -93,7 +94,7 @@ export interface FileChange extends ChangedFile {
   /** True for a manifest whose earlier state was not found. `detail` has the reason. */
   readonly isUncompared?: boolean;
   /** What was found out about the change, as safe text. */
-  readonly detail?: string | undefined;
+  readonly detail?: Facts | undefined;
   /** The steps that undo it, if they are known. */
   readonly advice?: Advice | undefined;
 }

@@ -5,10 +5,11 @@ import { listConsequences } from '../chain/consequences.js';
 import { type Diagnosis, type Judgement, replaceFindings } from '../chain/diagnosis.js';
 import type { ClusterEvidence, ProbeResult } from '../etcd/evidence.js';
 import { findFailure, findValue } from '../etcd/probe-result.js';
+import { listFacts, quoteLog } from '../facts.js';
 import type { Finding } from '../finding.js';
 import { hasTrait } from '../traits.js';
 import { type Change, type Changes, isStaticPod } from './evidence.js';
-import { addChange, joinEvidence } from './finding-text.js';
+import { addChange } from './finding-text.js';
 import { listPartsToCompare, type Observed } from './parts.js';
 
 /**
@@ -52,7 +53,7 @@ export function explainDiagnosis<T extends Judged>(examined: T): T {
   const unread = examined.headline &&
     failure && {
       ...examined.headline,
-      evidence: joinEvidence(examined.headline.evidence, safeText(failure)),
+      evidence: listFacts(examined.headline.evidence, safeText(failure)),
     };
   const replace = (finding: Finding): Finding =>
     explained?.get(finding) ?? ((finding === examined.headline && unread) || finding);
@@ -87,7 +88,7 @@ function explainFindings(
     const kubeletError =
       isStaticPod(part) && finding.cause === undefined ? found.complaints[part] : undefined;
     const withError = kubeletError
-      ? { ...finding, evidence: joinEvidence(`the kubelet: ${kubeletError}`, finding.evidence) }
+      ? { ...finding, evidence: listFacts(quoteLog('the kubelet', kubeletError), finding.evidence) }
       : finding;
     left = left.filter((each) => each !== change);
     explained.set(

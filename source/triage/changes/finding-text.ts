@@ -8,7 +8,7 @@ import { joinTexts, listParts, message } from '../../messages/message.js';
 import { hostCommand, onThisHost, repairCommand, type TypedCommand } from '../../messages/typed-command.js';
 import { findDownMember } from '../etcd/down-member.js';
 import { findServingOnHost } from '../etcd/host.js';
-import { locateLines } from '../facts.js';
+import { chainFacts, citeFile, type Fact, type Facts, formatFact, listFacts, nameOwnLog } from '../facts.js';
 import {
   type Advice,
   addNote,
@@ -36,13 +36,12 @@ const partNames: Readonly<Record<Part, string>> = {
   'kube-scheduler': 'the scheduler',
 };
 
-export const joinEvidence = (...parts: readonly (string | undefined)[]): string =>
-  parts.filter(Boolean).join('; ');
 const nameFile = ({ path }: Change): string => safeText(posix.basename(path));
 const describeAge = (atMs: number, { etcd }: Context): string =>
   `${formatAge(Math.max(1_000, etcd.probedAtMs - atMs))} ago`;
 
-const locate = ({ path, lines }: Change): string => locateLines({ path: safeText(path), lines });
+const cite = ({ path, lines }: Change): Fact => citeFile(safeText(path), lines);
+const locate = (change: Change): string => formatFact(cite(change));
 
 export function addChange(finding: Finding, change: Change, context: Context): Finding {
   switch (change.kind) {
@@ -81,7 +80,7 @@ function describeFailure({ severity, title, cause }: Finding, { part, kubernetes
 }
 
 /** Names the change as the cause in the title. The rule's own title moves into the evidence. */
-function blame(finding: Finding, change: Change, context: Context, detail?: string): Finding {
+function blame(finding: Finding, change: Change, context: Context, detail?: Facts): Finding {
   const { failedAtMs } = context;
   const { changedAtMs } = change;
   const failure = describeFailure(finding, context);
@@ -89,7 +88,7 @@ function blame(finding: Finding, change: Change, context: Context, detail?: stri
     return {
       ...finding,
       change: summarize(change, 'cause'),
-      evidence: joinEvidence(detail, change.lines.length > 0 ? locate(change) : '', finding.evidence),
+      evidence: listFacts(detail, change.lines.length > 0 ? cite(change) : '', finding.evidence),
     };
   }
   const own = finding.shortTitle ?? finding.title;
@@ -97,7 +96,7 @@ function blame(finding: Finding, change: Change, context: Context, detail?: stri
   // itself.
   const facts = own.includes(': ')
     ? [own, finding.evidence]
-    : [finding.evidence.replace(/^its log\b/u, `the log of ${partNames[context.part]}`), own];
+    : [nameOwnLog(finding.evidence, partNames[context.part]), own];
   // Somebody may have edited the file again, or for another reason, after the failure.
   const isLater = changedAtMs - (failedAtMs ?? changedAtMs) > 60_000;
   return {
@@ -108,12 +107,12 @@ function blame(finding: Finding, change: Change, context: Context, detail?: stri
     },
     title: `${failure}${isLater ? ', and' : ' since'} ${nameFile(change)} was changed${isLater ? '' : ','} ${describeAge(changedAtMs, context)}`,
     shortTitle: `${failure}: ${nameFile(change)} changed`,
-    evidence: joinEvidence(locate(change), detail, ...facts.filter((fact) => fact !== failure)),
+    evidence: listFacts(cite(change), detail, ...facts.filter((fact) => fact !== failure)),
   };
 }
 
 /** Mentions the change in the evidence, without calling it the cause. */
-function correlate(finding: Finding, change: Change, context: Context, detail?: string): Finding {
+function correlate(finding: Finding, change: Change, context: Context, detail?: Facts): Finding {
   const { changedAtMs } = change;
   const gapMs = (context.failedAtMs ?? Number.NaN) - (changedAtMs ?? Number.NaN);
   const when =
@@ -127,7 +126,7 @@ function correlate(finding: Finding, change: Change, context: Context, detail?: 
   return {
     ...finding,
     change: summarize(change, 'correlation'),
-    evidence: joinEvidence(correlation, detail, finding.evidence),
+    evidence: listFacts(correlation, detail, finding.evidence),
   };
 }
 
@@ -224,7 +223,7 @@ const revertCommand = onThisHost('repair', '--revert');
 export const offersRevert = ({ next }: Finding): boolean =>
   listSteps(next).flatMap(listParts).includes(revertCommand);
 
-function offerRevert(finding: Finding, change: ManifestChange, context: Context, detail?: string): Finding {
+function offerRevert(finding: Finding, change: ManifestChange, context: Context, detail?: Facts): Finding {
   const correlated = correlate(finding, change, context, detail);
   const verdict = judgeRevert(change);
   if (verdict === 'upgraded' || verdict === 'outranked') {
@@ -256,7 +255,7 @@ function explainByFile(finding: Finding, change: FileChange, context: Context): 
     return {
       ...finding,
       change: summarize(change, 'correlation'),
-      evidence: joinEvidence(finding.evidence, `${nameFile(change)}: ${detail}`),
+      evidence: listFacts(finding.evidence, chainFacts(`${nameFile(change)}: `, detail ?? [])),
     };
   }
   return {
@@ -297,7 +296,7 @@ function explainByUnloaded(finding: Finding, change: UnloadedFile, context: Cont
     change: summarize(change, 'not-loaded'),
     title: `${partNames[part]} still uses the old ${nameFile(change)}, and must be restarted`,
     shortTitle: `${partNames[part]} must be restarted`,
-    evidence: joinEvidence(
+    evidence: listFacts(
       `${locate(change)} was replaced ${describeAge(changedAtMs, context)}, but the process started ${describeAge(startedAtMs, context)}`,
       finding.title,
       finding.evidence,

@@ -254,7 +254,7 @@ export async function findMissingSandbox(
       `containerd needs the sandbox image ${image}, which this host lacks and cannot pull`,
       ...has,
       ...listUnread(unread),
-    ].join('; '),
+    ],
     advice:
       lines.length > 0
         ? adviseEdit(path, text, restored, 'containerd')

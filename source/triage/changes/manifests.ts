@@ -15,6 +15,7 @@ import { formatYaml, restoreText } from '../../host/yaml/restore-text.js';
 import { findYamlValue, type YamlValue } from '../../host/yaml/yaml-value.js';
 import { findHostEtcd } from '../etcd/host.js';
 import { findRespondingMembers } from '../etcd/responding-members.js';
+import { listFacts, mapObservations } from '../facts.js';
 import type { DiffLine } from '../finding.js';
 import { findComponent, leaseTakeoverMs } from '../kubernetes/host-state.js';
 import { type Comparison, isShortlyBefore, type PodFile } from './context.js';
@@ -92,6 +93,7 @@ export async function compareManifest(
   // After a switch of the data directory, the doubt that the mirror pod is older than the data always holds. It adds
   // nothing to the risk of the switch.
   const recordDoubt = assessment.data?.present === undefined ? (otherData ?? last.doubt) : undefined;
+  const doubts = listFacts(recordDoubt, edit.doubt, describeOmitted(edit, written.restored), otherCause);
   return {
     kind: 'manifest',
     ...common,
@@ -105,12 +107,7 @@ export async function compareManifest(
       error,
       hasOtherData: Boolean(otherData),
     }),
-    doubt:
-      safeText(
-        [recordDoubt, edit.doubt, describeOmitted(edit, written.restored), otherCause]
-          .filter(Boolean)
-          .join('; '),
-      ) || undefined,
+    doubt: doubts.length === 0 ? undefined : mapObservations(doubts, safeText),
     isOutranked: otherCause !== undefined,
     isUpgraded:
       isOtherMinor && (state === 'became-ready' || last.isSuperseded || hasResponded(comparison, file, runs)),

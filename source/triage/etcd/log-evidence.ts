@@ -1,11 +1,12 @@
 import type { ManagedCluster } from '../../etcd/distributions/manager-store.js';
+import type { Facts } from '../facts.js';
 
 /** What the log of this host's member says about its recent past, while it runs. All text is safe, and has no values. */
 export interface LogEvidence {
   /** The runs of the last `failureWindowMs` that failed, the oldest first. */
   readonly failedRuns: readonly FailedRun[];
   /** The kernel's line, if the OOM killer has ended the last of the runs that failed without a message. */
-  readonly oomKill?: string | undefined;
+  readonly oomKill?: Facts | undefined;
   /** The kubelet's count of restarts. Only set when it has removed logs, and all earlier runs that are left failed. */
   readonly restarts: number | undefined;
   /** Undefined when no request of the last `slowWindowMs` was slow. */
@@ -79,7 +80,7 @@ export interface FailedRun {
   /** True for a short run that was asked to stop, and that the kubelet restarted. A probe or an operator may do that. */
   readonly isStopped: boolean;
   /** The fatal line with its place and time. Undefined when the run was killed or stopped. */
-  readonly fatal: string | undefined;
+  readonly fatal: Facts | undefined;
   /** The reason for its end, according to systemd. */
   readonly ending?: string | undefined;
   /** The title of the cause, if the line is known. */

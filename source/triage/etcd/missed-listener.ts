@@ -43,7 +43,7 @@ export function explainMissedListener(
   ];
   return {
     title: `etcd on this host listens only on ${formatList(sockets.map(formatAddress))}, not on ${formatAddress(address)}`,
-    evidence: safeText(facts.join('; ')),
+    evidence: facts.map(safeText),
     ...placeAdvice(advise(missed, etcd), etcd?.settingPlace),
   };
 }

@@ -6,6 +6,7 @@
 import { formatAge, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { PlannedMount } from '../../host/mount-tables.js';
+import { formatFacts } from '../facts.js';
 import type { DownMember } from './down-member.js';
 import type { ClusterEvidence, NewerData, OlderData } from './evidence.js';
 import { findFailure, findValue } from './probe-result.js';
@@ -29,8 +30,8 @@ export function explainNewerData(newer: readonly NewerData[], nowMs: number): st
 
 export const explainMountDoubt = (absent: readonly PlannedMount[]): string =>
   absent.every(isOfContainer)
-    ? `${describeAbsentMounts(absent)}, so etcd does not start on the files that are there now`
-    : `${describeAbsentMounts(absent)}, so the member’s real data may be on that volume: mount it before etcd starts. ${describeObsoleteMounts(absent)}`;
+    ? `${formatFacts(describeAbsentMounts(absent))}, so etcd does not start on the files that are there now`
+    : `${formatFacts(describeAbsentMounts(absent))}, so the member’s real data may be on that volume: mount it before etcd starts. ${describeObsoleteMounts(absent)}`;
 
 export const explainUnreadData = (directory: string): string =>
   `${safeText(directory)} and the directories next to it were not read in time: check their disks`;

@@ -9,7 +9,7 @@ import type { StoredObject } from '../../kubernetes/objects/object-source.js';
 import { readOwner, timeAt } from '../../kubernetes/tail/object-facts.js';
 import { guessWorkload, readPod } from '../../kubernetes/tail/pod-facts.js';
 import { explainPod, isOverdue } from '../../kubernetes/tail/pod-trouble.js';
-import { findInnermostClause } from '../facts.js';
+import { findInnermostClause } from '../abridge.js';
 import type { BlockedGroup, BlockedPod, PodCount } from './evidence.js';
 import { namesMax } from './finding.js';
 import { Ranking } from './ranking.js';

@@ -3,6 +3,7 @@ import { controlPlaneOf } from '../../etcd/distributions/registry.js';
 import { matchProgram } from '../../etcd/distributions/steps/pods.js';
 import { showService } from '../../etcd/distributions/supervisors/unit.js';
 import { hostCommand, shellCommand, type TypedCommand } from '../../messages/typed-command.js';
+import { type Fact, quoteOwnLog } from '../facts.js';
 import type { HostEvidence } from './evidence.js';
 import { findHostname, findUnit } from './host-state.js';
 
@@ -38,10 +39,10 @@ export function showProgram(
 }
 
 /** The program’s last log line on this host, as a part of the evidence. Empty if it did not end by itself. */
-export function describeLastLogLine(host: HostEvidence | undefined, program: string): readonly string[] {
+export function describeLastLogLine(host: HostEvidence | undefined, program: string): readonly Fact[] {
   const lastLogLine = (findUnit(host, program) ?? host?.staticPods.find((pod) => pod.program === program))
     ?.lastLogLine;
-  return lastLogLine === undefined ? [] : [`its log on this host ends with: ${safeText(lastLogLine)}`];
+  return lastLogLine === undefined ? [] : [quoteOwnLog(safeText(lastLogLine), ' on this host ends with')];
 }
 
 /** Commands that show why a kubelet does not report. */

@@ -4,6 +4,7 @@ import { formatCount } from '../../base/text/quantities.js';
 import { findMemberOnHost } from '../etcd/host.js';
 import type { RepeatedError } from '../etcd/log-evidence.js';
 import { findValue } from '../etcd/probe-result.js';
+import { type Fact, quoteOwnLog } from '../facts.js';
 import {
   type ApiServerLog,
   type ComponentUnit,
@@ -102,5 +103,5 @@ export const describeRestarts = (
 ): readonly string[] => (run?.keepsRestarting === true ? ['it keeps restarting'] : []);
 
 /** A part of the evidence. */
-export const describeRepeatedError = (error: RepeatedError | undefined): readonly string[] =>
-  error === undefined ? [] : [`its log, ${formatCount(error.count, 'time')}: ${error.line}`];
+export const describeRepeatedError = (error: RepeatedError | undefined): readonly Fact[] =>
+  error === undefined ? [] : [quoteOwnLog(error.line, `, ${formatCount(error.count, 'time')}`)];

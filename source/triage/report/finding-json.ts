@@ -4,6 +4,7 @@ import type { CommandFlags } from '../../messages/command-flags.js';
 import { commandText } from '../../messages/command-text.js';
 import { renderText } from '../../messages/render.js';
 import type { Chain } from '../chain/chain.js';
+import { formatFacts } from '../facts.js';
 import { type Finding, type FindingChange, nextText } from '../finding.js';
 import type { AdviceItem, RepairAdvice } from '../repair-advice.js';
 
@@ -35,6 +36,7 @@ export function findingJson(
 ): Json {
   return {
     ...finding,
+    evidence: formatFacts(finding.evidence),
     ...(link && { link }),
     ...(change && { change: changeJson(change) }),
     next: nextText({ ...finding, commands }, flags),

@@ -5,6 +5,7 @@ import { programVersion } from '../../base/version.js';
 import type { ClusterEvidence, MemberEvidence } from '../etcd/evidence.js';
 import { findValue } from '../etcd/probe-result.js';
 import type { StartEvidence } from '../etcd/start/cause.js';
+import { formatFacts } from '../facts.js';
 import { worstSeverity } from '../severity.js';
 import { findingJson } from './finding-json.js';
 import { memberJson } from './member-status.js';
@@ -60,7 +61,7 @@ function describeHost({ system, processors, memoryBytes, etcd }: HostFacts): Jso
 
 function describeStart({ causes, unchecked, lastRun }: StartEvidence): Json {
   return {
-    causes: causes.map(({ id, title, evidence }) => ({ id, title, evidence })),
+    causes: causes.map(({ id, title, evidence }) => ({ id, title, evidence: formatFacts(evidence) })),
     unchecked,
     ...(lastRun === undefined ? {} : { log: lastRun.source, failures: lastRun.failures.count }),
     ...(lastRun?.ending === undefined ? {} : { ending: lastRun.ending }),

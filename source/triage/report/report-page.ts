@@ -12,6 +12,7 @@ import { describeMetrics } from '../etcd/describe-metrics.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import { memberLabel } from '../etcd/responding-members.js';
 import type { StartEvidence } from '../etcd/start/cause.js';
+import { formatFacts } from '../facts.js';
 import { type Finding, findSign, isRemark, nextText } from '../finding.js';
 import { listAdviceItems } from '../finding-details.js';
 import { listStatusColumns, statusRow } from './member-status.js';
@@ -64,7 +65,7 @@ function describeFinding(finding: Finding, flags: CommandFlags): string {
   const details = [
     ['Code', code],
     ['Why it matters', why],
-    ['Evidence', evidence],
+    ['Evidence', formatFacts(evidence)],
   ].filter(([, sentence]) => sentence !== '');
   const list = details.map(([name, sentence = '']) => `- ${name}: ${formatSentence(sentence)}`).join('\n');
   const steps = groupSteps(finding).map(({ next, commands }, index) => {
@@ -111,7 +112,7 @@ function describeStart(start: StartEvidence | undefined): readonly string[] {
   }
   const { causes, unchecked, lastRun } = start;
   const items = [
-    ...causes.map(({ title, evidence }) => `Found: ${title}: ${evidence}`),
+    ...causes.map(({ title, evidence }) => `Found: ${title}: ${formatFacts(evidence)}`),
     ...(lastRun === undefined
       ? []
       : [`Log: ${lastRun.source}, with ${formatCount(lastRun.failures.count, 'failed start')} in a row`]),

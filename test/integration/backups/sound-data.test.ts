@@ -11,6 +11,7 @@ import { Turns } from '../../../node-core/ports/turns.js';
 import { Compare } from '../../../proto/generated/etcdserverpb.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { machineHostFiles } from '../../../source/host/host-files.js';
+import { formatFacts } from '../../../source/triage/facts.js';
 import { examineData } from '../../../source/triage/host-probes/start/data/examine-data.js';
 import { bytes, connect } from '../../support/etcd/connect.js';
 import { chooseVersions, type EtcdVersion, haveEtcd } from '../../support/etcd/etcd-binaries.js';
@@ -30,7 +31,7 @@ async function assertSound(dataDirectory: string, scratch: string, story: string
     { dataDirectory },
     { isThorough: true },
   );
-  const found = [...causes.map(({ evidence }) => evidence), ...unchecked];
+  const found = [...causes.map(({ evidence }) => formatFacts(evidence)), ...unchecked];
   const readings = [[dataDirectory], [dataDirectory, 5], [join(dataDirectory, 'member/snap/db')]] as const;
   for (const [path, checkedEntries] of readings) {
     const { salvage, close } = await openOrSalvage({

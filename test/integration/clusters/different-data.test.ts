@@ -9,6 +9,7 @@ import { compareData } from '../../../source/triage/collect/compare-data.js';
 import { collectEvidence } from '../../../source/triage/collect/evidence.js';
 import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
 import { judgeCluster, triageExitCode } from '../../../source/triage/etcd/judge.js';
+import { formatFacts } from '../../../source/triage/facts.js';
 import type { Finding } from '../../../source/triage/finding.js';
 import { connect } from '../../support/etcd/connect.js';
 import { chooseVersions, etcdVersions, findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
@@ -107,7 +108,7 @@ for (const version of chooseVersions(etcdVersions)) {
     const ahead = await settled(t, etcd);
     const finding = dataFinding(ahead);
     assert.equal(finding?.severity, 'critical');
-    assert.match(finding?.evidence ?? '', /m1 and m2 have revision 6; m3 has revision 9/u);
+    assert.match(formatFacts(finding?.evidence), /m1 and m2 have revision 6; m3 has revision 9/u);
     assert.equal(triageExitCode(ahead, judgeCluster(ahead)), 2);
     assert.ok(failedChecks(checkCompact(ahead)).length > 0);
 
@@ -116,7 +117,7 @@ for (const version of chooseVersions(etcdVersions)) {
     assert.equal(dataFinding(altered), undefined);
     const differing = await compared(t, altered, endpoints);
     assert.equal(differing?.severity, 'critical');
-    assert.match(differing?.evidence ?? '', /^m1 and m2 have hash \w+; m3 has hash \w+/u);
+    assert.match(formatFacts(differing?.evidence), /^m1 and m2 have hash \w+; m3 has hash \w+/u);
     const flags = ['--endpoints', endpoints.join(), '--data'];
     const refused = await runProgram(['triage', ...flags]);
     assert.equal(refused.code, 64);

@@ -9,6 +9,7 @@ import type { TypedCommand } from '../../../source/messages/typed-command.js';
 import { collectEvidence } from '../../../source/triage/collect/evidence.js';
 import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
 import { judgeCluster, triageExitCode } from '../../../source/triage/etcd/judge.js';
+import { formatFacts } from '../../../source/triage/facts.js';
 import { bytes, connect, failure, text } from '../../support/etcd/connect.js';
 import { chooseVersions, etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
@@ -96,7 +97,7 @@ async function judgesOneCluster(t: TestContext, endpoints: readonly string[]): P
   assert.equal(first?.severity, 'critical');
   assert.deepEqual([first?.code, first?.subject], ['member-runs-other-cluster', 'm3']);
   assert.match(
-    first?.evidence ?? '',
+    formatFacts(first?.evidence),
     /of m1, m2 and m3 \(.*\), reported by m1 and m2; cluster \w+ of m3 \(/u,
   );
   assert.equal(findings.find(({ rule }) => rule === 'quorum')?.title, 'quorum 2/3, survives 0 failures');

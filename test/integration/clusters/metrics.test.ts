@@ -11,6 +11,7 @@ import { collectEvidence } from '../../../source/triage/collect/evidence.js';
 import { MetricsReader } from '../../../source/triage/collect/metrics-reader.js';
 import type { ClusterEvidence, HostEvidence, MemberEvidence } from '../../../source/triage/etcd/evidence.js';
 import { judgeCluster } from '../../../source/triage/etcd/judge.js';
+import { formatFacts } from '../../../source/triage/facts.js';
 import { createAuthority, loopbackHosts } from '../../support/etcd/certificates.js';
 import { connect, failure } from '../../support/etcd/connect.js';
 import { etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
@@ -339,5 +340,5 @@ test('garbage at the metrics port leaves everything else as it was', async (t) =
     unknown.map(({ severity, title }) => [severity, title]),
     [['unknown', 'metrics of m1']],
   );
-  assert.match(unknown[0]?.evidence ?? '', /does not serve etcd's metrics/u);
+  assert.match(formatFacts(unknown[0]?.evidence), /does not serve etcd's metrics/u);
 });

@@ -11,6 +11,7 @@ import { createKeyring } from '../../../source/kubernetes/encryption/create-keyr
 import { EtcdObjects } from '../../../source/kubernetes/objects/etcd-objects.js';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { commandText } from '../../../source/messages/command-text.js';
+import { formatFacts } from '../../../source/triage/facts.js';
 import { nextText } from '../../../source/triage/finding.js';
 import { collectKubernetesEvidence } from '../../../source/triage/kubernetes/collect.js';
 import type { KubernetesFinding } from '../../../source/triage/kubernetes/judge.js';
@@ -244,7 +245,7 @@ test('each fault of a control plane is found, also when no API server runs any m
     const scheduler = find(findings, 'scheduler-down', / 1\dm/u);
     assert.equal(scheduler.severity, 'critical');
     const silent = find(findings, 'node-not-reporting', /worker-1 .* 1\dm/u);
-    assert.match(silent.evidence, /lease of worker-1/u);
+    assert.match(formatFacts(silent.evidence), /lease of worker-1/u);
   });
 
   await t.test('the faults are real: the API server and the controllers suffer from them', async () => {
@@ -417,7 +418,10 @@ test('each fault of a control plane is found, also when no API server runs any m
     );
 
     const findings = await look(70 * minuteMs);
-    assert.match(find(findings, 'api-server-stopped').evidence, /ends with: .*\/nonexistent\/sa\.pub/u);
+    assert.match(
+      formatFacts(find(findings, 'api-server-stopped').evidence),
+      /ends with: .*\/nonexistent\/sa\.pub/u,
+    );
     const moved = find(findings, 'manifest-missing', /kube-scheduler/u);
     assert.deepEqual(moved.commands?.[0]?.words, [
       'mv',
@@ -426,7 +430,7 @@ test('each fault of a control plane is found, also when no API server runs any m
     ]);
     find(findings, 'manifest-unreadable', /kube-controller-manager/u);
     const lacking = find(findings, 'manifest-file-missing', /^kube-apiserver .*front-proxy-ca\.crt/u);
-    assert.match(lacking.evidence, /--requestheader-client-ca-file/u);
+    assert.match(formatFacts(lacking.evidence), /--requestheader-client-ca-file/u);
 
     const nextYear = await look(400 * dayMs);
     const expired = find(nextYear, 'kube-certificate-expired', /^\d+ certificates .* 3\dd/u);

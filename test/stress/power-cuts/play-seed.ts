@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { machineHostFiles } from '../../../source/host/host-files.js';
+import { formatFacts } from '../../../source/triage/facts.js';
 import { examineData } from '../../../source/triage/host-probes/start/data/examine-data.js';
 import { damages } from '../../support/etcd/damage.js';
 import { startApiServer } from '../../support/kubernetes/api-server.js';
@@ -88,7 +89,9 @@ async function checkDiagnosis(fixture: Fixture, directory: string): Promise<read
   await copyFiles(join(directory, 'data'), trial);
   return RealEtcd.with(fixture, trial, (etcd) => etcd.call('kv/put', { key: base64('/trial') })).then(
     () => [],
-    (error: unknown) => [`triage says ${causes[0]?.evidence ?? 'nothing'}, but ${firstLines(error)}`],
+    (error: unknown) => [
+      `triage says ${formatFacts(causes[0]?.evidence ?? 'nothing')}, but ${firstLines(error)}`,
+    ],
   );
 }
 

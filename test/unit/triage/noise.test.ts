@@ -1,6 +1,7 @@
 /** The age and the daily work of a cluster neither raise an alarm nor hide an outage. */
 
 import assert from 'node:assert/strict';
+import { formatFacts } from '../../../source/triage/facts.js';
 import type { Finding } from '../../../source/triage/finding.js';
 import { diagnose, type Observations } from '../../../source/triage/observations.js';
 import { isProblem } from '../../../source/triage/severity.js';
@@ -42,7 +43,7 @@ async function diagnoseWithNoise(observations: Observations, round: number, give
     [],
   );
   const problems = findings.filter(({ severity }) => isProblem(severity));
-  const lines = problems.map(({ code, title, evidence }) => `[${code}] ${title}: ${evidence}`);
+  const lines = problems.map(({ code, title, evidence }) => `[${code}] ${title}: ${formatFacts(evidence)}`);
   return {
     problems,
     message: [`TEST_SEED=${seed}, with ${mix.map(([name]) => name).join('; ')}`, ...lines].join('\n'),

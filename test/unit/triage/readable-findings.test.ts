@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { commandText } from '../../../source/messages/command-text.js';
+import { formatFacts } from '../../../source/triage/facts.js';
 import type { Finding } from '../../../source/triage/finding.js';
 import { listDetailLines } from '../../../source/triage/finding-details.js';
 import type { RepairAdvice } from '../../../source/triage/repair-advice.js';
@@ -65,7 +66,7 @@ test('all recorded outages and examples', async (t) => {
     for (const { name, diagnosis, advice } of examples) {
       const text = squeeze(printLines(diagnosis, { advice, isAll: true }));
       for (const { evidence } of diagnosis.findings.filter(({ severity }) => isProblem(severity))) {
-        assert.ok(text.includes(squeeze([evidence])), `${name}: ${evidence}`);
+        assert.ok(text.includes(squeeze([formatFacts(evidence)])), `${name}: ${formatFacts(evidence)}`);
       }
     }
   });

@@ -42,6 +42,7 @@ import { isKubernetesLink, type LinkId } from '../../../source/triage/chain/link
 import { createExplainer } from '../../../source/triage/changes/diagnose.js';
 import { explainDiagnosis } from '../../../source/triage/changes/explain.js';
 import { etcdJudge } from '../../../source/triage/etcd/judge.js';
+import { formatFacts } from '../../../source/triage/facts.js';
 import type { KubernetesEvidence } from '../../../source/triage/kubernetes/evidence.js';
 import { diagnose, type Examined, findKubernetes } from '../../../source/triage/observations.js';
 import { listRepairItems } from '../../../source/triage/repair-advice.js';
@@ -170,7 +171,7 @@ for (const [name, recording] of recordings) {
 
   test(`${name}: the headline names the cause, and the released codes and verdict stay`, () => {
     const lines = printLines(examined);
-    const top = headline === undefined ? lines[0] : `${headline.title} ${headline.evidence}`;
+    const top = headline === undefined ? lines[0] : `${headline.title} ${formatFacts(headline.evidence)}`;
     assert.match(top ?? '', new RegExp(expected || '^● .* healthy$', 'u'));
     assert.ok(countRows(lines) <= (expected === '' ? 6 : 22), lines.join('\n'));
     assert.equal(worstSeverity(ofEtcd.findings), released.etcdVerdict);

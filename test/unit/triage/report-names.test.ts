@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { judgeCluster } from '../../../source/triage/etcd/judge.js';
+import { formatFacts } from '../../../source/triage/facts.js';
 import { collectReport, type ReportPorts } from '../../../source/triage/report/report.js';
 import { reportJson } from '../../../source/triage/report/report-json.js';
 import { emptyFolder } from '../../support/empty-folder.js';
@@ -11,7 +12,7 @@ import { exampleClusters } from '../../support/triage/example-clusters.js';
 test('a report counts slow requests without their prefixes', async (t) => {
   const evidence = exampleClusters['slow-requests'][0] ?? assert.fail();
   const findings = judgeCluster(evidence);
-  assert.match(findings.map((each) => each.evidence).join(), /registry\/secrets/u);
+  assert.match(findings.map((each) => formatFacts(each.evidence)).join(), /registry\/secrets/u);
   const subject = {
     evidence,
     findings,

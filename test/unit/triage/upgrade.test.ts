@@ -3,6 +3,7 @@ import type { TestContext } from 'node:test';
 import { listV2Content } from '../../../node-core/formats/v2-store.js';
 import { machineHostFiles } from '../../../source/host/host-files.js';
 import type { ClusterEvidence, MemberStatus } from '../../../source/triage/etcd/evidence.js';
+import { formatFacts } from '../../../source/triage/facts.js';
 import { collectUpgradeEvidence, unread } from '../../../source/triage/upgrade/collect.js';
 import { parseTarget } from '../../../source/triage/upgrade/evidence.js';
 import { findUpgradeVerdict, judgeUpgrade } from '../../../source/triage/upgrade/judge.js';
@@ -38,7 +39,7 @@ const listen = '--listen-client-urls=http://10.0.0.1:2379';
 async function checkFlags(t: TestContext, version: string, files: Readonly<Record<string, string>>) {
   const findings = (await check(t, version, files)).filter(({ rule }) => rule === 'flags');
   return findings
-    .map(({ severity, evidence, next }) => `${severity}: ${evidence}: ${stepsText(next)}`)
+    .map(({ severity, evidence, next }) => `${severity}: ${formatFacts(evidence)}: ${stepsText(next)}`)
     .join('\n');
 }
 

@@ -22,6 +22,7 @@ import { judgeRevert, type ManifestChange } from '../../../triage/changes/eviden
 import { findHostEtcd } from '../../../triage/etcd/host.js';
 import { findVoters } from '../../../triage/etcd/responding-members.js';
 import { hasQuorum } from '../../../triage/etcd/rules/quorum.js';
+import { formatFacts } from '../../../triage/facts.js';
 import type { FindingChange } from '../../../triage/finding.js';
 import { hasChoice } from '../choices.js';
 import type { Condition, FindRemedy, Refusal, Remedy, RemedyContext, RemedyStep } from '../remedy.js';
@@ -82,7 +83,7 @@ const listManifests = (
 const nameFile = ({ path }: ManifestChange): string => safeText(basename(path));
 
 const listReasons = ({ risks, doubt }: ManifestChange): readonly string[] =>
-  doubt === undefined ? risks : [...risks, doubt];
+  doubt === undefined ? risks : [...risks, formatFacts(doubt)];
 
 function offerChoices(change: ManifestChange): Refusal {
   const { finished } = change;

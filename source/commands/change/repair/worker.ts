@@ -13,6 +13,7 @@ import { localConnection } from '../../../etcd/connect/options.js';
 import { openHost } from '../../../host/host-files.js';
 import { renderText } from '../../../messages/render.js';
 import { onThisHost } from '../../../messages/typed-command.js';
+import { formatFacts } from '../../../triage/facts.js';
 import { isProblem } from '../../../triage/severity.js';
 import { examineWorker } from '../../diagnose/triage-worker.js';
 import type { CommandIo, Invocation } from '../../shared/command.js';
@@ -118,7 +119,7 @@ async function planStart(
     title,
     found: diagnosis.findings
       .filter(({ rule }) => rule === 'host-services')
-      .flatMap((each) => [`${dropPeriod(each.title)}. [${each.code}]`, each.evidence]),
+      .flatMap((each) => [`${dropPeriod(each.title)}. [${each.code}]`, formatFacts(each.evidence)]),
     happens: [
       ...steps.map(({ text }, index) => `${index + 1}. ${text}.`),
       'Then triage runs again, and checks the result.',

@@ -1,6 +1,7 @@
 import type { Json } from '../../../base/text/json-output.js';
 import { duration, formatCount } from '../../../base/text/quantities.js';
 import type { CommandFlags } from '../../../messages/command-flags.js';
+import { formatFacts } from '../../../triage/facts.js';
 import { type Finding, findShownCode, findSign, isNamed, nextText } from '../../../triage/finding.js';
 import { listDetailLines } from '../../../triage/finding-details.js';
 import { isPassed } from '../../../triage/passed-checks.js';
@@ -50,7 +51,8 @@ export function formatTitle(finding: Finding): string {
 
 /** Returns the title, with the reason of a check that could not run. */
 export function titleText(finding: Finding, columns: number | undefined): string {
-  const { severity, evidence, next } = finding;
+  const { severity, next } = finding;
+  const evidence = formatFacts(finding.evidence);
   const hasReason = severity === 'unknown' && next === '' && evidence !== '';
   return hang(hasReason ? `${formatTitle(finding)}: ${evidence}` : formatTitle(finding), columns);
 }

@@ -5,6 +5,7 @@ import { Budget, type BudgetRates } from '../../../keyspace/tree/budget.js';
 import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import { isHostOfCluster } from '../../../triage/etcd/repairable-host.js';
+import { formatFacts } from '../../../triage/facts.js';
 import { ignoreWarnings } from '../../../triage/finding.js';
 import { countNodes, countPods, countWorkloads } from '../../../triage/kubernetes/census.js';
 import type { JudgedKubernetes } from '../../../triage/kubernetes/check.js';
@@ -272,7 +273,7 @@ export class FollowedKubernetes {
   #report(check: JudgedKubernetes): void {
     const { findings, chain, nodes, pods, workloads, gaps, isReading } = check;
     const titles = findings.map(({ rule, severity, title, evidence, isInGrace }) =>
-      severity === 'ok' && !isInGrace ? rule : severity + title + evidence,
+      severity === 'ok' && !isInGrace ? rule : severity + title + formatFacts(evidence),
     );
     const [summary, atMs] = [
       JSON.stringify([titles, chain.map(({ state }) => state), nodes, pods, workloads, gaps, isReading]),

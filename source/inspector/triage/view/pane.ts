@@ -11,6 +11,7 @@ import { findNewFault, isControlPlaneProven } from '../../../triage/chain/verdic
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
 import { findRespondingMembers } from '../../../triage/etcd/responding-members.js';
 import { comparisonCost } from '../../../triage/etcd/rules/data.js';
+import { formatFacts } from '../../../triage/facts.js';
 import { type Finding, findShownCode, findSign } from '../../../triage/finding.js';
 import { listDetailLines } from '../../../triage/finding-details.js';
 import { findFindingKey } from '../../../triage/finding-targets.js';
@@ -310,7 +311,9 @@ function findingLines(
   const { text, tone } = findSign(finding);
   const rule = [span(findShownCode(finding) ?? finding.rule, 'dim')];
   const titleText =
-    finding.severity === 'unknown' && !open ? `${finding.title}: ${finding.evidence}` : finding.title;
+    finding.severity === 'unknown' && !open
+      ? `${finding.title}: ${formatFacts(finding.evidence)}`
+      : finding.title;
   const titleLines = wrap(titleText, Math.max(10, width - indent.length - rowWidth(rule) - ruleGap));
   const title = titleLines.map((line, index): PaneLine => {
     const first = index === 0;

@@ -31,7 +31,7 @@ export function judgeRefusedWatches(evidence: ClusterEvidence): readonly Verdict
           subject: name,
           title: `${name} ${signs.length > 1 ? 'refuses' : 'may be refusing'} a client's watches`,
           why: 'a client whose watch is refused misses changes',
-          evidence: signs.join('; '),
+          evidence: signs,
           next: "read the client's log. If its token is invalid, make it log in again, or restart it. Otherwise check its permissions and its start revision",
         };
   });

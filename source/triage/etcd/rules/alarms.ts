@@ -2,6 +2,7 @@ import { formatList } from '../../../base/text/format-list.js';
 import { byteSize, percent } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { onExamined } from '../../../messages/typed-command.js';
+import type { Facts } from '../../facts.js';
 import {
   buildStep,
   buildSubject,
@@ -105,7 +106,7 @@ function isRemoved({ membership, members }: ClusterEvidence, { memberId }: Alarm
   return memberId !== 0n && membership.known && !members.some(({ id }) => id === memberId);
 }
 
-type Judgement = Pick<Verdict, 'title' | 'why' | 'next' | 'commands'> & { code: Code; evidence?: string };
+type Judgement = Pick<Verdict, 'title' | 'why' | 'next' | 'commands'> & { code: Code; evidence?: Facts };
 
 function judgeNoSpace(evidence: ClusterEvidence, alarms: readonly AlarmEvidence[]): Judgement {
   const owners = ownersOf(evidence, alarms);
@@ -115,7 +116,7 @@ function judgeNoSpace(evidence: ClusterEvidence, alarms: readonly AlarmEvidence[
   const common = {
     code: isFull ? 'nospace-alarm' : 'stale-nospace-alarm',
     why: 'only reads, deletes and compaction work until there is space and the alarm is disarmed',
-    evidence: [`alarm NOSPACE of ${owners}`, ...describeQuotaUse(evidence)].join('; '),
+    evidence: [`alarm NOSPACE of ${owners}`, ...describeQuotaUse(evidence)],
   } as const;
   const title = isFull
     ? `${owners} ${isOne ? 'is' : 'are'} out of space: writes are refused`

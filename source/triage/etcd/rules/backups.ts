@@ -2,6 +2,7 @@ import { formatList } from '../../../base/text/format-list.js';
 import { dayMs, formatAge } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { onExamined, type TypedCommand, withoutCluster } from '../../../messages/typed-command.js';
+import { formatFacts, listFacts } from '../../facts.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { BackupDirectory, ClusterEvidence } from '../evidence.js';
 import { findNewestStored } from '../store-evidence.js';
@@ -96,16 +97,16 @@ function judgeAge(
   probedAtMs: number,
 ): Verdict<Code> {
   const title = `the last ${snapshot === undefined ? '' : 'regular '}backup is ${describeBackupAge({ savedAtMs, state }, probedAtMs)}`;
-  const file = [`${safeText(path)}, ${state}`, ...describeDamaged(directory)].join('; ');
+  const file = [`${safeText(path)}, ${state}`, ...describeDamaged(directory)];
   if (probedAtMs - savedAtMs <= findBackupAgeMaxMs(directory)) {
-    return { ...reportOk(title), why: file };
+    return { ...reportOk(title), why: formatFacts(file) };
   }
   return {
     severity: 'warning',
     code: 'backup-too-old',
     title,
     why: describeRisk('everything that was written after this backup is lost too', snapshot, probedAtMs),
-    evidence: `${file}${describeInterval(directory.usualGapMs)}`,
+    evidence: listFacts(file, describeInterval(directory.usualGapMs)),
     next: 'save a backup now, and read the log of the backup job to find out why it has saved no newer backup',
     commands: [saveCommand(directory)],
   };
@@ -122,7 +123,7 @@ export const findBackupAgeMaxMs = ({ usualGapMs }: Pick<BackupDirectory, 'usualG
   usualGapMs === undefined ? ageMaxMs : Math.max(dayMs, missedBackupsMax * usualGapMs);
 
 export const describeInterval = (usualGapMs: number | undefined): string =>
-  usualGapMs === undefined ? '' : `; the usual interval is ${formatAge(usualGapMs)}`;
+  usualGapMs === undefined ? '' : `the usual interval is ${formatAge(usualGapMs)}`;
 
 /** Finds the newest backup that is known, on this host or in a store. */
 export function findLastBackup({ backupsToRestore = [], backups = [], stores = [] }: ClusterEvidence) {
@@ -155,7 +156,7 @@ function judgeMissing(
       code: 'no-good-backup',
       title: `there is no good backup in ${formatList(backups.map(({ path }) => safeText(path)))}`,
       why: describeRisk('all data is lost too', snapshot, probedAtMs),
-      evidence: backups.flatMap(describeDamaged).join('; '),
+      evidence: backups.flatMap(describeDamaged),
       next: 'save a backup now, and list the backups in the directory',
       commands: [saveCommand(first), withoutCluster('snapshot', 'list', first.path)],
     },

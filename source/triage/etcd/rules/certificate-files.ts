@@ -85,7 +85,7 @@ function reportDates(evidence: ClusterEvidence, problem: DateProblem<DiskCertifi
     subject,
     title: `${only === undefined ? `${group.length} certificate files` : safeText(only.path)} ${text}`,
     why: 'a certificate is rejected outside its validity period: the API server cannot connect to etcd, or the members to each other',
-    evidence: `${group.map(fileText).join('; ')}; by this machine’s clock`,
+    evidence: [...group.map(fileText), 'by this machine’s clock'],
     ...advise(evidence, problem),
   };
 }

@@ -2,6 +2,7 @@ import { formatAge, hourMs, minuteMs } from '../../../base/text/quantities.js';
 import type { Text } from '../../../messages/message.js';
 import { message } from '../../../messages/message.js';
 import { hostCommand, shellCommand } from '../../../messages/typed-command.js';
+import { chainFacts, type Facts } from '../../facts.js';
 import { defineRule, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { commandsOf, findServingOnHost } from '../host.js';
@@ -91,7 +92,7 @@ function mayHaveBackedOff(
 function reportStops(
   name: string,
   count: number,
-  lastEnd: string,
+  lastEnd: Facts,
   { cgroupConflict }: LogEvidence,
 ): Verdict<Code> {
   return {
@@ -118,12 +119,12 @@ function describeEnd(
   { fatal, cause, isStopped, ending }: FailedRun,
   when: string,
   { oomKill }: LogEvidence,
-): string {
+): Facts {
   if (fatal !== undefined) {
-    return `it last failed ${when}${cause === undefined ? '' : `, because ${cause}`}: ${fatal}`;
+    return chainFacts(`it last failed ${when}${cause === undefined ? '' : `, because ${cause}`}: `, fatal);
   }
   if (!isStopped && oomKill !== undefined) {
-    return `the kernel last killed it ${when} for lack of memory: ${oomKill}`;
+    return chainFacts(`the kernel last killed it ${when} for lack of memory: `, oomKill);
   }
   if (!isStopped && ending !== undefined) {
     return `its last failed run ended ${when}: ${ending}`;

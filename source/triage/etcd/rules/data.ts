@@ -120,7 +120,7 @@ function reportDifference(
     code: 'data-differs',
     title: 'members hold different data',
     why: 'the same read returns different data on different members, and every write may add to the difference. The majority is not automatically right',
-    evidence: `${texts.join('; ')}; ${how}`,
+    evidence: [...texts, how],
     // Neither a revision nor a hash shows which data is right: members that started empty can overtake a
     // restored member.
     ...joinAdvice(

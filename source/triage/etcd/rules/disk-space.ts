@@ -113,9 +113,7 @@ export function describeShortage(
       `${byteSize(freeBytes)} free for ${safeText(directory)}${reserve}`,
       isAlmostFull(disk) ? `etcd needs ${byteSize(2 * growthBytes(disk))} to grow` : [],
       largestFiles ?? [],
-    ]
-      .flat()
-      .join('; '),
+    ].flat(),
     next: 'enlarge the file system, or remove other files from it, such as logs and old backups. Do not remove anything below member/, or any *.wal file',
     commands: [hostCommand('df', '-h', directory)],
   };

@@ -74,7 +74,7 @@ function reportSlowDisks(
     ...(!isMinor && { explainsSlowness: true }),
     title: `the ${disks} of ${formatList(names)} ${severity === 'ok' ? `${wereOrAre} slower than etcd recommends` : `${are} slow`}`,
     why: 'every write waits for an fsync on a majority, and a leader with a slow disk loses its leadership',
-    evidence: parts.join('; '),
+    evidence: parts,
     next: `check what else uses ${their} disk (I/O wait is column wa of vmstat on the host), and give ${them} an SSD that nothing else uses`,
     commands: [diskCheck],
     ...(grade === 'warning' && isSinceStart && { traits: ['statistic'] }),

@@ -76,9 +76,7 @@ export function judgeDownMember(
       describeData(evidence, down),
       ...describeEnding(evidence.start?.lastRun),
       ...describeRepeatedError(evidence),
-    ]
-      .filter((part) => part !== undefined)
-      .join('; '),
+    ].filter((part) => part !== undefined),
     ...(needsRejoin ? suggestRejoin(evidence, down) : suggestStart(evidence, down)),
   };
 }
@@ -303,7 +301,7 @@ export function judgeUnknownMembers(evidence: ClusterEvidence): readonly Verdict
       link: 'membership',
       title: 'the members of the cluster are not known',
       why: 'members that this host does not know may be healthy, and have a quorum',
-      evidence: `${why}; the other files of this host name ${namesOf(members)}, but there may be more members`,
+      evidence: [why, `the other files of this host name ${namesOf(members)}, but there may be more members`],
       next: 'run triage on another host of the cluster, or name another member with --endpoints',
     },
   ];

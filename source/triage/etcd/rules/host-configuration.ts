@@ -64,7 +64,7 @@ function judgeIgnoredKeys({ start, hostChecks }: ClusterEvidence): Verdict<Code>
       code: 'config-keys-ignored',
       link: 'none',
       why: 'an ignored key has no effect, and etcd logs nothing about it',
-      evidence: keys.map(({ evidence }) => evidence).join('; '),
+      evidence: keys.flatMap(({ evidence }) => evidence),
       next: keys.flatMap(({ next }) => next),
     }
   );

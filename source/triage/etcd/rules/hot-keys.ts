@@ -154,7 +154,7 @@ function reportHotKey(activity: Activity, isHarmful: boolean): Verdict<Code> {
     severity: isHarmful ? 'warning' : 'ok',
     title: `${name} ${pace}${writer === undefined ? '' : ` by ${writer}`}`,
     why: 'each write stores the whole value again until the next compaction, and sends it to every member and watcher',
-    evidence: describeWrites(activity).join('; '),
+    evidence: describeWrites(activity),
     next: `${isHarmful ? '' : 'if this is not intended, '}see what changes, and make ${writer ?? 'its writer'} write less often`,
     commands: [...listHistoryCommand(busy), ...(isHarmful ? [showLargestKeys] : [])],
   };
@@ -178,7 +178,7 @@ function reportFight(activity: Activity, { path, sides: [one, other] }: FlippedF
     why: hasTwoWriters
       ? 'each writer undoes the change of the other writer, so the value never settles, and every write adds a revision'
       : 'this usually means that two writers undo each other’s changes. The stored values do not name both writers',
-    evidence: [values, ...describeWrites(activity)].join('; '),
+    evidence: [values, ...describeWrites(activity)],
     next: 'configure both writers with the same value, or stop one of them',
     commands: listHistoryCommand(busy),
   };

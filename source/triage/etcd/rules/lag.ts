@@ -149,7 +149,10 @@ function judgeStaleIndex(name: string, status: MemberStatus, entries: number): V
       entries > applyLagCritical
         ? 'it refuses writes until a write arrives through another member: etcdserver: too many requests'
         : 'it received a Raft snapshot, and reports its old applied index until the next write',
-    evidence: `revision ${formatNumber(status.revision)}, no member has a newer one; applied ${formatNumber(status.appliedIndex)} of ${formatNumber(status.raftIndex)}`,
+    evidence: [
+      `revision ${formatNumber(status.revision)}, no member has a newer one`,
+      `applied ${formatNumber(status.appliedIndex)} of ${formatNumber(status.raftIndex)}`,
+    ],
     next: 'do nothing if clients write to the cluster. If the cluster is idle, one write through another member updates the index',
   };
 }

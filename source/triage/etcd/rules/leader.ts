@@ -186,7 +186,11 @@ function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdict<'freq
       severity: recent.length >= changesCritical ? 'critical' : 'warning',
       title: `leader unstable: ${formatCount(recent.length, 'election')} in ${formatWatchedTime(evidence)}`,
       ...causeOfElections,
-      evidence: `${moved}; ${formatCount(terms, 'term')} passed; leaders ${formatList(recent.map(({ to }) => labelOf(evidence, to)))}`,
+      evidence: [
+        moved,
+        `${formatCount(terms, 'term')} passed`,
+        `leaders ${formatList(recent.map(({ to }) => labelOf(evidence, to)))}`,
+      ],
     },
   ];
 }

@@ -57,7 +57,7 @@ function reportFailedRead(
     ...buildSubject([name]),
     title: `${name} responds, but serves no linearizable reads`,
     why: 'clients that use this member fail, such as the API server on its host',
-    evidence: parts.join('; '),
+    evidence: parts,
     next: [
       `check that the other members can connect to the peer port of ${name}`,
       'check its disk',

@@ -45,7 +45,7 @@ function judgeMemberSetup(evidence: ClusterEvidence): readonly Verdict<Code>[] {
       .map((cause) => reportCause(name, cause, listOutdatedPeerUrls(evidence).length > 0));
   }
   if (setup.unchecked.length > 0) {
-    return [reportUnknown(`the setup of ${name}`, setup.unchecked.join('; '), '', name)];
+    return [reportUnknown(`the setup of ${name}`, setup.unchecked, '', name)];
   }
   if (member.route === 'advertised') {
     return [reportOk(`${name} serves at its advertised URL`, name)];

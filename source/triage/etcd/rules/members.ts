@@ -125,9 +125,9 @@ function reportNoResponses(evidence: ClusterEvidence): readonly ResponseVerdict[
         : `no member responds, and the manifest of etcd was moved to ${safeText(parked)}`,
     why: 'nothing can be read or written from here',
     evidence: [
-      describeFailures(members) || 'no member is known',
+      ...(members.length === 0 ? ['no member is known'] : describeFailures(members)),
       ...describeEnding(down && evidence.start?.lastRun),
-    ].join('; '),
+    ],
     ...(findHostEtcd(evidence) === undefined
       ? adviseFromOutside(evidence, check)
       : suggestWithoutQuorum(evidence, members.every((member) => member === own) ? '' : check)),
@@ -273,7 +273,7 @@ function judgeDeadEndpoint({ endpoint: url, message }: DeadEndpoint): EndpointVe
     code: 'dead-endpoint',
     title: `dead endpoint ${endpoint}`,
     why: 'clients with this endpoint lose time on it, and have one endpoint fewer to fail over to',
-    evidence: `no member advertises it; ${safeText(message)}`,
+    evidence: ['no member advertises it', safeText(message)],
     next: `correct ${endpoint}, or remove it from the endpoints`,
   };
 }

@@ -1,4 +1,5 @@
 import { formatList } from '../../../base/text/format-list.js';
+import { chainFacts } from '../../facts.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findMemberOnHost } from '../host.js';
@@ -23,7 +24,10 @@ function judgeMetrics(evidence: ClusterEvidence): readonly Verdict<never>[] {
     {
       ...reportUnknown(
         `metrics of ${formatList(names)}`,
-        `${[...reasons].join('; ')}. So disks, the network between members, open files and memory are not judged`,
+        chainFacts(
+          [...reasons],
+          '. So disks, the network between members, open files and memory are not judged',
+        ),
         remote.length === 0
           ? ''
           : `run etcdscope on the host of ${formatList(remote)}: the files of etcd there may name another metrics URL`,

@@ -65,7 +65,7 @@ function reportMembersOfOther(
         ? `${names} runs as a cluster of its own`
         : `${names} ${isOne ? 'runs' : 'run'} as another cluster`,
     why: `clients that reach ${isOne ? 'it' : 'them'} read and write another database; ${lossText(evidence, isOne)}`,
-    evidence: `${describeThisCluster(evidence)}; ${describeOtherCluster(other)}`,
+    evidence: [describeThisCluster(evidence), describeOtherCluster(other)],
     ...(mayHaveWrites(evidence, other) ? suggestComparison : suggestReplacement(evidence, members[0])),
   };
 }
@@ -105,7 +105,7 @@ function reportForeignEndpoints(evidence: ClusterEvidence, other: OtherCluster):
     link: 'membership',
     title: `${endpoints} ${isOne ? 'belongs' : 'belong'} to another cluster`,
     why: 'clients given these endpoints read and write two different databases',
-    evidence: `${describeThisCluster(evidence)}; ${describeOtherCluster(other)}`,
+    evidence: [describeThisCluster(evidence), describeOtherCluster(other)],
     next: `remove ${endpoints} from the clients’ endpoints`,
   };
 }
@@ -123,7 +123,7 @@ function judgeUndecided(evidence: ClusterEvidence): Verdict<Code> {
     link: 'membership',
     title: `${others.length === 1 ? 'two' : others.length + 1} clusters respond, and none has a majority`,
     why: 'they hold different data, and etcdscope cannot decide which cluster is yours, so it reads and changes nothing',
-    evidence: [describeThisCluster(evidence), ...others.map(describeOtherCluster)].join('; '),
+    evidence: [describeThisCluster(evidence), ...others.map(describeOtherCluster)],
     next: `${start}inspect each cluster separately, and continue with the cluster that has your data`,
     commands: [endpoint, ...others.map(({ responses }) => responses[0]?.endpoint ?? '')].map(
       commandForEndpoint,
@@ -144,7 +144,10 @@ function reportLoneMember(evidence: ClusterEvidence): Verdict<Code> {
     link: 'membership',
     title: `only ${names || 'one member'} responds, and its cluster does not include the others`,
     why: 'it may have been re-initialized on its own, with a different database than the members that are down',
-    evidence: `${describeThisCluster(evidence)}; not responding and not listed: ${formatList(silent) || 'the other endpoints'}`,
+    evidence: [
+      describeThisCluster(evidence),
+      `not responding and not listed: ${formatList(silent) || 'the other endpoints'}`,
+    ],
     next: 'start the other members. To inspect this member anyway, start etcdscope with only its endpoint',
     commands: [commandForEndpoint(all[0]?.member.endpoint ?? '')],
   };

@@ -4,6 +4,7 @@ import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { message, setting } from '../../../messages/message.js';
 import { hostCommand, onExamined, onOtherHost } from '../../../messages/typed-command.js';
+import { quoteOwnLog } from '../../facts.js';
 import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import {
@@ -63,7 +64,7 @@ export function judgePeerPaths(evidence: ClusterEvidence): readonly Verdict<Code
     why: isWorking
       ? 'the cluster has a quorum, so no data is at risk. But the member of this host needs a path to and from each peer'
       : 'the other members may still run and have all data, so a recovery here could create a second cluster',
-    evidence: group.map(describePath).join('; '),
+    evidence: group.map(describePath),
     ...advise(step, group, evidence),
     ...blameProxy(evidence, group),
   }));
@@ -122,7 +123,10 @@ function blameProxy(
   const needsRestart = place === undefined || manifest === undefined;
   return {
     title: `etcd calls ${formatList(group.map((path) => safeText(path.name)))} through a proxy, which fails`,
-    evidence: `${name}=${address} is set in ${place ?? 'its process, but not in its files'}; its log: ${fault.line}`,
+    evidence: [
+      `${name}=${address} is set in ${place ?? 'its process, but not in its files'}`,
+      quoteOwnLog(fault.line),
+    ],
     next: [
       `add ${safeText([...new Set(hosts)].join())} to ${exemptions} ${place === undefined ? 'of etcd' : 'in that file'}, or remove ${name}`,
       ...(needsRestart ? [message`${reload}restart etcd: ${commandsOf(evidence).restart}`] : []),

@@ -106,7 +106,7 @@ function reportPaths(
       `${heading}: ${times.join(', ')}`,
       ...new Set(paths.flatMap(({ source }) => source ?? [])),
       ...describeUnmeasuredHosts(evidence, members),
-    ].join('; '),
+    ],
     next: listSteps(
       tense === 'was at times' ? undefined : adviseLeaderMove(evidence),
       message`check the network between their hosts for congestion and packet loss. If the distance between the hosts explains the delay, raise ${setting('heartbeat-interval')} to the round-trip time and ${setting('election-timeout')} to ten times that, on all members`,

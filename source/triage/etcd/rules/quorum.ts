@@ -81,7 +81,10 @@ function judgeByPeerPorts(evidence: ClusterEvidence): Verdict<Code> | undefined 
     code: 'quorum-lost',
     title: `quorum is lost: ${nameOf(down)} does not serve${names && `, and ${names} cannot be reached`}`,
     why: needsQuorum,
-    evidence: `a quorum needs ${needed} of ${formatCount(voters, 'voting member')}${names && `; no connection to the peer port of ${names} succeeds`}`,
+    evidence: [
+      `a quorum needs ${needed} of ${formatCount(voters, 'voting member')}`,
+      names && `no connection to the peer port of ${names} succeeds`,
+    ],
     ...suggestWithoutQuorum(
       evidence,
       message`run ${onOtherHost('triage')} on the other hosts, which shows how to start their members`,
@@ -199,7 +202,7 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin): Verdict<C
     evidence:
       evidence.isProxied === true
         ? failure
-        : `${describeResponding({ ...margin, responding: margin.responding + refusing })}; ${failure}`,
+        : [describeResponding({ ...margin, responding: margin.responding + refusing }), failure],
     ...(isLost
       ? suggestWithoutQuorum(evidence, joinTexts([...(others.length === 0 ? [] : [start]), ...added], '. '))
       : {
@@ -275,7 +278,12 @@ function judgeEven(evidence: ClusterEvidence, count: number): Verdict<CountCode>
         ? `${absent.join()} is configured, but is not a member: the cluster has ${count} voting members`
         : `an even number of voting members: ${count}`,
     why: `${count} members survive ${formatCount(survives, 'failure')}, the same as ${formatCount(count - 1, 'member')}, so the extra member only adds a risk of failure`,
-    evidence: `a quorum needs ${quorumSize(count)} of ${count} members${absent.length === 0 ? '' : `; --initial-cluster on this host names ${formatList(absent)}, and the member list does not`}`,
+    evidence: [
+      `a quorum needs ${quorumSize(count)} of ${count} members`,
+      absent.length === 0
+        ? ''
+        : `--initial-cluster on this host names ${formatList(absent)}, and the member list does not`,
+    ],
     ...suggestNextMember(evidence, learner),
   };
 }

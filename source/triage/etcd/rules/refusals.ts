@@ -47,7 +47,7 @@ function judgeRefusals(evidence: ClusterEvidence): readonly Verdict<'requests-re
       ...names,
       title: `${names.subject} ${verb} ${formatShare(first)} ${first.method} requests: ${safeText(first.code)}`,
       why: 'etcd responds, but a client keeps getting errors',
-      evidence: [...shown.map(describeCounts), ...describeLog(evidence, shown)].join('; '),
+      evidence: [...shown.map(describeCounts), ...describeLog(evidence, shown)],
       ...joinAdvice(
         buildStep(
           `find the client, whose own log has the exact error. List the clients on the host of ${first.members[0]}`,

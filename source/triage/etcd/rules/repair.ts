@@ -39,7 +39,7 @@ function judgeRepair(evidence: ClusterEvidence): readonly Verdict<'repair-unfini
       subject: 'this host',
       title: `a repair ${processId === undefined ? 'is unfinished' : 'is running'}: ${title}`,
       why: 'other findings may only show the state between two of its steps',
-      evidence: `steps done: ${doneSteps} of ${steps}; next: ${nextStep ?? 'the check of the result'}`,
+      evidence: [`steps done: ${doneSteps} of ${steps}`, `next: ${nextStep ?? 'the check of the result'}`],
       ...(processId === undefined
         ? {
             next: 'continue it. If you have fixed the problem by hand, the plan has only the steps that are still needed',

@@ -120,7 +120,7 @@ export function judgeSameCluster(evidence: ClusterEvidence): readonly Verdict<Co
           ? `the cluster was re-initialized: the previous cluster had revision ${before}, this cluster has ${now}`
           : `the data went back from revision ${before} to ${now}`,
       why: 'if nobody did this on purpose, data is lost although etcd is healthy: Kubernetes no longer knows its objects, and kubelets terminate pods that it does not know',
-      evidence: `${earlier}; now cluster ${hexId(evidence.clusterId ?? 0n)} at revision ${now}`,
+      evidence: [earlier, `now cluster ${hexId(evidence.clusterId ?? 0n)} at revision ${now}`],
       next: advice.next,
       commands: [
         ...(advice.commands ?? []),
@@ -254,7 +254,7 @@ const reportRollback = (
   code: 'rescue-dropped-writes',
   title: `the cluster was rescued from revision ${formatNumber(findRescuedRevision(clusterId) ?? 0)}, without the later writes up to ${formatNumber(seen.revision)}`,
   why: 'these writes are only in the old data, which rescue and rejoin keep in the data directory of each host',
-  evidence: `${earlier}; now cluster ${hexId(clusterId)}`,
+  evidence: [earlier, `now cluster ${hexId(clusterId)}`],
   next: 'if that was intended, accept the rescued cluster',
   commands: [onExamined('triage', '--accept-cluster')],
 });

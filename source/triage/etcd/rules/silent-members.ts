@@ -97,7 +97,7 @@ const reasonOf = ({ status }: MemberEvidence): ProbeFailureReason | undefined =>
   status.known ? undefined : status.why.reason;
 
 /** The reasons why these members gave no response. Reasons that differ only in the endpoint appear once. */
-export function describeFailures(members: readonly MemberEvidence[]): string {
+export function describeFailures(members: readonly MemberEvidence[]): readonly string[] {
   const results = members.map((member) => ({
     member,
     message: dropPeriod(findFailure(member.status) ?? ''),
@@ -105,11 +105,10 @@ export function describeFailures(members: readonly MemberEvidence[]): string {
   const endpoints = members.flatMap(({ endpoint }) => endpoint ?? []);
   const causeOf = (message: string) => endpoints.reduce((rest, url) => rest.replaceAll(url, ''), message);
   const byCause = listGroups(results, ({ message }) => causeOf(message));
-  const causes = byCause.map(([{ message }, ...others]) => {
+  return byCause.flatMap(([{ message }, ...others]) => {
     const isOfEndpoint = others.some((other) => other.message !== message);
-    return isOfEndpoint ? `${message}; the same at ${namesOf(others.map(({ member }) => member))}` : message;
+    return isOfEndpoint ? [message, `the same at ${namesOf(others.map(({ member }) => member))}`] : message;
   });
-  return causes.join('; ');
 }
 
 function judgeDownVoters(evidence: ClusterEvidence, down: readonly MemberEvidence[]): Verdict<Code> {
@@ -297,7 +296,10 @@ function blameAddress(
           ),
         }
       : {
-          evidence: `it calls from ${caller}; etcd rejects these calls, because its certificate lacks that address`,
+          evidence: [
+            `it calls from ${caller}`,
+            'etcd rejects these calls, because its certificate lacks that address',
+          ],
           ...joinAdvice(
             removal(''),
             message`on its host, run ${onOtherHost('triage')}, which shows how to join again`,
@@ -343,7 +345,10 @@ export function judgeRequiredUnstartedVoters(evidence: ClusterEvidence): readonl
           traits: ['blames-no-file'],
           title: `no quorum: ${formatList(urls)} ${urls.length === 1 ? 'was' : 'were'} added, and never started`,
           why: 'a new voting member counts at once, and no member can be removed without a quorum',
-          evidence: `${isListed ? 'the cluster' : 'the data of this host'} lists ${voters} voting members, ${awaited.length} without a name; a quorum needs ${quorumSize(voters)}`,
+          evidence: [
+            `${isListed ? 'the cluster' : 'the data of this host'} lists ${voters} voting members, ${awaited.length} without a name`,
+            `a quorum needs ${quorumSize(voters)}`,
+          ],
           ...joinAdvice(
             describeFirstStart(awaited),
             suggestRecover('if that is not possible, continue alone: the recover command shows how'),

@@ -94,12 +94,10 @@ function judgeSlowMembers(evidence: ClusterEvidence): readonly Verdict<'slow-mem
       why: isLeader
         ? 'every write waits for the leader. If it takes longer than the election timeout, the others elect a new leader'
         : 'clients of this member wait. When another member is down, every write waits for this member',
-      evidence: slow
-        .map(
-          ({ name, probes, slowMs }) =>
-            `${name} took ${duration(Math.min(...slowMs))} to ${duration(Math.max(...slowMs))} in ${slowMs.length} of ${formatCount(probes, 'probe')}`,
-        )
-        .join('; '),
+      evidence: slow.map(
+        ({ name, probes, slowMs }) =>
+          `${name} took ${duration(Math.min(...slowMs))} to ${duration(Math.max(...slowMs))} in ${slowMs.length} of ${formatCount(probes, 'probe')}`,
+      ),
       next: `run triage as root on its host, where it measures CPU, memory and I/O. Or check with vmstat what keeps its host busy: I/O wait (column wa), CPU (column us) or swapping (column si)`,
       commands: [diskCheck],
     },

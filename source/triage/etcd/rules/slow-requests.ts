@@ -10,6 +10,7 @@ import {
 import type { Text } from '../../../messages/message.js';
 import { message } from '../../../messages/message.js';
 import { hostCommand } from '../../../messages/typed-command.js';
+import { chainFacts, type Fact } from '../../facts.js';
 import { defineRule, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findServingOnHost } from '../host.js';
@@ -98,9 +99,9 @@ function judgeSlowRequests(evidence: ClusterEvidence): readonly Verdict<'slow-re
       title: `${name} logged ${formatCount(count, 'slow request')} in the last ${slowWindowMs / minuteMs} minutes`,
       why: `${share} of the time of these requests was spent on ${delay.name}`,
       evidence: [
-        describeRequests({ ...slow, groups: ranked }),
+        ...describeRequests({ ...slow, groups: ranked }),
         ...describeUnmeasuredHosts(evidence, [member]),
-      ].join('; '),
+      ],
       next:
         costly === undefined || costly.delay === main
           ? delay.next
@@ -109,7 +110,7 @@ function judgeSlowRequests(evidence: ClusterEvidence): readonly Verdict<'slow-re
   ];
 }
 
-function describeRequests({ groups, syncsMs, source }: SlowRequests): string {
+function describeRequests({ groups, syncsMs, source }: SlowRequests): readonly Fact[] {
   const others = sumOf(groups.slice(groupsShown), ({ count }) => count);
   const parts = [
     ...groups.slice(0, groupsShown).map(describeGroup),
@@ -118,7 +119,7 @@ function describeRequests({ groups, syncsMs, source }: SlowRequests): string {
       ? []
       : [`${formatCount(syncsMs.length, 'slow fdatasync')}, up to ${duration(Math.max(...syncsMs))}`]),
   ];
-  return `${parts.join('; ')} (${source})`;
+  return chainFacts(parts, ` (${source})`);
 }
 
 /** `12 × range /registry/pods/ from 10.0.0.5, up to 1.2 s (size: 63.0 MB)` */

@@ -62,7 +62,7 @@ function reportChoice(split: SplitBrain): Verdict<Code> {
         ? `split brain: ${describeRunning(only)} as a second cluster`
         : `split brain: the members run as ${rivals.length + 1} clusters`,
     why: 'each side accepts writes that the other side never gets. The majority is not automatically right',
-    evidence: describeSides(split).join('; '),
+    evidence: describeSides(split),
     ...joinAdvice(
       buildStep(
         'stop the clients, such as API servers, and save each side',
@@ -81,7 +81,7 @@ const managedJoin = message`run ${onOtherHost('member', 'replace', 'NAME')} on a
 function judgeRival(own: ClusterSide, rival: Rival, isManaged: boolean): Verdict<Code> {
   const common = {
     ...buildSubject(listNames(rival)),
-    evidence: `${describeSide(own)}; ${describeSide(rival)}`,
+    evidence: [describeSide(own), describeSide(rival)],
   };
   if (rival.wiped !== undefined) {
     const wiped = nameSide(rival.wiped === 'own' ? own : rival);

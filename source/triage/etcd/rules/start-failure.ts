@@ -10,6 +10,7 @@ import type { Text } from '../../../messages/message.js';
 import { message } from '../../../messages/message.js';
 import { hostCommand, isRepairCommand, onExamined, onThisHost } from '../../../messages/typed-command.js';
 import { rankLink } from '../../chain/links.js';
+import { chainFacts, type Facts, listFacts } from '../../facts.js';
 import {
   type Advice,
   addNote,
@@ -159,16 +160,16 @@ function judgeCutOff(evidence: ClusterEvidence, down: DownMember): Verdict<Cause
       link: 'member',
       title: `${nameOf(down)} does not serve: ${first.title}`,
       why: describeImpact(evidence, down, true),
-      evidence: paths.map((path) => path.evidence).join('; '),
+      evidence: paths.flatMap((path) => path.evidence),
       ...joinAdvice(...paths),
     }
   );
 }
 
 /** Without a quorum, etcdctl cannot show the member list. */
-function addListedUrls(evidence: ClusterEvidence, cause: StartCause): string {
+function addListedUrls(evidence: ClusterEvidence, cause: StartCause): Facts {
   const urls = safeText(formatList(evidence.members.flatMap(({ peerUrls }) => peerUrls)));
-  return isListComplete(evidence) ? `the member list has ${urls}; ${cause.evidence}` : cause.evidence;
+  return isListComplete(evidence) ? listFacts(`the member list has ${urls}`, cause.evidence) : cause.evidence;
 }
 
 const describeCause = (id: CauseId, subject: string) =>
@@ -233,8 +234,8 @@ function reportObservations(
       : 'its client port accepts no connections',
     ...(dismissed.length === 0 ? describeRepeatedError(evidence) : describeLog(lastRun, dismissed)),
   ];
-  const rest = unchecked.length === 0 ? '' : `. Not checked: ${unchecked.join('; ')}`;
-  return reportUnknown(`why ${name} does not serve`, observed.join('; ') + rest, '', name);
+  const rest = unchecked.length === 0 ? '' : chainFacts('. Not checked: ', unchecked);
+  return reportUnknown(`why ${name} does not serve`, chainFacts(observed, rest), '', name);
 }
 
 /**

@@ -143,7 +143,10 @@ function reportSoonFull(
     code: 'quota-full-soon',
     title: `the quota will be full in ${roughTime(growth.leftMs)}`,
     why: 'when the quota is full the cluster refuses writes until space is freed by hand',
-    evidence: `${memberLabel(responding.member)} grew by ${byteSize(growth.grownBytes)} in ${formatAge(growth.watchedMs)}, and has ${byteSize(responding.status.dbSize)} of ${byteSize(quotaBytes)}${describeHeaviest(evidence)}`,
+    evidence: [
+      `${memberLabel(responding.member)} grew by ${byteSize(growth.grownBytes)} in ${formatAge(growth.watchedMs)}, and has ${byteSize(responding.status.dbSize)} of ${byteSize(quotaBytes)}`,
+      describeHeaviest(evidence),
+    ],
     next: [
       ...adviseMissingVoters(evidence),
       'stop the client that writes so much',
@@ -158,7 +161,7 @@ function describeHeaviest({ recentWrites }: ClusterEvidence): string {
     return '';
   }
   const { heaviest, bytes, revisions } = recentWrites.value;
-  return `; ${heaviest.name} got ${percent(heaviest.bytes / bytes)} of the bytes in the last ${formatCount(revisions, 'revision')}`;
+  return `${heaviest.name} got ${percent(heaviest.bytes / bytes)} of the bytes in the last ${formatCount(revisions, 'revision')}`;
 }
 
 const forecastText = (soonest: SoonFull | undefined): string =>
@@ -197,7 +200,10 @@ function judgeFilling(
     ...buildSubject(names),
     title: `${formatList(names)} ${isAssumed ? 'may have' : have} used ${percent(most)} of ${their} quota`,
     why: 'when the quota is full the cluster refuses writes until space is freed by hand',
-    evidence: `${sizes.join(', ')}${forecastText(soonest)}${soonest === undefined ? '' : describeHeaviest(evidence)}`,
+    evidence: [
+      `${sizes.join(', ')}${forecastText(soonest)}`,
+      soonest === undefined ? '' : describeHeaviest(evidence),
+    ],
     next: [
       ...adviseMissingVoters(evidence),
       message`see what uses the space, and free space. Raise the quota only after that, to 8 GB at most (${quota})`,

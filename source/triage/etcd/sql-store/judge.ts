@@ -4,6 +4,7 @@ import { byteSize, formatAge, formatCount, formatNumber } from '../../../base/te
 import { safeText } from '../../../base/text/safe-text.js';
 import { showJournal, showService } from '../../../etcd/distributions/supervisors/unit.js';
 import { hostCommand, onExamined } from '../../../messages/typed-command.js';
+import { formatFacts } from '../../facts.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { Severity } from '../../severity.js';
 import { showUsage } from '../../view-commands.js';
@@ -48,7 +49,7 @@ function judgeResponse(evidence: ClusterEvidence): ResponseVerdict {
     code: isPartial ? 'sql-endpoint-down' : 'sql-store-down',
     title: isPartial ? `an endpoint of ${name} does not respond` : `${name} does not respond`,
     why: 'an API server that uses it can neither read nor write objects; running containers continue',
-    evidence: describeFailures(silent) || (findFailure(quorumRead) ?? ''),
+    evidence: silent.length > 0 ? describeFailures(silent) : (findFailure(quorumRead) ?? ''),
     ...(store === undefined
       ? { next: `on its host, check the service that runs ${name}, such as k3s${database}` }
       : {
@@ -148,7 +149,7 @@ function judgeCompaction({ sqlStore, host }: ClusterEvidence): readonly Verdict<
   const kept = `${formatCount(revisions, 'revision')} of history`;
   if (revisions > backlogRevisions && backlogAgeMs === undefined) {
     return [
-      reportUnknown('compaction', `${kept}; their age is unknown, because no Kubernetes Lease shows it`),
+      reportUnknown('compaction', [kept, 'their age is unknown, because no Kubernetes Lease shows it']),
     ];
   }
   if (backlogAgeMs === undefined || backlogAgeMs < backlogAgeMaxMs) {
@@ -161,7 +162,10 @@ function judgeCompaction({ sqlStore, host }: ClusterEvidence): readonly Verdict<
       code: 'sql-compaction-behind',
       title: `compaction does not keep up: ${kept}`,
       why: 'every old version stays a row, so the database grows and every list gets slower',
-      evidence: `at least ${formatNumber(backlogRevisions)} of them are older than ${formatAge(backlogAgeMs)}; compaction normally keeps about 10 minutes`,
+      evidence: [
+        `at least ${formatNumber(backlogRevisions)} of them are older than ${formatAge(backlogAgeMs)}`,
+        'compaction normally keeps about 10 minutes',
+      ],
       next: 'the first compaction comes up to 10 minutes after a start. If the service has run for longer, look for "Compact failed" in its log: a slow disk and a flood of writes are the usual causes',
       commands: [
         ...(unit === undefined
@@ -180,7 +184,7 @@ function judgeSize(evidence: ClusterEvidence): Verdict<'sql-database-large'> | u
   const usedBytes = findRespondingMembers(evidence)[0]?.status.dbSize ?? 0;
   const size = describeSqlSize(evidence);
   if (size === undefined || usedBytes < usedBytesMax) {
-    return size === undefined ? undefined : reportOk(size);
+    return size === undefined ? undefined : reportOk(formatFacts(size));
   }
   return {
     severity: 'warning',

@@ -3,13 +3,15 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findRespondingMembers } from '../responding-members.js';
 
-/** `4.1 MB in use; state.db 5.0 MB, its WAL 4.2 MB`. Undefined while the store does not respond. Safe text. */
-export function describeSqlSize(evidence: ClusterEvidence): string | undefined {
+/** `4.1 MB in use` and `state.db 5.0 MB, its WAL 4.2 MB`. Undefined while the store does not respond. Safe text. */
+export function describeSqlSize(evidence: ClusterEvidence): readonly string[] | undefined {
   const [responding] = findRespondingMembers(evidence);
   const { files, databaseFile = '' } = evidence.host?.sqlStore ?? {};
   const onDisk =
     files?.known === true
-      ? `; ${safeText(databaseFile.replace(/^.*\//su, ''))} ${byteSize(files.value.databaseBytes)}, its WAL ${byteSize(files.value.walBytes)}`
-      : '';
-  return responding && `${byteSize(responding.status.dbSize)} in use${onDisk}`;
+      ? [
+          `${safeText(databaseFile.replace(/^.*\//su, ''))} ${byteSize(files.value.databaseBytes)}, its WAL ${byteSize(files.value.walBytes)}`,
+        ]
+      : [];
+  return responding && [`${byteSize(responding.status.dbSize)} in use`, ...onDisk];
 }

@@ -1,14 +1,15 @@
 import type { RemedyStep } from '../../../etcd/distributions/steps/remedy-step.js';
 import type { ManifestProof } from '../../../host/last-run/last-run.js';
 import type { Entry } from '../../../host/logs/entry.js';
-import { citeLine, quoteLine } from '../../../host/logs/quote.js';
+import { quoteLine } from '../../../host/logs/quote.js';
 import { isRepairCommand, type TypedCommand } from '../../../messages/typed-command.js';
+import { citeLine, type Facts } from '../../facts.js';
 import type { FindingCode, Steps } from '../../finding.js';
 import { type Trait, type TraitTable, validityTraits } from '../../traits.js';
 import type { PeerPaths } from '../path-evidence.js';
 import type { CauseId } from './cause-ids.js';
 import { type Catalogue, type KnownMessage, matchesMessage } from './messages/message.js';
-import type { Dismissal, Fact, Witness } from './witness.js';
+import type { Dismissal, RequiredFact, Witness } from './witness.js';
 
 export const causeTraits: TraitTable<CauseId> = {
   'certificate-expired': validityTraits.expired,
@@ -76,7 +77,9 @@ export type StartCause = {
   /** Follows "m1 does not start: ". Lower case, at most about 60 characters. */
   readonly title: string;
   /** What was read, with the file, and the line or offset. */
-  readonly evidence: string;
+  readonly evidence: Facts;
+  /** The settings that the evidence cites, as flags without dashes. */
+  readonly flags?: readonly string[];
   /** The TLS file at fault, on the host; for a pair, its certificate. */
   readonly path?: string | undefined;
   /** Set if etcd may start in spite of it. */
@@ -160,7 +163,7 @@ export interface LastRun {
   /** The last lines that differ in more than their numbers, quoted, the oldest first. */
   readonly lastLines?: readonly string[];
   /** The quoted line with which the present run has begun to receive a snapshot, unless that transfer has failed. */
-  readonly snapshotTransfer?: string | undefined;
+  readonly snapshotTransfer?: Facts | undefined;
 }
 
 /** All examinations of this host while its member does not serve. */
@@ -187,7 +190,7 @@ export const needsReplacementData = ({ concerns }: StartCause): boolean =>
 export const isOfCertificate = ({ id }: Pick<StartCause, 'id'>): boolean =>
   hasCauseTrait(id, 'about-certificate') && !hasCauseTrait(id, 'about-kubelet');
 
-export const createWitness = (requires: readonly Fact[], entry: Entry): Witness => ({
+export const createWitness = (requires: readonly RequiredFact[], entry: Entry): Witness => ({
   requires,
   line: quoteLine(entry),
   atMs: entry.atMs,
@@ -210,7 +213,7 @@ export function findCause(
 }
 
 /** @param key a key of one of the catalogues */
-export function buildCause(key: string, known: KnownMessage, evidence: string): StartCause {
+export function buildCause(key: string, known: KnownMessage, evidence: Facts): StartCause {
   const [id, { title }] = [key as CauseId, known];
   return 'next' in known
     ? { id, title, evidence, concerns: known.concerns, next: known.next }

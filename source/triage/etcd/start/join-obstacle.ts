@@ -66,7 +66,7 @@ export function findRejection(evidence: ClusterEvidence, isNew: boolean): Correc
     evidence: [
       ...(isReached ? [] : [`a connection from ${advertised} gets no response`]),
       `calls from ${source} are closed, because the peer certificate lacks that address`,
-    ].join('; '),
+    ],
     ...(isJoinOfMaster ? { ...adviseNewJoin(evidence, source), isLastStep: true } : { next: correction }),
   };
 }

@@ -1,5 +1,6 @@
 /** Says what the log shows about a member whose cause is not known. All text is safe for a terminal. */
 
+import { type Fact, findLogLine } from '../../facts.js';
 import type { LastRun, StartCause } from './cause.js';
 import { type Dismissal, describeDismissal } from './witness.js';
 
@@ -7,15 +8,12 @@ export const describeEnding = (lastRun: LastRun | undefined): readonly string[] 
   lastRun?.ending === undefined ? [] : [`its last run ended: ${lastRun.ending}`];
 
 /** Lists the facts of a finding's evidence: the lines that are no cause, the end of the last run, and its last lines. */
-export function describeLog(
-  lastRun: LastRun | undefined,
-  dismissed: readonly Dismissal[],
-): readonly string[] {
+export function describeLog(lastRun: LastRun | undefined, dismissed: readonly Dismissal[]): readonly Fact[] {
   const lines = (lastRun?.lastLines ?? []).filter(
-    (line) => !dismissed.some(({ evidence }) => evidence.startsWith(line)),
+    (line) => !dismissed.some(({ evidence }) => line === `"${findLogLine(evidence)}"`),
   );
   return [
-    ...dismissed.map(describeDismissal),
+    ...dismissed.flatMap(describeDismissal),
     ...describeEnding(lastRun),
     ...(lines.length === 0 ? [] : ['the last distinct lines of its log are', ...lines]),
   ];
@@ -28,7 +26,7 @@ export const createUnknownCause = (
 ): StartCause => ({
   id: 'unknown-failure',
   title: 'the cause is unknown',
-  evidence: describeLog(lastRun, dismissed).join('; '),
+  evidence: describeLog(lastRun, dismissed),
   concerns: 'unknown',
   next: 'read its log, and copy the data directory before you change anything in it',
 });

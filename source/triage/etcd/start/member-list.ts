@@ -37,8 +37,8 @@ export function findJoinMismatch(
     id: 'member-list',
     concerns: 'configuration',
     title: fatalMessages['member-list'].title,
-    evidence: differences || 'its log says so, but the lists agree now',
-    next: message`${differences && message`set ${setting('initial-cluster')} to ${wanted} and `}start the member. Or join it with the rejoin command, which needs no edit`,
+    evidence: differences.length > 0 ? differences : 'its log says so, but the lists agree now',
+    next: message`${differences.length === 0 ? '' : message`set ${setting('initial-cluster')} to ${wanted} and `}start the member. Or join it with the rejoin command, which needs no edit`,
     commands: [onExamined('rejoin')],
     isLastStep: true,
   };
@@ -62,5 +62,5 @@ function compareLists({ members }: ClusterEvidence, etcd: HostEtcd) {
     extra && `only --initial-cluster has ${extra}`,
     missing && `only the member list has ${missing}`,
   ];
-  return { wanted: format(listed).join(), differences: parts.filter(Boolean).join('; ') };
+  return { wanted: format(listed).join(), differences: parts.filter(Boolean) };
 }

@@ -14,18 +14,17 @@ import {
   onExamined,
   type TypedCommand,
 } from '../../../messages/typed-command.js';
+import { formatFacts } from '../../facts.js';
 import type { Correction } from './cause.js';
 
-export const describeAbsentMounts = (absent: readonly PlannedMount[]): string =>
-  absent
-    .map(({ place, device, point, volume }) =>
-      safeText(
-        volume === undefined
-          ? `${place} plans ${maskUrls(device)} on ${point}, but it is not mounted`
-          : `${place} has ${maskUrls(device)} mounted on ${point} only while a container uses it`,
-      ),
-    )
-    .join('; ');
+export const describeAbsentMounts = (absent: readonly PlannedMount[]): readonly string[] =>
+  absent.map(({ place, device, point, volume }) =>
+    safeText(
+      volume === undefined
+        ? `${place} plans ${maskUrls(device)} on ${point}, but it is not mounted`
+        : `${place} has ${maskUrls(device)} mounted on ${point} only while a container uses it`,
+    ),
+  );
 
 export const isOfContainer = ({ volume }: PlannedMount): boolean => volume !== undefined;
 
@@ -59,15 +58,15 @@ export const adviseUnmount = (volumes: readonly PlannedMount[]): Text =>
 /** Says why no data may be put into the member's directories. */
 export const explainAbsentMounts = (absent: readonly PlannedMount[]): Text =>
   absent.every(isOfContainer)
-    ? message`${describeAbsentMounts(absent)}. Mount the volume: ${joinTexts(absent.map(buildMountCommand), '; ')}. Then repeat this command, and ${adviseUnmount(absent)}`
-    : message`${describeAbsentMounts(absent)}. The member’s data may be intact on that volume, and a later mount would hide the new data. Stop etcd, mount the volume, and run ${onExamined('triage')}. ${describeObsoleteMounts(absent)}`;
+    ? message`${formatFacts(describeAbsentMounts(absent))}. Mount the volume: ${joinTexts(absent.map(buildMountCommand), '; ')}. Then repeat this command, and ${adviseUnmount(absent)}`
+    : message`${formatFacts(describeAbsentMounts(absent))}. The member’s data may be intact on that volume, and a later mount would hide the new data. Stop etcd, mount the volume, and run ${onExamined('triage')}. ${describeObsoleteMounts(absent)}`;
 
 /** @param sign the evidence that the directory does not have the member's own data */
 export const createMountCause = (absent: readonly PlannedMount[], sign: string): Correction => ({
   id: 'unmounted-directory',
   concerns: 'host',
   title: safeText(`the disk for ${absent[0]?.point} is not mounted`),
-  evidence: `${describeAbsentMounts(absent)}; ${safeText(sign)}`,
+  evidence: [...describeAbsentMounts(absent), safeText(sign)],
   next: `mount the disk, which probably has the data. Do not start etcd without it, and do not replace any data. ${describeObsoleteMounts(absent)}`,
   commands: absent.map(buildMountCommand),
   ...(absent.every(isOfContainer) && {

@@ -1,3 +1,4 @@
+import { chainFacts } from '../../facts.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findMemberOnHost } from '../host.js';
 import { findValue } from '../probe-result.js';
@@ -91,14 +92,14 @@ export function selectCauses(
   const refusal = membership.known ? refusals[data] : undefined;
   if (refusal !== undefined) {
     const logged = start.causes.find(({ id }) => id === refusal.id)?.evidence;
-    const parts = [describeData(), logged].filter((part) => part !== undefined);
+    const facts = logged === undefined ? describeData() : chainFacts(describeData(), '. Its log: ', logged);
     const member = findMemberOnHost(evidence);
     // A member that has run and lost its data cannot join by its flags: with correct flags, it panics at the
     // first heartbeat.
     const moot = member === undefined || isUnstarted(member) ? [] : ['member-list'];
     return [
       ...corrections.filter(({ id }) => !moot.includes(id)),
-      { ...refusal, concerns: 'membership', evidence: parts.join('. Its log: ') },
+      { ...refusal, concerns: 'membership', evidence: facts },
     ];
   }
   // The comparison with the responding cluster has found no refusal, and an empty directory has no damage.

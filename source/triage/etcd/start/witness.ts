@@ -3,6 +3,8 @@
  * contradict it. Each group of facts is checked where it is known. A fact that was not read contradicts nothing.
  */
 
+import { type Fact, type Facts, isLogLine, listFacts, quoteOwnLog } from '../../facts.js';
+
 /** Facts in the files of this host's member. */
 export type FileFact = 'same-settings' | 'flag-is-set' | 'same-data' | 'path-is-data';
 /** Facts about the services below etcd. */
@@ -12,10 +14,10 @@ export type PodFact = 'no-later-run' | 'stopped-then' | 'stopped-twice';
 /** Facts that need the responses of the other members. */
 export type ClusterFact = 'no-quorum' | 'fault-is-local' | 'data-is-refused';
 
-export type Fact = FileFact | ServiceFact | PodFact | ClusterFact;
+export type RequiredFact = FileFact | ServiceFact | PodFact | ClusterFact;
 
 export interface Witness {
-  readonly requires: readonly Fact[];
+  readonly requires: readonly RequiredFact[];
   /** The message, as safe text. */
   readonly line: string;
   readonly atMs: number | undefined;
@@ -31,23 +33,23 @@ export interface Objection {
 /** A log line that is not the cause. */
 export interface Dismissal extends Objection {
   /** The quoted line with its source. */
-  readonly evidence: string;
+  readonly evidence: Facts;
 }
 
 interface Claim {
-  readonly evidence: string;
+  readonly evidence: Facts;
   /** Missing if more than a log line shows the cause. */
   readonly witness?: Witness;
 }
 
-export type FactChecks<Group extends Fact, T> = Readonly<
+export type FactChecks<Group extends RequiredFact, T> = Readonly<
   Record<Group, (witness: Witness, claim: T) => Objection | undefined>
 >;
 
 /** Divides causes into those that stand, and the log lines that a fact of this group contradicts. */
 export function checkWitnesses<T extends Claim>(
   claims: readonly T[],
-  checks: Partial<FactChecks<Fact, T>>,
+  checks: Partial<FactChecks<RequiredFact, T>>,
 ): { readonly causes: readonly T[]; readonly dismissed: readonly (Dismissal & { readonly claim: T })[] } {
   const dismissed = claims.flatMap((claim) => {
     const { witness, evidence } = claim;
@@ -57,5 +59,7 @@ export function checkWitnesses<T extends Claim>(
   return { causes: claims.filter((claim) => !dismissed.some((each) => each.claim === claim)), dismissed };
 }
 
-export const describeDismissal = ({ evidence, reason }: Dismissal): string =>
-  `its log: ${evidence}; but ${reason}`;
+export const describeDismissal = ({ evidence, reason }: Dismissal): readonly Fact[] => [
+  ...listFacts(evidence).map((fact) => (isLogLine(fact) ? { ...fact, ...quoteOwnLog(fact.line) } : fact)),
+  `but ${reason}`,
+];

@@ -9,6 +9,7 @@ import { mapProse } from '../../../messages/message.js';
 import { observeOrDefault } from '../../collect/observe.js';
 import type { SetupUrls } from '../../etcd/host-check-evidence.js';
 import { type Correction, type Examination, isFailingDisk } from '../../etcd/start/cause.js';
+import { mapObservations } from '../../facts.js';
 import { listSteps } from '../../finding.js';
 import { checkCertificates } from './certificates/check-certificates.js';
 import { checkMounts, checkVolumes } from './files/mounts.js';
@@ -177,7 +178,7 @@ async function runCheck(subject: string, check: () => Promise<Outcome>, limitMs:
 const makeSafe = (cause: Correction): Correction => ({
   ...cause,
   title: safeText(cause.title),
-  evidence: safeText(cause.evidence),
+  evidence: mapObservations(cause.evidence, safeText),
   next: listSteps(cause.next).map((step) => mapProse(step, (prose) => safeText(prose))),
   ...(cause.path && { path: safeText(cause.path) }),
 });

@@ -1,6 +1,6 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import type { Entry } from '../../../host/logs/entry.js';
-import { citeLine, quoteLine } from '../../../host/logs/quote.js';
+import { quoteLine } from '../../../host/logs/quote.js';
 import { describeRunEnd } from '../../../host/logs/run-end.js';
 import {
   findFailedRun,
@@ -13,6 +13,7 @@ import {
 import { findCause, type LastRun, type StartCause } from '../../etcd/start/cause.js';
 import { fatalMessages, waitingMessages } from '../../etcd/start/messages/etcd.js';
 import { matchesMessage } from '../../etcd/start/messages/message.js';
+import { citeLine } from '../../facts.js';
 import { listLastDistinct } from './repeated-error.js';
 
 export function describeLastRun(runs: readonly Run[]): LastRun | undefined {

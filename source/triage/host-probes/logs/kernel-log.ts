@@ -9,7 +9,6 @@ import type { HostFiles } from '../../../host/host-files.js';
 import { readHostView } from '../../../host/host-view.js';
 import { parseEntry } from '../../../host/logs/entry.js';
 import { readKernelJournal } from '../../../host/logs/journal.js';
-import { citeLine } from '../../../host/logs/quote.js';
 import type { Run } from '../../../host/logs/runs.js';
 import { findMountOf, listMounts } from '../../../host/mount-tables.js';
 import { resolveLinks } from '../../../host/resolve-links.js';
@@ -17,6 +16,7 @@ import { findUnitSetting } from '../../../host/systemd/find-setting.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import { type Correction, findCause, type StartCause } from '../../etcd/start/cause.js';
 import { kernelMessages } from '../../etcd/start/messages/host.js';
+import { citeLine, listFacts } from '../../facts.js';
 import { buildStep, joinAdvice } from '../../finding.js';
 
 const slackMs = 2_000;
@@ -58,7 +58,9 @@ export async function findOomKill(
   const unit = cause && supervisorOf(etcd).unit;
   const limit = unit && (await findUnitSetting(host, `${unit}.service`, ['MemoryMax', 'MemoryLimit']));
   return {
-    cause: limit ? { ...cause, evidence: `${cause.evidence}; its limit is ${safeText(limit)}` } : cause,
+    cause: limit
+      ? { ...cause, evidence: listFacts(cause.evidence, `its limit is ${safeText(limit)}`) }
+      : cause,
     problem,
   };
 }

@@ -1,6 +1,7 @@
 import { dropPeriod } from '../../../base/text/sentence.js';
 import type { Correction, Examination, StartCause } from '../../etcd/start/cause.js';
 import type { CauseId } from '../../etcd/start/cause-ids.js';
+import { chainFacts, findLogLine, mapObservations } from '../../facts.js';
 
 /** The failures that follow if a flag, or a section of the configuration file, is not set. */
 const consequences: readonly (readonly [flags: RegExp, ids: readonly CauseId[]])[] = [
@@ -11,16 +12,16 @@ const consequences: readonly (readonly [flags: RegExp, ids: readonly CauseId[]])
   [/^listen-peer-urls$/u, ['no-quorum']],
 ];
 
-function explains({ remark }: Correction, { id, path, evidence }: StartCause): boolean {
+function explains({ remark }: Correction, { id, path, flags: cited, evidence }: StartCause): boolean {
   const flag = remark?.unsetFlag;
   if (flag === undefined) {
     return false;
   }
-  // These causes concern particular settings, which their evidence cites.
+  // These causes concern particular settings, which a check or etcd’s own message names.
   return id === 'invalid-flag' ||
     id === 'conflicting-flags' ||
     (id === 'certificate-file' && path !== undefined)
-    ? evidence.split(/[^\w-]|--/u).includes(flag)
+    ? [...(cited ?? []), ...findLogLine(evidence).split(/[^\w-]|--/u)].includes(flag)
     : consequences.some(([flags, ids]) => flags.test(flag) && ids.includes(id));
 }
 
@@ -33,7 +34,14 @@ export function blameIgnoredKeys(
     const cause = causes.find((each) => explains(key, each));
     return cause === undefined
       ? []
-      : { ...key, evidence: `${key.evidence}. As a result, ${cause.title}: ${dropPeriod(cause.evidence)}` };
+      : {
+          ...key,
+          evidence: chainFacts(
+            key.evidence,
+            `. As a result, ${cause.title}: `,
+            mapObservations(cause.evidence, dropPeriod),
+          ),
+        };
   });
   // The cause about a directory has the same title as the remark about its key.
   const rest = remarks.filter(

@@ -17,6 +17,7 @@ import {
 } from '../../etcd/start/cause.js';
 import { createUnknownCause } from '../../etcd/start/last-lines.js';
 import { checkWitnesses, type Dismissal, describeDismissal } from '../../etcd/start/witness.js';
+import { chainFacts, mapObservations } from '../../facts.js';
 import { prefixSteps } from '../../finding.js';
 import { examineConfiguration } from '../configuration/examine-configuration.js';
 import { findAbortedFileSystem } from '../logs/kernel-log.js';
@@ -185,7 +186,7 @@ function joinCauses(found: readonly StartCause[], logged: readonly StartCause[])
     if (line === undefined) {
       return cause;
     }
-    const evidence = `${dropPeriod(cause.evidence)}. Its log: ${line.evidence}`;
+    const evidence = chainFacts(mapObservations(cause.evidence, dropPeriod), '. Its log: ', line.evidence);
     // etcd has tried to repair it, and has failed.
     return cause.concerns === 'self-repair' && line.concerns === 'data'
       ? { ...line, evidence }
@@ -215,7 +216,7 @@ function noteUnconfirmed(line: StartCause): StartCause {
   return 'next' in line && lastingCauses.includes(line.id)
     ? {
         ...line,
-        evidence: `${line.evidence}. Only the log shows it, so it may have been corrected since`,
+        evidence: chainFacts(line.evidence, '. Only the log shows it, so it may have been corrected since'),
         next: prefixSteps('unless it is corrected already, ', line.next),
       }
     : line;

@@ -1,8 +1,9 @@
 import type { StartCause } from '../../etcd/start/cause.js';
+import { findLogLine } from '../../facts.js';
 
 /** Corrects a logged denial that concerns the parent of the wal-dir, and not the data directory (etcd: wal.Create). */
 export function explainWalCreation(logged: StartCause): StartCause {
-  const wal = /mkdir (\/[^:]+)\.tmp: permission denied/u.exec(logged.evidence)?.[1];
+  const wal = /mkdir (\/[^:]+)\.tmp: permission denied/u.exec(findLogLine(logged.evidence))?.[1];
   return wal === undefined || wal.endsWith('/member/wal') || logged.concerns !== 'host'
     ? logged
     : {

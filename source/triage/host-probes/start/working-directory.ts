@@ -2,15 +2,17 @@ import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import type { StartCause } from '../../etcd/start/cause.js';
+import { findLogLine } from '../../facts.js';
 import { buildStep, joinAdvice } from '../../finding.js';
 
 /** Corrects systemd's status 200/CHDIR, whose message names the program and not the directory that is at fault. */
 export function explainWorkingDirectory(logged: StartCause, etcd: HostEtcd): StartCause {
   const { unit } = supervisorOf(etcd);
-  if (unit === undefined || logged.concerns !== 'host' || !logged.evidence.includes('at step CHDIR')) {
+  const line = findLogLine(logged.evidence);
+  if (unit === undefined || logged.concerns !== 'host' || !line.includes('at step CHDIR')) {
     return logged;
   }
-  const isMissing = logged.evidence.includes('No such file or directory');
+  const isMissing = line.includes('No such file or directory');
   return {
     ...logged,
     title: `the WorkingDirectory of its unit ${isMissing ? 'is missing' : 'cannot be entered'}`,

@@ -73,7 +73,11 @@ function judgeLoop(evidence: KubernetesEvidence): RestartVerdict | undefined {
         subject: thisHost,
         title: 'the API server of this host keeps restarting',
         why: 'requests fail during each restart, and the controllers exit when they cannot renew their leases',
-        evidence: `it serves now, but started again ${formatAge(runMs)} ago; the kubelet calls its pod not ready; ${victim.program} has lost its lease`,
+        evidence: [
+          `it serves now, but started again ${formatAge(runMs)} ago`,
+          'the kubelet calls its pod not ready',
+          `${victim.program} has lost its lease`,
+        ],
         next: 'check the probes in its manifest, and find in its log and the kubelet’s log why its last run ended',
         commands: [...showProgram(host, 'kube-apiserver'), ...showKubelet(host)],
         // A stalled disk would explain the lost lease, and the failed probes too.

@@ -2,6 +2,7 @@ import { clockTime, formatAge } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { hostCommand } from '../../../messages/typed-command.js';
+import { listFacts } from '../../facts.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import { findClusterTime, findOldLeases } from '../cluster-time.js';
 import type { KubernetesEvidence } from '../evidence.js';
@@ -141,7 +142,7 @@ function judgeMove(evidence: KubernetesEvidence, writtenAtMs: number): Verdict<C
       severity: 'critical',
       title: 'the API server of this host is ready, but uses another etcd',
       why: 'this etcd has old data, so its backups and all other findings about objects describe the past',
-      evidence: `${servers.evidence}; the last lease here was renewed at ${clockTime(writtenAtMs)}`,
+      evidence: listFacts(servers.evidence, `the last lease here was renewed at ${clockTime(writtenAtMs)}`),
       next: 'examine the etcd that --etcd-servers names, with --endpoints. If the cluster was moved on purpose, stop this etcd',
     }
   );
@@ -178,7 +179,7 @@ function reportStopped(evidence: KubernetesEvidence, stoppedAtMs: number): Verdi
       `the last lease was renewed at ${clockTime(stoppedAtMs)}`,
       ...sign,
       ...describeLastLogLine(host, program),
-    ].join('; '),
+    ],
     next: `${place}, find out why the API server does not run. If there are other masters, check them too`,
     commands: showProgram(host, program),
   };

@@ -102,7 +102,10 @@ function reportBlocking(group: Group<CertificateRequestEvidence>, nowMs: number)
     subject: formatNames(group.map(({ name }) => safeText(name))),
     title: `the serving ${isOne ? 'certificate' : 'certificates'} of ${nodes} ${isOne ? 'waits' : 'wait'} for approval`,
     why: `kubectl logs, exec and port-forward fail for pods on ${isOne ? 'that node' : 'these nodes'}`,
-    evidence: `a request to the kubelet through the API server gets a TLS alert; the certificate was requested ${isOne ? '' : 'up to '}${age} ago`,
+    evidence: [
+      'a request to the kubelet through the API server gets a TLS alert',
+      `the certificate was requested ${isOne ? '' : 'up to '}${age} ago`,
+    ],
     next: 'check that the request names only the node’s own addresses, and approve it',
     commands: [
       hostCommand('kubectl', 'describe', 'csr', ...names),

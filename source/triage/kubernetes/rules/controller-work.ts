@@ -3,7 +3,7 @@ import { formatAge, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { quoteLine } from '../../../host/logs/quote.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import { findInnermostClause } from '../../facts.js';
+import { findInnermostClause } from '../../abridge.js';
 import { buildStep, defineRule, joinAdvice, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import { findClusterTime } from '../cluster-time.js';
 import { type KubernetesEvidence, type PendingWork, type ReadObjects, stepMaxMs } from '../evidence.js';
@@ -208,9 +208,7 @@ function judgeController(evidence: KubernetesEvidence, step: keyof typeof stalls
     ...stalls[step],
     severity: 'warning',
     subject: program,
-    evidence: [describeWaiting(overdue, evidence), ...describeRepeatedError(component?.repeatedError)].join(
-      '; ',
-    ),
+    evidence: [describeWaiting(overdue, evidence), ...describeRepeatedError(component?.repeatedError)],
     ...joinAdvice(
       isNew ? ['it has just started, so check again in a minute'] : [],
       buildStep(

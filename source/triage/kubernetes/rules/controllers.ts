@@ -1,5 +1,6 @@
 import { dayMs, formatAge } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { listFacts } from '../../facts.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import { adviseFirewall } from '../../host-probes/network/firewall.js';
 import { findClusterTime, findOldLeases } from '../cluster-time.js';
@@ -141,7 +142,10 @@ export function explainLostLease(
   return atMs === undefined
     ? {}
     : {
-        evidence: `it exited ${formatAge(evidence.probedAtMs - atMs)} ago, because it could not renew its lease; ${verdict.evidence}`,
+        evidence: listFacts(
+          `it exited ${formatAge(evidence.probedAtMs - atMs)} ago, because it could not renew its lease`,
+          verdict.evidence,
+        ),
         traits: ['follows-disk-stall'],
       };
 }
@@ -217,7 +221,7 @@ function judgeLocal(
       ...describeUnit(unit),
       observation,
       ...(unit?.end?.reason === 'planned' ? [] : history),
-    ].join('; '),
+    ],
     ...advice,
     ...(isUnitDown(unit) &&
       (fatal.length === 0 || needsOnlyStart(unit) ? adviseOnEnd(unit) : addRestart(advice, unit))),
@@ -269,7 +273,7 @@ function reportSilent(lease: LeaseEvidence, evidence: KubernetesEvidence): Verdi
       ...describeUnit(findUnit(evidence.host, lease.name)),
       ...describeRestarts(own),
       ...describeRepeatedError(own?.repeatedError),
-    ].join('; '),
+    ],
     next:
       own?.state === 'healthy'
         ? `the ${what} runs on this host, but does not renew its lease: fix the error in its log`

@@ -93,7 +93,7 @@ function judgeKeys(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
       evidence: [
         `named by ${first.flags.join(' and ')}`,
         ...(others.length > 0 ? [`also: ${formatNames(others)}`] : []),
-      ].join('; '),
+      ],
       next: message`find the file or flag that was changed, and restore it from a backup. Without a backup, ${onThisHost('repair')} regenerates a certificate that kubeadm can sign. Do not create a new CA or service account key: copy these from another master`,
       commands: [hostCommand('ls', '-l', ...paths)],
     },

@@ -7,6 +7,7 @@ import { kubeconfigPath } from '../../../host/credentials/kubeadm.js';
 import type { Text } from '../../../messages/message.js';
 import { message } from '../../../messages/message.js';
 import { hostCommand, onOtherHost } from '../../../messages/typed-command.js';
+import { type Fact, quoteLog } from '../../facts.js';
 import { type Advice, buildStep, joinAdvice } from '../../finding.js';
 import { adviseFirewall } from '../../host-probes/network/firewall.js';
 import type { Balancer, EndpointEvidence, EndpointOutage } from '../endpoint/evidence.js';
@@ -72,7 +73,7 @@ export function judgeEndpoint(
       evidence: [
         `a request fails with ${safeText(detail)}, but the API ${ready.length === 1 ? `server at ${names} is` : `servers at ${names} are`} ready`,
         ...describeBalancers(outage),
-      ].join('; '),
+      ],
       ...joinAdvice(
         { next, commands },
         buildStep(
@@ -248,7 +249,7 @@ function blameBalancer(endpoint: string, outage: Outage, evidence: KubernetesEvi
   };
 }
 
-function describeBalancers(outage: Outage): readonly string[] {
+function describeBalancers(outage: Outage): readonly Fact[] {
   const { balancers, isOnHost, master, detail } = outage;
   if (balancers.length === 0 || master !== undefined || isUnresolved(detail)) {
     return [];
@@ -257,6 +258,6 @@ function describeBalancers(outage: Outage): readonly string[] {
   const facts = balancers.map((each) => `${each.name} ${states[each.state]}`);
   return [
     `this host ${isOnHost ? 'has' : 'does not have'} the address, and here ${formatNames(facts)}`,
-    ...(line === undefined ? [] : [`the log of ${name}: ${line}`]),
+    ...(line === undefined ? [] : [quoteLog(`the log of ${name}`, line)]),
   ];
 }

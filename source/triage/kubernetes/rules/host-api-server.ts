@@ -4,6 +4,7 @@ import { clockTime } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { isPlain, isReadWhole } from '../../../keyspace/storage/kind-storage.js';
 import { hostCommand, onExamined, type TypedCommand } from '../../../messages/typed-command.js';
+import { type Fact, quoteOwnLog } from '../../facts.js';
 import { type Advice, joinSteps } from '../../finding.js';
 import { adviseFirewall } from '../../host-probes/network/firewall.js';
 import type { Trait } from '../../traits.js';
@@ -328,7 +329,7 @@ export function judgeFailingLists(evidence: KubernetesEvidence): readonly Kubern
     subject: thisHost,
     ...buildTitles(`cannot list ${formatList(group.map(({ resource }) => resource))}`),
     why: `kubectl get fails for ${group.length === 1 ? 'this kind' : 'these kinds'}, and so do the controllers that need the objects`,
-    evidence: `its log repeats: ${group[0].line}`,
+    evidence: quoteOwnLog(group[0].line, ' repeats'),
     ...suggestForList(group[0], evidence),
     placeOf: 'controllers',
   }));
@@ -430,19 +431,19 @@ function describeServer(
   server: HostApiServer,
   fault: LoggedFault | undefined,
   unit: ComponentUnit | undefined,
-): string {
+): readonly Fact[] {
   const present = [...describeUnit(unit), ...describeReadiness(server.readiness)];
   if (fault === undefined && unit?.end?.reason === 'planned') {
-    return present.join('; ');
+    return present;
   }
   const state = [...present, ...describeRestarts(server.log)];
   const log = describeLog(server, fault);
-  return (fault === undefined ? [...state, ...log] : [...log, ...state]).join('; ');
+  return fault === undefined ? [...state, ...log] : [...log, ...state];
 }
 
-function describeLog({ log, readiness }: HostApiServer, fault: LoggedFault | undefined): readonly string[] {
+function describeLog({ log, readiness }: HostApiServer, fault: LoggedFault | undefined): readonly Fact[] {
   if (fault !== undefined) {
-    return [`its log${fault.atMs === undefined ? '' : ` at ${clockTime(fault.atMs)}`}: ${fault.line}`];
+    return [quoteOwnLog(fault.line, fault.atMs === undefined ? '' : ` at ${clockTime(fault.atMs)}`)];
   }
   if (readiness.kind === 'blocked') {
     return [];

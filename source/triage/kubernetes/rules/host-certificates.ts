@@ -74,7 +74,7 @@ function reportDates(problem: DateProblem<HostCertificate>, host: HostEvidence):
     ...(state === 'expiring' && { link: 'none' }),
     title: `${group.length === 1 ? safeText(group[0].path) : `${group.length} certificates of Kubernetes`} ${text}`,
     why: `a certificate is rejected outside its validity period, which breaks ${formatNames(users)}`,
-    evidence: `${formatNames(group.map(describe))}; by this machine’s clock`,
+    evidence: [formatNames(group.map(describe)), 'by this machine’s clock'],
     ...advise(problem, host),
   };
 }

@@ -3,6 +3,7 @@ import { restartKubeletCommand } from '../../../etcd/distributions/steps/pods.js
 import { hostCommand } from '../../../messages/typed-command.js';
 import { findDownMember } from '../../etcd/down-member.js';
 import { hasCauseTrait } from '../../etcd/start/cause.js';
+import { listFacts } from '../../facts.js';
 import { type Advice, buildStep, defineRule, joinAdvice, reportOk, type Verdict } from '../../finding.js';
 import { hasTrait } from '../../traits.js';
 import { findOldLeases } from '../cluster-time.js';
@@ -74,15 +75,13 @@ function judgeKubelet(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
       next: 'fix the error in the kubelet’s log',
       commands: showKubelet(evidence.host),
       ...fault,
-      evidence: [
+      evidence: listFacts(
         fault.evidence,
         ...describeRestarts(findComponent(evidence, 'kubelet')),
         ...(hasTrait(fault, 'blames-no-file') && fault.severity === 'warning'
           ? []
           : describeRepeatedError(evidence.kubeletError)),
-      ]
-        .filter(Boolean)
-        .join('; '),
+      ),
     },
   ];
 }

@@ -40,7 +40,7 @@ export function judgeCopies(
       ? `${hidden} is a second manifest of ${program}`
       : `the kubelet runs ${running} in place of ${hidden}`,
     why: 'the kubelet reads every file whose name does not begin with a dot, and runs the last valid manifest of each pod. Edits and upgrades of the other files have no lasting effect',
-    evidence: `${formatNames(paths.map(safeText))} describe the same pod; ${describeDifference(other)}`,
+    evidence: [`${formatNames(paths.map(safeText))} describe the same pod`, describeDifference(other)],
     ...joinAdvice(
       buildStep(
         `${other.problem === undefined ? 'make sure that' : 'correct'} ${usual === undefined ? 'the manifest that you keep' : hidden}${other.problem === undefined ? ' has the right content' : ''}`,

@@ -21,7 +21,7 @@ export function explainMemoryKill(
   return limitBytes === undefined || path === undefined
     ? { evidence: `${end}, and names no memory limit`, ...adviseOnHostMemory }
     : {
-        evidence: `${end}; its memory limit is ${Math.round(limitBytes / 2 ** 20)}Mi`,
+        evidence: [end, `its memory limit is ${Math.round(limitBytes / 2 ** 20)}Mi`],
         next: 'raise or remove the memory limit in its manifest, and check that this host has that much memory free',
         commands: [hostCommand('grep', '-n', '-A3', 'limits:', path), hostCommand('free', '-m')],
         traits: ['outlasts-start'],

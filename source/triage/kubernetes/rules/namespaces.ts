@@ -3,6 +3,7 @@ import { formatAge, formatCount, hourMs } from '../../../base/text/quantities.js
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import type { TypedCommand } from '../../../messages/typed-command.js';
+import { formatFacts } from '../../facts.js';
 import { defineRule, type Verdict } from '../../finding.js';
 import { showObjects } from '../../view-commands.js';
 import { findClusterTime } from '../cluster-time.js';
@@ -32,7 +33,9 @@ function judgeNamespaces(evidence: KubernetesEvidence): readonly Verdict<'namesp
   );
   // Without the controller manager nothing is deleted, and its own finding says so.
   const isManagerAway = isControllerSilent('kube-controller-manager', evidence);
-  const groups = listGroups(hanging, (namespace) => findCause(namespace, isManagerAway).evidence);
+  const groups = listGroups(hanging, (namespace) =>
+    formatFacts(findCause(namespace, isManagerAway).evidence),
+  );
   return groups.map((group) => {
     const names = group.map(({ name }) => safeText(name));
     const longest = Math.max(...group.map(({ deletedAtMs }) => judgedAtMs - (deletedAtMs ?? judgedAtMs)));
@@ -67,7 +70,7 @@ function findCause(namespace: NamespaceEvidence, isManagerAway: boolean): Cause 
   const details = [remaining, finalizers, discovery, find('NamespaceDeletionContentFailure')].filter(
     (part) => part !== undefined,
   );
-  const evidence = safeText(details.map((part) => dropPeriod(part)).join('; '));
+  const evidence = details.map((part) => dropPeriod(part)).map(safeText);
   const commands = showResources(namespace.name, remaining ?? '');
   if (finalizers !== undefined && isProtectionOnly(finalizers)) {
     return {

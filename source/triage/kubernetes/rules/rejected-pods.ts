@@ -73,7 +73,10 @@ function reportRejected(group: Group<WorkloadEvidence>): Verdict<'workloads-bloc
     subject: names,
     title: `the API server rejects the pods of ${formatCount(group.length, 'workload')}`,
     why: 'these workloads cannot start, scale up or replace a pod, all for one cause',
-    evidence: `${quoteLine({ message: findReason(group[0]) })}; ${names} lack ${formatCount(countMissing(group), 'pod')}`,
+    evidence: [
+      quoteLine({ message: findReason(group[0]) }),
+      `${names} lack ${formatCount(countMissing(group), 'pod')}`,
+    ],
     next: 'correct whatever rejects the pods, or make the pods comply. The controller tries again within 17 minutes',
     commands: [showObjects('deployments', { isEverywhere: true, onlyUnhealthy: true })],
   };

@@ -98,7 +98,7 @@ function judgePod(
         ...common,
         code: 'manifest-file-not-mounted',
         title: `${program} cannot start: ${formatNames(state.files.map((file) => safeText(file.path)))} ${state.files.length === 1 ? 'is' : 'are'} not mounted into its pod`,
-        evidence: `${describeNaming(path, state.files)}; no volumeMount covers that path`,
+        evidence: [describeNaming(path, state.files), 'no volumeMount covers that path'],
         next: 'add a hostPath volume and a volumeMount for the file or its directory, or remove the flag',
       };
     case 'lacks-volume':
@@ -152,7 +152,10 @@ function describeMissing(
   if (unread !== undefined && !path.startsWith(`${manifestDirectory}/`)) {
     return {
       title: `the kubelet does not read the directory of the manifest of ${program}`,
-      evidence: `staticPodPath leads to ${path}, which does not exist; the manifest is ${safeText(unread)}`,
+      evidence: [
+        `staticPodPath leads to ${path}, which does not exist`,
+        `the manifest is ${safeText(unread)}`,
+      ],
       next: [
         `set staticPodPath in ${safeText(host?.node?.paths?.kubeletConfiguration ?? 'the configuration of the kubelet')} to ${manifestDirectory}`,
         'restart the kubelet',
@@ -162,7 +165,7 @@ function describeMissing(
   if (copy !== undefined) {
     return {
       title,
-      evidence: `${path} does not exist; ${formatNames(copies.map(safeText))} may be the missing file`,
+      evidence: [`${path} does not exist`, `${formatNames(copies.map(safeText))} may be the missing file`],
       ...adviseReturn(program, path, best?.path ?? copy, best?.proof),
     };
   }

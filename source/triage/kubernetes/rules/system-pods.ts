@@ -157,7 +157,7 @@ function reportPods(group: Group<PodEvidence>, evidence: KubernetesEvidence): Ve
     subject: formatNames(names),
     title: `${group.length === 1 ? `${safeText(namespace)}/${names[0]}` : `${group.length} pods of ${safeText(namespace)}/${safeText(workloadOf(name))}`} ${stateText}`,
     why: whySystemPodsMatter,
-    evidence: details.length === 0 ? plainState : safeText(details.join('; ')),
+    evidence: details.length === 0 ? plainState : details.map(safeText),
     object: { kind: 'pods', namespace, name },
     ...advise(first, evidence),
     ...(isFailingNetworkPod(first) && {
@@ -265,7 +265,7 @@ function reportShort(workload: WorkloadEvidence, nowMs: number): Verdict<Code> {
     subject: safeText(name),
     title: `${safeText(`${namespace}/${name}`)} has ${formatNumber(existing)} of ${formatCount(desired, 'pod')}`,
     why: whySystemPodsMatter,
-    evidence: failure === undefined ? lack : `${lack}; ${safeText(`${failure.reason}: ${failure.message}`)}`,
+    evidence: failure === undefined ? lack : [lack, safeText(`${failure.reason}: ${failure.message}`)],
     next:
       failure === undefined
         ? 'no cause was found in etcd. Read the workload’s status and events, then the log of the controller manager'

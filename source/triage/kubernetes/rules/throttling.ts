@@ -1,6 +1,7 @@
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { hostCommand, onExamined } from '../../../messages/typed-command.js';
+import { listFacts } from '../../facts.js';
 import type { Advice, Verdict } from '../../finding.js';
 import type { KubeconfigEvidence, KubernetesEvidence, Throttling } from '../evidence.js';
 
@@ -23,7 +24,9 @@ export function judgeThrottling(evidence: KubernetesEvidence): readonly Verdict<
   const facts = [
     client,
     `a list request with ${safeText(config.path)} keeps getting HTTP 429`,
-    throttling?.rejected && `${formatCount(throttling.rejected, 'rejection')} since the API server started`,
+    throttling?.rejected
+      ? `${formatCount(throttling.rejected, 'rejection')} since the API server started`
+      : undefined,
   ];
   return [
     {
@@ -31,7 +34,7 @@ export function judgeThrottling(evidence: KubernetesEvidence): readonly Verdict<
       severity: isAdmin ? 'critical' : 'warning',
       title: `kubectl is throttled by ${throttling ? `FlowSchema ${safeText(throttling.flowSchema)}` : 'the API server'}`,
       why: 'kubectl hangs or fails, and so do other clients that share its limit',
-      evidence: facts.filter(Boolean).join('; '),
+      evidence: listFacts(...facts),
       ...advise(throttling?.level, client !== undefined, isAdmin),
     },
   ];

@@ -3,6 +3,7 @@ import { formatList } from '../../../base/text/format-list.js';
 import { formatAge } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { hostCommand } from '../../../messages/typed-command.js';
+import { type Facts, formatFacts, listFacts } from '../../facts.js';
 import { type Advice, defineRule, type Finding, listSteps, type Verdict } from '../../finding.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import { formatNames } from '../finding.js';
@@ -79,20 +80,20 @@ export function reportUnderWay(
       ...common,
       title: `kubeadm is upgrading this host, but ${describeFailure(failure)}`,
       why: 'kubeadm waits for the pod, by default for 5 minutes, and then rolls the manifests back. If you stop kubeadm or edit a manifest, the upgrade stays half done',
-      evidence: `${failure.error}; ${seen}`,
+      evidence: listFacts(failure.error, seen),
       next: listSteps('wait until kubeadm has rolled back', adviseCorrection(failure, evidence)),
     };
   }
   return {
     ...common,
-    title: severity === 'ok' ? seen : title,
+    title: severity === 'ok' ? formatFacts(seen) : title,
     shortTitle: 'an upgrade is under way',
     why: 'an upgrade restarts etcd and the control plane of one master at a time, and kubectl may fail meanwhile; running containers continue',
     evidence: [
-      seen,
+      ...listFacts(seen),
       ...(activity.kind === 'cluster' ? describeLagging(upgrade) : []),
       ...(worst ? [`right now, ${worst.title}`] : []),
-    ].join('; '),
+    ],
     next,
   };
 }
@@ -140,10 +141,10 @@ function describeActivity(
   return { title: `${name} is under way: kubeadm has ended on this host`, seen, next };
 }
 
-function describeRun({ state, movedAtMs }: KubeadmRun, nowMs: number): string {
+function describeRun({ state, movedAtMs }: KubeadmRun, nowMs: number): Facts {
   const ago = formatAgo(nowMs - movedAtMs);
   if (state === 'interrupted') {
-    return `kubeadm was interrupted on this host; its last change was ${ago}`;
+    return ['kubeadm was interrupted on this host', `its last change was ${ago}`];
   }
   return `kubeadm ${state === 'rolled-back' ? 'put old manifests back' : 'replaced a manifest'} on this host ${ago}`;
 }
@@ -196,12 +197,12 @@ function reportHalfDone(target: Version, upgrade: Upgrade, evidence: KubernetesE
       ? 'Kubernetes does not support a control plane whose parts differ by more than one minor version'
       : 'etcd, the control plane and kubeadm’s configuration are meant to be upgraded together, and the next upgrade needs this one finished',
     evidence: [
-      ...(stopped ? [describeRun(stopped, evidence.probedAtMs)] : []),
+      ...(stopped ? listFacts(describeRun(stopped, evidence.probedAtMs)) : []),
       ...describeLagging(upgrade),
       ...(stored && stored.minor < target.minor
         ? [`the ClusterConfiguration has ${formatVersion(stored)}`]
         : []),
-    ].join('; '),
+    ],
     ...(isTooFar
       ? { next: 'upgrade the parts that lag, one minor version at a time' }
       : { next: listSteps(stopped && adviseCorrection(failure, evidence), next), commands }),

@@ -234,7 +234,10 @@ function reportBundle(
     why: isRequired
       ? rejects.join('; ')
       : `the API server accepts ${describeResources(group)} without the webhook’s checks and edits`,
-    evidence: `${kind} ${safeText(configuration)}: ${fault.evidence}; failurePolicy is ${isRequired ? 'Fail' : 'Ignore'}`,
+    evidence: [
+      `${kind} ${safeText(configuration)}: ${fault.evidence}`,
+      `failurePolicy is ${isRequired ? 'Fail' : 'Ignore'}`,
+    ],
     next: isRequired
       ? `${renewBundle}. If changes cannot wait, set failurePolicy to Ignore in the meantime (${describeKubectlCaveat(evidence)})`
       : renewBundle,
@@ -280,7 +283,7 @@ function reportService(
     why: [`the API server rejects ${describeResources(group)} until the webhook responds`, ...effects].join(
       '; ',
     ),
-    evidence: `${describeBackend(backend)}; failurePolicy is Fail`,
+    evidence: [describeBackend(backend), 'failurePolicy is Fail'],
     next: describeNext(backend, effects.length > 0, evidence),
     commands: [showPods(backend.service.namespace), ...group.slice(0, patchesMax).map(ignoreFailure)],
     ...correctReference(backend, 'clientConfig.service', objects),
@@ -336,7 +339,10 @@ function reportConversion([group, backend]: Failing<ConversionEvidence, BackendE
     subject: safeText(serviceText(backend.service)),
     title: `objects of ${formatNames(names)} cannot be converted`,
     why: unconverted,
-    evidence: `${describeBackend(backend)}; it is the conversion webhook of ${group.length === 1 ? 'this kind' : 'these kinds'}`,
+    evidence: [
+      describeBackend(backend),
+      `it is the conversion webhook of ${group.length === 1 ? 'this kind' : 'these kinds'}`,
+    ],
     next:
       backend.state === 'no-service'
         ? 'reinstall the operator of this CRD, or correct the service in the CRD. Delete a CRD only if it is no longer used: that deletes all of its objects and runs their finalizers, which may remove the resources that they represent, such as nodes or volumes'

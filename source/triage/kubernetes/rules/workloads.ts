@@ -68,9 +68,12 @@ function judgeWorkloads(evidence: KubernetesEvidence): readonly Blockage[] {
 const nameWorkloads = ({ workloadNames, workloads }: PodCount): string =>
   formatNames(workloadNames, workloads);
 
-function describeWait({ first, oldestMs, all }: BlockedGroup, nowMs: number): string {
+function describeWait({ first, oldestMs, all }: BlockedGroup, nowMs: number): readonly string[] {
   const waited = all.pods === 1 ? 'has waited for' : 'have waited for up to';
-  return `${first.sharedCause}; ${formatCount(all.pods, 'pod')} of ${nameWorkloads(all)} ${waited} ${formatAge(nowMs - oldestMs)}`;
+  return [
+    first.sharedCause,
+    `${formatCount(all.pods, 'pod')} of ${nameWorkloads(all)} ${waited} ${formatAge(nowMs - oldestMs)}`,
+  ];
 }
 
 function judgeWaiting(
@@ -126,7 +129,7 @@ function judgeFlood({ firstRecent: first, all, overdue }: BlockedGroup): Blockag
     subject: workloadName,
     title: `${workloadName} keeps creating pods that fail: ${safeText(cause)}`,
     why: 'each failed pod is replaced at once and stays in etcd, which loads the whole control plane',
-    evidence: `${quoteLine(first)}; at least ${formatCount(all.pods, 'pod')} have failed`,
+    evidence: [quoteLine(first), `at least ${formatCount(all.pods, 'pod')} have failed`],
     ...joinAdvice(
       buildStep(
         `correct the ${workload.kind}, so that its pods fit their node. A pod with spec.nodeName bypasses the scheduler`,

@@ -3,6 +3,7 @@
 import { isUpgradeUnderWay } from '../../chain/consequences.js';
 import { type Judgement, replaceFindings } from '../../chain/diagnosis.js';
 import { rankLink } from '../../chain/links.js';
+import { listFacts } from '../../facts.js';
 import { type Finding, type FindingCode, toFinding } from '../../finding.js';
 import { sortWorstFirst } from '../../severity.js';
 import type { KubernetesEvidence } from '../evidence.js';
@@ -77,7 +78,7 @@ function nameInterruption(judgements: Judgements, evidence: KubernetesEvidence):
   const { ofEtcd, ofKubernetes } = judgements;
   const note = explainInterruption(failure, evidence);
   const name = (finding: Finding): Finding =>
-    isOfFailure(finding, failure) ? { ...finding, evidence: `${finding.evidence}; ${note}` } : finding;
+    isOfFailure(finding, failure) ? { ...finding, evidence: listFacts(finding.evidence, note) } : finding;
   return {
     ofEtcd: replaceFindings(ofEtcd, name),
     ofKubernetes: ofKubernetes && replaceFindings(ofKubernetes, name),

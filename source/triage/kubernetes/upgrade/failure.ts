@@ -1,4 +1,5 @@
 import { hasCauseTrait } from '../../etcd/start/cause.js';
+import { type Facts, formatFacts, listFacts } from '../../facts.js';
 import type { Finding } from '../../finding.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import type { UpgradedProgram } from './evidence.js';
@@ -10,8 +11,7 @@ const transientErrors =
 /** A static pod of this host that exits with a permanent error. */
 export interface PodFailure {
   readonly program: UpgradedProgram;
-  /** Safe text. */
-  readonly error: string;
+  readonly error: Facts;
   /** The flag that the error names, without dashes. */
   readonly flag: string | undefined;
 }
@@ -31,18 +31,25 @@ export function findPodFailure({
       : undefined,
   });
   const errors = [
-    { program: 'etcd', error: cause && `${cause.title}; ${cause.evidence}` },
+    { program: 'etcd', error: cause && listFacts(cause.title, cause.evidence) },
     { program: 'kube-apiserver', error: fatal?.line },
     readLastLine('kube-controller-manager'),
     readLastLine('kube-scheduler'),
   ] as const;
-  const { program, error } = errors.find(({ error }) => error && !transientErrors.test(error)) ?? {};
+  const { program, error } =
+    errors.find(({ error }) => error && !transientErrors.test(formatFacts(error))) ?? {};
   if (program === undefined || error === undefined) {
     return undefined;
   }
   const flag =
-    program === 'kube-apiserver' ? fatal?.flag : /(?<![\w-])--([a-z][a-z\d-]{0,80})/u.exec(error)?.[1];
-  return { program, error, flag: flag ?? (/feature.gate/u.test(error) ? 'feature-gates' : undefined) };
+    program === 'kube-apiserver'
+      ? fatal?.flag
+      : /(?<![\w-])--([a-z][a-z\d-]{0,80})/u.exec(formatFacts(error))?.[1];
+  return {
+    program,
+    error,
+    flag: flag ?? (/feature.gate/u.test(formatFacts(error)) ? 'feature-gates' : undefined),
+  };
 }
 
 export function isOfFailure({ code, program }: Finding, failure: PodFailure): boolean {

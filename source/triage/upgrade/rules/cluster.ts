@@ -66,7 +66,7 @@ function judgeHealth({ cluster, data }: UpgradeEvidence): readonly Verdict<(type
       severity: isCritical ? 'critical' : 'warning',
       title: 'the cluster is not healthy',
       why: 'an upgrade stops each member in turn, and the other members must keep the quorum',
-      evidence: problems.map(({ title }) => title).join('; '),
+      evidence: problems.map(({ title }) => title),
       next: 'repair the cluster before you upgrade',
       commands: [onExamined('triage')],
     },

@@ -164,7 +164,7 @@ function describeProblems(
   ];
   return {
     subject: safeText(member.etcd.name ?? wholeCluster),
-    evidence: safeText(problems.map((problem) => locate(member, problem)).join('; ')),
+    evidence: problems.map((problem) => locate(member, problem)).map(safeText),
     next: safeText(formatList(problems.map(({ correction }) => correction)) + hints.join('')),
   };
 }

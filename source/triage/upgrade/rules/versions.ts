@@ -169,7 +169,7 @@ function judgePresentPatch(evidence: UpgradeEvidence): Verdict<PatchCode> | unde
     code: 'upgrade-patch-required',
     title: `upgrade to ${needed} or a later patch release first`,
     why: `etcd's upgrade guide requires it: ${first.why}`,
-    evidence: `${describe(early)}${isKnown ? '' : '; its patch release is not known while it is down'}`,
+    evidence: [describe(early), isKnown ? '' : 'its patch release is not known while it is down'],
     next: [
       `${isKnown ? '' : 'unless you have already done so, '}upgrade every member to ${needed} or later, one at a time`,
       'check again',

@@ -1,6 +1,7 @@
 /** The files of the kubelet and the runtime, and the files that a manifest names. */
 
 import assert from 'node:assert/strict';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import {
   controllerDown,
   day,
@@ -60,8 +61,8 @@ test('a file with the word that a fatal error names is the cause', async () => {
   assert.match(finding.title, /^the kubelet fails since kubeadm-flags\.env was changed/u);
   assert.match(finding.change?.lines[0]?.text ?? '', /--network-plugin=cni/u);
   assert.equal(
-    finding.evidence,
-    `${flags}, line 1; ${before.evidence}; ${before.shortTitle ?? before.title}`,
+    formatFacts(finding.evidence),
+    `${flags}, line 1; ${formatFacts(before.evidence)}; ${before.shortTitle ?? before.title}`,
   );
   assert.equal(steps, `correct ${flags}, line 1. Restart the kubelet: systemctl restart kubelet`);
 });
@@ -95,7 +96,10 @@ test('without an error, a file is a correlation from 15 minutes before the failu
       [finding.title, finding.next, finding.commands],
       [before.title, before.next, before.commands],
     );
-    assert.ok(finding.evidence.endsWith(`first failure; ${before.evidence}`), finding.evidence);
+    assert.ok(
+      formatFacts(finding.evidence).endsWith(`first failure; ${formatFacts(before.evidence)}`),
+      formatFacts(finding.evidence),
+    );
   }
   for (const age of [100 + 16 * minute, 75]) {
     assert.equal((await editedAt(age)).named, 'nothing');
@@ -149,7 +153,7 @@ test('a unit that systemd cannot start gets the line, the words of systemd, and 
   const { named, finding, steps } = await examine(kubeletDown([edit], run('kubelet is not found')));
   assert.equal(named, `cause ${unit} ${execStart}+`);
   assert.match(
-    finding.evidence,
+    formatFacts(finding.evidence),
     /line 6; kubelet\.service: Failed .*\/usr\/local\/bin\/kubelet: No such file/u,
   );
   assert.match(steps, /: systemctl daemon-reload; systemctl restart kubelet$/u);
@@ -163,7 +167,7 @@ test('a complaint of systemd is the cause only if the unit is down', async () =>
   assert.equal(await findNamed(kubeletDown(edits, complaint)), `cause ${unit} ${execStart}+`);
   const { named, finding } = await examine(nodeFails(edits, { kubelet: [complaint] }));
   assert.equal(named, `correlation ${unit} ${execStart}+`);
-  assert.match(finding.evidence, /kubelet\.service, line 6, was changed 60s ago/u);
+  assert.match(formatFacts(finding.evidence), /kubelet\.service, line 6, was changed 60s ago/u);
 });
 
 test('/etc/hosts is named only with an error about a name', async () => {
@@ -260,7 +264,7 @@ test('a CRI plugin that rejects the configuration is the cause, although contain
   const text = `${textOf(toml)}[${registry}]\n  config_path = "/etc/certs.d"\n[${registry}.mirrors.a]\n`;
   const { named, finding, steps } = await examine(nodeFails([write(toml, text)], journal));
   assert.equal(named, `cause ${toml} 13+`);
-  assert.match(finding.evidence, /line 13; failed to load plugin .*cannot be set when/u);
+  assert.match(formatFacts(finding.evidence), /line 13; failed to load plugin .*cannot be set when/u);
   assert.match(steps, /systemctl restart containerd$/u);
   assert.equal(await findNamed(nodeFails([touch(toml)], journal)), `cause ${toml}`);
   const dropIn = '/etc/systemd/system/containerd.service.d/lab.conf';
@@ -331,7 +335,7 @@ test('a setting of the kubelet that differs from the ConfigMap gets the command 
   const { named, finding, steps } = await examine(kubeletDown([wrongCa], lacksCa));
   const line = lineOf(config, 'clientCAFile');
   assert.equal(named, `cause ${changedLine('clientCAFile')}`);
-  assert.match(finding.evidence, /differs from the ConfigMap kubelet-config/u);
+  assert.match(formatFacts(finding.evidence), /differs from the ConfigMap kubelet-config/u);
   assert.match(steps, /config\.yaml\. Restart the kubelet: /u);
   assert.deepEqual(
     finding.commands?.map(({ words }) => words),
@@ -380,7 +384,7 @@ test('the socket of the runtime and resolvConf belong to the node, and are no di
   for (const edits of [[touch(config)], [resolver], [ownSocket, remove(instance)]]) {
     const { named, finding } = await examine(kubeletDown(edits));
     assert.equal(named, `correlation ${config}`);
-    assert.doesNotMatch(finding.evidence, /ConfigMap/u);
+    assert.doesNotMatch(formatFacts(finding.evidence), /ConfigMap/u);
   }
   assert.equal(
     await findNamed(kubeletDown([ownSocket])),
@@ -410,7 +414,7 @@ test('without a readable ConfigMap, the line that the error names is shown', asy
   for (const objects of [without(kubeletConfigKey), [...working, damaged]]) {
     const { named, finding } = await examine({ ...kubeletDown([wrongCa], lacksCa), objects });
     assert.equal(named, `cause ${config} ${lineOf(config, 'clientCAFile')}+`);
-    assert.match(finding.evidence, /earlier state is gone/u);
+    assert.match(formatFacts(finding.evidence), /earlier state is gone/u);
   }
 });
 
@@ -433,7 +437,7 @@ test('a new kubelet program gets its version from the journal or dpkg, and the e
     const { named, finding } = await examine({ objects: lastRanAs('v1.33.4'), ...master });
     assert.equal(named, 'correlation /usr/bin/kubelet');
     return /has version (\S+) now, and last worked as ([^\s;]+)/u
-      .exec(finding.evidence)
+      .exec(formatFacts(finding.evidence))
       ?.slice(1)
       .join(' after ');
   };
@@ -444,7 +448,7 @@ test('a new kubelet program gets its version from the journal or dpkg, and the e
   assert.equal(await describe(kubeletDown([program, packaged('1.33.4')])), undefined);
   assert.equal(await describe({ ...kubeletDown(upgraded), objects: without(nodeKey) }), undefined);
   const other = await examine(kubeletDown([touch(flags), packaged('1.35.0')]));
-  assert.doesNotMatch(other.finding.evidence, /has version/u);
+  assert.doesNotMatch(formatFacts(other.finding.evidence), /has version/u);
 });
 
 const pause = 'registry.k8s.io/pause:3.10.1';
@@ -460,7 +464,7 @@ test('a sandbox image that the host lacks is replaced by the pause image of the 
   assert.equal(named, `cause ${toml} 3- 3+`);
   assert.match(finding.title, /^etcd fails since config\.toml was changed/u);
   assert.ok(
-    finding.evidence.includes(
+    formatFacts(finding.evidence).includes(
       `image ${lacking}, which this host lacks and cannot pull; its Node lists ${pause};`,
     ),
   );
@@ -487,9 +491,9 @@ test('a drop-in of containerd counts if the configuration imports it', async () 
 test('a file of containerd that cannot be read does not pass for a file without imports', async () => {
   const tooLarge = write(toml, '#'.repeat(300_000));
   const unknown = /config\.toml cannot be read, so its settings and imports are unknown/u;
-  assert.match((await examine(noSandbox([tooLarge]))).finding.evidence, unknown);
-  assert.match((await examine(nodeFails([tooLarge]))).finding.evidence, unknown);
-  assert.doesNotMatch((await examine(noSandbox([remove(toml)]))).finding.evidence, unknown);
+  assert.match(formatFacts((await examine(noSandbox([tooLarge]))).finding.evidence), unknown);
+  assert.match(formatFacts((await examine(nodeFails([tooLarge]))).finding.evidence), unknown);
+  assert.doesNotMatch(formatFacts((await examine(noSandbox([remove(toml)]))).finding.evidence), unknown);
 });
 
 test('a missing sandbox image is the cause however old the setting is, but only while it is asked for', async () => {
@@ -497,7 +501,7 @@ test('a missing sandbox image is the cause however old the setting is, but only 
   const { named, finding, before } = await examine(noSandbox(old, 110));
   assert.equal(named, `cause ${toml} 3- 3+`);
   assert.deepEqual([finding.title, finding.change?.changedAtMs], [before.title, undefined]);
-  assert.match(finding.evidence, /config\.toml, line 3;/u);
+  assert.match(formatFacts(finding.evidence), /config\.toml, line 3;/u);
   assert.equal(await findNamed(noSandbox(old, 130)), 'nothing');
   const kubelet = [run('kubelet has no sandbox image', 10)];
   assert.equal(await findNamed({ ...noSandbox(old), journal: { kubelet } }), named);
@@ -523,7 +527,7 @@ test('without another pause image, the advice is to import the image', async () 
   const objects = [...working, editObject(stored(nodeKey), pause, lacking)];
   const { named, finding, steps } = await examine({ ...noSandbox([replace(toml, pause, lacking)]), objects });
   assert.equal(named, `cause ${toml}`);
-  assert.doesNotMatch(finding.evidence, /Node lists/u);
+  assert.doesNotMatch(formatFacts(finding.evidence), /Node lists/u);
   assert.match(steps, /^import localhost:5000\/pause:3\.6 .*images list -q$/u);
 });
 

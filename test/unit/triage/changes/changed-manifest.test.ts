@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { findValue } from '../../../../source/triage/etcd/probe-result.js';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import {
   addFlags,
   asUnready,
@@ -55,7 +56,7 @@ const readyWithFlag = (program: string, age?: number) =>
 async function assertStarting(master: Master, program: string): Promise<void> {
   const { finding, steps, remedy, before } = await examine(master);
   assert.deepEqual([finding.change?.basis, finding.change?.path], ['correlation', manifestPath(program)]);
-  assert.match(finding.evidence, /not become ready yet/u);
+  assert.match(formatFacts(finding.evidence), /not become ready yet/u);
   assert.match(steps, /^wait/u);
   assert.deepEqual([finding.title, finding.commands, remedy], [before.title, [], undefined]);
 }
@@ -63,7 +64,7 @@ async function assertStarting(master: Master, program: string): Promise<void> {
 async function assertBecameReady(master: Master, program: string): Promise<void> {
   const { named, finding, steps, remedy, before } = await examine(master);
   assert.equal(named, `correlation ${addedTo(program)}`);
-  assert.match(finding.evidence, /has become ready/u);
+  assert.match(formatFacts(finding.evidence), /has become ready/u);
   assert.match(steps, /repair --revert/u);
   assert.deepEqual([finding.title, remedy], [before.title, undefined]);
 }
@@ -88,7 +89,10 @@ test('a flag that the API server rejects is the cause, and repair takes it out',
     workedUntilMs: timeOf(45),
     lines: [{ number: 15, sign: '+', text: '    - --no-such-flag' }],
   });
-  assert.equal(finding.evidence, `${apiPath}, line 15; ${before.shortTitle}; ${before.evidence}`);
+  assert.equal(
+    formatFacts(finding.evidence),
+    `${apiPath}, line 15; ${before.shortTitle}; ${formatFacts(before.evidence)}`,
+  );
   assert.match(steps, /that line.*etcdscope repair$/u);
   assert.equal(written, textOf(apiPath));
   assert.ok(examined.ofKubernetes?.findings.includes(finding), 'kube triage has the same finding');
@@ -131,14 +135,14 @@ test('the evidence has the numbers of up to three lines', async () => {
       ...badFlag(api),
       edits: [addFlags(api, flags.slice(0, count))],
     });
-    assert.match(finding.evidence, lines);
+    assert.match(formatFacts(finding.evidence), lines);
     assert.match(steps, /^correct line 15 .*whole edit/u);
   }
   const replaced = await examine({
     ...badFlag(api),
     edits: [replace(apiPath, '--allow-privileged=true', '--no-such-flag')],
   });
-  assert.match(`${replaced.finding.evidence} ${replaced.steps}`, /yaml, line 16;.*that line/u);
+  assert.match(`${formatFacts(replaced.finding.evidence)} ${replaced.steps}`, /yaml, line 16;.*that line/u);
 });
 
 test('a manifest that means the same as its mirror pod is not named', async () => {
@@ -174,7 +178,10 @@ test('a lost manifest is rebuilt, unless a copy of it is the better source', asy
   const { named, finding, before, steps, written } = await examine(lost);
   assert.equal(named, `cause ${apiPath}`);
   assert.equal(finding.title, before.title);
-  assert.equal(finding.evidence, `${apiPath} is lost, and its mirror pod is recorded; ${before.evidence}`);
+  assert.equal(
+    formatFacts(finding.evidence),
+    `${apiPath} is lost, and its mirror pod is recorded; ${formatFacts(before.evidence)}`,
+  );
   assert.match(steps, /^rebuild/u);
   assert.match(written ?? '', /--etcd-servers=https:\/\/127\.0\.0\.1:2379/u);
   const copyIn = (directory: string) => write(`${directory}/${api}.yaml`, textOf(apiPath));
@@ -207,7 +214,7 @@ test('a manifest that is deleted during the diagnosis is lost, although its pod 
     pods: { [scheduler]: [run('kube-scheduler starts', 10 * minute)] },
   });
   assert.equal(finding.change?.basis, 'cause');
-  assert.match(finding.evidence, /kube-scheduler\.yaml is lost.*kube-scheduler\.yaml, line 13/u);
+  assert.match(formatFacts(finding.evidence), /kube-scheduler\.yaml is lost.*kube-scheduler\.yaml, line 13/u);
 });
 
 const imageLine = lineOf(apiPath, '    image:');
@@ -237,7 +244,7 @@ test('an emptied or overwritten manifest is the cause, without a list of all its
   for (const text of ['', '\n', 'done\n']) {
     const { named, finding, remedy } = await examine(withText(text));
     assert.equal(named, `cause ${apiPath}`);
-    assert.ok(finding.evidence.startsWith(`${apiPath};`), finding.evidence);
+    assert.ok(formatFacts(finding.evidence).startsWith(`${apiPath};`), formatFacts(finding.evidence));
     assert.match(String(remedy?.cautions), /comments are lost/u);
   }
   assert.deepEqual((await examine(badFlag(api))).remedy?.cautions, []);
@@ -249,7 +256,7 @@ test('without a mirror pod that was ready, a recent edit is only a correlation',
   for (const objects of [noRecord, [...noRecord, asUnready(workingPod(api))]]) {
     const { named, finding, remedy } = await examine({ ...badFlag(api), objects });
     assert.deepEqual([named, remedy], [`correlation ${apiPath}`, undefined]);
-    assert.match(finding.evidence, /^a correlation: \S+ was changed .*earlier state is gone/u);
+    assert.match(formatFacts(finding.evidence), /^a correlation: \S+ was changed .*earlier state is gone/u);
   }
   const old = { ...badFlag(api, 20 * minute), failedAge: minute, objects: noRecord };
   assert.equal(await findNamed(old), 'nothing');
@@ -262,7 +269,7 @@ test('without a mirror pod that was ready, a recent edit is only a correlation',
 test('without a record, a lost manifest has no time, and the manifest of a ready part is not named', async () => {
   const lost = await examine({ outage: 'api-manifest-moved', edits: [remove(apiPath)], objects: noRecord });
   assert.equal(lost.named, `correlation ${apiPath}`);
-  assert.match(lost.finding.evidence, /^its earlier state is gone/u);
+  assert.match(formatFacts(lost.finding.evidence), /^its earlier state is gone/u);
   assert.equal(
     await findNamed({ outage: 'scheduler-flag', edits: [touch(apiPath)], objects: noRecord }),
     'nothing',
@@ -276,7 +283,11 @@ test('a rule that knows the cause keeps its evidence first, if there is no recor
     objects: without(workingPod('etcd').key),
   });
   assert.equal(named, `correlation ${etcdPath}`);
-  assert.ok(finding.evidence.startsWith(`${before.evidence}; etcd.yaml: its earlier state is gone`));
+  assert.ok(
+    formatFacts(finding.evidence).startsWith(
+      `${formatFacts(before.evidence)}; etcd.yaml: its earlier state is gone`,
+    ),
+  );
 });
 
 test('a version that became ready is a correlation if the failure began with it, and else is not named', async () => {
@@ -433,7 +444,7 @@ test('a member that runs may only lack its peers, so its manifest is a correlati
   for (const state of [{ etcd: withPeers(true) }, { outage: 'healthy', etcd: withPeers(false) }]) {
     const { named, finding, steps } = await examine({ ...master, ...state });
     assert.equal(named, `correlation ${addedTo('etcd')}`);
-    assert.doesNotMatch(finding.evidence, /has become ready/u);
+    assert.doesNotMatch(formatFacts(finding.evidence), /has become ready/u);
     assert.match(steps, /^the step of the rule.*repair --revert/u);
   }
   await assertCause({ ...master, etcd: withPeers(false) }, 'etcd');

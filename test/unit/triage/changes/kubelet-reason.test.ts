@@ -1,6 +1,7 @@
 /** "A static pod that does not run also gets the kubelet's own reason, from its journal or its Events." */
 
 import assert from 'node:assert/strict';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import {
   addFlags,
   editObject,
@@ -22,7 +23,7 @@ const path = manifestPath(scheduler);
 /** Returns the basis of the change, and the reason. */
 async function explain(master: Partial<Master>): Promise<string> {
   const { change, evidence } = (await examine({ outage: 'scheduler-flag', ...master })).finding;
-  return `${change?.basis ?? 'no change'}: ${/the kubelet: (.*)/u.exec(evidence)?.[1] ?? 'no reason'}`;
+  return `${change?.basis ?? 'no change'}: ${/the kubelet: (.*)/u.exec(formatFacts(evidence))?.[1] ?? 'no reason'}`;
 }
 
 const cannotPull = (age: number) => run('kubelet cannot pull the scheduler', age);

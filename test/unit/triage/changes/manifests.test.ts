@@ -13,6 +13,7 @@ import { compactJson } from '../../../../source/kubernetes/codec/print-json.js';
 import type { StaticPod } from '../../../../source/triage/changes/evidence.js';
 import { explainDiagnosis } from '../../../../source/triage/changes/explain.js';
 import { observeChanges } from '../../../../source/triage/changes/observe.js';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import type { Finding } from '../../../../source/triage/finding.js';
 import { diagnose, findKubernetes } from '../../../../source/triage/observations.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
@@ -171,7 +172,7 @@ test('a manifest that is unchanged is not blamed, and one without a record says 
     [false, undefined],
   );
   const gone = await examine(t, { edit: wrongPort, database: [] });
-  assert.match(gone.finding.evidence, /correlation.*earlier state is gone/u);
+  assert.match(formatFacts(gone.finding.evidence), /correlation.*earlier state is gone/u);
   assert.equal(gone.remedy, undefined);
 });
 

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { endianness } from 'node:os';
 import { parse } from 'yaml';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import {
   addFlags,
   day,
@@ -37,7 +38,7 @@ async function assertWrites(master: Master, text = original): Promise<void> {
 async function assertOpen(master: Master, reason: RegExp): Promise<void> {
   const { finding, written } = await examine(master);
   assert.deepEqual([finding.change?.basis, written], ['correlation', undefined]);
-  assert.match(finding.evidence, reason);
+  assert.match(formatFacts(finding.evidence), reason);
   assert.ok((await examine({ ...master, choice: 'revert' })).written);
 }
 

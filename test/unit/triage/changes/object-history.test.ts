@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import {
   addFlags,
   asUnready,
@@ -121,7 +122,7 @@ function runOutOfTime(t: TestContext, part: string): NonNullable<Master['onReque
 test('a search that runs out of time says so, and blames nothing', async (t) => {
   const { named, finding, remedy } = await examine({ ...badFlag, onRequest: runOutOfTime(t, '/pods/') });
   assert.deepEqual([named, remedy], [`correlation ${path}`, undefined]);
-  assert.match(finding.evidence, /not found within 40 s/u);
+  assert.match(formatFacts(finding.evidence), /not found within 40 s/u);
 });
 
 test('a search for the Node that runs out of time leaves the finding as it is', async (t) => {
@@ -145,9 +146,11 @@ test('a comparison that is cancelled adds its reason to the headline, and to no 
       },
     });
     assert.equal(named, 'nothing');
-    assert.ok(finding.evidence.startsWith(before.evidence));
+    assert.ok(formatFacts(finding.evidence).startsWith(formatFacts(before.evidence)));
     assert.deepEqual(
-      examined.findings.filter(({ evidence }) => /last working state failed: cancelled/u.test(evidence)),
+      examined.findings.filter(({ evidence }) =>
+        /last working state failed: cancelled/u.test(formatFacts(evidence)),
+      ),
       [finding],
     );
   }

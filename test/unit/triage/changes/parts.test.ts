@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { createExplainer } from '../../../../source/triage/changes/diagnose.js';
 import type { FileChange, Part } from '../../../../source/triage/changes/evidence.js';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import type { Finding } from '../../../../source/triage/finding.js';
 import {
   addFlags,
@@ -224,7 +225,10 @@ test('the first failure is the last renewal of a stale lease that needs the part
     const { evidence } = (
       await examine({ outage: 'healthy', findings: [finding], leaseAges, edits: [touch(path, 100)] })
     ).finding;
-    assert.ok(evidence.startsWith(`a correlation: ${path} was changed ${when}`), evidence);
+    assert.ok(
+      formatFacts(evidence).startsWith(`a correlation: ${path} was changed ${when}`),
+      formatFacts(evidence),
+    );
   }
 });
 
@@ -242,13 +246,13 @@ test('the leases of other masters do not date a failure on this host', async () 
       nodeLeases: { ...nodeLeases, items: nodeLeases.items.map((each) => ({ ...each, name: 'm2' })) },
     }),
   });
-  assert.match(finding.evidence, /was changed 100s ago/u);
+  assert.match(formatFacts(finding.evidence), /was changed 100s ago/u);
 });
 
 test('while etcd is down, the first failure is its last write', async () => {
   const edits = [touch('/var/lib/kubelet/kubeadm-flags.env', day + 30)];
   const { finding } = await examine({ outage: 'kubelet-removed-flag', failedAge: day, edits });
-  assert.match(finding.evidence, /^a correlation: .* 30s before the first failure/u);
+  assert.match(formatFacts(finding.evidence), /^a correlation: .* 30s before the first failure/u);
 });
 
 test('a warning without a time of failure gets no correlation', async () => {

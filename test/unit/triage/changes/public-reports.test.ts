@@ -7,6 +7,7 @@ import { explainNoRemedy } from '../../../../source/actions/repair/choose-remedy
 import { listDetails } from '../../../../source/commands/shared/output/findings.js';
 import { findRuns } from '../../../../source/host/logs/runs.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import { findRelevantError } from '../../../../source/triage/host-probes/logs/repeated-error.js';
 import type { Readiness } from '../../../../source/triage/kubernetes/evidence.js';
 import {
@@ -124,7 +125,7 @@ test('with --anonymous-auth=false the pod is not called ready, and repair names 
     edits: [addFlags(api, ['--anonymous-auth=false'])],
     pods: { [api]: [run(`${api} starts`)] },
   });
-  assert.match(finding.evidence, /the new version serves requests/u);
+  assert.match(formatFacts(finding.evidence), /the new version serves requests/u);
   assert.match(steps, /repair --revert/u);
   assert.match(explainNoRemedy(finding, noChoices), /^only repair --revert/u);
   assert.match(explainNoRemedy(before, noChoices), /no remedy/u);

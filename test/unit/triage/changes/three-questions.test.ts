@@ -4,6 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import {
   addFlags,
   asUnready,
@@ -61,7 +62,7 @@ async function assertPutBack(master: Master, text = original): Promise<void> {
 async function assertOpen(master: Master, reason: RegExp): Promise<void> {
   const { finding, before, remedy } = await examine(master);
   assert.deepEqual([finding.title, finding.change?.basis, remedy], [before.title, 'correlation', undefined]);
-  assert.match(finding.evidence, reason);
+  assert.match(formatFacts(finding.evidence), reason);
   assert.match(String((await examine({ ...master, choice: 'revert' })).remedy?.cautions), reason);
 }
 

@@ -1,6 +1,7 @@
 /** A process that still uses a file which has been replaced, such as a renewed certificate. */
 
 import assert from 'node:assert/strict';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import {
   addFlags,
   controllerDown,
@@ -33,7 +34,7 @@ test('a controller that is older than its kubeconfig must be restarted', async (
   assert.match(finding.title, /^the controller manager still uses the old controller-manager\.conf/u);
   assert.equal(finding.shortTitle, 'the controller manager must be restarted');
   assert.match(
-    finding.evidence,
+    formatFacts(finding.evidence),
     /replaced 60m ago, but the process started 24h ago; the title of the rule; the evidence/u,
   );
   assert.match(steps, /^restart the controller manager.*etcdscope repair$/u);

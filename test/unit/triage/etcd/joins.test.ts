@@ -7,6 +7,7 @@ import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
 import type { OwnCalls, PathFault, PeerPaths } from '../../../../source/triage/etcd/path-evidence.js';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import { nextText } from '../../../../source/triage/finding.js';
 import {
   causeOf,
@@ -107,12 +108,15 @@ test('a new member learns how its --initial-cluster differs, and its empty direc
   const early = configure(listOf(1, 2, 3));
   for (const evidence of [early, withStartCause(early, logged)]) {
     const finding = find(evidence, 'member-list');
-    assert.equal(finding?.evidence, `only --initial-cluster has ${listOf(3)}`);
-    assert.ok(finding.steps.includes(`to ${listOf(1, 2)} `));
+    assert.equal(formatFacts(finding?.evidence), `only --initial-cluster has ${listOf(3)}`);
+    assert.ok(finding?.steps.includes(`to ${listOf(1, 2)} `));
     assert.equal(find(evidence, 'empty-directory'), undefined);
     assert.equal(classify(await join(evidence)), 'remedy');
   }
-  assert.equal(find(configure(listOf(1)), 'member-list')?.evidence, `only the member list has ${listOf(2)}`);
+  assert.equal(
+    formatFacts(find(configure(listOf(1)), 'member-list')?.evidence),
+    `only the member list has ${listOf(2)}`,
+  );
   // A host name may resolve to the listed address.
   assert.equal(find(configure(`${listOf(1)},m2=https://m2:2380`), 'member-list'), undefined);
   // A start would end in a panic, or bootstrap a second cluster.
@@ -212,6 +216,6 @@ test('a proxy between the peers is named with its place, and all members are exe
   };
   const paths = breakPaths({ step: 'dial', line: 'proxyconnect tcp: refused', proxy }, 2, 3);
   const finding = find(withPaths(downWithQuorum, paths), 'peer-dial-fails');
-  assert.match(finding?.evidence ?? '', /HTTPS_PROXY=proxy:3128 .*\/etc\/etcd\.env:3/u);
+  assert.match(formatFacts(finding?.evidence), /HTTPS_PROXY=proxy:3128 .*\/etc\/etcd\.env:3/u);
   assert.match(finding?.steps ?? '', /10\.0\.0\.241,10\.0\.0\.242,10\.0\.0\.243 to no_proxy.*daemon-reload/u);
 });

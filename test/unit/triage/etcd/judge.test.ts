@@ -6,6 +6,7 @@ import { commandText } from '../../../../source/messages/command-text.js';
 import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/etcd/evidence.js';
 import { addHostQuota } from '../../../../source/triage/etcd/host.js';
 import { type EtcdRule, judgeCluster, triageExitCode } from '../../../../source/triage/etcd/judge.js';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import { type Finding, isRemark, joinUnknown } from '../../../../source/triage/finding.js';
 import type { Severity } from '../../../../source/triage/severity.js';
 import { countFindings, worstSeverity } from '../../../../source/triage/severity.js';
@@ -91,7 +92,7 @@ test('when nobody responds, one line names all that is not known, and why', () =
   const joined = joinUnknown(judgeCluster(clusterOf([silentMember(1), silentMember(2)], unanswered)));
   const unknown = joined.filter(({ severity }) => severity === 'unknown');
   assert.deepEqual(
-    unknown.map(({ evidence }) => evidence),
+    unknown.map(({ evidence }) => formatFacts(evidence)),
     ['no member returned its status'],
   );
   assert.match(unknown[0]?.title ?? '', /^quorum, leader, alarms and \d+ more/u);
@@ -126,7 +127,7 @@ test('a login that is refused at one endpoint is one sentence for all members', 
     status: { known: false, why } as const,
   }));
   const [finding] = findingsOf(clusterOf(members), 'member-answers');
-  assert.equal(finding?.evidence, 'login at https://10.0.0.241:2379 was refused');
+  assert.equal(formatFacts(finding?.evidence), 'login at https://10.0.0.241:2379 was refused');
 });
 
 test('a denied status names the role that helps, and no flag that the user may have given', () => {
@@ -146,7 +147,7 @@ test('one cause at several endpoints is one sentence', () => {
   });
   const [finding] = findingsOf(clusterOf(members), 'member-answers');
   assert.equal(
-    finding?.evidence,
+    formatFacts(finding?.evidence),
     'https://10.0.0.241:2379 refuses connections: check the port; the same at m2 and m3',
   );
 });
@@ -400,7 +401,7 @@ test('three members with one cause are one finding that names them', () => {
     about.map(({ code, subject }) => [code, subject]),
     [['nospace-alarm', 'm1, m2 and m3']],
   );
-  assert.match(about[0]?.evidence ?? '', /m1 99 % of 1\.0 kB, m2 99 %.*, m3 99 %/);
+  assert.match(formatFacts(about[0]?.evidence), /m1 99 % of 1\.0 kB, m2 99 %.*, m3 99 %/);
 });
 
 test('quorum: a member that could not be asked leaves the margin unknown', () => {
@@ -550,7 +551,7 @@ test('quota: 80 % warns, 95 % is critical, an unreported quota is assumed, and u
 test('quota: NOSPACE on a small file contradicts the default quota', () => {
   const small = { dbSize: 2_400_000, quota: { kind: 'not-reported' } } as const;
   const usedIn = (alarms: MemberStatus['alarms'], dbSize: number = small.dbSize) =>
-    findingsOf(clusterOf([withStatus(1, { ...small, dbSize, alarms })]), 'alarms')[0]?.evidence ?? '';
+    formatFacts(findingsOf(clusterOf([withStatus(1, { ...small, dbSize, alarms })]), 'alarms')[0]?.evidence);
   assert.doesNotMatch(usedIn([{ memberId: memberId(1), alarm: 'NOSPACE' }]), /quota/);
   assert.match(usedIn([{ memberId: memberId(1), alarm: 'NOSPACE' }], 2 * gibibyte), /m1 100 % of 2\.1 GB/);
   assert.equal(usedIn([]), '');
@@ -854,7 +855,7 @@ test('endpoints: one of another cluster is critical, a detour to a member is men
   const dead = { endpoint: 'https://10.0.0.9:2379', message: 'https://10.0.0.9:2379 refuses connections.' };
   const misled = clusterOf(membersOf(3), { deadEndpoints: [dead] });
   assert.deepEqual(severitiesOf(misled, 'endpoints'), ['warning']);
-  assert.match(findingsOf(misled, 'endpoints')[0]?.evidence ?? '', /refuses connections/);
+  assert.match(formatFacts(findingsOf(misled, 'endpoints')[0]?.evidence), /refuses connections/);
 });
 
 test('errors that members report are shown as safe text', () => {
@@ -869,7 +870,10 @@ test('names from the cluster cannot act on a terminal', () => {
   for (const { title, why, evidence, next, subject } of judgeCluster(
     clusterOf([memberOf(1), memberOf(2), evil]),
   )) {
-    assert.doesNotMatch([title, why, evidence, stepsText(next), subject].join(''), /[\u001b\u0007\u202e]/);
+    assert.doesNotMatch(
+      [title, why, formatFacts(evidence), stepsText(next), subject].join(''),
+      /[\u001b\u0007\u202e]/,
+    );
   }
 });
 

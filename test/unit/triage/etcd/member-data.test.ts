@@ -4,6 +4,7 @@ import { recoveryLines } from '../../../../source/actions/recovery/render-guide.
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import { nextText } from '../../../../source/triage/finding.js';
 import { isProblem } from '../../../../source/triage/severity.js';
 import { printGuide } from '../../../support/printed-plans.js';
@@ -110,5 +111,5 @@ test('an old WAL that etcd has replayed is a warning that names the WAL of the r
     problems.map(({ code, severity }) => [code, severity]),
     [['missing-wal', 'warning']],
   );
-  assert.match(problems[0]?.evidence ?? '', /\/data\/member\/wal/u);
+  assert.match(formatFacts(problems[0]?.evidence), /\/data\/member\/wal/u);
 });

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { extendHistory } from '../../../../source/triage/etcd/history.js';
 import { type EtcdRule, judgeCluster, triageExitCode } from '../../../../source/triage/etcd/judge.js';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import type { Durations, ExamplePage } from '../../../support/etcd/example-page.js';
 import {
   calmHistory,
@@ -137,7 +138,7 @@ test('network: old totals are a remark that names its period, unless a recent ro
     [past?.severity, past?.explainsSlowness, judge(201)?.severity],
     ['ok', undefined, 'warning'],
   );
-  assert.match(past?.evidence ?? '', /19d/u);
+  assert.match(formatFacts(past?.evidence), /19d/u);
 });
 
 test('network: the leadership moves only if the leader is the distant member', () => {

@@ -7,6 +7,7 @@ import { MetricsReader } from '../../../../source/triage/collect/metrics-reader.
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
 import { findMeasuredMembers } from '../../../../source/triage/etcd/measured-members.js';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import { listLoggedRefusals } from '../../../../source/triage/host-probes/logs/refusals.js';
 import { writeExamplePage } from '../../../support/etcd/example-page.js';
 import {
@@ -114,7 +115,8 @@ const hostLog = {
 };
 
 test('the log gives the reason of the same fault, and never the token', () => {
-  const describe = (calls: Calls) => judge({ ...withSteadyCalls(calls), hostLog })?.evidence ?? assert.fail();
+  const describe = (calls: Calls) =>
+    formatFacts(judge({ ...withSteadyCalls(calls), hostLog })?.evidence ?? assert.fail());
   assert.match(describe({ 'Put Unauthenticated': 1 }), /3 × "invalid auth token"/u);
   assert.doesNotMatch(describe({ 'Put InvalidArgument': 1 }), /token/u);
   assert.doesNotMatch(tokenLines.map(quoteLine).join(), /sEcReT/u);

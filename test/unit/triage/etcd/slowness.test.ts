@@ -8,6 +8,7 @@ import { hostResourcesRule } from '../../../../source/triage/etcd/rules/load/hos
 import { peerSpeedRule } from '../../../../source/triage/etcd/rules/peer-speed.js';
 import { explainSymptoms } from '../../../../source/triage/etcd/slowness/explain-symptoms.js';
 import { planMeasurement, showsSlowness } from '../../../../source/triage/etcd/slowness/plan-measurement.js';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import {
   type Finding,
   ignoreWarnings,
@@ -126,7 +127,7 @@ test('a healthy cluster has no remark, and is not measured any longer', () => {
 test('fsyncs of 50 ms are a remark with the measured figure and the guidance', () => {
   const evidence = withHostLoad({}, withFsyncs([[0.05, 18]]));
   assert.deepEqual([listCodes(evidence), findExitCode(evidence)], [['ok slow-disk'], 0]);
-  assert.match(listShown(evidence)[0]?.evidence ?? '', /WAL fsync 6\d ms.* 10 ms.* 25 ms/u);
+  assert.match(formatFacts(listShown(evidence)[0]?.evidence), /WAL fsync 6\d ms.* 10 ms.* 25 ms/u);
   assert.deepEqual(listCodes(withHostLoad({}, withFsyncs([[0.05, 1]]))), []);
 });
 
@@ -155,7 +156,7 @@ test('a shortage that explains a warning comes first with its culprit, and repla
   const evidence = addSlowRequests(withHostLoad(contendedCpu));
   const [cause, symptom] = listShown(evidence);
   assert.deepEqual(listCodes(evidence), ['warning cpu-shortage', 'warning slow-requests-logged']);
-  assert.match(cause?.evidence ?? '', /correlation.*ffmpeg.*pod default\/encoder/u);
+  assert.match(formatFacts(cause?.evidence), /correlation.*ffmpeg.*pod default\/encoder/u);
   assert.doesNotMatch(stepsText(symptom?.next), /disk|network/u);
 });
 
@@ -249,7 +250,7 @@ test('a link is slow if it delays every read of a follower', () => {
 test('heavy traffic is a remark that names the client, unless it is this program’s own', () => {
   assert.deepEqual(listCodes(withBusyClient(5e6)), ['ok client-load']);
   assert.match(
-    listShown(withBusyClient(5e6))[0]?.evidence ?? '',
+    formatFacts(listShown(withBusyClient(5e6))[0]?.evidence),
     /exporter \(pid 812\) in exporter\.service/u,
   );
   assert.deepEqual(listCodes(withBusyClient(5e6, 4.9e6)), []);
@@ -347,7 +348,7 @@ test('a request that did slow work is named before the many requests that waited
       sumUpSlowRequests('', [{ message: fields.msg, fields, atMs: probedAtMs, kind: 'logged' }]) ??
       assert.fail();
     const [finding] = listShown(addSlowRequests(withHostLoad({}), groups));
-    assert.match(finding?.evidence ?? '', first);
+    assert.match(formatFacts(finding?.evidence), first);
     assert.match(stepsText(finding?.next), advice);
   }
 });

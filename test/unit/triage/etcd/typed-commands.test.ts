@@ -8,6 +8,7 @@ import { commandText } from '../../../../source/messages/command-text.js';
 import { runCommandLine } from '../../../../source/startup/cli.js';
 import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/etcd/evidence.js';
 import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import type { Finding } from '../../../../source/triage/finding.js';
 import { freePorts } from '../../../support/network/free-ports.js';
 import {
@@ -123,7 +124,7 @@ test('no finding has a command in its sentences, where it would lack its flags a
   const names = commandEntries.flatMap(({ name, aliases }) => [name, ...aliases]);
   const hidden = new RegExp(String.raw`\b(?:etcdctl|iostat|etcdscope (?:${names.join('|')}))\b`, 'u');
   for (const { title, why, evidence, next } of findings) {
-    const text = [title, why, evidence, stepsText(next)].join('\n');
+    const text = [title, why, formatFacts(evidence), stepsText(next)].join('\n');
     assert.doesNotMatch(text, hidden, text);
   }
 });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { StartCause } from '../../../../source/triage/etcd/start/cause.js';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import type { Readiness } from '../../../../source/triage/kubernetes/evidence.js';
 import { judgeKubernetes, worstKubernetesSeverity } from '../../../../source/triage/kubernetes/judge.js';
 import { encryptValue, testKey } from '../../../support/kubernetes/encryption.js';
@@ -90,7 +91,7 @@ test('a cluster is never healthy while /readyz fails, however fresh its leases a
   }
   const [unasked] = await problemsOf(withLog({ kind: 'unchecked', reason: 'no CA' }));
   assert.equal(unasked?.code, 'reading-unknown');
-  assert.match(unasked.evidence, /\/readyz .*no CA/u);
+  assert.match(formatFacts(unasked.evidence), /\/readyz .*no CA/u);
 });
 
 test('one of several API servers is critical if the kubeconfigs lead to no other', async () => {
@@ -181,7 +182,10 @@ test('a wrong --etcd-servers is compared with the client URLs of an etcd that re
   ]) {
     assert.equal(found?.code, 'api-server-etcd-unreachable');
     assert.equal(found.title, 'kubectl is down: the API server cannot reach etcd');
-    assert.equal(found.evidence, '--etcd-servers names 127.0.0.1:2380, but etcd serves clients on 2379');
+    assert.equal(
+      formatFacts(found.evidence),
+      '--etcd-servers names 127.0.0.1:2380, but etcd serves clients on 2379',
+    );
     assert.equal(found.next, `correct line 5 of ${apiManifest}`);
   }
   for (const url of [
@@ -259,7 +263,7 @@ test('a reference to the wrong namespace or port is corrected, and nothing is de
     const findings = await problemsOf(kubernetesWith([...users, ...objects]));
     assert.equal(findings.length, users.length);
     for (const finding of findings) {
-      assert.match(finding.evidence, evidence);
+      assert.match(formatFacts(finding.evidence), evidence);
       assert.match(stepsText(finding.next), next);
       assert.doesNotMatch(JSON.stringify([finding.next, finding.commands]), /delete/iu);
     }
@@ -349,8 +353,11 @@ test('a copy that runs with other storage flags is critical while the API server
 test('an unknown fatal line is quoted without keys and control characters', async () => {
   const key = Buffer.alloc(32, 'secret').toString('base64');
   const [finding] = await problemsOf(withLog(refused, `Error: \u001b[2Jnew trouble with ${key}`));
-  assert.match(finding?.evidence ?? '', /new trouble with/u);
-  assert.ok(!finding?.evidence.includes(key.slice(0, 8)) && !finding?.evidence.includes('\u001b'));
+  assert.match(formatFacts(finding?.evidence), /new trouble with/u);
+  assert.ok(
+    !formatFacts(finding?.evidence).includes(key.slice(0, 8)) &&
+      !formatFacts(finding?.evidence).includes('\u001b'),
+  );
 });
 
 test('the failure of the API server comes before faults that cannot cause it', async () => {
@@ -427,7 +434,7 @@ test('a caBundle counts when none of its certificates is valid', async () => {
   const judge = async (pem: string, policy?: string, atMs?: number) =>
     (await problemsOf(kubernetesWith([webhookWithBundle(pem, policy)]), atMs))
       .filter(({ code }) => code === 'webhook-bad-ca-bundle')
-      .map(({ severity, evidence }) => `${severity}: ${/expired|PEM/u.exec(evidence)?.[0]}`);
+      .map(({ severity, evidence }) => `${severity}: ${/expired|PEM/u.exec(formatFacts(evidence))?.[0]}`);
   assert.deepEqual(await judge(expiredCertificate), ['critical: expired']);
   assert.deepEqual(await judge(expiredCertificate, 'Ignore'), ['warning: expired']);
   assert.deepEqual(await judge('\n'), ['critical: PEM']);

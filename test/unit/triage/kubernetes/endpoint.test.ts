@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { after, type TestContext } from 'node:test';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { formatForRoot } from '../../../../source/messages/command-text.js';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import { adviseFirewall, listFirewalls } from '../../../../source/triage/host-probes/network/firewall.js';
 import { listBalancers } from '../../../../source/triage/kubernetes/endpoint/balancers.js';
 import type { EndpointOutage } from '../../../../source/triage/kubernetes/endpoint/evidence.js';
@@ -84,7 +85,7 @@ function judge(evidence: KubernetesEvidence) {
     state: buildKubernetesChain(evidence, findings).find(({ id }) => id === 'endpoint')?.state,
     finding: problems[0],
     problems: problems.map(({ severity, link }) => `${severity} ${link}`),
-    text: `${problems[0]?.title}; ${problems[0]?.evidence}`,
+    text: `${problems[0]?.title}; ${formatFacts(problems[0]?.evidence)}`,
     commands: problems[0]?.commands?.map((command) => formatForRoot(command)) ?? [],
     steps: listBalancerSteps(evidence).map(({ command }) => formatForRoot(command)),
   };

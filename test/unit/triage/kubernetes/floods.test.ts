@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import { triageBudget } from '../../../../source/triage/kubernetes/probe-storage.js';
 import { exampleFaults } from '../../../support/kubernetes/example-faults.js';
 import { type FakeObject, judgeFake } from '../../../support/kubernetes/fake-kubernetes.js';
@@ -18,7 +19,9 @@ const createEvents = (namespace: string, count: number, reasons: readonly string
 
 async function describeFlood(objects: readonly FakeObject[], budget = triageBudget): Promise<string> {
   const findings = await judgeFake(kubernetesWith(objects, { budget }), nowMs);
-  return findings.find(({ code }) => code === 'event-flood')?.evidence ?? assert.fail('no flood');
+  return formatFacts(
+    findings.find(({ code }) => code === 'event-flood')?.evidence ?? assert.fail('no flood'),
+  );
 }
 
 test('writers whose keys alternate get their shares of a flood', async () => {

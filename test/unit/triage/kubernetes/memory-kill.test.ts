@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import { judgeKubernetes } from '../../../../source/triage/kubernetes/judge.js';
 import { apiServerLog, masterFiles, refused } from '../../../support/kubernetes/example-faults.js';
 import { lookAtFake } from '../../../support/kubernetes/fake-kubernetes.js';
@@ -41,10 +42,10 @@ test('an API server that was killed for memory is named so, with its limit, and 
     // Otherwise a limit that was just added would get the advice to wait.
     assert.ok(traits?.includes('outlasts-start'));
     assert.match(title, /killed for lack of memory/u);
-    assert.match(evidence, /OOMKilled.*400Mi$/u);
-    assert.doesNotMatch(evidence, /2379/u);
+    assert.match(formatFacts(evidence), /OOMKilled.*400Mi$/u);
+    assert.doesNotMatch(formatFacts(evidence), /2379/u);
   }
-  assert.match((await judge(record(40_000, 10_000, 'OOMKilled'))).evidence, /no memory limit/u);
+  assert.match(formatFacts((await judge(record(40_000, 10_000, 'OOMKilled'))).evidence), /no memory limit/u);
 });
 
 test('a kill that is old, or that another end has followed, explains nothing', async () => {
@@ -66,6 +67,6 @@ test('the records follow the root of containerd, and not the root of a plugin', 
     ['/data', { [main]: 'root = "/old"\nimports = ["disk.toml"]\n', [imported]: 'root = "/data"\n' }],
     ['/var/lib/containerd', { [main]: '[plugins.a]\n  root = "/data"\n' }],
   ] as const) {
-    assert.match((await judgeBelow(root, settings, [killed])).evidence, /OOMKilled/u);
+    assert.match(formatFacts((await judgeBelow(root, settings, [killed])).evidence), /OOMKilled/u);
   }
 });

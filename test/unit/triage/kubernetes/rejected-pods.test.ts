@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { dayMs } from '../../../../source/base/text/quantities.js';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import { summarizeWork } from '../../../../source/triage/kubernetes/work-summary.js';
 import { isProblem } from '../../../../source/triage/severity.js';
 import { type FakeObject, judgeFake, lookAtFake } from '../../../support/kubernetes/fake-kubernetes.js';
@@ -37,7 +38,7 @@ test('a policy that rejects new pods is named, in a small cluster and in a large
   for (const objects of [reject(policy, 9 * dayMs), [...running, ...reject(policy)]]) {
     const [finding, ...others] = await findProblems(objects);
     assert.deepEqual([finding?.code, others], ['workloads-blocked', []]);
-    assert.match(finding?.evidence ?? '', /'require-team'.* 6 pods$/u);
+    assert.match(formatFacts(finding?.evidence), /'require-team'.* 6 pods$/u);
   }
 });
 

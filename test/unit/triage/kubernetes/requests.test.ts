@@ -1,6 +1,7 @@
 /** The messages come from Kubernetes 1.34 on real hosts. */
 
 import assert from 'node:assert/strict';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import { countRejections, parseRequestDump } from '../../../../source/triage/kubernetes/api-load.js';
 import type {
   KubeconfigEvidence,
@@ -83,7 +84,7 @@ test('throttling names its FlowSchema, and a client only if that has most reques
     const [finding] = await listProblems([], { throttling, kubeconfigs: [{ ...admin, throttledBy: 'u1' }] });
     assert.deepEqual([finding?.code, finding?.severity], ['api-server-throttles', 'critical']);
     assert.match(finding?.title ?? '', /platform/u);
-    return /\b(?:ann|bob|cid)\b/u.exec(finding?.evidence ?? '')?.[0];
+    return /\b(?:ann|bob|cid)\b/u.exec(formatFacts(finding?.evidence))?.[0];
   };
   assert.equal(await judge('ann', 'bob', 'bob'), 'bob');
   assert.equal(await judge('ann', 'bob'), undefined);

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import { nextText } from '../../../../source/triage/finding.js';
 import type { KubernetesFinding } from '../../../../source/triage/kubernetes/judge.js';
 import { judgeKubernetes, kubernetesExitCode } from '../../../../source/triage/kubernetes/judge.js';
@@ -83,7 +84,7 @@ test('a system workload without its pods is a finding, with the cause of this sh
     const [finding] = await problemsOf(kubernetesWith([short, event]));
     assert.equal(finding?.code, 'system-pods-missing');
     assert.match(finding.title, /kube-system\/kube-proxy .*1 of 2/u);
-    return finding.evidence;
+    return formatFacts(finding.evidence);
   };
   assert.match(await causeOf(minuteMs), /; FailedCreate: violates PodSecurity$/u);
   assert.doesNotMatch(await causeOf(50 * minuteMs), /FailedCreate/u);
@@ -114,7 +115,7 @@ test('a system pod that is not ready although its containers are says why', asyn
   const conditions = [{ type: 'Ready', status: 'False', message: 'readiness gate "lb" is not "True"' }];
   const [finding] = await problemsOf(kubernetesWith([pod('dns-0', { conditions })]));
   assert.equal(finding?.code, 'system-pod-not-ready');
-  assert.match(finding.evidence, /readiness gate "lb"/u);
+  assert.match(formatFacts(finding.evidence), /readiness gate "lb"/u);
 });
 
 test('an aggregated API that was just created is not said to respond', async () => {
@@ -329,7 +330,9 @@ test('what may not be read is unknown, with the reason', async () => {
   const evidence = await lookAtFake(kubernetesWith([]), nowMs, (key) => key.includes('/pods/'));
   const findings = judgeKubernetes(evidence);
   assert.deepEqual(
-    findings.flatMap((finding) => (finding.severity === 'ok' ? [] : [[finding.severity, finding.evidence]])),
+    findings.flatMap((finding) =>
+      finding.severity === 'ok' ? [] : [[finding.severity, formatFacts(finding.evidence)]],
+    ),
     // The state of the pods, and how they are stored.
     [
       ['unknown', refusal.message],
@@ -356,7 +359,7 @@ test('no text of the cluster controls the terminal', async () => {
   assert.ok(findings.length > 5);
   for (const { title, why, evidence, next, subject, commands = [] } of findings) {
     const lines = commands.map((command) => commandText(command, noCommandFlags));
-    for (const text of [title, why, evidence, stepsText(next), subject, ...lines]) {
+    for (const text of [title, why, formatFacts(evidence), stepsText(next), subject, ...lines]) {
       assert.doesNotMatch(text, /[\u0000-\u001f\u007f-\u009f\u202e]/u);
     }
   }

@@ -6,6 +6,7 @@ import { listOldVersions } from '../../../../source/keyspace/storage/old-version
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
 import { isControlPlaneProven } from '../../../../source/triage/chain/verdict.js';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import { judgeKubernetes, worstKubernetesSeverity } from '../../../../source/triage/kubernetes/judge.js';
 import { encryptValue, testKey } from '../../../support/kubernetes/encryption.js';
 import { masterFiles } from '../../../support/kubernetes/example-faults.js';
@@ -48,9 +49,9 @@ test('large kinds do not use up the budget of a small one, and the rest is unkno
   };
   const budget = { values: 300, bytes: 1e9, ms: 1 };
   const [damage, rest, ...others] = await listProblems(kubernetesWith([], { keys, budget }));
-  assert.match(damage?.evidence ?? '', /statefulsets\/zoo\/last/u);
+  assert.match(formatFacts(damage?.evidence), /statefulsets\/zoo\/last/u);
   assert.equal(rest?.severity, 'unknown');
-  assert.match(rest?.evidence ?? '', /of 900 configmaps and \d+ of 900 events/u);
+  assert.match(formatFacts(rest?.evidence), /of 900 configmaps and \d+ of 900 events/u);
   assert.deepEqual(others, []);
 });
 
@@ -135,7 +136,7 @@ test('no finding judges an object that stayed encrypted', async () => {
     );
     assert.doesNotMatch(JSON.stringify(findings), /holds no lease/u);
     assert.ok(worstKubernetesSeverity(findings) !== 'ok' || !isControlPlaneProven({ findings, chain: [] }));
-    const reasons = findings.filter(({ evidence }) => evidence.includes('aescbc'));
+    const reasons = findings.filter(({ evidence }) => formatFacts(evidence).includes('aescbc'));
     assert.deepEqual(
       reasons.map(({ severity }) => severity),
       ['unknown'],

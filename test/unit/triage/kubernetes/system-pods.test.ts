@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { dayMs } from '../../../../source/base/text/quantities.js';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import { isProblem } from '../../../../source/triage/severity.js';
 import { type FakeObject, judgeFake } from '../../../support/kubernetes/fake-kubernetes.js';
 import {
@@ -60,7 +61,7 @@ test('a restart is evidence only if it is close to the fault', async () => {
       ...daemon({ ...unreadyFor(5 * minuteMs), containerStatuses }),
       spec: { nodeName: 'worker-1', ...limitAgent('1Gi') },
     });
-    return finding.evidence;
+    return formatFacts(finding.evidence);
   };
   assert.match(await describe(5 * minuteMs), /OOMKilled.*limit is 1Gi.*12 restarts/u);
   assert.doesNotMatch(await describe(200 * dayMs), /OOMKilled|limit|restarts/u);
@@ -76,7 +77,7 @@ function oomKilled(spec: object, status: object = {}, number = 0): FakeObject {
 test('an OOM kill names the memory limit that applies to the killed container', async () => {
   const describe = async (...pods: readonly FakeObject[]) => {
     const [finding = assert.fail()] = await findProblems(...pods);
-    return `${finding.title}; ${finding.evidence}`;
+    return `${finding.title}; ${formatFacts(finding.evidence)}`;
   };
   const sidecar = { name: 'sidecar', ...limitTo('32Mi') };
   const containers = [sidecar, { name: 'agent' }];

@@ -6,6 +6,7 @@ import { findUnitRemedy } from '../../../../source/actions/repair/remedies/units
 import { findMember } from '../../../../source/etcd/connect/discovery/discover.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import { nextText } from '../../../../source/triage/finding.js';
 import { findHostLog } from '../../../../source/triage/finding-targets.js';
 import type { KubernetesCheck } from '../../../../source/triage/kubernetes/check.js';
@@ -94,7 +95,7 @@ test('a stopped API server gets its unit, its journal and a start', async (t) =>
   );
   assert.equal(found.code, 'api-server-unhealthy');
   assert.equal(found.severity, 'critical');
-  assert.match(found.evidence, /kube-apiserver\.service.*stopped on request/u);
+  assert.match(formatFacts(found.evidence), /kube-apiserver\.service.*stopped on request/u);
   assert.match(found.advice, /systemctl restart kube-apiserver/u);
   assert.deepEqual(found.log, { kind: 'journal', unit: api });
   assert.deepEqual(found.remedy, start(api));

@@ -8,6 +8,7 @@ import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { buildProbeFailure } from '../../../../source/triage/collect/requests.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import { type Finding, nextText } from '../../../../source/triage/finding.js';
 import { readKubernetesHost } from '../../../../source/triage/kubernetes/host/read-host.js';
 import type { HostUpgrade } from '../../../../source/triage/kubernetes/upgrade/evidence.js';
@@ -285,7 +286,7 @@ test('a pod that fails while kubeadm waits is named, and so is the origin of its
   for (const extraArgs of ['{feature-gates: A=true}', '[{name: feature-gates, value: A=true}]']) {
     const { headline } = await diagnoseWith(healthyAlone, upgradedBy('running'), rejectedGate(extraArgs));
     assert.match(headline?.title ?? '', /kubeadm.*kube-apiserver rejects --feature-gates/u);
-    assert.match(headline?.evidence ?? '', /unrecognized feature gate: PodDisruptionConditions/u);
+    assert.match(formatFacts(headline?.evidence), /unrecognized feature gate: PodDisruptionConditions/u);
     assert.match(adviceOf(headline), /^wait until kubeadm has rolled back.*apiServer\.extraArgs/u);
   }
   for (const extraArgs of ['{v: "2"}', '{']) {
@@ -302,8 +303,8 @@ test('an interrupted upgrade leaves the outage its own headline, and is half don
   );
   const halfDone = findings.find(({ code }) => code === 'kube-version-skew');
   assert.equal(headline?.code, 'api-server-bad-flag');
-  assert.match(headline?.evidence ?? '', /kubeadm.*--feature-gates from the ClusterConfiguration/u);
-  assert.match(halfDone?.evidence ?? '', /kube-controller-manager and kube-scheduler .*1\.33/u);
+  assert.match(formatFacts(headline?.evidence), /kubeadm.*--feature-gates from the ClusterConfiguration/u);
+  assert.match(formatFacts(halfDone?.evidence), /kube-controller-manager and kube-scheduler .*1\.33/u);
   assert.match(
     adviceOf(halfDone),
     /--feature-gates in apiServer\.extraArgs.*: kubeadm upgrade apply v1\.34\.3$/u,

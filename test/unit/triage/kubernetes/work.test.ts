@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listMain } from '../../../../source/commands/diagnose/diagnosis-text.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
+import { formatFacts } from '../../../../source/triage/facts.js';
 import { nextText } from '../../../../source/triage/finding.js';
 import { summarizeWork } from '../../../../source/triage/kubernetes/work-summary.js';
 import { isProblem } from '../../../../source/triage/severity.js';
@@ -63,9 +64,11 @@ const reject = (count: number, ageMs: number) =>
 test('one cause that stops many workloads is one finding, with the innermost reason', async () => {
   const [finding, ...others] = await findProblems(names.map((name) => failPull(name, refused)));
   assert.deepEqual([finding?.code, others], ['workloads-blocked', []]);
-  assert.ok(finding?.evidence.startsWith(`${refused}; 3 pods of shop/cart, shop/shop and shop/web`));
+  assert.ok(
+    formatFacts(finding?.evidence).startsWith(`${refused}; 3 pods of shop/cart, shop/shop and shop/web`),
+  );
   const [pending] = await findProblems(names.map((name) => unschedulablePod(name, full)));
-  assert.match(pending?.evidence ?? '', /^0\/2 nodes are available: 2 Insufficient cpu;/u);
+  assert.match(formatFacts(pending?.evidence), /^0\/2 nodes are available: 2 Insufficient cpu;/u);
 });
 
 test('a cordon that leaves no node is a finding, also with one workload', async () => {
@@ -114,7 +117,7 @@ async function failSandbox(description: string) {
   const [finding = assert.fail()] = await findProblems([waiting, event]);
   return {
     finding,
-    cause: finding.evidence.replace(`shop/${waiting.metadata.name} has waited for 5m: `, ''),
+    cause: formatFacts(finding.evidence).replace(`shop/${waiting.metadata.name} has waited for 5m: `, ''),
   };
 }
 
@@ -152,7 +155,7 @@ test('a scheduler that does not respond is named, and is a problem only for syst
   ] as const) {
     const [finding, ...others] = await findProblems(objects);
     assert.deepEqual([finding?.code, others], [code, []]);
-    assert.match(finding?.evidence ?? '', /Scheduler volcano has neither bound nor rejected/u);
+    assert.match(formatFacts(finding?.evidence), /Scheduler volcano has neither bound nor rejected/u);
   }
 });
 

@@ -3,6 +3,7 @@ import { findAbsentMounts } from '../../../../host/absent-mounts.js';
 import { message } from '../../../../messages/message.js';
 import { onExamined } from '../../../../messages/typed-command.js';
 import { explainAbsentMounts } from '../../../../triage/etcd/start/mount-cause.js';
+import { formatFacts } from '../../../../triage/facts.js';
 import { examineDirectories } from '../../../../triage/host-probes/configuration/examine-configuration.js';
 import type { PlanCheck } from '../../plan.js';
 import { cautionCheck, doubtCheck, failCheck, passCheck } from '../../plan-checks.js';
@@ -17,7 +18,7 @@ export async function checkNewData(
   return [
     ...hidden.map(({ title, evidence }) =>
       cautionCheck(
-        message`the member’s data may be intact, because ${title}: ${evidence}. Follow the steps of ${onExamined('triage')} first`,
+        message`the member’s data may be intact, because ${title}: ${formatFacts(evidence)}. Follow the steps of ${onExamined('triage')} first`,
       ),
     ),
     ...(absent.length === 0 ? [] : [failCheck(explainAbsentMounts(absent))]),

@@ -1,5 +1,6 @@
 import { message } from '../../../../messages/message.js';
 import { onExamined } from '../../../../messages/typed-command.js';
+import { formatFacts } from '../../../../triage/facts.js';
 import { examineOpenFiles } from '../../../../triage/host-probes/configuration/examine-configuration.js';
 import type { PlanCheck } from '../../plan.js';
 import { failCheck } from '../../plan-checks.js';
@@ -10,7 +11,7 @@ export async function checkOpenData({ files, etcd, nowMs }: HostContext): Promis
   const causes = etcd === undefined ? [] : (await examineOpenFiles(files, etcd, nowMs)).causes;
   return causes.map(({ evidence }) =>
     failCheck(
-      message`a restart of etcd would lose writes: ${evidence}. Follow the steps of ${onExamined('triage')} first`,
+      message`a restart of etcd would lose writes: ${formatFacts(evidence)}. Follow the steps of ${onExamined('triage')} first`,
     ),
   );
 }

@@ -4,7 +4,8 @@ import type { Row } from '../../../../base/text/row.js';
 import { span } from '../../../../base/text/rows.js';
 import { severitySign } from '../../../../base/text/severity-sign.js';
 import { wrapCommand } from '../../../../base/text/wrap-command.js';
-import { listNewFacts } from '../../../../triage/facts.js';
+import { listNewFacts } from '../../../../triage/abridge.js';
+import { formatFacts } from '../../../../triage/facts.js';
 import type { Finding } from '../../../../triage/finding.js';
 import { listDetailLines } from '../../../../triage/finding-details.js';
 import { findFindingKey } from '../../../../triage/finding-targets.js';
@@ -129,7 +130,8 @@ function entryRows(entry: Entry, state: OverviewState, room: ScreenRoom, isWorst
 
 /** A title about a changed file does not say what fails, and the first fact after the changed lines does. */
 const summarizeEvidence = (finding: Finding): string =>
-  (finding.change?.lines.length ? listNewFacts(finding)[0] : undefined) ?? (finding.evidence || finding.why);
+  (finding.change?.lines.length ? listNewFacts(finding)[0] : undefined) ??
+  (formatFacts(finding.evidence) || finding.why);
 
 /** Leaves out whole facts, and keeps the last, which are often the most specific. A single fact loses its end. */
 function fitFacts(text: string, width: number): string {

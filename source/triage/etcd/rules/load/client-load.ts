@@ -49,7 +49,7 @@ function reportLoad(
         'most traffic',
         (client) => client.sentBytes + client.receivedBytes,
       ),
-    ].join('; '),
+    ],
     next: message`if this load is not expected, ${next}`,
   };
 }

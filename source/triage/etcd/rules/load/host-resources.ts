@@ -41,7 +41,7 @@ function judgeHostResources(evidence: ClusterEvidence): readonly Verdict<(typeof
       ...(!isMild && { explainsSlowness: true }),
       title: `${name} ${state}`,
       why: 'requests and heartbeats wait, so the member may also measure slow fsyncs and round trips',
-      evidence: [...figures, describePressure(load)].join('; '),
+      evidence: [...figures, describePressure(load)],
       ...advice,
     },
   ];

@@ -57,7 +57,7 @@ function judgeWatchers(
       severity: growth.isLasting || isPile ? 'warning' : 'ok',
       code: 'watchers-growing',
       title: `the number of watchers on ${name} only grows`,
-      evidence: [total, describeGrowth(growth), ...clients].join('; '),
+      evidence: [total, describeGrowth(growth), ...clients],
       next: 'find the client that opens watches and never cancels them. A restart of that client frees them',
     };
   }
@@ -108,14 +108,14 @@ function judgeLeases(evidence: ClusterEvidence, growth: Growth | undefined): rea
       : `their list was not read, but the metrics show ${formatNumber(unused)} more leases than keys`;
     const share = space ?? basis;
     const advice = joinAdvice(fixClient, buildStep('revoke the leases without keys', revokeUnusedCommand));
-    return [{ ...aboutLeases, severity, title, evidence: [share, ...facts].join('; '), ...advice }];
+    return [{ ...aboutLeases, severity, title, evidence: [share, ...facts], ...advice }];
   }
   if (growth === undefined) {
     return reportUncounted(evidence);
   }
   const title = 'the number of leases only grows';
   const total = `at least ${formatCount(Math.max(count, growth.count), 'lease')}`;
-  return [{ ...aboutLeases, severity, title, evidence: [total, ...facts].join('; '), ...fixClient }];
+  return [{ ...aboutLeases, severity, title, evidence: [total, ...facts], ...fixClient }];
 }
 
 /** Returns lower bounds from the metrics if the list has failed. A key has at most one lease. */

@@ -36,8 +36,7 @@ export function judgeControlFiles(
         isNamedOnly && damaged.every(({ lostFiles }) => lostFiles.length > 1)
           ? 'that does no harm if this is only a copy of the backups'
           : [],
-      )
-      .join('; '),
+      ),
   };
   if (unmarked.length > 0) {
     const isImminent = unmarked.some(({ lostFiles }) => !lostFiles.includes(spec));
@@ -120,12 +119,10 @@ export function judgeLoggedLosses(
     severity: 'warning',
     title: `etcd-manager does not find ${isMarked ? spec : `${marker} and ${spec}`}`,
     why: `etcd-manager makes no backups. Without ${marker}, it replaces the cluster with an empty cluster as soon as kops update cluster writes the spec`,
-    evidence: losses
-      .map(
-        ({ log, store }) =>
-          `${log} says "no cluster spec set" for ${safeText(locateInStore(store, 'control/'))}`,
-      )
-      .join('; '),
+    evidence: losses.map(
+      ({ log, store }) =>
+        `${log} says "no cluster spec set" for ${safeText(locateInStore(store, 'control/'))}`,
+    ),
     ...joinAdvice(
       isMarked
         ? wait

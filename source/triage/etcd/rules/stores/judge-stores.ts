@@ -3,6 +3,7 @@ import { formatAge, hourMs, minuteMs } from '../../../../base/text/quantities.js
 import { safeText } from '../../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../../base/text/sentence.js';
 import { onExamined, withoutCluster } from '../../../../messages/typed-command.js';
+import { formatFacts, listFacts } from '../../../facts.js';
 import { defineRule, reportUnknown, type Verdict } from '../../../finding.js';
 import type { ClusterEvidence } from '../../evidence.js';
 import { findValue } from '../../probe-result.js';
@@ -62,9 +63,13 @@ function isCurrent({ state, contents }: StoreEvidence, nowMs: number): boolean {
 }
 
 function addAge(verdict: Verdict<Code>, ageMs: number): Verdict<Code> {
-  const field = verdict.severity === 'ok' ? 'why' : 'evidence';
-  const parts = [verdict[field], `the store was read ${formatAge(ageMs)} ago`];
-  return ageMs < minuteMs ? verdict : { ...verdict, [field]: parts.filter(Boolean).join('; ') };
+  if (ageMs < minuteMs) {
+    return verdict;
+  }
+  const age = `the store was read ${formatAge(ageMs)} ago`;
+  return verdict.severity === 'ok'
+    ? { ...verdict, why: formatFacts([verdict.why, age]) }
+    : { ...verdict, evidence: listFacts(verdict.evidence, age) };
 }
 
 /** The stores that were left out for the same reason are one finding. */

@@ -3,6 +3,7 @@ import { safeText } from '../../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../../base/text/sentence.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
 import { hostCommand, shellCommand, withoutCluster } from '../../../../messages/typed-command.js';
+import type { Facts } from '../../../facts.js';
 import { type Advice, reportOk, reportUnknown, type Verdict } from '../../../finding.js';
 import type { BackupDirectory, ClusterEvidence } from '../../evidence.js';
 import { findHostEtcd } from '../../host.js';
@@ -36,7 +37,7 @@ export function judgeUploads(
   const [newest] = contents.newest;
   const describe = ({ path, savedAtMs }: UploadedBackup): string =>
     `${safeText(path)}, ${formatAge(evidence.probedAtMs - savedAtMs)} old`;
-  const warn = (code: Code, title: string, facts: string): Verdict<Code> => ({
+  const warn = (code: Code, title: string, facts: Facts): Verdict<Code> => ({
     code,
     severity: 'warning',
     title,
@@ -45,17 +46,16 @@ export function judgeUploads(
     ...suggestLog(evidence, store, contents),
   });
   const { broken, gap } = contents;
-  const good = newest === undefined ? '' : `; the last backup without a known fault is ${describe(newest)}`;
+  const good = newest === undefined ? '' : `the last backup without a known fault is ${describe(newest)}`;
   if (broken !== undefined) {
-    return warn(
-      'upload-damaged',
-      `the last upload to ${url} is not a usable backup`,
-      `${describe(broken)}: ${safeText(broken.reason)}${good}`,
-    );
+    return warn('upload-damaged', `the last upload to ${url} is not a usable backup`, [
+      `${describe(broken)}: ${safeText(broken.reason)}`,
+      good,
+    ]);
   }
   if (gap !== undefined) {
     return {
-      ...warn('deltas-unusable', `the newest deltas in ${url} cannot be restored`, `${safeText(gap)}${good}`),
+      ...warn('deltas-unusable', `the newest deltas in ${url} cannot be restored`, [safeText(gap), good]),
       next: 'have etcd-backup-restore take a full snapshot: the deltas then continue from it',
     };
   }
@@ -64,11 +64,10 @@ export function judgeUploads(
     const missing = findMissingUpload(directory, store, contents);
     if (missing !== undefined) {
       const uploaded = missing.uploaded === undefined ? 'none from this node' : describe(missing.uploaded);
-      return warn(
-        'upload-missing',
-        `local backups are newer than the backups in ${url}`,
-        `local: ${describe(missing.local)}; uploaded: ${uploaded}`,
-      );
+      return warn('upload-missing', `local backups are newer than the backups in ${url}`, [
+        `local: ${describe(missing.local)}`,
+        `uploaded: ${uploaded}`,
+      ]);
     }
   }
   if (newest === undefined) {
@@ -81,7 +80,7 @@ export function judgeUploads(
   // k3s keeps so few uploads for all nodes together that only the local backups may show the interval.
   const usualGapMs = contents.usualGapMs ?? directories.find((each) => isOfUploader(each, store))?.usualGapMs;
   if (contents.checkedAtMs - newest.savedAtMs > findBackupAgeMaxMs({ usualGapMs })) {
-    return warn('upload-too-old', title, `${safeText(newest.path)}${describeInterval(usualGapMs)}`);
+    return warn('upload-too-old', title, [safeText(newest.path), describeInterval(usualGapMs)]);
   }
   if (contents.unread !== undefined) {
     return reportUnknown(`the last backup in ${url}`, safeText(dropPeriod(contents.unread)), '');

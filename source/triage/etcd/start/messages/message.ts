@@ -1,12 +1,12 @@
 import type { Steps } from '../../../finding.js';
-import type { Fact } from '../witness.js';
+import type { RequiredFact } from '../witness.js';
 
 /** A kind of cause, with the messages that show it. docs/reference/start-failures.md is made from these. */
 export type KnownMessage = {
   /** Verbatim parts of messages. `…` stands for any text. */
   readonly texts: readonly string[];
   /** The message is no cause if one of these facts is known to be false. Empty if no fact at hand could contradict it. */
-  readonly requires: readonly Fact[];
+  readonly requires: readonly RequiredFact[];
   readonly title: string;
 } & (
   | { readonly concerns: 'configuration' | 'host'; readonly next: Steps }

@@ -71,7 +71,10 @@ async function checkValidity({ member, role, leaf, path, flag }: Subject): Promi
     findValidityState(validityOf(leaf), nowMs) === 'not-yet-valid'
       ? { next: "correct this host's clock; if the clock is right, issue the certificate again" }
       : await describeReissue(member, flag, 'renew it with the tool that created it');
-  const evidence = `${path} is valid from ${formatDay(leaf.validFrom)} to ${formatDay(leaf.validTo)}; this host's clock says ${new Date(nowMs).toISOString().slice(0, 16)}Z`;
+  const evidence = [
+    `${path} is valid from ${formatDay(leaf.validFrom)} to ${formatDay(leaf.validTo)}`,
+    `this host's clock says ${new Date(nowMs).toISOString().slice(0, 16)}Z`,
+  ];
   return configurationCause('certificate-expired', {
     title: `its ${role} certificate ${invalidity}`,
     path,
@@ -95,7 +98,7 @@ async function checkAuthority(subject: Subject, trusted: Authorities): Promise<C
     configurationCause('certificate-authority', {
       title,
       path: atFault,
-      evidence: `${detail}; ${setting}`,
+      evidence: [detail, setting],
       next,
     });
   if (certificates.length === 0) {
@@ -124,7 +127,10 @@ async function checkAuthority(subject: Subject, trusted: Authorities): Promise<C
   return configurationCause('certificate-expired', {
     title: `the CA of its ${role} certificate ${describeInvalidity(issuer, member.nowMs)}`,
     path: trusted.path,
-    evidence: `${trusted.path} is valid from ${formatDay(issuer.validFrom)} to ${formatDay(issuer.validTo)}; ${setting}`,
+    evidence: [
+      `${trusted.path} is valid from ${formatDay(issuer.validFrom)} to ${formatDay(issuer.validTo)}`,
+      setting,
+    ],
     ...(await describeAuthorityRenewal(member, trusted, path)),
   });
 }
@@ -160,7 +166,10 @@ async function checkNames({ member, role, leaf, path, flag }: Subject): Promise<
   return configurationCause('certificate-names', {
     title: `its ${role} certificate lacks ${hosts}`,
     path,
-    evidence: `${path} is valid for ${names}; ${describeSetting(member.sources, first.flag)} has ${first.host}`,
+    evidence: [
+      `${path} is valid for ${names}`,
+      `${describeSetting(member.sources, first.flag)} has ${first.host}`,
+    ],
     ...(await describeReissue(
       member,
       flag,

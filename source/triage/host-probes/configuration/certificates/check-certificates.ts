@@ -48,7 +48,7 @@ export async function checkRole(member: Member, role: Role): Promise<Results> {
 function reportMissingPair({ sources }: Member, prefix: string, { flag }: FlagUrl): Correction {
   return configurationCause('certificate-file', {
     title: `--${flag} has https, but no certificate`,
-    evidence: `${describeSetting(sources, flag)}; --${prefix}cert-file is not set`,
+    evidence: [describeSetting(sources, flag), `--${prefix}cert-file is not set`],
     next: message`set ${setting(`${prefix}cert-file`)} and ${setting(`${prefix}key-file`)}`,
   });
 }
@@ -60,7 +60,8 @@ async function readIdentity(member: Member, prefix: string): Promise<Identity | 
     configurationCause(id, {
       title,
       path: member.hostPath(settings.get(flag) ?? ''),
-      evidence: `${describeSetting(sources, flag)}; ${describeSetting(sources, keyFlag)}`,
+      flags: [flag, keyFlag],
+      evidence: [describeSetting(sources, flag), describeSetting(sources, keyFlag)],
       ...correction,
     });
   const reportUnusable = async (id: Correction['id'], title: string, next: string): Promise<Correction> =>
@@ -113,7 +114,8 @@ async function readAuthorities(member: Member, flag: string): Promise<Authoritie
     ? configurationCause('certificate-file', {
         title: `${file.path} holds more than certificates`,
         path: file.path,
-        evidence: `${describeSetting(member.sources, flag)}; one of its PEM blocks is a key, or is damaged`,
+        flags: [flag],
+        evidence: [describeSetting(member.sources, flag), 'one of its PEM blocks is a key, or is damaged'],
         next: 'leave only the certificates of the CA in that file',
       })
     : { path: file.path, certificates };

@@ -5,6 +5,7 @@ import { errorMessage } from '../../../../../node-core/shared/error-message.js';
 import { listBlocks } from '../../../../host/credentials/go-pem.js';
 import { isWithin, resolveLinks } from '../../../../host/resolve-links.js';
 import { describeSetting } from '../../../../host/setting-sources.js';
+import { type Facts, listFacts } from '../../../facts.js';
 import { describeDenial, describeUser, findDenial, findEtcdUser, read } from '../files/permissions.js';
 import { findVolume, lacksVolume, resolvePaths } from '../files/volumes.js';
 import type { Member } from '../member.js';
@@ -21,11 +22,12 @@ export async function readTlsFile(member: Member, flag: string): Promise<TlsFile
   const { host, settings, hostPath, sources, view, launch } = member;
   const inside = settings.get(flag) ?? '';
   const path = hostPath(inside);
-  const report = (title: string, detail: string, next: string) =>
+  const report = (title: string, detail: Facts, next: string) =>
     configurationCause('certificate-file', {
       title,
       path,
-      evidence: `${describeSetting(sources, flag)}${detail}`,
+      flags: [flag],
+      evidence: listFacts(describeSetting(sources, flag), detail),
       next,
     });
   const volume = findVolume(member, inside);
@@ -39,7 +41,7 @@ export async function readTlsFile(member: Member, flag: string): Promise<TlsFile
   if (lacksVolume(member, inside) || (await isLinkedOutOfVolumes(member, inside))) {
     return report(
       `${inside} is not mounted into the pod`,
-      '; no volumeMount has that file, or the target of its link',
+      'no volumeMount has that file, or the target of its link',
       'add a hostPath volume and a volumeMount for it',
     );
   }
@@ -51,7 +53,7 @@ export async function readTlsFile(member: Member, flag: string): Promise<TlsFile
       : `let ${user.name} read it, by its owner or its group`;
     return report(
       `${user.name} may not read ${path}`,
-      `; ${await describeDenial(member, denial)}; ${describeUser(member, user)}`,
+      [await describeDenial(member, denial), describeUser(member, user)],
       next,
     );
   }

@@ -8,6 +8,7 @@ import { describeSetting, locateWord } from '../../../../host/setting-sources.js
 import { message, setting } from '../../../../messages/message.js';
 import type { Correction } from '../../../etcd/start/cause.js';
 import { createMountCause, describeAbsentMounts } from '../../../etcd/start/mount-cause.js';
+import { formatFacts } from '../../../facts.js';
 import { hasName, type Member } from '../member.js';
 import { configurationCause, hostCause, type Result } from '../result.js';
 import { findVolume, lacksVolume, resolvePaths } from './volumes.js';
@@ -39,7 +40,7 @@ async function reportAbsent(member: Member, absent: readonly PlannedMount[]): Pr
   const lack = await describeLack(member);
   // The line may be obsolete, or etcd has begun a new member on the disk below. Only the cluster shows which.
   return lack === undefined
-    ? `whether ${member.etcd.dataDirectory} has the member's own data: ${describeAbsentMounts(absent)}`
+    ? `whether ${member.etcd.dataDirectory} has the member's own data: ${formatFacts(describeAbsentMounts(absent))}`
     : createMountCause(absent, lack);
 }
 

@@ -109,7 +109,7 @@ async function reportData(
     title: isForeign(first)
       ? `${what} belongs to ${await nameOwner(member, first.stats)}, and etcd runs as ${user.name}`
       : `the mode of ${what} keeps etcd out`,
-    evidence: `${await describeDenial(member, first)}; ${describeUser(member, user)}`,
+    evidence: [await describeDenial(member, first), describeUser(member, user)],
     next: `make the user ${user.name} the owner of the data`,
     ...(isCertain && correctBy(steps)),
   });
@@ -138,7 +138,10 @@ async function listOwnTrees(
 async function reportParent(member: Member, user: EtcdUser, denial: Denial): Promise<Correction> {
   return hostCause('wrong-owner', {
     title: `${user.name} may not enter ${denial.path}`,
-    evidence: `${await describeDenial(member, denial)}, and the data is below it; ${describeUser(member, user)}`,
+    evidence: [
+      `${await describeDenial(member, denial)}, and the data is below it`,
+      describeUser(member, user),
+    ],
     next: message`let ${user.name} enter that directory, for example with ${hostCommand('chmod', 'o+x')}, if that is safe for the other files in it`,
   });
 }
@@ -155,7 +158,10 @@ async function checkCreation(member: Member, user: EtcdUser, data: string): Prom
     ? undefined
     : hostCause('wrong-owner', {
         title: `${user.name} may not create the data directory`,
-        evidence: `${data} does not exist, and ${await describeDenial(member, denial)}; ${describeUser(member, user)}`,
+        evidence: [
+          `${data} does not exist, and ${await describeDenial(member, denial)}`,
+          describeUser(member, user),
+        ],
         next: `if the member should have data, find it first. If it is new, create the directory for ${user.name}`,
       });
 }

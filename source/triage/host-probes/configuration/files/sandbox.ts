@@ -13,6 +13,7 @@ import { listDropIns } from '../../../../host/systemd/read-unit.js';
 import { findDenyingRule, type PathRule, pathLists, readSandbox } from '../../../../host/systemd/sandbox.js';
 import { message } from '../../../../messages/message.js';
 import { hostCommand, shellCommand } from '../../../../messages/typed-command.js';
+import type { Facts } from '../../../facts.js';
 import { type Advice, buildStep, joinAdvice } from '../../../finding.js';
 import type { Member } from '../member.js';
 import { configurationCause, type Result } from '../result.js';
@@ -118,7 +119,7 @@ function describeFaults(
   rules: readonly PathRule[],
   denials: readonly Denial[],
   missing: readonly PathRule[],
-): { readonly title: string; readonly evidence: string } {
+): { readonly title: string; readonly evidence: Facts } {
   const cite = ({ key, word }: PathRule): string => {
     const pattern = new RegExp(`^\\s*${key.replace('Paths', '(?:Paths|Directories)')}\\s*=`, 'u');
     const own = lines.filter(({ text }) => pattern.test(text));
@@ -137,7 +138,7 @@ function describeFaults(
       ...denials.map((denial) => `${cite(denial.rule)} ${describe(denial)}`),
       ...(writable.length === 0 ? [] : [`the unit allows writes with ${formatList(writable.map(cite))}`]),
       ...missing.map((rule) => `${cite(rule)} names a path that does not exist`),
-    ].join('; '),
+    ],
   };
 }
 

@@ -111,7 +111,10 @@ function findCopies(own: Manifest, files: readonly Manifest[]): Correction | und
     ? undefined
     : configurationCause('duplicate-manifest', {
         title: 'the kubelet has a second, different manifest for it',
-        evidence: `${formatList([own.path, ...copies])} describe the same pod; the kubelet reads every name that does not begin with a dot`,
+        evidence: [
+          `${formatList([own.path, ...copies])} describe the same pod`,
+          'the kubelet reads every name that does not begin with a dot',
+        ],
         next: 'move all but the correct manifest out of that directory',
         ...(baseName(own.path) === 'etcd.yaml' &&
           hasSameData && {

@@ -51,7 +51,10 @@ async function checkNames(member: Member, flags: readonly Argument[]): Promise<R
   const commands = listEditCommands(member, refused);
   return configurationCause('unknown-flag', {
     title: `${describeProblem(first.flag, first.problem, version)}${more}`,
-    evidence: `${formatList(refused.map(({ flag }) => describeArgument(member, flag)))}; ${member.launch?.program ?? 'the image'} is etcd ${version}`,
+    evidence: [
+      formatList(refused.map(({ flag }) => describeArgument(member, flag))),
+      `${member.launch?.program ?? 'the image'} is etcd ${version}`,
+    ],
     next: formatList(refused.map(({ flag, problem }) => describeCorrection(flag, problem))),
     ...(commands && { commands }),
   });

@@ -35,8 +35,8 @@ function reportConflict(
   title: string,
   next: Text,
 ): Correction {
-  const evidence = [...new Set(flags)].map((flag) => describeSetting(sources, flag)).join('; ');
-  return configurationCause('conflicting-flags', { title, evidence, next });
+  const evidence = [...new Set(flags)].map((flag) => describeSetting(sources, flag));
+  return configurationCause('conflicting-flags', { title, evidence, flags, next });
 }
 
 /**
@@ -60,12 +60,11 @@ async function findShadowedVariables(member: Member): Promise<Correction | undef
       title: second
         ? `${shadowed.length} flags are also set as variables`
         : `--${first.name} is also set as ${first.variable}`,
-      evidence: shadowed
-        .map(
-          ({ name, variable }) =>
-            `${describeSetting(sources, name)}; ${variable} in ${locateWord(sources, variable)}`,
-        )
-        .join('; '),
+      flags: shadowed.map(({ name }) => name),
+      evidence: shadowed.flatMap(({ name, variable }) => [
+        describeSetting(sources, name),
+        `${variable} in ${locateWord(sources, variable)}`,
+      ]),
       next: [
         ...shadowed
           .filter(({ isEqual }) => !isEqual)

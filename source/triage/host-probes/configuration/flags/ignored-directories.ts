@@ -9,6 +9,7 @@ import { settingsFromArguments } from '../../../../host/settings.js';
 import { parseEnvironmentFile } from '../../../../host/systemd/environment-file.js';
 import { textOf } from '../../../../host/yaml/yaml-value.js';
 import type { Correction } from '../../../etcd/start/cause.js';
+import type { Facts } from '../../../facts.js';
 import { hasName, type Member } from '../member.js';
 import { configurationCause } from '../result.js';
 import { describeKey, describeKeyCorrection, readIgnoredKeys } from './ignored-keys.js';
@@ -27,7 +28,7 @@ interface Mistake {
 }
 
 interface Fault extends Mistake {
-  readonly evidence: string;
+  readonly evidence: Facts;
   readonly dataIn: 'meant' | 'both' | 'neither';
 }
 
@@ -49,7 +50,7 @@ export async function checkIgnoredDirectories(
     first &&
     configurationCause('ignored-directory', {
       title: first.title,
-      evidence: faults.map(({ evidence }) => evidence).join('; '),
+      evidence: faults.flatMap(({ evidence }) => evidence),
       next: faults.some(({ dataIn }) => dataIn === 'both')
         ? [
             'find out which directory has the right data, and delete neither',
@@ -82,7 +83,7 @@ async function compareDirectories(member: Member, flag: Flag, mistake: Mistake):
   const report = (dataIn: Fault['dataIn'], detail: string): Fault => ({
     ...mistake,
     dataIn,
-    evidence: `${mistake.place}; etcd uses "${used}" as its ${flag} in place of ${meant}${detail}`,
+    evidence: [mistake.place, `etcd uses "${used}" as its ${flag} in place of ${meant}${detail}`],
   });
   // A start that fails leaves an empty database behind, but no WAL.
   if (isInMeant) {

@@ -5,6 +5,7 @@ import { describeSetting, locateKey } from '../../../../host/setting-sources.js'
 import { readUnitActivity } from '../../../../host/units.js';
 import { loadYamlFile } from '../../../../host/yaml/yaml-file.js';
 import type { Correction } from '../../../etcd/start/cause.js';
+import { listFacts } from '../../../facts.js';
 import { hasPeers, type Member } from '../member.js';
 import { configurationCause } from '../result.js';
 
@@ -58,7 +59,7 @@ export async function checkIgnoredKeys(member: Member): Promise<readonly Correct
     const harm = await describeUnreachableUrl(member, unsetFlag);
     return configurationCause('ignored-key', {
       title: `etcd ignores the key ${key}`,
-      evidence: describeKey(member, ignored) + (harm ?? ''),
+      evidence: listFacts(describeKey(member, ignored), harm),
       next:
         nearest && unsetFlag === undefined
           ? describeDuplicate(ignored, nearest.key)
@@ -99,6 +100,6 @@ async function describeUnreachableUrl(member: Member, unsetFlag = ''): Promise<s
   return isRemote &&
     (await isRunning(member)) &&
     (unsetFlag === 'listen-client-urls' || (await hasPeers(member)))
-    ? `; without ${unsetFlag}, etcd listens only on localhost, but ${describeSetting(member.sources, flag)} has another address`
+    ? `without ${unsetFlag}, etcd listens only on localhost, but ${describeSetting(member.sources, flag)} has another address`
     : undefined;
 }

@@ -23,7 +23,10 @@ export function checkInitialCluster(member: Member): Correction | undefined {
   const report = (title: string, next: string, ...others: readonly string[]) =>
     configurationCause('initial-cluster', {
       title,
-      evidence: `${[flag, ...others].map((name) => describeSetting(sources, name)).join('; ')}; the member has no data`,
+      evidence: [
+        ...[flag, ...others].map((name) => describeSetting(sources, name)),
+        'the member has no data',
+      ],
       next: `if the member should have data, find it first. If it is new, ${next}`,
     });
   const entries = text

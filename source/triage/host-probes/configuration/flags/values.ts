@@ -140,6 +140,7 @@ export async function checkValues(member: Member): Promise<readonly Result[]> {
       results.push(
         configurationCause('invalid-flag', {
           title: `--${flag} has an invalid value`,
+          flags: [flag],
           evidence: `${describeSetting(sources, flag)}${shown === undefined ? '' : ` is "${shown}"`}`,
           next: describeCorrection(member, format, value),
         }),

@@ -83,11 +83,7 @@ function reportFull(
       : message`on ${isLoopback(culprit.host) ? 'this host' : culprit.host}, find the process that holds these connections (${hostCommand('ss', '-tnp', 'dport', '=', `:${port}`)}), and stop it or make it close them`;
   return hostCause('open-files', {
     title: `it accepts no more connections${culprit === undefined ? '' : `, and ${formatNumber(culprit.count)} come from ${culprit.host}`}`,
-    evidence: [
-      state,
-      ...named,
-      ...(more > 0 ? [formatCount(more, 'more address', 'more addresses')] : []),
-    ].join('; '),
+    evidence: [state, ...named, ...(more > 0 ? [formatCount(more, 'more address', 'more addresses')] : [])],
     next: [
       message`${search}. etcd then accepts connections again by itself`,
       'only if the clients need so many: raise LimitNOFILE in the unit of etcd or of the container runtime. It applies from the next start of etcd',

@@ -50,7 +50,10 @@ async function reportMissing(member: Member, address: string): Promise<Result> {
     ...places.map(({ path, lines }) => `${path}:${lines.slice(0, 20).join()}`),
     ...certificates.map((path) => `${path} (SAN)`),
   ];
-  const evidence = `it has ${present.length === 0 ? 'only loopback addresses' : formatList(present.slice(0, 8))}; ${address} is in ${formatList(named) || "the member's data"}`;
+  const evidence = [
+    `it has ${present.length === 0 ? 'only loopback addresses' : formatList(present.slice(0, 8))}`,
+    `${address} is in ${formatList(named) || "the member's data"}`,
+  ];
   const { etcdUnit } = supervisorOf(member.etcd);
   if (member.hasWal === false && etcdUnit !== undefined) {
     const title = `this host does not have the address ${address}`;

@@ -58,6 +58,6 @@ function reportBlocked(
 const reportUnserved = ({ sources }: Member, url: FlagUrl): Result =>
   configurationCause('port-blocked', {
     title: `it advertises ${formatAddress(url)}, but does not listen there`,
-    evidence: `${describeSetting(sources, url.flag)}; ${describeSetting(sources, 'listen-client-urls')}`,
+    evidence: [describeSetting(sources, url.flag), describeSetting(sources, 'listen-client-urls')],
     next: 'correct one of these flags, so that etcd listens on the URL that it advertises',
   });

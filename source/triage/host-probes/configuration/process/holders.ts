@@ -36,7 +36,10 @@ export async function checkHolders(member: Member): Promise<Results> {
         holder.pid,
         hostCause('port-in-use', {
           title: `${describeProcess(holder)} holds port ${socket.port}`,
-          evidence: `it listens on ${formatAddress(socket)}${describeUnit(holder)}; ${describeSetting(member.sources, listener.flag)} needs ${formatAddress(listener)}`,
+          evidence: [
+            `it listens on ${formatAddress(socket)}${describeUnit(holder)}`,
+            `${describeSetting(member.sources, listener.flag)} needs ${formatAddress(listener)}`,
+          ],
           next: [
             'find out what that process serves',
             'stop it and keep it from starting again, or give it another port',

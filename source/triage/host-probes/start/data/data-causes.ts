@@ -10,6 +10,7 @@ import type { MemberFiles } from '../../../../host/member-data/member-files.js';
 import type { OldWal } from '../../../../host/member-data/old-wal.js';
 import { hostCommand, onThisHost } from '../../../../messages/typed-command.js';
 import type { StartCause } from '../../../etcd/start/cause.js';
+import { type Facts, mapObservations } from '../../../facts.js';
 import type { DatabaseScan } from './database-scan.js';
 import type { SoundWal, WalScan } from './wal-scan.js';
 
@@ -37,9 +38,9 @@ export function findDataCauses(scans: DataScans): readonly StartCause[] {
 const createCause = (
   id: StartCause['id'],
   title: string,
-  evidence: string,
+  evidence: Facts,
   concerns: 'data' | 'membership' | 'self-repair' = 'data',
-): StartCause => ({ id, title, evidence: safeText(evidence), concerns });
+): StartCause => ({ id, title, evidence: mapObservations(evidence, safeText), concerns });
 
 function findRemoval({ files, database, owners }: DataScans): StartCause | undefined {
   const id = owners.findLast((owner) => owner !== undefined)?.nodeID;
@@ -253,13 +254,11 @@ function findEarlyEnd(scans: DataScans, wal: SoundWal): StartCause | undefined {
   }
   const index = database?.state?.index ?? 0;
   return index > last + 1
-    ? createCause(
-        'torn-wal',
-        'its WAL ends before its database',
-        `the WAL ends at entry ${last}, and ${files.database?.path} has entry ${index}; ` +
-          'etcd ignores new writes up to that entry; ' +
-          `${place}: it was cut${wal.firstIndex <= 1 ? ', or deleted and begun again' : ''}`,
-      )
+    ? createCause('torn-wal', 'its WAL ends before its database', [
+        `the WAL ends at entry ${last}, and ${files.database?.path} has entry ${index}`,
+        'etcd ignores new writes up to that entry',
+        `${place}: it was cut${wal.firstIndex <= 1 ? ', or deleted and begun again' : ''}`,
+      ])
     : undefined;
 }
 

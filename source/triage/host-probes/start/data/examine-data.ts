@@ -22,6 +22,7 @@ import { findSecondWal } from '../../../../host/member-data/second-wal.js';
 import type { Examination, StartCause } from '../../../etcd/start/cause.js';
 import { needsReplacementData } from '../../../etcd/start/cause.js';
 import type { CauseId } from '../../../etcd/start/cause-ids.js';
+import { chainFacts, mapObservations } from '../../../facts.js';
 import {
   type DataScans,
   findDataCauses,
@@ -141,7 +142,10 @@ async function considerOtherWal(
     );
   }
   const cause = await findFittingWal(host, directories, second, options);
-  const evidence = `${dropPeriod(first.evidence)}. ${safeText(second)} has a second WAL, which etcd does not read.`;
+  const evidence = chainFacts(
+    mapObservations(first.evidence, dropPeriod),
+    `. ${safeText(second)} has a second WAL, which etcd does not read.`,
+  );
   return cause ? [cause] : [{ ...first, evidence }, ...others];
 }
 

@@ -9,7 +9,6 @@ import { enableUnit } from '../../../../etcd/distributions/supervisors/unit.js';
 import { type HostFiles, statFile } from '../../../../host/host-files.js';
 import { findProcesses } from '../../../../host/kernel-files.js';
 import { readUnitJournal } from '../../../../host/logs/journal.js';
-import { citeLine } from '../../../../host/logs/quote.js';
 import { findFailedRun, findRuns, type Run } from '../../../../host/logs/runs.js';
 import { isUnitDisabled, readUnitActivity } from '../../../../host/units.js';
 import { hostCommand } from '../../../../messages/typed-command.js';
@@ -19,6 +18,7 @@ import { fatalMessages, waitingMessages } from '../../../etcd/start/messages/etc
 import { kubeletMessages } from '../../../etcd/start/messages/host.js';
 import { matchesMessage } from '../../../etcd/start/messages/message.js';
 import { checkWitnesses, type FactChecks, type ServiceFact } from '../../../etcd/start/witness.js';
+import { citeLine } from '../../../facts.js';
 import { findHungKubelet, findHungRuntime } from '../../services/hung-services.js';
 import { findKubeletFileCauses, findRuntimeUnit, nameKubeletFiles } from '../../services/kubelet-files.js';
 import { dropUnreadCauses } from '../drop-unread-causes.js';

@@ -4,11 +4,11 @@ import { shellWord } from '../../../../../node-core/shared/shell-word.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
 import { reloadUnits } from '../../../../etcd/distributions/supervisors/unit.js';
-import { citeLine } from '../../../../host/logs/quote.js';
 import { isSnapshotStart, isWaiting } from '../../../../host/logs/runs.js';
 import { readLoadedState } from '../../../../host/systemd/loaded-state.js';
 import { hostCommand, shellCommand } from '../../../../messages/typed-command.js';
 import { createWitness, type StartCause } from '../../../etcd/start/cause.js';
+import { citeLine } from '../../../facts.js';
 import { buildStep, joinAdvice } from '../../../finding.js';
 import type { SupervisorContext } from './context.js';
 
@@ -41,7 +41,7 @@ export async function findStartTimeout({
     evidence: [
       ...(limit === undefined ? [] : [`TimeoutStartSec is ${limit}`]),
       ...[snapshot ?? [], run.end.entry].flat().map((entry) => citeLine(run.source, entry)),
-    ].join('; '),
+    ],
     witness: createWitness(['same-settings'], run.end.entry),
     // systemd applies the new limit to a start that is under way.
     needsNoRestart: true,

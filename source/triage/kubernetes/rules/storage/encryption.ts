@@ -11,6 +11,7 @@ import {
 } from '../../../../keyspace/storage/kind-storage.js';
 import type { ConfiguredKey, KeyringOrigin } from '../../../../kubernetes/encryption/keyring.js';
 import { onExamined } from '../../../../messages/typed-command.js';
+import { listFacts } from '../../../facts.js';
 import {
   addNote,
   defineRule,
@@ -134,7 +135,10 @@ function reportObstacle(
       obstacle === 'plugin-failed'
         ? 'the API server can read only the objects that it has cached. After a restart it cannot read these kinds at all, and most controllers stop'
         : 'once the API server has loaded this configuration, a single such object makes every list of its kind fail. kubectl then fails for the kind, and most controllers stop',
-    evidence: `${formatAtLeast(kinds)}${formatCount(count, 'object')}: ${formatKeys(keys, count)}; ${evidence}`,
+    evidence: listFacts(
+      `${formatAtLeast(kinds)}${formatCount(count, 'object')}: ${formatKeys(keys, count)}`,
+      evidence,
+    ),
     next: [...addNote(next, 'do not delete the objects'), 'check that all objects can be decrypted'],
     commands: [onExamined('kube', 'storage')],
   };

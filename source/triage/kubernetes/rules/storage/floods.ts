@@ -87,7 +87,7 @@ function reportKind(evidence: KubernetesEvidence, kind: KindStorage, shares: str
   const isEvents = kind.resource === 'events';
   const facts = {
     code: isEvents ? 'event-flood' : 'object-flood',
-    evidence: `${shares}; ${describeWriters(kind)}`,
+    evidence: [shares, describeWriters(kind)],
   } as const;
   if (!isFlood(evidence, kind)) {
     const quotaBytes = findQuotaBytes(evidence);

@@ -44,7 +44,10 @@ export function judgeStoredVersions({ storage }: KubernetesEvidence): readonly V
         severity: fault.isCertain ? 'critical' : 'warning',
         title: `${formatResource(kind)} are stored as ${safeText(stored)}, which the API server ${fault.isCertain ? 'cannot' : 'may not'} read`,
         why: wholeListFails,
-        evidence: `${formatAtLeast([kind])}${formatCount(count, 'object')}: ${formatKeys(keys, count)}; ${safeText(fault.problem)}`,
+        evidence: [
+          `${formatAtLeast([kind])}${formatCount(count, 'object')}: ${formatKeys(keys, count)}`,
+          safeText(fault.problem),
+        ],
         ...advice,
         ...(count > 1 &&
           code === 'stored-type-unreadable' && {

@@ -10,6 +10,7 @@ import { countChanges, cutSlices, findAxis } from '../../../../../source/keyspac
 import { boundRevisions } from '../../../../../source/keyspace/history/timeline/time-bounds.js';
 import type { MarkKind, Timeline } from '../../../../../source/keyspace/history/timeline/timeline.js';
 import { noCommandFlags } from '../../../../../source/messages/command-flags.js';
+import { formatFacts } from '../../../../../source/triage/facts.js';
 import { runRule } from '../../../../../source/triage/finding.js';
 import { bypassRule } from '../../../../../source/triage/kubernetes/rules/bypass.js';
 import { readScripted as read } from '../../../../support/history/read-scripted.js';
@@ -332,7 +333,7 @@ describe('the marks of a timeline', () => {
 describe('writes past the API server', () => {
   const judge = async (history: ScriptedHistory, ports?: Partial<TimelinePorts>) =>
     runRule(bypassRule, await read(history, undefined, ports)).map(({ severity, code, title, evidence }) =>
-      severity === 'unknown' ? evidence : `${code}: ${title.replace(/ wrote .*|.*user, /u, '')}`,
+      severity === 'unknown' ? formatFacts(evidence) : `${code}: ${title.replace(/ wrote .*|.*user, /u, '')}`,
     );
 
   test('are not those of other API servers, of other programs’ keys, or of leases that end', async () => {

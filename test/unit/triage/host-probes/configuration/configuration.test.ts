@@ -5,6 +5,7 @@ import { after, type TestContext } from 'node:test';
 import { findMember } from '../../../../../source/etcd/connect/discovery/discover.js';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import type { Examination } from '../../../../../source/triage/etcd/start/cause.js';
+import { formatFacts } from '../../../../../source/triage/facts.js';
 import { examineSetup } from '../../../../../source/triage/host-probes/configuration/examine-configuration.js';
 import { type CertificateRequest, createAuthority } from '../../../../support/etcd/certificates.js';
 import { type HostTree, kubeadmManifest } from '../../../../support/hosts/host-tree.js';
@@ -60,7 +61,7 @@ async function findCause(host: HostTree, id: string): Promise<string> {
   const [cause] = examination.causes;
   return [
     cause?.title,
-    cause?.evidence,
+    formatFacts(cause?.evidence),
     cause && 'next' in cause ? stepsText(cause.next) : '',
     ...listCommandLines(examination),
   ].join('\n');

@@ -5,6 +5,7 @@ import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { settingsFromConfiguration } from '../../../../../source/host/settings.js';
 import { parseYaml } from '../../../../../source/host/yaml/read-yaml.js';
 import { findDownMember } from '../../../../../source/triage/etcd/down-member.js';
+import { formatFacts } from '../../../../../source/triage/facts.js';
 import { examineSetup } from '../../../../../source/triage/host-probes/configuration/examine-configuration.js';
 import { describeKeyCorrection } from '../../../../../source/triage/host-probes/configuration/flags/ignored-keys.js';
 import { blameIgnoredKeys } from '../../../../../source/triage/host-probes/start/blame-ignored-keys.js';
@@ -82,7 +83,7 @@ async function assertHidesData(host: HostTree, place: string): Promise<void> {
     [['ignored-directory', true]],
     place,
   );
-  assert.ok(selected?.[0]?.evidence.includes(place), selected?.[0]?.evidence);
+  assert.ok(formatFacts(selected?.[0]?.evidence).includes(place), formatFacts(selected?.[0]?.evidence));
 }
 
 test('a misspelt directory key is the only cause, so no data is replaced', async (t) => {
@@ -135,9 +136,9 @@ test('only the key that explains a failure becomes its cause, and no value is sh
     blamed.causes.map(({ id }) => id),
     ['ignored-key', 'stale-database'],
   );
-  assert.match(blamed.causes[0]?.evidence ?? '', /^election_timeout in \S+:4/u);
+  assert.match(formatFacts(blamed.causes[0]?.evidence), /^election_timeout in \S+:4/u);
   assert.deepEqual(
-    blamed.remarks?.map(({ evidence }) => evidence),
+    blamed.remarks?.map(({ evidence }) => formatFacts(evidence)),
     ['auth_token in /etc/etcd/etcd.yml:5'],
   );
   assert.doesNotMatch(JSON.stringify(blamed), /secret/u);

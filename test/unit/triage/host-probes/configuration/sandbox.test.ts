@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { symlink } from 'node:fs/promises';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
+import { formatFacts } from '../../../../../source/triage/facts.js';
 import type { HostTree } from '../../../../support/hosts/host-tree.js';
 import { examineHost, listCommandLines } from '../../../../support/hosts/service-host.js';
 import { createYamlHost, directoryKeys } from '../../../../support/hosts/yaml-host.js';
@@ -47,7 +48,10 @@ for (const [service, directory, line] of cases) {
         found.causes.map(({ id }) => id),
         ['unit-sandbox'],
       );
-      assert.ok(found.causes[0]?.evidence.includes(`etcd.service:${line}`), found.causes[0]?.evidence);
+      assert.ok(
+        formatFacts(found.causes[0]?.evidence).includes(`etcd.service:${line}`),
+        formatFacts(found.causes[0]?.evidence),
+      );
       const script = listCommandLines(found)
         .filter((command) => !command.startsWith('systemctl'))
         .join('\n');

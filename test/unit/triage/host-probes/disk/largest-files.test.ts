@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { truncate } from 'node:fs/promises';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { describeShortage } from '../../../../../source/triage/etcd/rules/disk-space.js';
+import { formatFacts } from '../../../../../source/triage/facts.js';
 import { addLargestFiles } from '../../../../../source/triage/host-probes/disk/largest-files.js';
 import { tree } from '../../../../support/hosts/searching.js';
 import { dataMountInfo } from '../../../../support/triage/kernel-files.js';
@@ -24,8 +25,8 @@ test('a full disk names its largest files, but no file of etcd and no sparse fil
   const explained = await addLargestFiles(machineHostFiles(root), { ...disk, device: 1, inodes: undefined });
   const { evidence } = describeShortage(explained, 'bytes');
   assert.match(
-    evidence,
+    formatFacts(evidence),
     /^64\.0 MB free.*128 MB.*: \/var\/lib\/etcd\/backups\/\S+old\.db \(.*\) and \/var\/lib\/etcd\/a\.log \([^)]*\)$/u,
   );
-  assert.ok(!evidence.includes('\u001b'));
+  assert.ok(!formatFacts(evidence).includes('\u001b'));
 });

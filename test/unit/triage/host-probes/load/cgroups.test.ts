@@ -10,6 +10,7 @@ import { measureResources, sampleResources } from '../../../../../source/host/lo
 import { findUnitSetting } from '../../../../../source/host/systemd/find-setting.js';
 import { noCommandFlags } from '../../../../../source/messages/command-flags.js';
 import { formatForRoot } from '../../../../../source/messages/command-text.js';
+import { formatFacts } from '../../../../../source/triage/facts.js';
 import { nextText } from '../../../../../source/triage/finding.js';
 import { findLimitOrigin } from '../../../../../source/triage/host-probes/load/limit-origin.js';
 import {
@@ -109,7 +110,7 @@ test('memory.high explains a silent member without a page fault, but not while t
     [headline.code, headline.severity, headline.link],
     ['memory-shortage', 'critical', 'host'],
   );
-  assert.match(headline.evidence, /MemoryHigh=6291456 in \/run\/systemd\/system\.control\//u);
+  assert.match(formatFacts(headline.evidence), /MemoryHigh=6291456 in \/run\/systemd\/system\.control\//u);
   assert.match(
     nextText(headline, noCommandFlags),
     /systemctl set-property --runtime etcd\.service MemoryHigh=$/u,
@@ -131,7 +132,7 @@ test('io.max explains a slow disk only if etcd reaches it', async (t) => {
     const member = withMetrics(1, { walFsync: [[0.9, 100]] });
     const { findings } = diagnoseEvidence(withHostLoad(await measure(t, files, formatCounters(17)), member));
     const finding = findings.find(({ code }) => code === 'slow-disk') ?? assert.fail();
-    return `${finding.evidence} ${nextText(finding, noCommandFlags)}`;
+    return `${formatFacts(finding.evidence)} ${nextText(finding, noCommandFlags)}`;
   };
   assert.match(await advise(5), /wiops=5.*50-IOWriteIOPSMax\.conf.*etcd\.service IOWriteIOPSMax=$/u);
   assert.doesNotMatch(await advise(5), /SSD/u);

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdir, symlink } from 'node:fs/promises';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { judgeCluster } from '../../../../../source/triage/etcd/judge.js';
+import { formatFacts } from '../../../../../source/triage/facts.js';
 import { findAbortedFileSystem } from '../../../../../source/triage/host-probes/logs/kernel-log.js';
 import { readLogEvidence } from '../../../../../source/triage/host-probes/logs/running-member.js';
 import { tree } from '../../../../support/hosts/searching.js';
@@ -33,7 +34,7 @@ for (const [when, minutes, expected] of [
     const log = await readLogEvidence(machineHostFiles(host.root), etcd, probedAtMs);
     const evidence = clusterOf(membersOf(3), { host: hostOf(), hostLog: { ...log, readAtMs: probedAtMs } });
     const finding = judgeCluster(evidence).find(({ code }) => code === 'member-keeps-crashing');
-    assert.match(finding?.evidence ?? '', expected);
+    assert.match(formatFacts(finding?.evidence), expected);
   });
 }
 
@@ -50,7 +51,7 @@ for (const [what, lines, isFound] of [
     const found = await findAbortedFileSystem(machineHostFiles(host.root), etcd);
     assert.equal(found !== undefined, isFound);
     if (found !== undefined) {
-      assert.match(found.evidence, /^"Aborting journal on device dm-0-8\."/u);
+      assert.match(formatFacts(found.evidence), /^"Aborting journal on device dm-0-8\."/u);
       assert.match(stepsText(found.next), /unmount \/var\/lib\/etcd, check \/dev\/mapper\/data/u);
     }
   });

@@ -5,6 +5,7 @@ import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { readHostLog } from '../../../../../source/triage/collect/host-checks.js';
 import { judgeCluster } from '../../../../../source/triage/etcd/judge.js';
 import { findFailure, findValue } from '../../../../../source/triage/etcd/probe-result.js';
+import { formatFacts } from '../../../../../source/triage/facts.js';
 import { readLogEvidence } from '../../../../../source/triage/host-probes/logs/running-member.js';
 import { tree } from '../../../../support/hosts/searching.js';
 import { clusterOf, hostOf, membersOf, probedAtMs } from '../../../../support/triage/cluster-evidence.js';
@@ -52,7 +53,7 @@ test('three crashes within an hour are a warning with the last fatal line', asyn
   const [finding] = (await judge(t, runsBefore(crash, 50, 30, 10))).findings;
   assert.equal(finding?.severity, 'warning');
   assert.match(finding.title, /m1 .* 3 times/u);
-  assert.match(finding.evidence, /10m.* ago.*panic: runtime error.*2\.log/u);
+  assert.match(formatFacts(finding.evidence), /10m.* ago.*panic: runtime error.*2\.log/u);
   assert.deepEqual((await judge(t, runsBefore(serving, 50, 30, 10))).severities, ['warning'], 'killed');
 });
 
@@ -75,7 +76,8 @@ test('systemd tells a planned restart from a timeout and a kill', async (t) => {
     const etcd = etcdOf({ kind: 'service', unit: 'etcd' });
     const log = await readLogEvidence(machineHostFiles(host.root), etcd, probedAtMs);
     const evidence = clusterOf(membersOf(3), { host: hostOf(), hostLog: { ...log, readAtMs: probedAtMs } });
-    return judgeCluster(evidence).find(({ rule }) => rule === 'crash-loop')?.evidence;
+    const finding = judgeCluster(evidence).find(({ rule }) => rule === 'crash-loop');
+return finding && formatFacts(finding.evidence);
   };
   assert.equal(
     await judgeEnds('etcd.service: Deactivated successfully.', 'Stopped etcd.service.'),

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
+import { formatFacts } from '../../../../../source/triage/facts.js';
 import {
   describeCgroupConflict,
   findKubeletFileCauses,
@@ -19,5 +20,5 @@ test('an imported file of containerd overrides the cgroup driver, and can disabl
   assert.equal(await describeCgroupConflict(host), undefined);
   const [cause] = await findKubeletFileCauses(host, { nowMs: 0, isDown: false });
   assert.equal(cause?.id, 'runtime-without-cri');
-  assert.ok(cause.evidence.includes(dropIn));
+  assert.ok(formatFacts(cause.evidence).includes(dropIn));
 });

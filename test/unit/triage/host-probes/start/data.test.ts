@@ -32,6 +32,7 @@ import { ConfState, Entry, HardState } from '../../../../../proto/generated/raft
 import { Snapshot } from '../../../../../proto/generated/walpb.js';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { findOldWal } from '../../../../../source/host/member-data/old-wal.js';
+import { formatFacts } from '../../../../../source/triage/facts.js';
 import { examineData } from '../../../../../source/triage/host-probes/start/data/examine-data.js';
 import type { ReadOptions } from '../../../../../source/triage/host-probes/start/data/file-access.js';
 import { damages } from '../../../../support/etcd/damage.js';
@@ -238,7 +239,10 @@ for (const [name, expected, change] of states) {
       assert.equal(causes.map(({ id, concerns }) => `${id} ${concerns}`).join(), expected);
       assert.deepEqual(unchecked, []);
       assert.ok(
-        causes.every(({ evidence }) => evidence.includes('/data/member/') && !evidence.includes(member.root)),
+        causes.every(
+          ({ evidence }) =>
+            formatFacts(evidence).includes('/data/member/') && !formatFacts(evidence).includes(member.root),
+        ),
       );
     }
   });
@@ -352,7 +356,7 @@ test('of two WALs, the WAL that fits the database is moved in, and the other is 
   cpSync(join(member.directory, 'member/wal'), directories.walDirectory, { recursive: true });
   const [neither] = await examine();
   assert.ok(neither && !('walMove' in neither));
-  assert.match(neither.evidence, /member\/wal has a second WAL/u);
+  assert.match(formatFacts(neither.evidence), /member\/wal has a second WAL/u);
   member.writeLog();
   const [cause] = await examine();
   assert.ok(cause && 'walMove' in cause);

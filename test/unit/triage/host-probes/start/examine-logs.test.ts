@@ -7,6 +7,7 @@ import type { TestContext } from 'node:test';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { readUnitJournal } from '../../../../../source/host/logs/journal.js';
 import { collectGaps } from '../../../../../source/host/probe-budget.js';
+import { formatFacts } from '../../../../../source/triage/facts.js';
 import { examineLogs } from '../../../../../source/triage/host-probes/start/examine-logs.js';
 import { examineStart } from '../../../../../source/triage/host-probes/start/examine-start.js';
 import type { HostTree } from '../../../../support/hosts/host-tree.js';
@@ -88,7 +89,7 @@ test('the fatal line comes with its file, its time and the failures in a row', a
   assert.match(lastRun.fatal?.text ?? '', /^discovery failed: walpb: crc mismatch/u);
   assert.equal(lastRun.fatal?.atMs, ago(120));
   assert.deepEqual([lastRun.failures, lastRun.restarts], [{ count: 2, sinceMs: ago(180) }, 4]);
-  assert.match(causes[0]?.evidence ?? '', /crc mismatch.*3\.log, 2026-12-2\d \d\d:\d\d:00/u);
+  assert.match(formatFacts(causes[0]?.evidence), /crc mismatch.*3\.log, 2026-12-2\d \d\d:\d\d:00/u);
 });
 
 test('a start that runs in a crash loop is awaited, because it hides the state of the data', async (t) => {
@@ -144,7 +145,7 @@ test('an unknown fatal line is quoted', async (t) => {
     '{"level":"fatal","ts":"2026-12-26T12:00:00Z","msg":"the moon is full","error":"try tomorrow"}';
   const [cause] = (await examine(await podWith(t, [line]))).causes;
   assert.equal(cause?.concerns, 'unknown');
-  assert.match(cause.evidence, /^"the moon is full: try tomorrow"/u);
+  assert.match(formatFacts(cause.evidence), /^"the moon is full: try tomorrow"/u);
 });
 
 test("the kubelet's podLogsDir names the directory of the logs", async (t) => {

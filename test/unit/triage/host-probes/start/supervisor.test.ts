@@ -5,6 +5,7 @@ import { createServer } from 'node:http2';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
+import { formatFacts } from '../../../../../source/triage/facts.js';
 import { examineLogs } from '../../../../../source/triage/host-probes/start/examine-logs.js';
 import { examineServices } from '../../../../../source/triage/host-probes/start/supervisor/kubelet.js';
 import { createAuthority } from '../../../../support/etcd/certificates.js';
@@ -126,7 +127,7 @@ test('the journal of the runtime says why it is down', async (t) => {
     causes.map(({ id }) => id),
     ['runtime-down'],
   );
-  assert.match(causes[0]?.evidence ?? '', /failed to load TOML/u);
+  assert.match(formatFacts(causes[0]?.evidence), /failed to load TOML/u);
 });
 
 test('a runtime that responds is not down, although the kubelet has missed it during the boot', async (t) => {

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
+import { quoteOwnLog } from '../../../../../source/triage/facts.js';
 import { explainWalCreation } from '../../../../../source/triage/host-probes/start/wal-creation.js';
 import { stepsText } from '../../../../support/triage/steps-text.js';
 import { test } from '../../../../support/untimed-test.js';
 
 test('a denial next to the wal-dir leads to a subdirectory, and a denial in the data directory does not', () => {
   const advise = (path: string) => {
-    const evidence = `"failed to create WAL: mkdir ${path}: permission denied"`;
+    const evidence = quoteOwnLog(`failed to create WAL: mkdir ${path}: permission denied`);
     const cause = explainWalCreation({
       id: 'wrong-owner',
       concerns: 'host',

@@ -6,10 +6,11 @@ import { findMember } from '../../../../../source/etcd/connect/discovery/discove
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { noCommandFlags } from '../../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../../source/messages/command-text.js';
+import { listNewFacts } from '../../../../../source/triage/abridge.js';
 import type { ClusterEvidence } from '../../../../../source/triage/etcd/evidence.js';
 import { judgeCluster } from '../../../../../source/triage/etcd/judge.js';
 import type { PeerPaths } from '../../../../../source/triage/etcd/path-evidence.js';
-import { listNewFacts } from '../../../../../source/triage/facts.js';
+import { formatFacts } from '../../../../../source/triage/facts.js';
 import { examineStart } from '../../../../../source/triage/host-probes/start/examine-start.js';
 import { createAuthority } from '../../../../support/etcd/certificates.js';
 import { tree } from '../../../../support/hosts/searching.js';
@@ -77,7 +78,7 @@ async function judge(t: TestContext, state: State) {
   return {
     codes: problems.map(({ code }) => code),
     first: problems[0],
-    evidence: findings.map(({ evidence }) => evidence).join('\n'),
+    evidence: findings.map(({ evidence }) => formatFacts(evidence)).join('\n'),
     commands: problems.flatMap(({ commands = [] }) =>
       commands.map((each) => commandText(each, noCommandFlags)),
     ),
