@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { formatFact } from '../../../../../source/triage/facts.js';
 import { readLogEvidence } from '../../../../../source/triage/host-probes/logs/running-member.js';
 import { examineLogs } from '../../../../../source/triage/host-probes/start/examine-logs.js';
 import { hostWith } from '../../../../support/kubernetes/fake-kubernetes.js';
@@ -20,6 +21,7 @@ async function textsOf(file: string): Promise<readonly string[]> {
   JSON.stringify(results, (_, value) => {
     assert.ok(typeof value !== 'number' || Number.isFinite(value));
     texts.push(...(typeof value === 'string' ? [value] : []));
+    texts.push(...(value?.kind === 'log-line' ? [formatFact(value)] : []));
     return value;
   });
   return texts;
