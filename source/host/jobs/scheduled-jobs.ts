@@ -3,6 +3,7 @@ import { type HostFiles, listNames, readText } from '../host-files.js';
 import type { Variables } from '../shell-words.js';
 import { parseEnvironmentFile } from '../systemd/environment-file.js';
 import { listDropIns, listUnitFiles, loadUnit } from '../systemd/read-unit.js';
+import { mayMatchWeekly } from './calendar.js';
 import { isRegularTimer } from './timer-schedule.js';
 
 /** A job of cron or of a systemd timer. It can hold secrets. */
@@ -10,7 +11,7 @@ export interface ScheduledJob {
   /** In the syntax of a shell. */
   readonly script: string;
   readonly variables: Variables;
-  /** False if the job may run less often than once a week, or never. */
+  /** False if the job is known to run less often than once a week, or never. */
   readonly isRegular: boolean;
 }
 
@@ -61,10 +62,20 @@ function parseCrontab(text: string, owner?: string): ScheduledJob[] {
     jobs.push({
       script: owner === undefined ? rest.replace(/^\S+/u, '') : rest,
       variables: new Map([...homeOf(owner ?? rest.split(/\s/u)[0]), ...assigned]),
-      isRegular: /^(?:@(?:hourly|daily|midnight|weekly)|\S+\s+\S+\s+\*(?:\/[1-7])?\s+\*\s)/u.test(schedule),
+      isRegular: isRegularCronSchedule(schedule),
     });
   }
   return jobs;
+}
+
+function isRegularCronSchedule(schedule: string): boolean {
+  if (schedule.startsWith('@')) {
+    return /^@(?:hourly|daily|midnight|weekly)/u.test(schedule);
+  }
+  const [, , day = '', month = '', weekday = ''] = schedule.split(/\s+/u);
+  // If neither of the two fields begins with a star, either one starts the job.
+  const hasWeekday = !day.startsWith('*') && !weekday.startsWith('*');
+  return mayMatchWeekly([{ month, day: hasWeekday ? '*' : day }]);
 }
 
 async function listTimerJobs(host: HostFiles): Promise<readonly ScheduledJob[]> {

@@ -1,5 +1,7 @@
 /** Sources: systemd.timer(5) and systemd.time(7). */
 
+import { type DatePattern, mayMatchWeekly } from './calendar.js';
+
 const daySeconds = 86_400;
 
 /** The first pattern that matches a unit applies. */
@@ -21,15 +23,29 @@ const parseSeconds = (span: string): number =>
     0,
   );
 
-/** True if the timer fires at least once a week. @param timer the unit's text, followed by its drop-ins */
+/** Days that count from the end of the month, after `~`, are taken as if they counted from its beginning. */
+function parseDate(calendar: string): DatePattern {
+  if (/monthly|quarterly|yearly|annually/iu.test(calendar)) {
+    return { month: '*', day: '1' };
+  }
+  const [, month = '*', sign, day = '*'] =
+    /(?:^|\s)(?:[\d*][^\s~-]*-)?([\d*][^\s~-]*)([-~])(\S+)/u.exec(calendar) ?? [];
+  // `~7/1` means the last seven days.
+  return { month, day: sign === '~' ? day.replace(/^(\d+)\//u, '1..$1/') : day };
+}
+
+/**
+ * True if the timer fires at least once a week, or if its calendar is not understood.
+ * @param timer the unit's text, followed by its drop-ins
+ */
 export function isRegularTimer(timer: string): boolean {
-  const triggers = [...timer.matchAll(/^[ \t]*On(Calendar|\w+Sec)[ \t]*=(.*)/gmu)];
+  const all = [...timer.matchAll(/^[ \t]*On(Calendar|\w+Sec)[ \t]*=(.*)/gmu)];
   // An empty value resets the triggers of all kinds.
-  return triggers
-    .slice(triggers.findLastIndex(([, , value = '']) => value.trim() === '') + 1)
-    .some(([, kind = '', value = '']) =>
-      kind === 'Calendar'
-        ? !/monthly|quarterly|yearly|annually|[-~]\d/u.test(value)
-        : kind.startsWith('Unit') && /\d/u.test(value) && parseSeconds(value) <= 7 * daySeconds,
-    );
+  const triggers = all.slice(all.findLastIndex(([, , value = '']) => value.trim() === '') + 1);
+  const listValues = (prefix: string) =>
+    triggers.flatMap(([, kind, value = '']) => (kind?.startsWith(prefix) ? [value] : []));
+  return (
+    listValues('Unit').some((value) => /\d/u.test(value) && parseSeconds(value) <= 7 * daySeconds) ||
+    mayMatchWeekly(listValues('Calendar').map(parseDate))
+  );
 }
