@@ -15,6 +15,8 @@ export interface Run extends Omit<LogPart, 'lines'> {
   readonly hasServed: boolean;
   /** True when it was asked to stop. */
   readonly isStopped: boolean;
+  /** True if kops' etcd-manager has started again without having seen etcd exit. etcd ends with its container. */
+  readonly hasEndedWithManager: boolean;
   /** The reason for its end, according to systemd. */
   readonly end: RunEnd | undefined;
   readonly startMs: number | undefined;
@@ -72,10 +74,19 @@ const isPlannedEnd = beginsWith(
   'stopping etcd that was reading backup',
 );
 
+const isSeenExit = beginsWith('etcd process exited ');
+
+/** etcd-manager logs nothing when a signal ends it. Its first line is its name. */
+function findManagerRestart(entries: readonly Entry[]): number | undefined {
+  const start = entries.findLastIndex((entry) => isStart(entry) || isServing(entry));
+  const index = entries.findIndex(({ message }, at) => at > start && message === 'etcd-manager');
+  return start < 0 || index < 0 || entries.slice(start, index).some(isSeenExit) ? undefined : index;
+}
+
 /** etcd-manager also announces the stop of an etcd that has already crashed. */
 function findStopIndex(entries: readonly Entry[], end: RunEnd | undefined): number {
   const isStop = (entry: Entry) => isSignal(entry) || (end?.reason === 'planned' && entry === end.entry);
-  const exit = entries.findIndex(beginsWith('etcd process exited '));
+  const exit = entries.findIndex(isSeenExit);
   return entries.findIndex((entry, at) => isStop(entry) || (isPlannedEnd(entry) && (exit < 0 || at < exit)));
 }
 
@@ -121,6 +132,7 @@ function describeRun(part: Omit<LogPart, 'lines'>, entries: readonly Entry[]): R
   const stop = findStopIndex(entries, end);
   const served = entries.findLastIndex(isServing);
   const fatal = findFatal(entries.slice(served + 1, stop < 0 ? undefined : stop));
+  const managerRestart = findManagerRestart(entries);
   const isMarkMissing =
     (part.isCut && !entries.some(isStart)) || (part.isQuiet === true && fatal === undefined);
   return {
@@ -129,9 +141,11 @@ function describeRun(part: Omit<LogPart, 'lines'>, entries: readonly Entry[]): R
     fatal,
     hasServed: served >= 0 || (isMarkMissing && !entries.some(isWaiting)),
     isStopped: stop >= 0,
+    hasEndedWithManager: managerRestart !== undefined,
     end,
     startMs: entries.find(({ atMs }) => atMs !== undefined)?.atMs,
-    endMs: entries.findLast(({ kind }) => kind !== 'systemd' && kind !== 'other')?.atMs,
+    endMs: entries.slice(0, managerRestart).findLast(({ kind }) => kind !== 'systemd' && kind !== 'other')
+      ?.atMs,
   };
 }
 

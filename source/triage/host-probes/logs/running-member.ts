@@ -70,7 +70,10 @@ export async function readLogEvidence(
   const kill =
     killed.length === 0 ? undefined : await findOomKill({ host, etcd, runs }, killed, nowMs, 1_500);
   const value = {
-    failedRuns: failed.map(describeRun),
+    // The OOM killer may end the whole container, which looks like a restart of etcd-manager.
+    failedRuns: failed
+      .filter((run) => !run.hasEndedWithManager || run.fatal !== undefined || kill?.cause !== undefined)
+      .map(describeRun),
     oomKill: kill?.cause?.evidence,
     restarts: areLogsRemoved && ofPod.every(hasFailed) ? last.restarts : undefined,
     slowRequests: sumUpSlowRequests(last.source, recent),

@@ -78,6 +78,7 @@ const served = ['Running: ', 'ready to serve client requests']
   .join('');
 const stop = line('Stopping etcd for reconfigure request: header:{}') + line('killing etcd with datadir /d');
 const exit = line('etcd process exited (datadir /d; pid=7); exitCode=-1, exitErr=<nil>');
+const managerStart = `etcd-manager\n${line('peerClientIPs: [10.77.0.1]')}`;
 
 async function readLog(t: TestContext, log: string) {
   const host = await tree(t, {
@@ -90,17 +91,21 @@ async function readLog(t: TestContext, log: string) {
   return { host: hostOf(etcd), hostLog };
 }
 
-test('a run has crashed only if it ended before etcd-manager announced a stop', async (t) => {
+test('a run has crashed only if it ended before etcd-manager announced a stop, or was restarted', async (t) => {
   const restore =
     line('starting etcd to read backup') + served + line('stopping etcd that was reading backup');
   for (const [end, crashes] of [
     [stop + exit, 0],
     [restore + exit + stop + exit, 0],
     [exit, 3],
+    [managerStart, 0],
+    [exit + managerStart, 3],
+    [`panic: bad page\n${managerStart}`, 3],
+    ['', 3],
     [exit + stop, 3],
     [`panic: bad page\n${stop}`, 3],
   ] as const) {
-    const { hostLog } = await readLog(t, (served + end).repeat(3) + served);
+    const { hostLog } = await readLog(t, managerStart + (served + end).repeat(3) + served);
     assert.equal(hostLog.known && hostLog.value.failedRuns.length, crashes, end);
   }
 });
