@@ -52,6 +52,7 @@ type OfEtcd =
   | 'sql-store'
   | 'start-failure'
   | 'supervisor'
+  | 'unit-limit'
   | 'versions';
 
 type OfKubernetes =

@@ -41,6 +41,8 @@ export type Trait =
   | 'about-absent-member'
   /** Too few members run for a quorum. */
   | 'about-lost-quorum'
+  /** systemd is going to end a member that serves. */
+  | 'about-unit-limit'
   /** A program of the control plane has stopped its work. */
   | 'about-program'
   /** The problem is expected while an upgrade restarts the affected component, or a component that it depends on. */

@@ -7,10 +7,14 @@ export type RunEnd = EndReason & {
   readonly entry: Entry;
 };
 
+/** The limits of a unit at which systemd ends a run. */
+export const unitLimits = ['start-timeout', 'time-limit', 'watchdog'] as const;
+export type UnitLimit = (typeof unitLimits)[number];
+
 export type EndReason =
   | {
       /** `planned`: somebody has stopped or restarted the unit. */
-      readonly reason: 'planned' | 'start-timeout' | 'time-limit' | 'watchdog' | 'oom-kill';
+      readonly reason: 'planned' | UnitLimit | 'oom-kill';
     }
   /** The signal's name has no `SIG`. systemd has not sent it. */
   | { readonly reason: 'signal'; readonly signal: string }

@@ -10,6 +10,13 @@ export interface LoadedState {
   readonly activity: 'active' | 'restarting' | 'stopped';
   /** The time that a start may take, such as `1min 30s`. Undefined if it has no limit. Safe text. */
   readonly startTimeout: string | undefined;
+  /** `WatchdogSec` and `RuntimeMaxSec`, in the same form. */
+  readonly watchdog: string | undefined;
+  readonly runtimeMax: string | undefined;
+  /** Such as `start` or `running`. Safe text. */
+  readonly subState: string | undefined;
+  /** Such as `notify`. Safe text. */
+  readonly type: string | undefined;
 }
 
 const timeoutMs = 1_500;
@@ -22,7 +29,8 @@ export const readLoadedState = oncePerHost(async (host, unit: string): Promise<L
   if (!(await isThisMachine(host)) || !(await host.exists('/run/systemd/system'))) {
     return undefined;
   }
-  const properties = '--property=LoadState,SubState,Job,NeedDaemonReload,TimeoutStartUSec';
+  const properties =
+    '--property=LoadState,SubState,Job,NeedDaemonReload,Type,TimeoutStartUSec,WatchdogUSec,RuntimeMaxUSec';
   const command = ['systemctl', 'show', properties, '--', `${unit}.service`];
   return parseLoadedState((await readOutput(command, readEnvironment(), timeoutMs)) ?? '');
 });
@@ -31,11 +39,17 @@ export function parseLoadedState(output: string): LoadedState | undefined {
   if (!/^LoadState=(?!not-found)/mu.test(output)) {
     return undefined;
   }
+  const find = (name: string) => new RegExp(`^${name}=([\\w. -]{1,40})$`, 'mu').exec(output)?.[1];
+  // No limit is `infinity` or `0`.
+  const findLimit = (name: string) => find(`${name}USec`)?.match(/^[1-9].*/u)?.[0];
   return {
     needsReload: /^NeedDaemonReload=yes$/mu.test(output),
     activity: parseActivity(output),
-    // No limit is `infinity`, or `0` before systemd 229.
-    startTimeout: /^TimeoutStartUSec=([1-9][\w. ]{1,40})$/mu.exec(output)?.[1],
+    startTimeout: findLimit('TimeoutStart'),
+    watchdog: findLimit('Watchdog'),
+    runtimeMax: findLimit('RuntimeMax'),
+    subState: find('SubState'),
+    type: find('Type'),
   };
 }
 

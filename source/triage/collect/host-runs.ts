@@ -4,7 +4,7 @@ import { findValue } from '../etcd/probe-result.js';
 import type { HostProbes } from './host-report.js';
 import { settle } from './observe.js';
 
-const stoppedAgeMaxMs = 10_000;
+const unsettledAgeMaxMs = 10_000;
 
 /** The record gains a run or a leader only if this text changes, or while the member does not serve. */
 function describeServing(evidence: ClusterEvidence): string | undefined {
@@ -25,7 +25,8 @@ export async function readHostRuns(
   const serving = describeServing(evidence);
   if (previous?.hostRuns !== undefined && describeServing(previous) === serving) {
     const ageMs = evidence.probedAtMs - previous.hostRuns.readAtMs;
-    if (serving !== undefined || ageMs < stoppedAgeMaxMs) {
+    const isStarting = findValue(previous.hostRuns)?.unit?.limits['start-timeout'] !== undefined;
+    if ((serving !== undefined && !isStarting) || ageMs < unsettledAgeMaxMs) {
       return previous.hostRuns;
     }
   }

@@ -1,4 +1,5 @@
 import type { ManagedCluster } from '../../etcd/distributions/manager-store.js';
+import type { UnitLimit } from '../../host/logs/run-end.js';
 import type { Facts } from '../facts.js';
 
 /** What the log of this host's member says about its recent past, while it runs. All text is safe, and has no values. */
@@ -83,6 +84,8 @@ export interface FailedRun {
   readonly fatal: Facts | undefined;
   /** The reason for its end, according to systemd. */
   readonly ending?: string | undefined;
+  /** Set if systemd has ended it at a limit of the unit. */
+  readonly limit?: UnitLimit | undefined;
   /** The title of the cause, if the line is known. */
   readonly cause: string | undefined;
 }

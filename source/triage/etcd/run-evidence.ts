@@ -1,5 +1,6 @@
 import type { PodRun } from '../../host/containers/pod-runs.js';
-import { describeRunEnd, type EndReason } from '../../host/logs/run-end.js';
+import { describeRunEnd, type EndReason, type UnitLimit } from '../../host/logs/run-end.js';
+import type { LoadedState } from '../../host/systemd/loaded-state.js';
 
 /** The runs of this host's etcd, from its supervisor and its log. Times are wall times of this host. */
 export interface RunRecord {
@@ -7,6 +8,17 @@ export interface RunRecord {
   readonly runs: readonly RecordedRun[];
   /** The automatic restarts that the kubelet or systemd has counted. */
   readonly restarts: number | undefined;
+  /** Undefined unless etcd has a unit of its own, and systemd has responded. */
+  readonly unit?: RecordedUnit | undefined;
+}
+
+export interface RecordedUnit extends Pick<LoadedState, 'subState' | 'type'> {
+  /** Without `.service`. Hostile text. */
+  readonly name: string;
+  /** The limits that can still end the present run, with values such as `1min 30s`. */
+  readonly limits: { readonly [Limit in UnitLimit]?: string | undefined };
+  /** True if systemd has logged a notification from a process that may not send one. */
+  readonly hasIgnoredNotification: boolean;
 }
 
 export interface RecordedRun {
@@ -17,6 +29,8 @@ export interface RecordedRun {
   readonly toMs: number;
   /** True if the beginning of the run was not read, so that it started before `fromMs`. */
   readonly isCut: boolean;
+  /** The time from when it began to serve until the record was read. Undefined if it has not served. */
+  readonly servedMs?: number | undefined;
   /** Undefined while the run continues, and if nothing has witnessed its end. */
   readonly end: RecordedEnd | undefined;
   /** Oldest first. */

@@ -38,6 +38,7 @@ import { contendedCpu, withBusyClient, withCounts, withHostLoad } from './load-e
 import { withSteadyCalls } from './refused-calls.js';
 import { splitOf } from './split-evidence.js';
 import { aloneAndDown, downWithQuorum, staleDatabase, withStartCause, wrongOwner } from './start-causes.js';
+import { runOf, startingUnit, withUnit } from './unit-runs.js';
 
 const fiveMinutesMs = 300_000;
 
@@ -383,6 +384,7 @@ export const exampleClusters: Readonly<Record<EtcdRule, readonly ClusterEvidence
       },
     }),
   ],
+  'unit-limit': [withUnit(startingUnit, [runOf(30)])],
   'crash-loop': [
     withHostLog({
       restarts: 4,

@@ -1,6 +1,7 @@
+import { shellWord } from '../../../../node-core/shared/shell-word.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { TypedCommand } from '../../../messages/typed-command.js';
-import { hostCommand } from '../../../messages/typed-command.js';
+import { hostCommand, shellCommand } from '../../../messages/typed-command.js';
 import { restartPods } from '../steps/pods.js';
 import type { Condition, RemedyStep } from '../steps/remedy-step.js';
 import type { SupervisedMember, Supervisor } from './supervisor.js';
@@ -10,6 +11,18 @@ export const reloadUnits: RemedyStep = {
   text: 'Reload the units',
   command: hostCommand('systemctl', 'daemon-reload'),
 };
+
+/** @param lines settings of `[Service]`, without quotes or `%` */
+export function addDropIn(unit: string, name: string, lines: readonly string[]): readonly TypedCommand[] {
+  const directory = `/etc/systemd/system/${unit}.service.d`;
+  // systemd applies the drop-ins in the order of their names.
+  const file = shellWord(safeText(`${directory}/zz-${name}.conf`));
+  return [
+    hostCommand('mkdir', '-p', directory),
+    shellCommand(`printf '[Service]\\n${lines.join('\\n')}\\n' | tee ${file}`),
+    reloadUnits.command,
+  ];
+}
 
 export function superviseUnit(unit: string, member: SupervisedMember): Supervisor {
   const start = (until?: Condition): readonly RemedyStep[] => [

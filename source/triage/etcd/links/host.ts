@@ -9,11 +9,12 @@ import { clockRule } from '../rules/clock.js';
 import { crashLoopRule } from '../rules/crash-loop.js';
 import { repairRule } from '../rules/repair.js';
 import { supervisorRule } from '../rules/supervisor.js';
+import { unitLimitRule } from '../rules/unit-limit.js';
 import { explainMissingMember } from './without-member.js';
 
 export const hostLink = {
   id: 'host',
-  rules: [clockRule, repairRule, supervisorRule, crashLoopRule],
+  rules: [clockRule, repairRule, supervisorRule, unitLimitRule, crashLoopRule],
   prove: proveHost,
 } as const;
 

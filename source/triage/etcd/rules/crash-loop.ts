@@ -10,6 +10,7 @@ import { type FailedRun, failureWindowMs, type LogEvidence } from '../log-eviden
 import { findValue } from '../probe-result.js';
 import { memberLabel } from '../responding-members.js';
 import { kernelMessages } from '../start/messages/host.js';
+import { findEndingLimit } from '../unit-limit.js';
 
 const loopLength = 3;
 /** Reboots and operators also stop etcd. So without a known cause, only this many stops count as a loop. */
@@ -31,13 +32,16 @@ export const crashLoopRule = defineRule('crash-loop', 'processes', codes, judgeC
 /** Judges the earlier runs of etcd. Failed starts before a successful start are only a remark. */
 function judgeCrashLoop(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const [member, log] = [findServingOnHost(evidence), findValue(evidence.hostLog)];
-  if (member === undefined || log === undefined) {
+  if (member === undefined || log === undefined || findEndingLimit(evidence) !== undefined) {
     return [];
   }
   const { probedAtMs } = evidence;
-  const crashes = log.failedRuns.filter(
-    ({ hasServed, isStopped, endMs }) => hasServed && !isStopped && probedAtMs - endMs < hourMs,
-  );
+  const unit = findValue(evidence.hostRuns)?.unit;
+  const canRecur = ({ limit }: FailedRun): boolean =>
+    limit === undefined || unit === undefined || unit.limits[limit] !== undefined;
+  const crashes = log.failedRuns
+    .filter(canRecur)
+    .filter(({ hasServed, isStopped, endMs }) => hasServed && !isStopped && probedAtMs - endMs < hourMs);
   const isConfirmed = log.oomKill !== undefined || mayHaveBackedOff(evidence, member, crashes.at(-1));
   const isLooping =
     (isConfirmed ? countRestarts(log, crashes, probedAtMs - hourMs) : crashes.length) >= loopLength;

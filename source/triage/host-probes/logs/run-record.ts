@@ -2,17 +2,20 @@
 
 import { hourMs } from '../../../base/text/quantities.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { type PodRun, readPodRuns } from '../../../host/containers/pod-runs.js';
 import { ignoreFailedReads } from '../../../host/failed-reads.js';
 import type { HostFiles } from '../../../host/host-files.js';
-import { findRuns, type Run } from '../../../host/logs/runs.js';
+import { findRuns, isServing, type Run } from '../../../host/logs/runs.js';
 import { ignoreGaps } from '../../../host/probe-budget.js';
+import { readLoadedState } from '../../../host/systemd/loaded-state.js';
 import { buildProbeFailure } from '../../collect/requests.js';
 import type { ProbeResult } from '../../etcd/evidence.js';
 import {
   findContainerEnd,
   type RecordedEnd,
   type RecordedRun,
+  type RecordedUnit,
   type RunRecord,
 } from '../../etcd/run-evidence.js';
 import { readEtcdLog } from './etcd-log.js';
@@ -33,7 +36,7 @@ export async function readRunRecord(
   const containers = runs.some(({ pod }) => pod)
     ? await ignoreFailedReads(() => readPodRuns(host, 'etcd'))
     : [];
-  const recorded = runs.map((run) => recordRun(run, containers));
+  const recorded = runs.map((run) => recordRun(run, containers, nowMs));
   const killedAt = recorded.findLastIndex(
     (run, at) => run !== undefined && nowMs - run.toMs < hourMs && mayBeOomKill(run, at === runs.length - 1),
   );
@@ -46,7 +49,31 @@ export async function readRunRecord(
   const explained = recorded.flatMap((run, at): RecordedRun | [] =>
     run && at === killedAt && kill?.cause ? { ...run, end: { reason: 'oom-kill' } } : (run ?? []),
   );
-  return { known: true, value: { runs: explained, restarts: countRestarts(runs) } };
+  const unit = await recordUnit(host, etcd, runs);
+  return { known: true, value: { runs: explained, restarts: countRestarts(runs), unit } };
+}
+
+async function recordUnit(
+  host: HostFiles,
+  etcd: HostEtcd,
+  runs: readonly Run[],
+): Promise<RecordedUnit | undefined> {
+  const name = supervisorOf(etcd).etcdUnit;
+  const state = name === undefined ? undefined : await readLoadedState(host, name);
+  if (name === undefined || state === undefined) {
+    return undefined;
+  }
+  const { subState, type, activity, startTimeout, watchdog, runtimeMax } = state;
+  const hasStarted = /^(?:running|exited|reload)/u.test(subState ?? '');
+  const limits = {
+    'start-timeout': hasStarted ? undefined : startTimeout,
+    watchdog,
+    'time-limit': runtimeMax,
+  };
+  const hasIgnoredNotification = (runs.findLast(({ hasServed }) => hasServed)?.entries ?? []).some(
+    ({ kind, message }) => kind === 'systemd' && message.includes('but reception only permitted for'),
+  );
+  return { name, subState, type, limits: activity === 'stopped' ? {} : limits, hasIgnoredNotification };
 }
 
 /** With cgroup v1, and if the whole host lacks memory, only the kernel's log names the OOM killer. */
@@ -65,7 +92,7 @@ function countRestarts(runs: readonly Run[]): number | undefined {
 const startSlackMs = 1_000;
 
 /** Returns undefined for lines without a time, and for lines of systemd about a process that never ran. */
-function recordRun(run: Run, containers: readonly PodRun[]): RecordedRun | undefined {
+function recordRun(run: Run, containers: readonly PodRun[], nowMs: number): RecordedRun | undefined {
   const { startMs, endMs, isCut, entries } = run;
   if (startMs === undefined || endMs === undefined) {
     return undefined;
@@ -79,6 +106,7 @@ function recordRun(run: Run, containers: readonly PodRun[]): RecordedRun | undef
     fromMs: container?.startMs ?? startMs,
     toMs,
     isCut: isCut && container === undefined,
+    servedMs: run.hasServed ? nowMs - (entries.find(isServing)?.atMs ?? startMs) : undefined,
     end: findEnd(run, ofContainer),
     ...readLeaderLines(entries, toMs),
   };

@@ -2,7 +2,7 @@ import { minuteMs } from '../../../base/text/quantities.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import type { HostFiles } from '../../../host/host-files.js';
-import { describeRunEnd } from '../../../host/logs/run-end.js';
+import { describeRunEnd, unitLimits } from '../../../host/logs/run-end.js';
 import { findRuns, isServing, type Run } from '../../../host/logs/runs.js';
 import { readUnitActivity } from '../../../host/units.js';
 import { buildProbeFailure } from '../../collect/requests.js';
@@ -134,6 +134,7 @@ function describeRun(run: Run): FailedRun {
     endMs: fatal?.atMs ?? endMs,
     hasServed,
     isStopped: isStopped && fatal === undefined && !isEndedBySystemd(run),
+    limit: unitLimits.find((limit) => limit === end?.reason),
     ending: end && describeRunEnd(end),
     fatal: cause?.evidence,
     cause: cause?.concerns === 'unknown' ? undefined : cause?.title,

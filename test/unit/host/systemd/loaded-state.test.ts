@@ -3,16 +3,32 @@ import { test } from 'node:test';
 import { parseLoadedState } from '../../../../source/host/systemd/loaded-state.js';
 
 test('systemctl show says whether a unit needs a reload, and how long its start may take', () => {
-  assert.deepEqual(parseLoadedState('TimeoutStartUSec=1min 30s\nLoadState=loaded\nNeedDaemonReload=yes\n'), {
-    needsReload: true,
-    activity: 'active',
-    startTimeout: '1min 30s',
-  });
-  assert.deepEqual(parseLoadedState('TimeoutStartUSec=infinity\nLoadState=loaded\nNeedDaemonReload=no\n'), {
-    needsReload: false,
-    activity: 'active',
-    startTimeout: undefined,
-  });
+  assert.deepEqual(
+    parseLoadedState(
+      'TimeoutStartUSec=1min 30s\nLoadState=loaded\nNeedDaemonReload=yes\nType=notify\nSubState=start\nWatchdogUSec=30s\nRuntimeMaxUSec=1d\n',
+    ),
+    {
+      needsReload: true,
+      activity: 'active',
+      startTimeout: '1min 30s',
+      watchdog: '30s',
+      runtimeMax: '1d',
+      subState: 'start',
+      type: 'notify',
+    },
+  );
+  assert.deepEqual(
+    parseLoadedState('TimeoutStartUSec=infinity\nLoadState=loaded\nNeedDaemonReload=no\nWatchdogUSec=0\n'),
+    {
+      needsReload: false,
+      activity: 'active',
+      startTimeout: undefined,
+      watchdog: undefined,
+      runtimeMax: undefined,
+      subState: undefined,
+      type: undefined,
+    },
+  );
 });
 
 test('a unit that systemd is about to start differs from one that stays down', () => {

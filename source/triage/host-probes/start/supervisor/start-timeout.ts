@@ -1,12 +1,9 @@
 /** Finds out whether systemd ends etcd before it can finish its start. */
 
-import { shellWord } from '../../../../../node-core/shared/shell-word.js';
-import { safeText } from '../../../../base/text/safe-text.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
-import { reloadUnits } from '../../../../etcd/distributions/supervisors/unit.js';
+import { addDropIn } from '../../../../etcd/distributions/supervisors/unit.js';
 import { isSnapshotStart, isWaiting } from '../../../../host/logs/runs.js';
 import { readLoadedState } from '../../../../host/systemd/loaded-state.js';
-import { hostCommand, shellCommand } from '../../../../messages/typed-command.js';
 import { createWitness, type StartCause } from '../../../etcd/start/cause.js';
 import { citeLine } from '../../../facts.js';
 import { buildStep, joinAdvice } from '../../../finding.js';
@@ -31,9 +28,6 @@ export async function findStartTimeout({
     return undefined;
   }
   const limit = (await readLoadedState(host, unit))?.startTimeout;
-  const directory = `/etc/systemd/system/${unit}.service.d`;
-  // systemd applies the drop-ins in the order of their names.
-  const file = shellWord(safeText(`${directory}/zz-start-timeout.conf`));
   return {
     id: 'stopped-repeatedly',
     concerns: 'host',
@@ -48,9 +42,7 @@ export async function findStartTimeout({
     ...joinAdvice(
       buildStep(
         'give the start unlimited time, with TimeoutStartSec=0',
-        hostCommand('mkdir', '-p', directory),
-        shellCommand(`printf '[Service]\\nTimeoutStartSec=0\\n' | tee ${file}`),
-        reloadUnits.command,
+        ...addDropIn(unit, 'start-timeout', ['TimeoutStartSec=0']),
       ),
     ),
   };
