@@ -4,6 +4,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import { isKubernetesLink } from '../../triage/chain/links.js';
 import { findDownMember } from '../../triage/etcd/down-member.js';
 import { findMemberOnHost } from '../../triage/etcd/host.js';
+import { findValue } from '../../triage/etcd/probe-result.js';
 import { memberLabel } from '../../triage/etcd/responding-members.js';
 import { findLoginRefusal, hasQuorum } from '../../triage/etcd/rules/quorum.js';
 import { hasCauseTrait } from '../../triage/etcd/start/cause.js';
@@ -47,6 +48,22 @@ function findSilentKubelet(
     : undefined;
 }
 
+export const startsEtcd = ({ remedy }: Journal): boolean =>
+  remedy.steps.some(({ etcd }) => etcd === 'starts');
+
+/** etcd can serve while systemd still waits for its start, and then ends it at the timeout. */
+function findUnfinishedStart(journal: Journal, { etcd, findings }: RemedyContext): string | undefined {
+  const unit = findValue(etcd.hostRuns)?.unit;
+  if (unit === undefined || !startsEtcd(journal)) {
+    return undefined;
+  }
+  const isInactive = unit.limits['start-timeout'] !== undefined || unit.subState === 'failed';
+  return (
+    findings.find((each) => hasTrait(each, 'about-unit-limit'))?.title ??
+    (isInactive ? `${safeText(unit.name)}.service has not become active` : undefined)
+  );
+}
+
 /** Returns the reason why the repair is not verified. Undefined if it has worked. */
 export function explainUnverified(journal: Journal, context: RepairContext): string | undefined {
   const { etcd, kubernetes, findings } = context;
@@ -85,5 +102,9 @@ export function explainUnverified(journal: Journal, context: RepairContext): str
     return 'the API server of this host is not ready';
   }
   const doubt = context.examined.chain.find(({ id, state }) => id === link && state === 'unchecked')?.finding;
-  return findSilentKubelet(journal, context) ?? (isKubernetesLink(link) ? doubt?.title : undefined);
+  return (
+    findUnfinishedStart(journal, context) ??
+    findSilentKubelet(journal, context) ??
+    (isKubernetesLink(link) ? doubt?.title : undefined)
+  );
 }

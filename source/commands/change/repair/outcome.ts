@@ -29,6 +29,7 @@ import { hasQuorum } from '../../../triage/etcd/rules/quorum.js';
 import type { Finding } from '../../../triage/finding.js';
 import { listChangeLines } from '../../../triage/finding-details.js';
 import { findingJson, optionJson } from '../../../triage/report/finding-json.js';
+import { hasTrait } from '../../../triage/traits.js';
 import type { Invocation } from '../../shared/command.js';
 import { findingText, formatTitle } from '../../shared/output/findings.js';
 import { indent } from '../../shared/output/indent.js';
@@ -213,7 +214,8 @@ export async function finishRepair(
     await removeJournal(invocation.io.env);
   }
   const next = [...session.advice, ...(remedy.afterwards ?? [])];
-  const common = { findings, result, headline: critical, next, journal };
+  const ofUnit = findings.find((each) => hasTrait(each, 'about-unit-limit'));
+  const common = { findings, result, headline: critical ?? ofUnit, next, journal };
   if (shortfall === undefined && critical !== undefined) {
     const again = {
       text: 'To repair the next problem, if repair has a remedy',
@@ -237,7 +239,8 @@ export async function finishRepair(
     return printOutcome({ ...common, outcome: 'done', message, next: [check, ...next] }, flags, invocation);
   }
   if (shortfall === undefined) {
-    const message = `${isPartial || findings.some(({ severity }) => severity === 'critical') ? 'done on this host' : 'repaired'}: ${remedy.title}`;
+    const isBroken = ofUnit !== undefined || findings.some(({ severity }) => severity === 'critical');
+    const message = `${isPartial || isBroken ? 'done on this host' : 'repaired'}: ${remedy.title}`;
     return printOutcome({ ...common, outcome: 'done', message }, flags, invocation);
   }
   const undo = await adviseUndo();

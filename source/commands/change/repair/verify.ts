@@ -5,11 +5,17 @@ import { explainGaps } from '../../../actions/repair/gaps.js';
 import type { Journal } from '../../../actions/repair/journal.js';
 import type { RepairContext } from '../../../actions/repair/remedy.js';
 import { WaitFailure, waitUntil } from '../../../actions/repair/run-step.js';
-import { awaitsOtherHosts, explainUnverified, isOfOtherNodes } from '../../../actions/repair/verification.js';
+import {
+  awaitsOtherHosts,
+  explainUnverified,
+  isOfOtherNodes,
+  startsEtcd,
+} from '../../../actions/repair/verification.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { isKubernetesLink } from '../../../triage/chain/links.js';
 import { recordAwaitedMembers } from '../../../triage/host-probes/membership/awaited-members.js';
 import { leaseTakeoverMs, retryBackOffMaxMs } from '../../../triage/kubernetes/host-state.js';
+import { hasTrait } from '../../../triage/traits.js';
 import { ProgressLine } from '../../shared/progress.js';
 import type { RepairSession } from './session.js';
 
@@ -46,7 +52,9 @@ async function examine(session: RepairSession, journal: Journal) {
   const critical = breaks.find((each) => each.severity === 'critical' && !isOfOtherNodes(each, diagnosis));
   // Only Kubernetes needs time to notice the repair.
   const waitReason = shortfall ?? (isKubernetesLink(critical?.link) ? critical?.title : undefined);
-  return { diagnosis, shortfall, critical, isPartial, waitReason };
+  // A limit of the unit does not pass with time.
+  const isFinal = startsEtcd(journal) && breaks.some((each) => hasTrait(each, 'about-unit-limit'));
+  return { diagnosis, shortfall, critical, isPartial, waitReason: isFinal ? undefined : waitReason };
 }
 
 async function awaitApiServer(session: RepairSession, line: ProgressLine) {

@@ -7,6 +7,7 @@ import {
   explainUnverified,
   isOfOtherNodes,
 } from '../../../../source/actions/repair/verification.js';
+import { supervisorOf } from '../../../../source/etcd/distributions/registry.js';
 import { onExamined } from '../../../../source/messages/typed-command.js';
 import type { Finding } from '../../../../source/triage/finding.js';
 import type { LeaseEvidence, NodeEvidence } from '../../../../source/triage/kubernetes/evidence.js';
@@ -24,6 +25,7 @@ import {
 } from '../../../support/repair/diagnoses.js';
 import { probedAtMs } from '../../../support/triage/cluster-evidence.js';
 import { aloneAndDown, downWithQuorum } from '../../../support/triage/start-causes.js';
+import { startingUnit, withUnit } from '../../../support/triage/unit-runs.js';
 
 const repaired = problemOf('member-down', { link: 'member' });
 const plain = journalOf([], { finding: repaired });
@@ -39,6 +41,17 @@ test('a repair has failed while its finding, or another break of its link, is le
   assert.equal(judgeFinding(plain, problemOf('other', { link: 'member' })), 'other');
   assert.equal(judgeFinding(plain, problemOf('other', { link: 'controllers' })), undefined);
   assert.equal(judgeFinding(journalOf([]), problemOf('alarm', { link: 'consensus' })), 'alarm');
+});
+
+test('a start is not proven until systemd has accepted it', () => {
+  const started = journalOf(supervisorOf({ installation: { kind: 'service', unit: 'etcd' } }).start());
+  const judgeUnit = (journal: Journal, unit: Parameters<typeof withUnit>[0]) =>
+    judge(journal, { etcd: { ...healthy, hostRuns: withUnit(unit, []).hostRuns } });
+  assert.match(judgeUnit(started, startingUnit) ?? '', /etcd\.service/u);
+  assert.match(judgeUnit(started, { subState: 'failed' }) ?? '', /etcd\.service/u);
+  assert.equal(judgeUnit(started, { subState: 'running' }), undefined);
+  assert.equal(judgeUnit(started, undefined), undefined);
+  assert.equal(judgeUnit(plain, startingUnit), undefined);
 });
 
 test('only a warning about other members is left to their hosts', () => {
