@@ -246,10 +246,7 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
   if (isConnected) {
     return { ...found, ...own, ...resolveLoopback(discovery, wantsTls) };
   }
-  const resolved =
-    chosen?.found === undefined
-      ? chosen && (await resolveUnusable(chosen, inputs))
-      : await resolveEndpoints(chosen.found, { ...chosen, attempts: discovery.attempts }, registry, inputs);
+  const resolved = chosen && (await resolveInstance(chosen, discovery, registry, inputs));
   if (resolved !== undefined) {
     return { ...found, ...own, ...resolved, isOfInstance: true };
   }
@@ -258,6 +255,34 @@ async function searchHost(inputs: ResolveInputs): Promise<Resolved> {
     return { ...found, ownMember: discovery.etcd, ...resolveWithoutCertificates(discovery) };
   }
   throw await explainNoEtcd(host, discovery, search, { state, sudoCommand: inputs.sudoCommand });
+}
+
+async function resolveInstance(
+  chosen: NonNullable<InstanceSearch['chosen']>,
+  { attempts }: Discovery,
+  registry: RegistryPlaces,
+  inputs: ResolveInputs,
+): Promise<BareEndpoint | undefined> {
+  if (chosen.withoutAddress === undefined) {
+    return chosen.found === undefined
+      ? resolveUnusable(chosen, inputs)
+      : resolveEndpoints(chosen.found, { ...chosen, attempts }, registry, inputs);
+  }
+  const { source, evidence, setup } = chosen.withoutAddress;
+  const isSecure = setup?.settings.get('listen-client-urls')?.startsWith('https:');
+  // The client needs an endpoint, and it must fail, because any server there would be another etcd.
+  const endpoint = `${isSecure ? 'https' : 'http'}://${loopback}`;
+  if (await inputs.acceptsConnections(endpoint)) {
+    return undefined;
+  }
+  return {
+    defaults: { source, values: new Map([['endpoints', endpoint]]) },
+    source,
+    notes: [
+      `found ${evidence}, which is stopped and publishes no port; once it runs, run etcdscope again`,
+      `  its log: ${renderForCaller(supervisorOf(chosen.etcd).commands.log)}`,
+    ],
+  };
 }
 
 function resolveLoopback(discovery: Discovery, wantsTls: boolean) {

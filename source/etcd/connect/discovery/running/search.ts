@@ -25,6 +25,8 @@ export interface InstanceSearch {
   /** True if the operator has to choose. */
   readonly hasSeveral: boolean;
   readonly chosen?: Discovery & {
+    /** Set for a stopped container that publishes no port, and so has no endpoint. */
+    readonly withoutAddress?: Candidate;
     /** Never changes to another instance. */
     readHost(host: HostFiles): Promise<{ certificateFiles: Discovery['files'] } & Pick<Discovery, 'etcd'>>;
   };
@@ -52,7 +54,8 @@ export async function searchInstances(
   );
   const search = { describe: () => describeAll(all, inputs), hasSeveral: others.length > 0 };
   const candidate = first && findCandidate(first);
-  if (candidate === undefined || candidate.endpoints.length === 0 || search.hasSeveral) {
+  const hasAddress = candidate?.endpoints.length !== 0;
+  if (candidate === undefined || (!hasAddress && first?.isRunning) || search.hasSeveral) {
     return search;
   }
   const readHost = async (host: HostFiles) => {
@@ -60,7 +63,8 @@ export async function searchInstances(
     const { files, etcd } = await connectTo((same && findCandidate(same)) ?? candidate, { ...inputs, host });
     return { certificateFiles: files, etcd };
   };
-  return { ...search, chosen: { ...(await connectTo(candidate, inputs)), readHost } };
+  const chosen = { ...(await connectTo(candidate, inputs)), readHost };
+  return { ...search, chosen: hasAddress ? chosen : { ...chosen, withoutAddress: candidate } };
 }
 
 /** The files of a Kubernetes node name the cluster's etcd, so any other etcd there is a tenant's. */

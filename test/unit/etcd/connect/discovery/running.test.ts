@@ -206,6 +206,16 @@ test('a port that is not published is reached at the address of the container', 
   assert.deepEqual((await resolve(host)).ownMember?.clientUrls, ['http://172.17.0.2:4001']);
 });
 
+test('a stopped container without a published port is the member, but never gets the port of another server', async (t) => {
+  const host = await tree(t, describeDocker('store', plain(2379), {}, { PortBindings: {} }));
+  const { ownMember, defaults } = await resolve(host, { acceptsConnections: async () => false });
+  // A connection with TLS would not probe the member's clear-text URL.
+  assert.match(defaults?.values.get('endpoints') ?? '', /^http:/u);
+  assert.equal(ownMember?.dataDirectory, '/var/lib/docker/volumes/store/_data');
+  await assert.rejects(resolve(host, { probeLoopback: async () => 'tls' }), /store is stopped/u);
+  assert.equal((await resolve(host, { probeLoopback: async () => 'plain' })).ownMember, undefined);
+});
+
 test('the etcd next to a crashed container does not take its place', async (t) => {
   const host = await tree(t, describeDocker('main', plain(2379)));
   await addProcess(host, 7, plain(4001));
