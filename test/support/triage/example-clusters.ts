@@ -702,7 +702,7 @@ function withHostLog(log: Partial<LogEvidence>): ClusterEvidence {
   return clusterOf(membersOf(3), { host: hostOf(), hostLog: { known: true, value, readAtMs: probedAtMs } });
 }
 
-function withHostChecks(checks: Partial<HostChecks>): ClusterEvidence {
+export function withHostChecks(checks: Partial<HostChecks>): ClusterEvidence {
   return clusterOf(membersOf(3), {
     host: hostOf(),
     hostChecks: { services: observed({ running: [], causes: [] }), ...checks },

@@ -53,13 +53,17 @@ function judgeHostConfiguration(evidence: ClusterEvidence): readonly Verdict<Cod
   return judges.flatMap((judge) => judge(evidence) ?? []);
 }
 
+const namedKeysMax = 5;
+
 function judgeIgnoredKeys({ start, hostChecks }: ClusterEvidence): Verdict<Code> | undefined {
   const keys = (start ?? hostChecks?.setup)?.remarks ?? [];
   const [first] = keys;
+  const names = keys.flatMap(({ remark }) => remark?.key ?? []).slice(0, namedKeysMax);
+  const rest = keys.length > names.length ? [`${keys.length - names.length} more`] : [];
   return (
     first && {
       ...reportOk(
-        keys.length === 1 ? first.title : `etcd ignores ${keys.length} keys of its configuration file`,
+        keys.length === 1 ? first.title : `etcd ignores the keys ${formatList([...names, ...rest])}`,
       ),
       code: 'config-keys-ignored',
       link: 'none',

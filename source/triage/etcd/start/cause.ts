@@ -110,7 +110,7 @@ export type StartCause = {
       /** Set if etcd finds existing data after the correction, although its present directory has none. */
       readonly leadsToData?: true;
       /** Set for an ignored key. It is a cause only if a failure follows from the flag that it leaves unset. */
-      readonly remark?: { readonly unsetFlag: string | undefined };
+      readonly remark?: { readonly unsetFlag: string | undefined; readonly key?: string };
     }
   | {
       /**

@@ -1,3 +1,4 @@
+import { safeText } from '../../../../base/text/safe-text.js';
 import { type IgnoredKey, listIgnoredKeys } from '../../../../etcd/distributions/ignored-keys.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
 import { isLoopbackUrl } from '../../../../host/network/address-syntax.js';
@@ -53,7 +54,11 @@ export function describeKeyCorrection(ignored: IgnoredKey): string {
 
 /** Returns a remark for each key, or a cause if the key keeps others from reaching a member that runs. */
 export async function checkIgnoredKeys(member: Member): Promise<readonly Correction[]> {
-  const reports = (await readIgnoredKeys(member)).map(async (ignored) => {
+  // Protections come first, because a title names only the first keys.
+  const keys = (await readIgnoredKeys(member)).toSorted(
+    (one, other) => Number(isProtection(other)) - Number(isProtection(one)),
+  );
+  const reports = keys.map(async (ignored) => {
     const { key, nearest } = ignored;
     const unsetFlag = nearest && !member.settings.has(nearest.flag) ? nearest.flag : undefined;
     const harm = await describeUnreachableUrl(member, unsetFlag);
@@ -64,7 +69,7 @@ export async function checkIgnoredKeys(member: Member): Promise<readonly Correct
         nearest && unsetFlag === undefined
           ? describeDuplicate(ignored, nearest.key)
           : describeKeyCorrection(ignored) + (movesData(member, unsetFlag) ? movingHint : ''),
-      ...(harm === undefined && { remark: { unsetFlag } }),
+      ...(harm === undefined && { remark: { unsetFlag, key: safeText(key) } }),
     });
   });
   return Promise.all(reports);

@@ -5,6 +5,7 @@ import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { settingsFromConfiguration } from '../../../../../source/host/settings.js';
 import { parseYaml } from '../../../../../source/host/yaml/read-yaml.js';
 import { findDownMember } from '../../../../../source/triage/etcd/down-member.js';
+import { judgeCluster } from '../../../../../source/triage/etcd/judge.js';
 import { formatFacts } from '../../../../../source/triage/facts.js';
 import { examineSetup } from '../../../../../source/triage/host-probes/configuration/examine-configuration.js';
 import { describeKeyCorrection } from '../../../../../source/triage/host-probes/configuration/flags/ignored-keys.js';
@@ -12,6 +13,7 @@ import { blameIgnoredKeys } from '../../../../../source/triage/host-probes/start
 import type { HostTree } from '../../../../support/hosts/host-tree.js';
 import { examineHost } from '../../../../support/hosts/service-host.js';
 import { createYamlHost, directoryKeys } from '../../../../support/hosts/yaml-host.js';
+import { withHostChecks } from '../../../../support/triage/example-clusters.js';
 import {
   downWithQuorum,
   staleDatabase,
@@ -188,4 +190,12 @@ test('the removal of a protection is never advised', async (t) => {
   ];
   assert.equal(advice.length, 4);
   assert.doesNotMatch(advice.join(), /remove/u);
+});
+
+test('the remark names the ignored keys, and a key about TLS is not left out for others', async (t) => {
+  const others = [1, 2, 3, 4, 5].map((ordinal) => `site${ordinal}: a\n`).join('');
+  const yaml = `${directoryKeys}\n${others}peer-transport-security: {peer-trusted-ca-file: a}`;
+  const findings = judgeCluster(withHostChecks({ setup: await examine(await createYamlHost(t, yaml)) }));
+  const remark = findings.find(({ code }) => code === 'config-keys-ignored');
+  assert.match(remark?.title ?? '', / peer-trusted-ca-file, site1, .* 1 more$/u);
 });
