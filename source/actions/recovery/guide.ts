@@ -379,6 +379,7 @@ function describeBrokenPath(
     first: [
       `${wait} The other members may run, and have all data: ${formatFacts(path.evidence)}.`,
       message`${editProse(joinSteps(path.next), 0, capitalize)}.`,
+      ...(path.commands?.length ? [message`For the commands, run ${onExamined('triage')}`] : []),
       ...(mayBeLost
         ? [message`Only if you have seen that the other hosts are lost permanently: ${lastResort}`]
         : []),

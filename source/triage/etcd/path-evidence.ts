@@ -1,3 +1,5 @@
+import type { HostCommand } from '../../messages/typed-command.js';
+
 /** A fault between this host and a member's peer URL that a stopped member or a lost host cannot explain. */
 export type PathFault =
   /** The name does not resolve, and the resolver or the name of this host's member fails too. */
@@ -6,9 +8,10 @@ export type PathFault =
   | { readonly step: 'route' }
   /**
    * The peer port cannot be reached, although another port of the same address responds. A rejection cannot be told
-   * from a drop, because Linux limits its ICMP errors to about one a second.
+   * from a drop, because Linux limits its ICMP errors to about one a second. `clientPort` is set if the client port
+   * cannot be reached either.
    */
-  | { readonly step: 'tcp'; readonly otherPort: number }
+  | { readonly step: 'tcp'; readonly otherPort: number; readonly clientPort?: number | undefined }
   /** The server responds with small packets, but its TLS handshake never arrives. */
   | { readonly step: 'tls' }
   /** The member responds at the URL in this host's configuration, and not at its URL in the member list. */
@@ -68,7 +71,21 @@ export interface UnreachedMember {
   readonly caller: string | undefined;
 }
 
+/** A command that opens ports in a firewall that is active on this host. */
+export interface FirewallOpening {
+  readonly tool: 'firewalld' | 'ufw' | 'nftables' | 'iptables';
+  readonly command: HostCommand;
+}
+
+/** The client and peer ports of the members, and the commands that open them for the members' addresses. */
+export interface MemberAccess {
+  readonly ports: readonly number[];
+  readonly openings: readonly FirewallOpening[];
+}
+
 export interface PeerPaths {
+  /** Set only if a firewall can explain a broken path. */
+  readonly access?: MemberAccess | undefined;
   readonly broken: readonly BrokenPath[];
   /** The other members that have responded at a peer URL as members of this cluster. Hostile text. */
   readonly proven: readonly string[];

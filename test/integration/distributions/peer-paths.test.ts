@@ -114,6 +114,23 @@ test('a firewall is named, and rescue refuses while the hosts behind it are up',
   assert.equal(allowed.code, 0, allowed.output);
 });
 
+test('the printed command opens both ports, and only for the members', async (t) => {
+  if (!haveKubernetes(t) || !haveEtcd(t, '3.6')) {
+    return;
+  }
+  const { first, onAll, restartFirst, write } = await startCluster(t, (ordinal) => `m${ordinal}.test`);
+  await onAll(filter('iif eth0 tcp dport { 2379, 2380 } reject with icmpx admin-prohibited'));
+  await restartFirst();
+  const [{ commands }] = parseJson(await etcdscope(first, 'triage -w json')).findings;
+  await onAll(commands.join('\n'));
+  await write();
+  await first.run('ip address add 10.9.0.99/24 dev eth0');
+  const request = (source: string) =>
+    first.run(`curl -sS -m 5 --noproxy '*' --interface ${source} http://10.9.0.2:2379/version`);
+  assert.match(await request('10.9.0.1'), /etcdserver/u);
+  await assert.rejects(request('10.9.0.99'));
+});
+
 test('a low MTU is told from frozen members, and lost hosts still lead to recover', async (t) => {
   if (!haveKubernetes(t) || !haveEtcd(t, '3.6')) {
     return;

@@ -5,8 +5,16 @@ import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { message, setting } from '../../../messages/message.js';
 import { hostCommand, onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import { quoteOwnLog } from '../../facts.js';
-import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
+import {
+  buildSubject,
+  defineRule,
+  joinAdvice,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+} from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
+import { adviseOpening, formatPorts } from '../firewall-advice.js';
 import {
   commandsOf,
   findHostEtcd,
@@ -195,6 +203,11 @@ function advise(
   const ports = formatList([...new Set(addresses.map(({ port }) => String(port)))]);
   const host = addresses[0]?.host ?? '';
   const then = 'The members then reconnect without a restart';
+  const blocked = [
+    ...addresses.map(({ port }) => port),
+    ...group.flatMap(({ fault }) => (fault.step === 'tcp' && fault.clientPort) || []),
+  ];
+  const access = findPeerPaths(evidence)?.access ?? { ports: blocked, openings: [] };
   switch (step) {
     case 'name':
       return {
@@ -210,8 +223,11 @@ function advise(
       };
     case 'tcp':
       return {
-        title: `this host cannot reach ${names} on port ${ports}`,
-        next: message`open TCP port ${ports} between the hosts of all members, in their firewalls and security groups. ${then}. If the port is open, check ${setting('listen-peer-urls')} on ${names}`,
+        title: `this host cannot reach ${names} on ${formatPorts(blocked)}`,
+        ...joinAdvice(
+          adviseOpening(access, 'each member’s host'),
+          message`if the peer port is open, check ${setting('listen-peer-urls')} on ${names}`,
+        ),
       };
     case 'tls':
       return {
@@ -245,9 +261,11 @@ function advise(
     case 'inbound':
       return {
         title: `the other members cannot connect to ${names} on port ${ports}`,
-        next: group.some(({ fault }) => fault.step === 'inbound' && fault.reason === 'not-listening')
-          ? message`add the peer URL of the member list to ${setting('listen-peer-urls')}, and restart etcd`
-          : `open TCP port ${ports} in the firewall and the security group of this host. ${then}`,
+        ...(group.some(({ fault }) => fault.step === 'inbound' && fault.reason === 'not-listening')
+          ? {
+              next: message`add the peer URL of the member list to ${setting('listen-peer-urls')}, and restart etcd`,
+            }
+          : adviseOpening(access, 'this host')),
       };
     case 'moved':
       return {

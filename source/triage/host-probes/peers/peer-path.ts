@@ -18,6 +18,7 @@ import { type Member, readMember } from '../configuration/member.js';
 import { listConfigured } from '../membership/merge-members.js';
 import { findDialErrors, findRejectedCallers, isProxyError } from './dial-errors.js';
 import { findInboundFault } from './inbound-path.js';
+import { planMemberAccess } from './member-access.js';
 import { probeOutboundPath } from './outbound-path.js';
 import {
   isCertificateFailure,
@@ -121,7 +122,9 @@ export async function probePeerPaths(
     ),
   ]);
   const closed = results.flatMap(([{ name }, { isConnected }]) => (isConnected === false ? name : []));
-  return { broken: broken.flat(), proven: proven.map(({ name }) => name), closed, calls, unreached };
+  const isBlocked = broken.flat().some(({ fault }) => fault.step === 'tcp' || fault.step === 'inbound');
+  const access = isBlocked ? await planMemberAccess(host, evidence.members) : undefined;
+  return { broken: broken.flat(), proven: proven.map(({ name }) => name), closed, calls, unreached, access };
 }
 
 /**
@@ -226,8 +229,8 @@ const mayBeFiltered = (outcome: string): boolean => ['timeout', 'EHOSTUNREACH', 
 
 /** A stopped etcd refuses connections too, so then only an open client port shows a fault. */
 async function findBlockedPort(member: KnownMember, outcome: string): Promise<PathFault | undefined> {
+  const [client] = listPorts(member, []);
   if (outcome === 'ECONNREFUSED') {
-    const [client] = listPorts(member, []);
     const isServing = client !== undefined && (await connectPort(client, timeoutMs)) === 'open';
     return isServing ? { step: 'tcp', otherPort: client.port } : undefined;
   }
@@ -238,7 +241,9 @@ async function findBlockedPort(member: KnownMember, outcome: string): Promise<Pa
     noteLatePeer(member.peerUrls);
     return undefined;
   }
-  return otherPort === undefined ? undefined : { step: 'tcp', otherPort };
+  // The SSH port is tried only after the client port has failed.
+  const clientPort = otherPort === sshPort ? client?.port : undefined;
+  return otherPort === undefined ? undefined : { step: 'tcp', otherPort, clientPort };
 }
 
 /**

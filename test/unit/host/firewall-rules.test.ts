@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { findZone, hasInputFilter, listInputChains } from '../../../source/host/network/firewall-rules.js';
+
+test('iptables is a firewall only if INPUT leads to a rule that discards, outside the chains of Kubernetes', () => {
+  const judge = (...lines: readonly string[]) => hasInputFilter(['*filter', ...lines, 'COMMIT'].join('\n'));
+  assert.equal(judge(':INPUT DROP [0:0]'), true);
+  assert.equal(judge('-A INPUT -j site', '-A site -p tcp -j REJECT --reject-with tcp-reset'), true);
+  assert.equal(judge(':INPUT ACCEPT [0:0]', ':FORWARD DROP [0:0]', '-A FORWARD -j DROP'), false);
+  assert.equal(judge('-A INPUT -j KUBE-FIREWALL', '-A KUBE-FIREWALL -d 127.0.0.0/8 -j DROP'), false);
+});
+
+test('each table of nftables that discards has its input chains listed', () => {
+  const table = (name: string, hook: string, policy: string) =>
+    `table ${name} {\n\tchain c {\n\t\ttype filter hook ${hook} priority filter; policy ${policy};\n\t}\n}\n`;
+  const ruleset = [
+    table('inet site', 'input', 'drop'),
+    table('inet open', 'input', 'accept'),
+    table('ip router', 'forward', 'drop'),
+    table('ip kube-proxy', 'input', 'drop'),
+    table('ip6 second', 'input', 'drop'),
+  ];
+  assert.deepEqual(listInputChains(ruleset.join('')), [
+    { family: 'inet', table: 'site', chain: 'c' },
+    { family: 'ip6', table: 'second', chain: 'c' },
+  ]);
+});
+
+test('in firewalld, the zone of a source comes before the zone of the interface', () => {
+  const zones = 'public (default)\n  interfaces: eth0 eth1\nwork\n  sources: 10.1.0.0/16 fd00::1 ipset:a\n';
+  assert.equal(findZone(zones, '10.1.2.3', 'eth0'), 'work');
+  assert.equal(findZone(zones, 'fd00::1', 'eth0'), 'work');
+  assert.equal(findZone(zones, '10.2.2.3', 'eth1'), 'public');
+  assert.equal(findZone(zones, '10.2.2.3', 'eth2'), undefined);
+});
