@@ -1,7 +1,6 @@
 /** A wrong clock makes valid certificates look invalid. Triage then reports the clock, and advises no renewal. */
 
-import { calendarDay } from '../base/text/quantities.js';
-import { type ClockProblem, judgeClock } from '../host/clock/judge-clock.js';
+import { type ClockProblem, formatClock, judgeClock } from '../host/clock/judge-clock.js';
 import { hostCommand } from '../messages/typed-command.js';
 import type { ClusterEvidence } from './etcd/evidence.js';
 import { findValue } from './etcd/probe-result.js';
@@ -40,14 +39,14 @@ export const isClockWrong = (
   problem !== undefined && problem.state !== 'doubtful';
 
 /** Returns the finding for a wrong clock, without its code. */
-export const reportClock = ({ state, evidence, nowMs }: ObservedClockProblem) =>
+export const reportClock = (problem: ObservedClockProblem) =>
   ({
     severity: 'critical',
     subject: 'this host',
-    title: `the clock of this host is ${state}: it says ${calendarDay(nowMs)}`,
+    title: `the clock of this host is ${problem.state}: it says ${formatClock(problem, problem.nowMs)}`,
     why: 'good certificates look invalid by this clock. Certificates that are issued now would be invalid once it is corrected',
-    evidence,
-    next: `leave the certificates as they are. Turn on time synchronization, or set the date with "date -s", and run triage again. If the date is right, ${state === 'ahead' ? 'as in a resumed VM, let a time server confirm it, or reboot' : 'the clock was ahead earlier: let a time server confirm the date'}`,
+    evidence: problem.evidence,
+    next: `leave the certificates as they are. Turn on time synchronization, or set the date with "date -s", and run triage again. If the date is right, ${problem.state === 'ahead' ? 'as in a resumed VM, let a time server confirm it, or reboot' : 'the clock was ahead earlier: let a time server confirm the date'}`,
     commands: [hostCommand('timedatectl', 'set-ntp', 'true'), hostCommand('timedatectl')],
   }) as const;
 
@@ -69,7 +68,7 @@ export function adviseClockFirst<Found extends Finding>(
     : {
         ...finding,
         next: listSteps(
-          `check this host's clock first: it says ${calendarDay(problem.nowMs)}, but ${problem.evidence}`,
+          `check this host's clock first: it says ${formatClock(problem, problem.nowMs)}, but ${problem.evidence}`,
           prefixSteps('if the date is right, ', next),
         ),
       };

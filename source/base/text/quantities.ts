@@ -153,6 +153,12 @@ export function calendarDay(wallMs: number): string {
   return `${date.getFullYear()}-${padTwoDigits(date.getMonth() + 1)}-${padTwoDigits(date.getDate())}`;
 }
 
+/** `2026-11-21`, or `2026-11-21 10:42:07` if the time that it is compared with is on the same day. Local time. */
+export function formatDay(wallMs: number, comparedMs: number): string {
+  const day = calendarDay(wallMs);
+  return day === calendarDay(comparedMs) ? `${day} ${clockTime(wallMs)}` : day;
+}
+
 /** `8e9e05c52164694d`: member and cluster ids, as etcdctl prints them. */
 export function hexId(id: bigint): string {
   return BigInt.asUintN(64, id).toString(16);

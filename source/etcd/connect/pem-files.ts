@@ -4,6 +4,7 @@ import { errorMessage } from '../../../node-core/shared/error-message.js';
 import { loadCrypto } from '../../../node-core/shared/lazy-builtins.js';
 import { plainPem, textOfFile } from '../../../node-core/shared/text-file.js';
 import { listCertificates } from '../../../node-core/shared/trust/parse-certificates.js';
+import { formatDay } from '../../base/text/quantities.js';
 import { type ClockEvidence, describeClock, judgeClock } from '../../host/clock/judge-clock.js';
 import { isExpired, validityOf } from '../../host/credentials/certificates.js';
 import { findValidityState, type Validity } from '../../host/credentials/validity.js';
@@ -77,7 +78,7 @@ export async function readAuthorities(
   const certificates = parseCertificates(bytes, setting, 'CA file');
   if (certificates.every((certificate) => isExpired(certificate, nowMs))) {
     throw new ConnectionError(
-      `CA file ${setting.value} (${setting.source}) expired on ${formatDay(certificates[0].validTo)}: give the cluster's current CA.`,
+      `CA file ${setting.value} (${setting.source}) expired on ${formatDay(validityOf(certificates[0]).validToMs, nowMs)}: give the cluster's current CA.`,
       'expired',
     );
   }
@@ -109,13 +110,13 @@ export async function readClientCertificate(
   const state = findValidityState(validity, nowMs);
   if (state === 'expired') {
     throw new ConnectionError(
-      `client certificate ${certificateSetting.value} (${certificateSetting.source}) expired on ${formatDay(leaf.validTo)}: ${await adviseOnExpiry(certificateSetting, validity, nowMs)}.`,
+      `client certificate ${certificateSetting.value} (${certificateSetting.source}) expired on ${formatDay(validity.validToMs, nowMs)}: ${await adviseOnExpiry(certificateSetting, validity, nowMs)}.`,
       'expired',
     );
   }
   if (state === 'not-yet-valid') {
     throw new ConnectionError(
-      `client certificate ${certificateSetting.value} (${certificateSetting.source}) is not valid before ${formatDay(leaf.validFrom)}: check this machine's clock.`,
+      `client certificate ${certificateSetting.value} (${certificateSetting.source}) is not valid before ${formatDay(validity.validFromMs, nowMs)}: check this machine's clock.`,
       'not-yet-valid',
     );
   }
@@ -164,9 +165,4 @@ function parsePrivateKey(bytes: Buffer, setting: NamedFile): KeyObject {
       `${where} holds no PEM private key: give a file with -----BEGIN … PRIVATE KEY----- in it.`,
     );
   }
-}
-
-/** Formats a certificate's time as a day: `2026-03-01`. */
-export function formatDay(time: string | number): string {
-  return new Date(time).toISOString().slice(0, 10);
 }

@@ -1,6 +1,6 @@
 /** Decides whether this host's clock is plausible. Certificates that are issued under a wrong clock are useless. */
 
-import { calendarDay, dayMs, formatAge } from '../../base/text/quantities.js';
+import { calendarDay, dayMs, formatAge, formatDay } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { Validity } from '../credentials/validity.js';
 
@@ -33,6 +33,8 @@ export interface ClockProblem {
   readonly state: 'behind' | 'ahead' | 'doubtful';
   /** Safe text. */
   readonly evidence: string;
+  /** The earliest time in `evidence`, if it can be on the same day as the clock. */
+  readonly comparedMs?: number;
 }
 
 /** An RTC in local time is wrong by hours at each boot. */
@@ -69,8 +71,8 @@ function findWriteBeforePause({ writes, bootStamp, uptimeMs = 0, nowMs }: ClockE
 export const isDiscontinuous = (clock: ClockEvidence): boolean =>
   (findFutureWrite(clock) ?? findTimeWithoutJump(clock) ?? findWriteBeforePause(clock)) !== undefined;
 
-const describeWrite = ({ path, atMs }: Write): string =>
-  `${safeText(path)} was written on ${calendarDay(atMs)}`;
+const describeWrite = ({ path, atMs }: Write, nowMs: number): string =>
+  `${safeText(path)} was written on ${formatDay(atMs, nowMs)}`;
 
 /**
  * Returns undefined for a plausible clock.
@@ -118,13 +120,14 @@ function judgeBehind(clock: ClockEvidence, certificates: Certificates): ClockPro
   const first = authority ?? early[0];
   if (first === undefined) {
     const isFar = future !== undefined && future.atMs - clock.nowMs > errorMinMs;
-    return isFar ? { state: 'doubtful', evidence: describeWrite(future) } : undefined;
+    return isFar ? { state: 'doubtful', evidence: describeWrite(future, clock.nowMs) } : undefined;
   }
-  const issued = `a ${authority ? 'CA' : 'certificate'} is not valid before ${calendarDay(first.validFromMs)}`;
+  const issued = `a ${authority ? 'CA' : 'certificate'} is not valid before ${formatDay(first.validFromMs, clock.nowMs)}`;
+  const comparedMs = Math.min(first.validFromMs, future?.atMs ?? Infinity);
   // Without a second sign, the clock of the issuer may have been the wrong clock.
   return future === undefined
-    ? { state: authority ? 'behind' : 'doubtful', evidence: issued }
-    : { state: 'behind', evidence: `${issued}, and ${describeWrite(future)}` };
+    ? { state: authority ? 'behind' : 'doubtful', evidence: issued, comparedMs }
+    : { state: 'behind', evidence: `${issued}, and ${describeWrite(future, clock.nowMs)}`, comparedMs };
 }
 
 function judgeAhead(clock: ClockEvidence, certificates: Certificates): ClockProblem | undefined {
@@ -151,6 +154,9 @@ function judgeAhead(clock: ClockEvidence, certificates: Certificates): ClockProb
     : undefined;
 }
 
+export const formatClock = ({ comparedMs }: ClockProblem, nowMs: number): string =>
+  comparedMs === undefined ? calendarDay(nowMs) : formatDay(nowMs, comparedMs);
+
 /** Such as `this host's clock says 2029-12-30, but …`. */
-export const describeClock = ({ evidence }: ClockProblem, nowMs: number): string =>
-  `this host's clock says ${calendarDay(nowMs)}, but ${evidence}`;
+export const describeClock = (problem: ClockProblem, nowMs: number): string =>
+  `this host's clock says ${formatClock(problem, nowMs)}, but ${problem.evidence}`;

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import {
   type CertificateDates,
   type ClockEvidence,
+  describeClock,
   judgeClock,
 } from '../../../source/host/clock/judge-clock.js';
 
@@ -55,4 +56,14 @@ test('a running API server shows a wrong clock', () => {
   const judge = (now: number, cluster: number) =>
     judgeClock({ nowMs: at(now), writes: [] }, [leaf(0, 365)], at(cluster))?.state;
   assert.deepEqual([judge(400, 100), judge(-5, 100), judge(100, 100.01)], ['ahead', 'behind', undefined]);
+});
+
+test('two times on the same day are shown as times', () => {
+  const nowMs = new Date(2026, 0, 1, 9).getTime();
+  const describe = (start: Date) => {
+    const problem = judgeClock({ nowMs, writes: [] }, [{ validFromMs: start.getTime(), validToMs: at(365) }]);
+    return describeClock(problem ?? assert.fail(), nowMs);
+  };
+  assert.match(describe(new Date(2026, 0, 1, 17)), /2026-01-01 09:00:00, .* 2026-01-01 17:00:00$/u);
+  assert.match(describe(new Date(2026, 0, 2, 17)), /2026-01-01, .* 2026-01-02$/u);
 });

@@ -3,6 +3,7 @@
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { shellWord } from '../../../../node-core/shared/shell-word.js';
+import { formatDay } from '../../../base/text/quantities.js';
 import { isRenewalDue } from '../../../host/credentials/validity.js';
 import { dropIfUnread } from '../../../host/failed-reads.js';
 import type { HostFiles } from '../../../host/host-files.js';
@@ -14,7 +15,6 @@ import type { HostSqlStore } from '../../distributions/sql-store.js';
 import { ConnectionError } from '../connection-error.js';
 import { parseSocketUrl } from '../endpoint.js';
 import type { ConnectionFlagName } from '../flags.js';
-import { formatDay } from '../pem-files.js';
 import type { Candidate, DiscoveryPlace } from './candidate.js';
 import { type ClientChoice, chooseClient, findPairProblems } from './choose-client-certificate.js';
 import { chooseServer, type ServerChoice } from './choose-server.js';
@@ -249,7 +249,9 @@ function usedText(server: ServerChoice, client: ClientChoice | undefined, inputs
     return `using ${inputs.clientIsGiven ? 'the given client certificate' : 'no client certificate'}`;
   }
   const { name, validToMs } = client.pair;
-  const ends = isExpiring(client, inputs.nowMs) ? `, which expires on ${formatDay(validToMs)}` : '';
+  const ends = isExpiring(client, inputs.nowMs)
+    ? `, which expires on ${formatDay(validToMs, inputs.nowMs)}`
+    : '';
   return `using the ${name} certificate${ends}`;
 }
 

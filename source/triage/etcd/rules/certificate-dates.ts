@@ -1,6 +1,6 @@
 import { type Group, listGroups } from '../../../base/collections.js';
 import { formatList } from '../../../base/text/format-list.js';
-import { calendarDay, dayMs, formatAge } from '../../../base/text/quantities.js';
+import { dayMs, formatAge, formatDay } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { Renewal } from '../../../etcd/distributions/distribution.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
@@ -41,7 +41,7 @@ export function listDateProblems<Certificate extends Validity>(
 export function judgeDates(group: Group<Validity>, nowMs: number): Omit<DateProblem<Validity>, 'group'> {
   const [state, leftMs] = [findValidityState(group[0], nowMs), group[0].validToMs - nowMs];
   if (state === 'not-yet-valid') {
-    const text = `${group.length === 1 ? 'is' : 'are'} not valid before ${calendarDay(group[0].validFromMs)}`;
+    const text = `${group.length === 1 ? 'is' : 'are'} not valid before ${formatDay(group[0].validFromMs, nowMs)}`;
     return { severity: 'critical', state, text };
   }
   if (state === 'expired') {
@@ -84,8 +84,8 @@ export const customRenewal: Renewal = { text: 'renew it with the tool that creat
 export const describeTimeLeft = (certificates: readonly Validity[], nowMs: number): string =>
   `valid for ${formatAge(Math.min(...certificates.map(({ validToMs }) => validToMs)) - nowMs)} or longer`;
 
-export const formatValidity = ({ validFromMs, validToMs }: Validity): string =>
-  `${calendarDay(validFromMs)} to ${calendarDay(validToMs)}`;
+export const formatValidity = ({ validFromMs, validToMs }: Validity, nowMs: number): string =>
+  `${formatDay(validFromMs, nowMs)} to ${formatDay(validToMs, nowMs)}`;
 
 /** Returns the next step on a kubeadm host, if a new certificate helps. kubeadm can only sign with the CA's key. */
 export function suggestKubeadmRenewal(

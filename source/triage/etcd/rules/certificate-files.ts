@@ -85,7 +85,7 @@ function reportDates(evidence: ClusterEvidence, problem: DateProblem<DiskCertifi
     subject,
     title: `${only === undefined ? `${group.length} certificate files` : safeText(only.path)} ${text}`,
     why: 'a certificate is rejected outside its validity period: the API server cannot connect to etcd, or the members to each other',
-    evidence: [...group.map(fileText), 'by this machine’s clock'],
+    evidence: [...group.map((file) => fileText(file, evidence.probedAtMs)), 'by this machine’s clock'],
     ...advise(evidence, problem),
   };
 }
@@ -123,8 +123,8 @@ function findFirstToExpire(certificates: readonly DiskCertificate[]): readonly D
   );
 }
 
-const fileText = (file: DiskCertificate): string =>
-  `${safeText(file.path)} (${safeText(file.subject.replaceAll('\n', ', '))}) ${formatValidity(file)}`;
+const fileText = (file: DiskCertificate, nowMs: number): string =>
+  `${safeText(file.path)} (${safeText(file.subject.replaceAll('\n', ', '))}) ${formatValidity(file, nowMs)}`;
 
 function reportUnusableFile(path: string, sentence: string): Verdict<Code> {
   return {

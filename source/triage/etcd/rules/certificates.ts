@@ -90,7 +90,7 @@ function reportDates(
     ...buildSubject(names),
     title: `certificate of ${formatList(names)} ${text}`,
     why: 'clients that verify the certificate, such as Kubernetes, cannot connect outside its validity period',
-    evidence: `the served certificate is valid from ${formatValidity(group[0])}, by this machine’s clock`,
+    evidence: `the served certificate is valid from ${formatValidity(group[0], evidence.probedAtMs)}, by this machine’s clock`,
     ...((isOwn && suggestKubeadmRenewal(evidence, problem, 'the certificate')) ||
       suggestRenewal(commandsOf(evidence).renewal, 1, 'on its host, one member at a time: ')),
   };

@@ -4,7 +4,7 @@
  */
 
 import { formatList } from '../../../base/text/format-list.js';
-import { calendarDay } from '../../../base/text/quantities.js';
+import { formatDay } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { isExpired, validityOf } from '../../../host/credentials/certificates.js';
 import { kubeconfigPath } from '../../../host/credentials/kubeadm.js';
@@ -81,7 +81,7 @@ async function findExpiredCertificate(host: HostFiles, nowMs: number): Promise<s
   const path = await findKubeletKubeconfig(host);
   const config = path === undefined ? undefined : await readKubeconfig(new HostReader(host), path);
   return config?.certificate !== undefined && isExpired(config.certificate, nowMs)
-    ? `the client certificate in ${config.certPath} expired on ${calendarDay(validityOf(config.certificate).validToMs)}`
+    ? `the client certificate in ${config.certPath} expired on ${formatDay(validityOf(config.certificate).validToMs, nowMs)}`
     : undefined;
 }
 

@@ -4,7 +4,7 @@
  */
 
 import { unsupportedChain } from '../../../../node-core/shared/trust/chain.js';
-import { calendarDay } from '../../../base/text/quantities.js';
+import { formatDay } from '../../../base/text/quantities.js';
 import { findCommonName, isExpired, validityOf } from '../../../host/credentials/certificates.js';
 import { hasKey } from '../../../host/credentials/keys.js';
 import { kubeconfigPath } from '../../../host/credentials/kubeadm.js';
@@ -102,7 +102,7 @@ async function tryKubeconfig(
     return {
       ...about,
       outcome: 'expired',
-      detail: `expired on ${calendarDay(validityOf(certificate).validToMs)}`,
+      detail: `expired on ${formatDay(validityOf(certificate).validToMs, ports.nowMs)}`,
     };
   }
   const withoutContext = findContextProblem(user, config);

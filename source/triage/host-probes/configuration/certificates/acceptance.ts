@@ -5,13 +5,14 @@ import { isIP } from 'node:net';
 import { allowsUsage, isSignedBy } from '../../../../../node-core/shared/trust/chain.js';
 import { coversHost } from '../../../../../node-core/shared/trust/names.js';
 import { formatList } from '../../../../base/text/format-list.js';
-import { formatDay } from '../../../../etcd/connect/pem-files.js';
+import { calendarDay, clockTime, formatDay } from '../../../../base/text/quantities.js';
 import { distributionOf } from '../../../../etcd/distributions/registry.js';
 import { validityOf } from '../../../../host/credentials/certificates.js';
 import { findValidityState } from '../../../../host/credentials/validity.js';
 import { isWildcard } from '../../../../host/network/address-syntax.js';
 import { type FlagUrl, parseUrls } from '../../../../host/network/flag-urls.js';
 import { describeSetting } from '../../../../host/setting-sources.js';
+import { formatValidity } from '../../../etcd/rules/certificate-dates.js';
 import type { Correction } from '../../../etcd/start/cause.js';
 import { hasPeers, isEnabled, listUrls, type Member, readOwnEntry } from '../member.js';
 import { configurationCause, type Results } from '../result.js';
@@ -54,11 +55,12 @@ export async function checkAcceptance(subject: Subject, trusted: Authorities | u
 
 /** Says why a certificate is not valid now. Undefined when it is. */
 function describeInvalidity(certificate: X509Certificate, nowMs: number): string | undefined {
+  const validity = validityOf(certificate);
   return {
     valid: undefined,
-    expired: `expired on ${formatDay(certificate.validTo)}`,
-    'not-yet-valid': `is not valid before ${formatDay(certificate.validFrom)}`,
-  }[findValidityState(validityOf(certificate), nowMs)];
+    expired: `expired on ${formatDay(validity.validToMs, nowMs)}`,
+    'not-yet-valid': `is not valid before ${formatDay(validity.validFromMs, nowMs)}`,
+  }[findValidityState(validity, nowMs)];
 }
 
 async function checkValidity({ member, role, leaf, path, flag }: Subject): Promise<Correction | undefined> {
@@ -72,8 +74,8 @@ async function checkValidity({ member, role, leaf, path, flag }: Subject): Promi
       ? { next: "correct this host's clock; if the clock is right, issue the certificate again" }
       : await describeReissue(member, flag, 'renew it with the tool that created it');
   const evidence = [
-    `${path} is valid from ${formatDay(leaf.validFrom)} to ${formatDay(leaf.validTo)}`,
-    `this host's clock says ${new Date(nowMs).toISOString().slice(0, 16)}Z`,
+    `${path} is valid from ${formatValidity(validityOf(leaf), nowMs)}`,
+    `this host's clock says ${calendarDay(nowMs)} ${clockTime(nowMs)}`,
   ];
   return configurationCause('certificate-expired', {
     title: `its ${role} certificate ${invalidity}`,
@@ -127,10 +129,7 @@ async function checkAuthority(subject: Subject, trusted: Authorities): Promise<C
   return configurationCause('certificate-expired', {
     title: `the CA of its ${role} certificate ${describeInvalidity(issuer, member.nowMs)}`,
     path: trusted.path,
-    evidence: [
-      `${trusted.path} is valid from ${formatDay(issuer.validFrom)} to ${formatDay(issuer.validTo)}`,
-      setting,
-    ],
+    evidence: [`${trusted.path} is valid from ${formatValidity(validityOf(issuer), member.nowMs)}`, setting],
     ...(await describeAuthorityRenewal(member, trusted, path)),
   });
 }
