@@ -33,6 +33,7 @@ export const chineseCauses = {
   'member-list': '`--initial-cluster` 与成员列表不一致。',
   'peers-unreachable': '要加入集群，但没有成员响应。',
   'initial-cluster': '`--initial-cluster` 与它的名称或 peer URL 不符。',
+  'duplicate-name': '发现服务中已有同名的其他成员。',
   'unknown-flag': '使用了此版本没有的参数。',
   'conflicting-flags': '两项设置互相冲突。',
   'invalid-flag': '某项设置无效。',

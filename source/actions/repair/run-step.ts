@@ -16,7 +16,7 @@ export interface RepairPorts {
   /** Never rejects: a condition that cannot be checked does not hold. */
   holds(condition: Condition): Promise<boolean>;
   /** Says why a start of this host's etcd could create another cluster. */
-  findStartObstacle(): Promise<string | undefined>;
+  findStartObstacle(step?: RemedyStep): Promise<string | undefined>;
   /** Examines this host for a reason why the condition will not come true. Never rejects. */
   findWaitObstacle(
     condition: Condition,
@@ -142,7 +142,7 @@ export async function waitUntil(
 export async function runStep(step: RemedyStep, ports: RepairPorts, task: StepTask): Promise<string> {
   const { doneIf, until } = step;
   const isDone = doneIf !== undefined && (await ports.holds(doneIf));
-  const obstacle = step.etcd === 'starts' && !isDone ? await ports.findStartObstacle() : undefined;
+  const obstacle = step.etcd === 'starts' && !isDone ? await ports.findStartObstacle(step) : undefined;
   if (obstacle !== undefined) {
     throw new ExpectedError(`etcd is not started, because ${obstacle}`);
   }

@@ -37,7 +37,7 @@ const fatalPrefixes = [
   'failed to start: ',
   'failed to bootstrap; discovery token was already used',
   'member has been registered with discovery service',
-  'member with duplicated name has already been registered',
+  'member with duplicated name has ',
   'server error: the member has been permanently removed',
   'the member has been permanently removed',
   'Refusing to run etcd on unsupported architecture',

@@ -15,6 +15,7 @@ import type { BrokenPath } from './path-evidence.js';
 import { findFailure, findValue } from './probe-result.js';
 import { findVoters, mayBeHealthy, newestRevision } from './responding-members.js';
 import { isOutOfConnections, needsReplacementData, type StartCause } from './start/cause.js';
+import { judgeMemberPast, type MemberPast } from './start/member-past.js';
 import { type DataState, selectCauses } from './start/select-causes.js';
 
 export interface DownMember {
@@ -22,6 +23,8 @@ export interface DownMember {
   /** Undefined when the cluster does not list it. */
   readonly member: MemberEvidence | undefined;
   readonly data: DataState;
+  /** Set if it has no data, or only the data of a failed first start. */
+  readonly past?: MemberPast | undefined;
   /** The reasons why it does not serve. Empty when no reason is known. */
   readonly causes: readonly StartCause[];
   /** True when its client port accepts connections: the process runs, or is frozen. */
@@ -52,7 +55,15 @@ export function findDownMember(evidence: ClusterEvidence): DownMember | undefine
   const causes = selectCauses(evidence, data, () => describeData(evidence, { etcd, data }));
   // The kernel drops new connections once the backlog is full.
   const isRunning = isListening || causes.some(isOutOfConnections);
-  return { etcd, member, data, causes, isRunning, manifestProof: evidence.start?.manifestProof };
+  return {
+    etcd,
+    member,
+    data,
+    past: judgeMemberPast(evidence),
+    causes,
+    isRunning,
+    manifestProof: evidence.start?.manifestProof,
+  };
 }
 
 /** The commands that stop etcd, and move a misplaced WAL to where etcd looks for it. Empty for any other fault. */

@@ -1,3 +1,4 @@
+import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import type { HostCommand } from '../../messages/typed-command.js';
 
 /** A fault between this host and a member's peer URL that a stopped member or a lost host cannot explain. */
@@ -83,9 +84,17 @@ export interface MemberAccess {
   readonly openings: readonly FirewallOpening[];
 }
 
+/** The member list that another member has returned at its peer port. Hostile text. */
+export interface PeerList {
+  readonly peerUrls: readonly string[];
+  readonly members: readonly KnownMember[];
+}
+
 export interface PeerPaths {
   /** Set only if a firewall can explain a broken path. */
   readonly access?: MemberAccess | undefined;
+  /** Only kept while this host's member does not serve. */
+  readonly lists?: readonly PeerList[];
   readonly broken: readonly BrokenPath[];
   /** The other members that have responded at a peer URL as members of this cluster. Hostile text. */
   readonly proven: readonly string[];

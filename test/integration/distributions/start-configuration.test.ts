@@ -163,6 +163,10 @@ const cases: Readonly<Record<string, Case>> = {
     cause: 'initial-cluster',
     flags: { 'initial-cluster': 'm1=127.0.0.1:PEER' },
   },
+  'new members with the same name': {
+    cause: 'initial-cluster',
+    flags: { 'initial-cluster': 'm1=http://127.0.0.1:PEER,m1=http://127.0.0.2:PEER' },
+  },
   'a new member without a list': { flags: { 'initial-cluster': undefined } },
   'an old member that is not listed': {
     flags: { name: 'm2', 'initial-cluster': 'm1=nonsense' },

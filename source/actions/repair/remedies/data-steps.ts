@@ -34,6 +34,7 @@ const transientCauses: readonly CauseId[] = [
   'no-quorum',
   'member-list',
   'initial-cluster',
+  'duplicate-name',
   'peers-unreachable',
   'start-limit',
   'start-pending',

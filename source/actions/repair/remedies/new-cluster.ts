@@ -3,10 +3,11 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import { capitalize } from '../../../base/text/sentence.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
-import { editProse } from '../../../messages/message.js';
+import { editProse, message } from '../../../messages/message.js';
 import { placeSettings } from '../../../messages/render.js';
 import { onExamined, onOtherHost, onThisHost } from '../../../messages/typed-command.js';
 import {
+  type DownMember,
   findDownMember,
   isAlone,
   isDamaged,
@@ -19,6 +20,7 @@ import { findMemberOnHost, findServingOnHost } from '../../../triage/etcd/host.j
 import { isRunning, memberLabel, namesOf } from '../../../triage/etcd/responding-members.js';
 import { removalCommand } from '../../../triage/etcd/rules/advised-commands.js';
 import { hasCompetingCluster } from '../../../triage/etcd/rules/down-member.js';
+import { awaitsFirstStart, describeConditionalStart } from '../../../triage/etcd/rules/first-start.js';
 import { findLoginRefusal, hasQuorum, isQuorumLost } from '../../../triage/etcd/rules/quorum.js';
 import {
   describeFirstStart,
@@ -69,7 +71,11 @@ function offerDataChoices(evidence: ClusterEvidence): Refusal | undefined {
   const isUnusable = down?.data === 'empty' || down?.causes.some(needsReplacementData) === true;
   const isOnlyCopy = down !== undefined && isAlone(evidence, down);
   const mayStart = down?.isRunning === false || isOnlyCopy;
-  if (hasQuorum(evidence) || !(isUnusable || (isQuorumLost(evidence) && !mayStart))) {
+  if (
+    hasQuorum(evidence) ||
+    awaitsFirstStart(down) ||
+    !(isUnusable || (isQuorumLost(evidence) && !mayStart))
+  ) {
     return undefined;
   }
   const walMove = listWalMoveCommands(down);
@@ -116,12 +122,29 @@ function offerDataChoices(evidence: ClusterEvidence): Refusal | undefined {
     text: 'Here: go back to a backup. All later writes are lost',
     commands: [onExamined('repair', '--from', 'BACKUP')],
   };
-  const state = down?.data === 'empty' ? 'has no data' : 'cannot start on its data';
+  const others = isOnlyCopy ? [] : [first];
+  const cluster = isOnlyCopy ? 'it is the only voting member' : 'no quorum responds';
+  if (down?.data === 'empty') {
+    return describeEmptyChoices(evidence, down, { reason: cluster, options: [...others, backup] });
+  }
   return {
     reason: isUnusable
-      ? `this host’s member ${state}, and ${isOnlyCopy ? 'it is the only voting member' : 'no quorum responds'}`
+      ? `this host’s member cannot start on its data, and ${cluster}`
       : 'the quorum is lost, and this host alone cannot bring it back',
-    options: [...(isOnlyCopy ? [] : [first]), ...(down?.data === 'empty' ? [] : [newCluster]), backup],
+    options: [...others, newCluster, backup],
+  };
+}
+
+function describeEmptyChoices(
+  evidence: ClusterEvidence,
+  down: DownMember,
+  { reason, options }: Refusal,
+): Refusal {
+  const start = describeConditionalStart(evidence, down);
+  const doubt = down.past === 'unknown' ? '. It is unknown whether the member has run before' : '';
+  return {
+    reason: `this host’s member has no data, and ${reason}${doubt}`,
+    options: start === undefined ? options : [...options, { text: message`Here, ${start}`, commands: [] }],
   };
 }
 

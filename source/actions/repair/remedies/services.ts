@@ -7,9 +7,10 @@ import { isUnitDisabled } from '../../../host/units.js';
 import { onOtherHost } from '../../../messages/typed-command.js';
 import { type DownMember, findDownMember, listBrokenVoterPaths } from '../../../triage/etcd/down-member.js';
 import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
-import { findHostEtcd } from '../../../triage/etcd/host.js';
+import { findHostEtcd, sharesUrl } from '../../../triage/etcd/host.js';
 import { findVoters, isUnstarted, namesOf, quorumSize } from '../../../triage/etcd/responding-members.js';
 import { hasCompetingCluster, nameOf } from '../../../triage/etcd/rules/down-member.js';
+import { canJoinByStart } from '../../../triage/etcd/rules/first-start.js';
 import { hasQuorum } from '../../../triage/etcd/rules/quorum.js';
 import { isFrozenOrBlocked, type StartCause } from '../../../triage/etcd/start/cause.js';
 import type { CauseId } from '../../../triage/etcd/start/cause-ids.js';
@@ -51,7 +52,11 @@ export const findServiceRemedy: FindRemedy = async (finding, context) => {
   if (finding === undefined || !isFixedByStart(finding, causes)) {
     return undefined;
   }
-  if (down !== undefined && canStart(evidence, down) && !hasChoice(context.choices)) {
+  if (
+    down !== undefined &&
+    (canStart(evidence, down) || canStartAdded(evidence)) &&
+    !hasChoice(context.choices)
+  ) {
     return planStart(context, down, listCorrectionSteps(causes));
   }
   const steps = finding.link === 'host' ? listCorrectionSteps(causes.filter(isOfService)) : [];
@@ -107,11 +112,28 @@ export function canStart(
     (!isRunning || causes.some(isFrozenOrBlocked)) &&
     // A new member also needs its promotion.
     !(member !== undefined && isUnstarted(member)) &&
-    !hasCompetingCluster(evidence) &&
-    (evidence.split?.rivals ?? []).length === 0 &&
-    (hasQuorum(evidence) || listBrokenVoterPaths(evidence).length === 0)
+    isOnlyCluster(evidence)
   );
 }
+
+/** With a quorum, the member joins through `rejoin`, which needs no settings and is followed by the promotion. */
+export function canStartAdded(evidence: ClusterEvidence): boolean {
+  const down = findDownMember(evidence);
+  return (
+    down !== undefined &&
+    canJoinByStart(down) &&
+    !hasQuorum(evidence) &&
+    down.causes.every(
+      (cause) => cause.id === 'empty-directory' || isCorrectable(cause) || isTransient(cause),
+    ) &&
+    isOnlyCluster(evidence)
+  );
+}
+
+const isOnlyCluster = (evidence: ClusterEvidence): boolean =>
+  !hasCompetingCluster(evidence) &&
+  (evidence.split?.rivals ?? []).length === 0 &&
+  (hasQuorum(evidence) || listBrokenVoterPaths(evidence).length === 0);
 
 function listCorrectionSteps(causes: readonly StartCause[]): readonly RemedyStep[] {
   return correctableCauses
@@ -131,7 +153,12 @@ async function planStart(
   const { etcd: evidence, host } = context;
   const { etcd, member, isRunning } = down;
   const voters = findVoters(evidence);
-  const silent = voters.filter((each) => each !== member && !each.status.known);
+  const isAdded = down.past === 'added';
+  // A voter that has restarted without a quorum responds only at its peer port.
+  const waiting = (isAdded && evidence.start?.paths?.lists?.flatMap(({ peerUrls }) => peerUrls)) || [];
+  const silent = voters.filter(
+    (each) => each !== member && !each.status.known && !sharesUrl(each.peerUrls, waiting),
+  );
   // etcd responds only once it has had a quorum.
   const isEnough = hasQuorum(evidence) || voters.length - silent.length >= quorumSize(voters.length);
   const served = member?.isLearner === true ? 'member-responds' : 'member-serves';
@@ -148,9 +175,9 @@ async function planStart(
       : []),
     ...(restored.length === 0 && manifest !== undefined ? await createDirectoryOf(manifest, host) : restored),
     ...(isRunning ? [] : (etcd.parkedManifest === undefined ? wake : start)(until)),
-  ];
+  ].map((step) => (isAdded && step.etcd === 'starts' ? { ...step, isFirstStart: true } : step));
   return {
-    title: `${isRunning ? 'Resume' : 'Start'} ${nameOf(down)} with its data`,
+    title: `${isRunning ? 'Resume' : 'Start'} ${nameOf(down)} ${isAdded ? 'for the first time' : 'with its data'}`,
     steps: [
       ...steps.map((step, index) => (index === steps.length - 1 ? { ...step, until } : step)),
       ...(isEnough ? startStoppedUnits(context) : []),

@@ -9,6 +9,7 @@ import type { MaintenancePlan, PlanCheck } from '../../../actions/plans/plan.js'
 import type { SpaceAdvice } from '../../../actions/plans/remaining-space.js';
 import { runProgram } from '../../../actions/plans/run-program.js';
 import { type Journal, nameRepairDirectory, writeJournal } from '../../../actions/repair/journal.js';
+import { canStartAdded } from '../../../actions/repair/remedies/services.js';
 import type {
   Choices,
   Condition,
@@ -134,7 +135,12 @@ export class RepairSession {
     const { io } = this.invocation;
     return {
       holds: this.holds,
-      findStartObstacle: () => findStartObstacle(openHost(io.env)),
+      findStartObstacle: async (step) => {
+        const obstacle = await findStartObstacle(openHost(io.env));
+        const isAdded =
+          obstacle !== undefined && step?.isFirstStart && canStartAdded((await this.diagnose()).etcd);
+        return isAdded ? undefined : obstacle;
+      },
       findWaitObstacle: (condition, sinceMs, signal) =>
         examineWait(condition, this.request, signal).then(
           (found) => findWaitObstacle(found, sinceMs, this.#planned),

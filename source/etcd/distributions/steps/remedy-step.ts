@@ -20,6 +20,8 @@ export interface RemedyStep {
   readonly effects?: readonly HostEffect[];
   /** Its effect on this host's etcd, so that a failure can say that etcd is stopped. */
   readonly etcd?: 'stops' | 'starts';
+  /** True if it starts an added member without data. The peers must prove that again just before the step. */
+  readonly isFirstStart?: boolean;
   /** True for a restart that only speeds up what the kubelet does by itself. A resumed repair may not need it. */
   readonly isOnlyForSpeed?: boolean;
   /** Exit codes that are no failure, such as 1 of `pkill`. */

@@ -46,6 +46,7 @@ import { isPending } from '../start/cause.js';
 import { describeEnding } from '../start/last-lines.js';
 import { listStartDoubts } from '../start-doubt.js';
 import { describeReplacement, replacementCommand, suggestRecover } from './advised-commands.js';
+import { awaitsFirstStart, describeConditionalStart } from './first-start.js';
 
 export const nameOf = ({ member, etcd }: Pick<DownMember, 'member' | 'etcd'>): string =>
   safeText(member?.name || etcd.name || 'the member of this host');
@@ -136,6 +137,9 @@ export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advi
     !isRescued && isFarBelow(theirs, own)
       ? message`${revisions}, so first make sure that the cluster has the data that you want. To keep this host’s data, stop etcd on all hosts and run ${isManagedCluster(evidence) ? onExamined('recover') : onThisHost('rescue')} here. Otherwise `
       : choice;
+  if (down.past === 'added') {
+    return suggestJoin(evidence, down, '', []);
+  }
   const lead = down.data === 'empty' ? `${describeEmpty(down)}. If the data is lost, ` : caution;
   return suggestJoin(evidence, down, lead, listRejoinFlags(down));
 }
@@ -143,11 +147,11 @@ export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advi
 /** `rejoin` refuses where a distribution manages etcd. The member commands print that distribution's steps. */
 function suggestJoin(
   evidence: ClusterEvidence,
-  { etcd, member, data }: DownMember,
+  { etcd, member, data, past }: DownMember,
   lead: Text,
   flags: readonly string[],
 ): Advice {
-  const join = message`${lead}join the member to the cluster again`;
+  const join = message`${lead}join the member to the cluster${past === 'added' ? '' : ' again'}`;
   if (!distributionOf(etcd.installation).isManaged) {
     return {
       next: data === 'empty' ? join : message`${join}. Its current data is moved aside and kept`,
@@ -202,7 +206,9 @@ export function describeStart(evidence: ClusterEvidence, down: DownMember): Text
   const name = nameOf(down);
   const check = describeFirstChecks(evidence);
   if (data === 'empty') {
-    return describeEmpty(down);
+    const doubt = down.past === 'unknown' ? `. It is unknown whether ${name} has run before` : '';
+    const start = describeConditionalStart(evidence, down);
+    return message`${describeEmpty(down)}${doubt}${start === undefined ? '' : message`, so ${start}`}`;
   }
   if (data === 'unreadable') {
     return message`on this host, ${check}. Start ${name} only if ${directoryOf(down)} has its data`;
@@ -265,6 +271,9 @@ export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: Text)
   if (found?.causes.some(isPending) === true) {
     return { next: `wait until the kubelet has started ${nameOf(found)}, then run triage again` };
   }
+  if (found !== undefined && awaitsFirstStart(found)) {
+    return { next: `follow the steps for ${nameOf(found)}, then run triage again` };
+  }
   // If a cause is known, its own finding has the advice for this host.
   const down = found?.causes.length === 0 ? found : undefined;
   const voters = findVoters(evidence);
@@ -291,6 +300,10 @@ export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: Text)
 export function judgeUnknownMembers(evidence: ClusterEvidence): readonly Verdict<HostMemberCode>[] {
   const { members, host } = evidence;
   if (host?.isSource !== true || findHostEtcd(evidence) === undefined || isListComplete(evidence)) {
+    return [];
+  }
+  // The peer ports have returned the member list.
+  if (findDownMember(evidence)?.past === 'added') {
     return [];
   }
   const why = findFailure(host.stored) ?? 'the data directory lists no members';

@@ -176,10 +176,10 @@ function reportFailedReads(evidence: ClusterEvidence, margin: Margin): Verdict<C
   const refusing = isLoginImpossible(evidence) ? margin.unprobed : 0;
   const isLost = margin.spare + Math.max(refusing, countUnseenVoters(evidence)) < 0 && silent.length > 0;
   const { log } = commandsOf(evidence);
-  const own = findDownMember(evidence)?.member;
+  const { member: own, past } = findDownMember(evidence) ?? {};
   const others = silent.filter((member) => member !== own && !isUnstarted(member)).map(memberLabel);
   const added = silent
-    .filter(isUnstarted)
+    .filter((member) => isUnstarted(member) && (member !== own || past === undefined))
     .map(
       (member) =>
         message`The member ${memberLabel(member)} was added and has never started: if you can, start it with ${setting('initial-cluster-state', 'existing')}`,

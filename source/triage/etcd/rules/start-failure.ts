@@ -3,7 +3,7 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { listStopCommands } from '../../../etcd/distributions/printed-steps.js';
+import { listStartCommands, listStopCommands } from '../../../etcd/distributions/printed-steps.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import { reloadUnits } from '../../../etcd/distributions/supervisors/unit.js';
 import type { Text } from '../../../messages/message.js';
@@ -74,6 +74,7 @@ import {
   suggestRejoin,
   suggestWithoutQuorum,
 } from './down-member.js';
+import { canJoinByStart, describeConditionalStart } from './first-start.js';
 import { judgePeerPaths } from './peer-paths.js';
 import { hasQuorum } from './quorum.js';
 import { hasBadDates, listRequiredUnstartedVoters } from './silent-members.js';
@@ -374,6 +375,10 @@ function suggestRemedy(
   if (mayRestart && down.causes.every(({ concerns }) => concerns === 'unknown')) {
     return { note: message`unless it is making progress, restart it: ${commandsOf(evidence).restart}` };
   }
+  const firstStart = suggestFirstStart(evidence, down);
+  if (firstStart !== undefined) {
+    return firstStart;
+  }
   if (down.causes.some(needsReplacementData) || (down.data === 'ahead' && !down.causes.some(isMisdirected))) {
     return hasQuorum(evidence) ? suggestRejoin(evidence, down) : suggestRescue(evidence, down);
   }
@@ -387,6 +392,25 @@ function suggestRemedy(
     return undefined;
   }
   return suggestStart(evidence, down);
+}
+
+function suggestFirstStart(evidence: ClusterEvidence, down: DownMember): Advice | undefined {
+  if (
+    hasQuorum(evidence) ||
+    down.causes.some((cause) => hasCauseTrait(cause.id, 'about-other-data') || includesStart(cause))
+  ) {
+    return undefined;
+  }
+  const etcd = { ...down.etcd, needsReload: needsReloadBeforeStart(down) };
+  if (canJoinByStart(down)) {
+    return {
+      next: `start ${nameOf(down)}, which gets its data from the other members`,
+      commands: listStartCommands(etcd, 'down'),
+    };
+  }
+  const next =
+    down.past === 'never-started' ? describeConditionalStart(evidence, { ...down, etcd }) : undefined;
+  return next === undefined ? undefined : { next };
 }
 
 function suggestStart(evidence: ClusterEvidence, down: DownMember): Advice {

@@ -156,6 +156,8 @@ export interface LastRun {
   readonly failures: { readonly count: number; readonly sinceMs: number | undefined };
   /** True if a later run has begun, and has neither served nor failed yet. */
   readonly isRetried?: boolean;
+  /** True if any run in the log has served clients. */
+  readonly hasEverServed?: boolean;
   /** The restarts that the kubelet or systemd has counted. The kubelet keeps only the logs of the last two runs. */
   readonly restarts?: number | undefined;
   /** The reason for the last end of a run, according to systemd. Undefined if the present run has served. */

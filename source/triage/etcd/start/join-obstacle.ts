@@ -9,7 +9,7 @@ import { type Advice, buildStep, joinAdvice } from '../../finding.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { findHostEtcd, findMemberOnHost } from '../host.js';
 import type { OwnCalls } from '../path-evidence.js';
-import { findVoters, isUnstarted, namesOf } from '../responding-members.js';
+import { findVoters, namesOf } from '../responding-members.js';
 import { removalCommand } from '../rules/advised-commands.js';
 import type { Correction } from './cause.js';
 
@@ -37,12 +37,6 @@ const describeRejection = (voters: readonly MemberEvidence[], calls: OwnCalls): 
   calls.isReached
     ? `${namesOf(voters)} ${voters.length === 1 ? 'rejects' : 'reject'} its calls from ${calls.source}`
     : `${namesOf(voters)} cannot reach its address ${calls.advertised}`;
-
-/** True for a member that has lost nothing: it has no data, and the cluster has not seen it run. */
-export function isNewMember(evidence: ClusterEvidence, hasData: boolean): boolean {
-  const own = findMemberOnHost(evidence);
-  return !hasData && (own === undefined || isUnstarted(own));
-}
 
 /**
  * Returns the cause if the peers reject this host's connections, because their source address is not the advertised

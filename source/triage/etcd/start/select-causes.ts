@@ -2,12 +2,12 @@ import { chainFacts } from '../../facts.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findMemberOnHost } from '../host.js';
 import { findValue } from '../probe-result.js';
-import { isUnstarted } from '../responding-members.js';
 import { isMisdirected, isPending, needsReplacementData, type StartCause } from './cause.js';
 import { checkAgainstCluster } from './cluster-facts.js';
-import { describeJoinObstacle, findRejection, isNewMember } from './join-obstacle.js';
+import { describeJoinObstacle, findRejection } from './join-obstacle.js';
 import { createUnknownCause } from './last-lines.js';
-import { findJoinMismatch } from './member-list.js';
+import { findBootstrapMismatch, findJoinMismatch } from './member-list.js';
+import { findAddition, judgeMemberPast } from './member-past.js';
 import { createMountCause } from './mount-cause.js';
 import type { Dismissal } from './witness.js';
 
@@ -38,6 +38,10 @@ const wrongDirectorySymptoms = [...missingMountSymptoms, 'read-only-directory'];
 /** If the peers reject this host's connections, the log shows only these symptoms. */
 const rejectionSymptoms = ['peers-unreachable', 'start-pending'];
 
+/** True if the cluster has not seen this host's member run. */
+const isUnseen = (evidence: ClusterEvidence): boolean =>
+  findMemberOnHost(evidence) === undefined || findAddition(evidence) !== undefined;
+
 const isRefusal = ({ id }: StartCause): boolean => Object.values(refusals).some((each) => each.id === id);
 
 /**
@@ -62,7 +66,7 @@ export function selectCauses(
     data === 'intact' &&
     host?.isListening !== true &&
     start.causes.every((cause) => isPending(cause) || ['unknown', 'self-repair'].includes(cause.concerns));
-  const isNew = isNewMember(evidence, data !== 'empty');
+  const isNew = data === 'empty' && isUnseen(evidence);
   const rejection = findRejection(evidence, isNew);
   const found = rejection
     ? [...causes.filter(({ id }) => !rejectionSymptoms.includes(id)), rejection]
@@ -85,18 +89,19 @@ export function selectCauses(
   ) {
     return [createMountCause(absent, describeData())];
   }
-  const ofJoin = isNew ? selectJoinCauses(evidence, corrections) : undefined;
-  if (ofJoin !== undefined) {
-    return ofJoin;
+  const ofFirstStart = isNew
+    ? selectJoinCauses(evidence, corrections, describeData)
+    : selectBootstrapCauses(evidence, corrections);
+  if (ofFirstStart !== undefined) {
+    return ofFirstStart;
   }
   const refusal = membership.known ? refusals[data] : undefined;
   if (refusal !== undefined) {
     const logged = start.causes.find(({ id }) => id === refusal.id)?.evidence;
     const facts = logged === undefined ? describeData() : chainFacts(describeData(), '. Its log: ', logged);
-    const member = findMemberOnHost(evidence);
     // A member that has run and lost its data cannot join by its flags: with correct flags, it panics at the
     // first heartbeat.
-    const moot = member === undefined || isUnstarted(member) ? [] : ['member-list'];
+    const moot = isUnseen(evidence) ? [] : ['member-list'];
     return [
       ...corrections.filter(({ id }) => !moot.includes(id)),
       { ...refusal, concerns: 'membership', evidence: facts },
@@ -139,14 +144,41 @@ function explainRunning(
   ];
 }
 
-/** Returns the causes if they explain why a new member cannot join. Its empty directory is then no fault. */
+/** The mismatch of the cluster ids in the log is only a symptom of different lists. */
+function selectBootstrapCauses(
+  evidence: ClusterEvidence,
+  corrections: readonly StartCause[],
+): readonly StartCause[] | undefined {
+  const mismatch = findBootstrapMismatch(evidence);
+  return mismatch && [...corrections, mismatch];
+}
+
+/** Returns the causes if they explain why a new member has not joined. Its empty directory is then no fault. */
 function selectJoinCauses(
   evidence: ClusterEvidence,
   corrections: readonly StartCause[],
+  describeData: () => string,
 ): readonly StartCause[] | undefined {
   if (describeJoinObstacle(evidence) && corrections.some(({ id }) => id === 'peers-unreachable')) {
     return corrections;
   }
   const mismatch = findJoinMismatch(evidence, corrections);
-  return mismatch && [...corrections.filter(({ id }) => id !== mismatch.id), mismatch];
+  if (mismatch !== undefined) {
+    return [...corrections.filter(({ id }) => id !== mismatch.id), mismatch];
+  }
+  if (judgeMemberPast(evidence) !== 'added') {
+    return undefined;
+  }
+  // A peer that has just returned its member list refutes the log.
+  const isReached = (evidence.start?.paths?.lists ?? []).length > 0;
+  return [
+    ...corrections.filter(({ id }) => !(isReached && id === 'peers-unreachable')),
+    {
+      id: 'empty-directory',
+      concerns: 'membership',
+      title: 'it was added, and has not joined yet',
+      evidence: ['the other members list it as unstarted', describeData()],
+      isNoFailure: true,
+    },
+  ];
 }

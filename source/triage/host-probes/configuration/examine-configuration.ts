@@ -25,6 +25,7 @@ import { checkValues } from './flags/values.js';
 import { type Member, readMember } from './member.js';
 import { checkAddresses } from './network/lost-addresses.js';
 import { checkOwnPorts } from './network/own-ports.js';
+import { checkPeerNames } from './network/peer-names.js';
 import { checkHolders } from './process/holders.js';
 import { checkFrozen } from './process/listening-process.js';
 import { checkOpenFiles } from './process/open-files.js';
@@ -72,6 +73,7 @@ const startChecks: Checks = [
   ['owner of the data', checkOwner],
   ['certificates', checkCertificates],
   ['--initial-cluster', checkInitialCluster],
+  ['the names of the peers', checkPeerNames],
 ];
 
 const timeoutMs = 5_000;

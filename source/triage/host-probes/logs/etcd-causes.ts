@@ -34,6 +34,7 @@ export function describeLastRun(runs: readonly Run[]): LastRun | undefined {
     ending: end && describeRunEnd(end),
     lastLines: listLastDistinct(run.entries).map((entry) => `"${quoteLine(entry)}"`),
     snapshotTransfer: isReceiving ? citeLine(run.source, transfer) : undefined,
+    ...(runs.some(({ entries }) => entries.some(isServing)) && { hasEverServed: true }),
     ...(run === runs.at(-1) ? {} : { isRetried: true }),
   };
 }

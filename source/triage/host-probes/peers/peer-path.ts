@@ -124,7 +124,18 @@ export async function probePeerPaths(
   const closed = results.flatMap(([{ name }, { isConnected }]) => (isConnected === false ? name : []));
   const isBlocked = broken.flat().some(({ fault }) => fault.step === 'tcp' || fault.step === 'inbound');
   const access = isBlocked ? await planMemberAccess(host, evidence.members) : undefined;
-  return { broken: broken.flat(), proven: proven.map(({ name }) => name), closed, calls, unreached, access };
+  const lists = results.flatMap(([member, { members: listed }]) =>
+    member === own || listed === undefined ? [] : { peerUrls: member.peerUrls, members: listed },
+  );
+  return {
+    broken: broken.flat(),
+    proven: proven.map(({ name }) => name),
+    closed,
+    calls,
+    unreached,
+    access,
+    ...(evidence.host?.stored && { lists }),
+  };
 }
 
 /**

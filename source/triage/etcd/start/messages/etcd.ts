@@ -323,6 +323,13 @@ const flagMessages = {
     concerns: 'configuration',
     next: message`list the member in ${setting('initial-cluster')} once, with its ${setting('name')} and its ${setting('initial-advertise-peer-urls')}`,
   },
+  'duplicate-name': {
+    texts: ['member with duplicated name has'],
+    requires: ['same-settings'],
+    title: 'the discovery service has another member with the same name',
+    concerns: 'configuration',
+    next: message`give each member a unique ${setting('name')}, and all members a new discovery token`,
+  },
   'unknown-flag': {
     texts: ['flag provided but not defined', 'unrecognized feature gate'],
     requires: ['same-settings', 'flag-is-set'],

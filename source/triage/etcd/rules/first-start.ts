@@ -1,0 +1,48 @@
+/** Advice about this host's member if it has no data, and may never have had any. */
+
+import { listStartCommands } from '../../../etcd/distributions/printed-steps.js';
+import { supervisorOf } from '../../../etcd/distributions/registry.js';
+import { joinTexts, message, type Text } from '../../../messages/message.js';
+import type { DownMember } from '../down-member.js';
+import type { ClusterEvidence } from '../evidence.js';
+import { mayAdviseMove } from '../manifest-doubt.js';
+import { isSetToJoin } from '../start/member-list.js';
+import { findAddition } from '../start/member-past.js';
+
+/** True if the finding about this host's member has all the advice, so that no recovery is offered. */
+export const awaitsFirstStart = (down: DownMember | undefined): boolean =>
+  (down?.past === 'never-started' || down?.past === 'added') && down.causes.length > 0;
+
+/** With other settings, a start could bootstrap a second cluster. */
+export const canJoinByStart = ({ past, etcd, isRunning, manifestProof }: DownMember): boolean =>
+  past === 'added' &&
+  !isRunning &&
+  isSetToJoin(etcd) &&
+  etcd.forceNewClusterIn === undefined &&
+  mayAdviseMove(manifestProof);
+
+/**
+ * Returns the start commands in a sentence with their condition, which only the operator can check. Undefined unless the
+ * settings or the log suggest a first start. The kubelet needs no command, because it keeps starting etcd.
+ */
+export function describeConditionalStart(
+  evidence: ClusterEvidence,
+  { past, etcd, isRunning }: DownMember,
+): Text | undefined {
+  const isAttempted =
+    isSetToJoin(etcd) ||
+    (evidence.start?.lastRun?.fatal !== undefined && findAddition(evidence) === undefined);
+  const mayBeNew = past === 'never-started' || (past === 'unknown' && isAttempted);
+  if (
+    !mayBeNew ||
+    isRunning ||
+    etcd.forceNewClusterIn !== undefined ||
+    supervisorOf(etcd).etcdUnit === undefined
+  ) {
+    return undefined;
+  }
+  const condition = isSetToJoin(etcd)
+    ? 'this member was added and has not run since'
+    : 'this cluster is new and has never had data';
+  return message`only if ${condition}, start the member: ${joinTexts(listStartCommands(etcd, 'down'), '; ')}`;
+}
