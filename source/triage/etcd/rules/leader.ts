@@ -10,6 +10,7 @@ import {
   findLeader,
   findRespondingMembers,
   findVoters,
+  isInconclusive,
   labelOf,
   memberLabel,
 } from '../responding-members.js';
@@ -57,9 +58,16 @@ function judgeLeader(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   });
 }
 
-/** True when the members still name a leader that has just died: they notice it after the election timeout. */
+/**
+ * True when the members still name a leader that has just died: they notice it after the election timeout. A read that
+ * was refused to this user says nothing about a leader that cannot be asked.
+ */
 function hasFailed({ members, quorumRead }: ClusterEvidence, leaderId: bigint): boolean {
-  return !quorumRead.known && members.some(({ id, status }) => id === leaderId && !status.known);
+  const status = members.find(({ id }) => id === leaderId)?.status;
+  if (quorumRead.known || status?.known !== false) {
+    return false;
+  }
+  return !(isInconclusive(quorumRead.why) && isInconclusive(status.why));
 }
 
 function reportNoLeader(members: number, term: number): Verdict<Code> {
