@@ -35,6 +35,7 @@ type OfEtcd =
   | 'open-files'
   | 'peer-connections'
   | 'peer-paths'
+  | 'packet-loss'
   | 'peer-speed'
   | 'proposals'
   | 'quorum'

@@ -13,6 +13,7 @@ import { findValue } from '../etcd/probe-result.js';
 import { isSilent } from '../etcd/responding-members.js';
 import type { RunRecord } from '../etcd/run-evidence.js';
 import type { SplitEvidence } from '../etcd/split-evidence.js';
+import type { PeerTraffic } from '../etcd/stall-evidence.js';
 import type { Examination, StartEvidence } from '../etcd/start/cause.js';
 import { settle } from './observe.js';
 import { addOwnFailure } from './peer-contact.js';
@@ -29,6 +30,11 @@ export interface HostProbes {
   readRuns(etcd: HostEtcd): Promise<ProbeResult<RunRecord>>;
   /** Returns the function that ends the measurement. */
   startHostLoad(etcd: HostEtcd, isThorough: boolean): Promise<() => Promise<HostLoadEvidence>>;
+  /** Returns the function that measures the traffic since its previous call. */
+  startPeerTraffic(
+    peerUrls: readonly string[],
+    hasMember: boolean,
+  ): Promise<() => Promise<readonly PeerTraffic[]>>;
   probePeerPaths(
     etcd: HostEtcd,
     evidence: ClusterEvidence,

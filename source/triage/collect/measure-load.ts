@@ -77,7 +77,7 @@ export async function remeasureLoad(ports: WritePorts, metrics: MetricsReader, e
 }
 
 /** Returns the metrics of the first URL that serves them. */
-function readMetrics(
+export function readMetrics(
   ports: LoadPorts,
   { id }: MemberEvidence,
   urls: readonly string[],

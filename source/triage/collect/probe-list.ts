@@ -5,12 +5,14 @@ import { notableLeases } from '../../keyspace/leases/pile.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import { findValue } from '../etcd/probe-result.js';
 import { diskWindowMs, showsSlowness } from '../etcd/slowness/plan-measurement.js';
+import { findPacketLoss } from '../etcd/slowness/read-stalls.js';
 import { checkHost, readHostLog, showsTrouble } from './host-checks.js';
 import { readHostRuns } from './host-runs.js';
 import { remeasureLoad, startLoadMeasurement } from './measure-load.js';
 import { readFromEachMember } from './member-reads.js';
 import type { MetricsReader } from './metrics-reader.js';
 import { probeLeases } from './probe-leases.js';
+import { hasSlowRead, measureReadSeries, sampleReads } from './read-series.js';
 import { hasNewWrites, measureWriteRates, readRecentWrites, type WritePorts } from './recent-writes.js';
 import { addSplitEvidence } from './split-brain.js';
 
@@ -107,6 +109,22 @@ export const probes: readonly Probe[] = [
       const isRecent = ageMs < 30 * secondMs;
       const isDue = !isRecent && showsSlowness({ ...evidence, load: last?.load });
       return { isValid: isRecent || isDue, isDue };
+    },
+  },
+  {
+    input: 'members',
+    windowMs: secondMs,
+    async read(evidence, { once, later, ...ports }) {
+      if (once && !(await sampleReads(ports, evidence, later('metrics')))) {
+        return {};
+      }
+      return { readSeries: await measureReadSeries(ports, once ? await later('metrics') : evidence) };
+    },
+    // Only another series ends the finding, because most single reads are fast.
+    pace(evidence, last, { ageMs }) {
+      const wasLossy = last !== undefined && findPacketLoss(last) !== undefined;
+      const isDue = wasLossy ? ageMs >= 30 * secondMs : ageMs >= minuteMs && hasSlowRead(evidence);
+      return { isValid: ageMs < minuteMs, isDue };
     },
   },
   {

@@ -18,6 +18,7 @@ import type { LogEvidence } from './log-evidence.js';
 import type { PeerPaths } from './path-evidence.js';
 import type { RunRecord } from './run-evidence.js';
 import type { SplitEvidence } from './split-evidence.js';
+import type { ReadSeries } from './stall-evidence.js';
 import type { Correction, Examination, StartEvidence } from './start/cause.js';
 import type { StoreEvidence } from './store-evidence.js';
 import type { DatabaseSize, RecentWrites } from './write-evidence.js';
@@ -95,6 +96,8 @@ export interface ClusterEvidence {
   readonly hostChecks?: HostChecks | undefined;
   /** Undefined until each member was asked, and when the cluster serves no reads. */
   readonly memberReads?: readonly MemberRead[] | undefined;
+  /** Undefined unless a read has waited for the peers. */
+  readonly readSeries?: ReadSeries | undefined;
   /** Undefined in the inspector while the cluster shows no sign of slowness. */
   readonly load?: LoadEvidence | undefined;
   /** Undefined until the newest revisions were replayed, and when the cluster serves no reads. */

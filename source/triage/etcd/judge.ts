@@ -30,6 +30,7 @@ import { hostResourcesRule } from './rules/load/host-resources.js';
 import { leaksRule } from './rules/load/leaks.js';
 import { endpointsRule, memberErrorsRule } from './rules/members.js';
 import { metricsRule } from './rules/metrics.js';
+import { packetLossRule } from './rules/packet-loss.js';
 import { peerSpeedRule } from './rules/peer-speed.js';
 import { memoryRule, openFilesRule } from './rules/process-limits.js';
 import { proposalsRule } from './rules/proposals.js';
@@ -62,6 +63,7 @@ const risks = [
   certificatesRule,
   certificateFilesRule,
   leaderStabilityRule,
+  packetLossRule,
   peerSpeedRule,
   leaksRule,
   proposalsRule,

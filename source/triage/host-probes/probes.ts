@@ -35,6 +35,7 @@ export function createHostProbes(host: HostFiles, ports: HostPorts): HostProbes 
     readLog: async (etcd) =>
       (await import('./logs/running-member.js')).readLogEvidence(host, etcd, openedAtMs),
     readRuns: async (etcd) => (await import('./logs/run-record.js')).readRunRecord(host, etcd, openedAtMs),
+    startPeerTraffic: async (...args) => (await import('./load/peer-traffic.js')).startPeerTraffic(...args),
     startHostLoad: async (...args) => (await import('./load/host-load.js')).startHostLoad(host, ...args),
     probePeerPaths: async (...args) => (await import('./peers/peer-path.js')).probePeerPaths(host, ...args),
     async findSplit(evidence, signal) {

@@ -35,6 +35,7 @@ import {
 } from './cluster-evidence.js';
 import { kineOf } from './kine-evidence.js';
 import { contendedCpu, withBusyClient, withCounts, withHostLoad } from './load-evidence.js';
+import { lossyTraffic, withReadSeries } from './read-series.js';
 import { withSteadyCalls } from './refused-calls.js';
 import { splitOf } from './split-evidence.js';
 import { aloneAndDown, downWithQuorum, staleDatabase, withStartCause, wrongOwner } from './start-causes.js';
@@ -318,6 +319,7 @@ export const exampleClusters: Readonly<Record<EtcdRule, readonly ClusterEvidence
     withProblem('it holds no PEM certificate'),
   ],
   'leader-stability': [withElections(3)],
+  'packet-loss': [withReadSeries({ traffic: lossyTraffic })],
   'peer-speed': [clusterOf([withMetrics(1), withMetrics(2), withSlowNetwork(3, 1)])],
   proposals: [clusterOf([withFailedWrites(1), withMetrics(2), withMetrics(3)])],
   refusals: [

@@ -14,7 +14,7 @@ export const roundTripGuidanceMs = 50;
 /** Other delays come and go, but the network delays every read. */
 const readsMin = 3;
 /** A read may wait behind a few fsyncs and commits of the leader and of the member. */
-const writesPerRead = 4;
+export const writesPerRead = 4;
 
 export interface SlowLink {
   readonly names: readonly string[];

@@ -1,18 +1,15 @@
 /** Measures the traffic of each client of this host's member. etcd has no metric for that, but the kernel counts it. */
 
-import { execFile } from 'node:child_process';
 import { isIP } from 'node:net';
-import { errorCode } from '../../../../node-core/shared/disk-error.js';
-import { readEnvironment } from '../../../base/current-run.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { findProcessOwner } from '../../../host/load/process-owner.js';
-import { canonicalHost } from '../../../host/network/address-syntax.js';
 import { type FlagUrl, isSameSocket, parseUrls } from '../../../host/network/flag-urls.js';
 import { observe } from '../../collect/observe.js';
 import { type ClientTraffic, compareClients } from '../../etcd/load-evidence.js';
 import { findValue } from '../../etcd/probe-result.js';
+import { formatEnds, parseSockets, runSs, type Socket } from './socket-counters.js';
 
 /** One connection. Its bytes are counted at etcd's end, since it was opened. */
 interface Connection extends Omit<ClientTraffic, 'connections'> {
@@ -31,20 +28,6 @@ export interface ConnectionSample {
   readonly problem?: string;
 }
 
-type Address = Pick<FlagUrl, 'host' | 'port'>;
-
-interface Socket {
-  readonly local: Address;
-  readonly remote: Address;
-  /** Undefined for a process of another user, unless this user is root. */
-  readonly holder: { readonly name: string; readonly pid: number } | undefined;
-  readonly sentBytes: number;
-  readonly receivedBytes: number;
-}
-
-const timeoutMs = 5_000;
-/** Enough for 50,000 local connections. */
-const outputBytesMax = 64 * 1024 ** 2;
 /** Further processes are shown without their pod or unit. */
 const ownersMax = 500;
 
@@ -60,7 +43,7 @@ export async function readConnections(
       etcd === undefined ? 'no member runs on this host' : 'the member has no TCP port for clients',
     );
   }
-  const output = await runSs(listeners.map(({ port }) => port));
+  const output = await runSs('-tinp', listeners);
   const atMs = performance.now();
   if (typeof output !== 'string') {
     return fail(output.problem);
@@ -87,56 +70,6 @@ function listClientListeners({ clientUrls, settings }: Pick<HostEtcd, 'clientUrl
     listed && isIP(url.host) !== 0 ? url : { ...url, host: '::' },
   );
 }
-
-function runSs(ports: readonly number[]): Promise<string | { readonly problem: string }> {
-  const filter = [...new Set(ports)].map((port) => `sport = :${port} or dport = :${port}`).join(' or ');
-  // Red Hat installs it in /usr/sbin, which cron leaves out of the path.
-  const env = { ...readEnvironment(), PATH: `${readEnvironment()['PATH'] ?? '/usr/bin'}:/usr/sbin:/sbin` };
-  const options = { env, timeout: timeoutMs, killSignal: 'SIGKILL', maxBuffer: outputBytesMax } as const;
-  const running = new Promise<string | { problem: string }>((resolve) => {
-    execFile('ss', ['-tinp', 'state', 'established', `( ${filter} )`], options, (error, output) => {
-      const problem = error?.killed ? 'ss did not finish in time' : ssProblems[errorCode(error) ?? ''];
-      resolve(error === null ? output : { problem: problem ?? `ss failed with code ${error.code}` });
-    });
-  });
-  return running.catch(() => ({ problem: 'ss cannot be run' }));
-}
-
-const ssProblems: Readonly<Record<string, string>> = {
-  ENOENT: 'ss is not installed (it is in the package iproute2 or iproute)',
-  ERR_CHILD_PROCESS_STDIO_MAXBUFFER: 'there are too many connections to list',
-};
-
-/** Each socket has a line with its queues, addresses and processes, and an indented line with its counters. */
-function parseSockets(output: string): readonly Socket[] {
-  return output.split(/\n(?!\s)/u).flatMap((record) => {
-    const [, local, remote] = /^\d+ +\d+ +(\S+:\d+) +(\S+:\d+)/u.exec(record) ?? [];
-    if (local === undefined || remote === undefined) {
-      return [];
-    }
-    const [, name, pid] = /users:\(\("(.*?)",(?:pid=)?(\d+),/su.exec(record) ?? [];
-    const counters = record.slice(record.trimEnd().lastIndexOf('\n'));
-    return {
-      local: parseAddress(local),
-      remote: parseAddress(remote),
-      holder: name === undefined ? undefined : { name, pid: Number(pid) },
-      // ss leaves out a counter that is zero. `bytes_sent` would include retransmissions.
-      sentBytes: Number(/ bytes_acked:(\d+)/u.exec(counters)?.[1] ?? 0),
-      receivedBytes: Number(/ bytes_received:(\d+)/u.exec(counters)?.[1] ?? 0),
-    };
-  });
-}
-
-function parseAddress(text: string): Address {
-  const colon = text.lastIndexOf(':');
-  const host = text.slice(0, colon).replaceAll(/[[\]]|%.*/gu, '');
-  // A wildcard listener shows all IPv4 clients in this form, and `canonicalHost` is slow for thousands.
-  const mapped = /^::ffff:([\d.]+)$/u.exec(host)?.[1];
-  return { host: mapped ?? canonicalHost(host), port: Number(text.slice(colon + 1)) };
-}
-
-const formatEnds = (one: Address, other: Address): string =>
-  `${one.host} ${one.port} ${other.host} ${other.port}`;
 
 /** A local client is named by the process at the other end of its connection, and any other client by its address. */
 async function nameClients(
