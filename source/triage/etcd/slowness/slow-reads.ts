@@ -4,7 +4,7 @@
  * become slow.
  */
 
-import type { ClusterEvidence } from '../evidence.js';
+import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { findRespondingLeader, findRespondingMembers, memberLabel } from '../responding-members.js';
 import { findBusyMembers } from './busy-members.js';
 import { estimateCommitMs, estimateFsyncMs } from './disk-delay.js';
@@ -37,18 +37,25 @@ export function findSlowReads(evidence: ClusterEvidence): readonly SlowLink[] {
   const probes = [...(evidence.latencyRounds ?? []), ...evidence.history.samples.slice(-9)].flatMap(
     ({ members }) => members,
   );
+  const listStatusMs = (member: MemberEvidence) =>
+    probes.flatMap(({ id, latencyMs }) => (id === member.id ? latencyMs : []));
   return responding.flatMap(({ member, status }) => {
     const { latenciesMs = [] } = evidence.memberReads?.find(({ id }) => id === member.id) ?? {};
-    const pathMs = Math.min(
-      status.latencyMs,
-      ...probes.flatMap(({ id, latencyMs }) => (id === member.id ? latencyMs : [])),
-    );
+    const pathMs = Math.min(status.latencyMs, ...listStatusMs(member));
+    // A member that lacks CPU time delays its status by varying times, and a read waits for it twice.
+    const cpuMs = 2 * Math.max(...[member, leader].map((each) => measureSpread(listStatusMs(each))));
     const timeMs = Math.min(...latenciesMs) - pathMs;
     // The reads of a follower also wait for the leader's majority, so they show every slow link of the leader.
     const isSlow =
-      latenciesMs.length >= readsMin && timeMs >= Math.max(roundTripGuidanceMs, pathMs / 2, diskMs);
+      latenciesMs.length >= readsMin && timeMs >= Math.max(roundTripGuidanceMs, pathMs / 2, diskMs, cpuMs);
     return isSlow && member !== leader
       ? { names: [leader, member].map(memberLabel), timeMs, count: latenciesMs.length }
       : [];
   });
+}
+
+/** The difference between the p75 and the minimum. The slowest requests may include a handshake. */
+function measureSpread(latenciesMs: readonly number[]): number {
+  const sorted = latenciesMs.toSorted((a, b) => a - b);
+  return (sorted[Math.floor(0.75 * (sorted.length - 1))] ?? 0) - (sorted[0] ?? 0);
 }

@@ -229,6 +229,16 @@ test('a shortage is not the headline of a member that has a fault of its own', (
   );
 });
 
+test('a leader that also stalls its status is slow itself, and its link is not', () => {
+  const memberReads = [{ id: memberId(3), result: observed({}), latenciesMs: [130, 240, 126] }];
+  const latencyRounds = [250, 2, 200, 2, 150, 220].map((leaderMs, round) => ({
+    atMs: 300 * round,
+    members: [leaderMs, 2, 2].map((latencyMs, index) => ({ id: memberId(index + 1), latencyMs })),
+  }));
+  const members = [withMetrics(1), withMetrics(2), withMetrics(3)];
+  assert.deepEqual(listCodes(clusterOf(members, { memberReads, latencyRounds })), ['warning slow-member']);
+});
+
 test('a link is slow if it delays every read of a follower', () => {
   const judgeReads = (latenciesMs: readonly number[], first = withMetrics(1)) => {
     const memberReads = [{ id: memberId(3), result: { known: true, value: {} }, latenciesMs }] as const;
