@@ -30,7 +30,7 @@ export interface HostProbes {
   readRuns(etcd: HostEtcd): Promise<ProbeResult<RunRecord>>;
   /** Returns the function that ends the measurement. */
   startHostLoad(etcd: HostEtcd, isThorough: boolean): Promise<() => Promise<HostLoadEvidence>>;
-  /** Returns the function that measures the traffic since its previous call. */
+  /** Returns the function that measures the traffic since its previous call, and at first returns the totals. */
   startPeerTraffic(
     peerUrls: readonly string[],
     hasMember: boolean,

@@ -6,6 +6,7 @@ import {
   canCompareVoters,
   findPacketLoss,
   isWorthContinuing,
+  listSlowReads,
   stallMinMs,
   suggestsLoss,
 } from '../etcd/slowness/read-stalls.js';
@@ -48,19 +49,26 @@ export async function sampleReads(
   measured: Promise<ClusterEvidence>,
 ): Promise<boolean> {
   const reads = canMeasure(first) ? await repeatReads(ports, first, sampleMs) : [];
+  const readTraffic = listSlowReads({ reads }).length > 0 ? await startPeerTraffic(ports, first) : undefined;
+  const traffic = (await readTraffic?.()) ?? [];
   const last = await measured;
   const metrics = findVoters(last).flatMap((member) => findValue(member.metrics) ?? []);
-  const series = { reads, statuses: listRequests(last.latencyRounds ?? []), metrics, traffic: [] };
-  return canCompareVoters(last) && (suggestsLoss(series) || (!last.quorumRead.known && canMeasure(last)));
+  const series = { reads, statuses: listRequests(last.latencyRounds ?? []), metrics, traffic };
+  // Packet loss can cost a member its leader for a moment.
+  const hasRecovered = canCompareVoters(first) && !canMeasure(first);
+  return (
+    canCompareVoters(last) &&
+    (suggestsLoss(series) || ((hasRecovered || !last.quorumRead.known) && canMeasure(last)))
+  );
 }
 
 /** Measures in steps until packet loss is confirmed, or reads have stopped stalling, for about ten seconds at most. */
 export async function measureReadSeries(ports: WritePorts, evidence: ClusterEvidence): Promise<ReadSeries> {
   ports.report?.(`a read waited for the peers: measuring for up to ${(stepsMax * stepMs) / 1000} s`);
   const [voters, endMs] = [findVoters(evidence), ports.nowMs() + stepsMax * stepMs];
-  const report = await ports.readHost?.().catch(() => undefined);
-  const peerUrls = voters.flatMap((member) => member.peerUrls);
-  const readTraffic = await report?.startPeerTraffic(peerUrls, findMemberOnHost(evidence) !== undefined);
+  const readTraffic = await startPeerTraffic(ports, evidence);
+  // The totals may be old.
+  await readTraffic?.();
   const starting = voters.map(async (member) => {
     const urls = [findValue(member.metrics)?.url ?? member.endpoint ?? []].flat();
     const first = await readMetrics(ports, member, urls);
@@ -82,6 +90,12 @@ export async function measureReadSeries(ports: WritePorts, evidence: ClusterEvid
     }
   }
   return series;
+}
+
+async function startPeerTraffic({ readHost }: WritePorts, evidence: ClusterEvidence) {
+  const report = await readHost?.().catch(() => undefined);
+  const peerUrls = findVoters(evidence).flatMap((member) => member.peerUrls);
+  return report?.startPeerTraffic(peerUrls, findMemberOnHost(evidence) !== undefined);
 }
 
 /** The status requests continue until the last read has ended. */

@@ -57,11 +57,12 @@ export function findPacketLoss(evidence: ClusterEvidence): PacketLoss | undefine
 }
 
 /**
- * True if a short series calls for a longer series. On a busy host, a slow read says little, so the members must also
- * remember slow peers.
+ * True if a short series calls for a longer series. On a busy host, a slow read says little, so the totals of the
+ * kernel or the members must also show trouble with the peers.
  */
 export function suggestsLoss(series: ReadSeries): boolean {
   const hasSlowPast =
+    series.traffic.some(({ lost }) => lost > 0) ||
     findSlowRoundTrip(series) !== undefined ||
     series.metrics.some((each) => each.slowReadIndexes?.sinceStart);
   return (
@@ -79,7 +80,7 @@ export const isWorthContinuing = (series: ReadSeries, steps: number): boolean =>
     sumOf(series.traffic, ({ lost }) => lost),
   ) >= steps;
 
-const listSlowReads = ({ reads }: ReadSeries) =>
+export const listSlowReads = ({ reads }: Pick<ReadSeries, 'reads'>) =>
   addDelays(reads).filter(({ delayMs }) => delayMs >= stallMinMs);
 
 /**

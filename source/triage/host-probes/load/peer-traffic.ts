@@ -3,16 +3,17 @@
 import { isIP } from 'node:net';
 import { isSameSocket, parseUrls } from '../../../host/network/flag-urls.js';
 import type { PeerTraffic } from '../../etcd/stall-evidence.js';
-import { formatEnds, parseSockets, runSs } from './socket-counters.js';
+import { formatEnds, parseSockets, runSs, type Socket } from './socket-counters.js';
 
 /**
- * Returns a function that measures the traffic since its previous call. Without `ss`, there is no traffic.
+ * Returns a function that measures the traffic since its previous call. The first call returns the totals. Without
+ * `ss`, there is no traffic.
  * @param hasMember true if a member runs on this host. A URL with a host name then matches by its port
  */
-export async function startPeerTraffic(
+export function startPeerTraffic(
   peerUrls: readonly string[],
   hasMember: boolean,
-): Promise<() => Promise<readonly PeerTraffic[]>> {
+): () => Promise<readonly PeerTraffic[]> {
   const peers = parseUrls('initial-advertise-peer-urls', peerUrls.join()).map((url) =>
     hasMember && isIP(url.host) === 0 ? { ...url, host: '::' } : url,
   );
@@ -23,14 +24,14 @@ export async function startPeerTraffic(
     );
     return new Map(sockets.map((socket) => [formatEnds(socket.local, socket.remote), socket]));
   };
-  let latest = await readSockets();
+  let latest = new Map<string, Socket>();
   return async () => {
     const earlier = latest;
     latest = await readSockets();
     return [...latest].flatMap(([ends, now]) => {
-      const then = earlier.get(ends);
+      const then = earlier.get(ends) ?? { sentBytes: 0, segments: 0, lostSegments: 0 };
       // A connection that delivers nothing is cut.
-      if (then === undefined || now.sentBytes <= then.sentBytes) {
+      if (now.sentBytes <= then.sentBytes) {
         return [];
       }
       const [segments, lost] = [now.segments - then.segments, now.lostSegments - then.lostSegments];
