@@ -4,7 +4,7 @@ import { campaignOptions } from '../../support/campaign-options.js';
 import { bundle } from '../../support/program/bundle.js';
 import { controlPlaneFaults } from './control-plane/faults/fault-list.js';
 import { choosePlan, describePlan } from './control-plane/plan.js';
-import { faults } from './faults/fault-list.js';
+import { namedFaults } from './faults/fault-list.js';
 import {
   defaultJobs,
   findObstacle,
@@ -47,7 +47,7 @@ const options = campaignOptions({
   choices: {
     fault: {
       what: 'the fault of all seeds',
-      names: (isControlPlane ? controlPlaneFaults : faults).map(({ name }) => name),
+      names: (isControlPlane ? controlPlaneFaults : namedFaults).map(({ name }) => name),
     },
   },
   switches: {

@@ -58,7 +58,7 @@ async function playOpening(
   scenario: Scenario,
 ): Promise<Machine | undefined> {
   const { place } = scenario;
-  const { errand, causes, criticalRule } = diagnoses.trouble ?? {};
+  const { errand, causes, criticalRule, problemRule } = diagnoses.trouble ?? {};
   const isAway = place !== 'member' && place !== 'user';
   transcript.count('the operator begins', places[place]);
   const laptop = isAway ? await setUpLaptop(scenario, program, allMachines, own) : undefined;
@@ -66,7 +66,7 @@ async function playOpening(
     await shell.addLaptop(laptop);
   }
   // Only root on the host can name the cause, and only until something is changed.
-  if (place !== 'member' && (causes ?? criticalRule) !== undefined) {
+  if (place !== 'member' && (causes ?? criticalRule ?? problemRule) !== undefined) {
     await operator.examine(own);
   }
   for (const words of [errand, place === 'member' ? undefined : 'triage']) {

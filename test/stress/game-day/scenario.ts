@@ -3,7 +3,7 @@
 import type { EtcdVersion } from '../../support/etcd/etcd-binaries.js';
 import { Dice, pickInTurn } from './dice.js';
 import type { Fault } from './faults/fault.js';
-import { faults } from './faults/fault-list.js';
+import { faults, namedFaults } from './faults/fault-list.js';
 import { addTls, configFileLayout, unitLayout, walDirLayout } from './layouts/debian.js';
 import { externalLayout, stackedLayout } from './layouts/kubeadm.js';
 import type { Layout } from './layouts/layout.js';
@@ -77,7 +77,7 @@ function chooseAccess(seed: number, layout: Layout): Pick<Scenario, 'layout' | '
 
 export function chooseScenario(seed: number, faultName?: string): Scenario {
   const dice = new Dice(seed);
-  const choices = faults.filter(({ name }) => name === (faultName ?? name));
+  const choices = faultName === undefined ? faults : namedFaults.filter(({ name }) => name === faultName);
   // Seed 1 has the first fault. Each lap through the faults gives each one its next layout and version.
   const turn = seed + choices.length - 1;
   const fault = pickInTurn(choices, turn);

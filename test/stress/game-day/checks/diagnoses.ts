@@ -7,7 +7,7 @@ import type { Transcript } from '../transcript.js';
 
 export const reportPath = '/tmp/triage.json';
 
-const criticalExitCode = 2;
+const exitCodes = { warning: 1, critical: 2 };
 
 /** A rescue or a change of the members makes these true of a member that was only down. */
 const causesAfterPlan = ['removed-member', 'other-cluster', 'member-list'];
@@ -61,10 +61,11 @@ export class Diagnoses {
     const named = findings.flatMap(({ rule, cause }) => (rule === 'start-failure' ? (cause ?? []) : []));
     const trouble = this.trouble?.machine === machine ? this.trouble : undefined;
     this.#checkTruth(machine, named, trouble?.causes ?? []);
-    const wanted = trouble?.causes ?? (trouble?.criticalRule === undefined ? [] : [trouble.criticalRule]);
-    const critical = findings.filter(({ severity }) => severity === 'critical').map(({ rule }) => rule);
-    const isNamed = [...named, ...critical].some((id) => wanted.includes(id));
-    if (this.#isFirst && wanted.length > 0 && !(isNamed && code === criticalExitCode)) {
+    const wanted = trouble?.causes ?? [trouble?.criticalRule ?? trouble?.problemRule ?? []].flat();
+    const accepted = trouble?.problemRule === undefined ? { critical: exitCodes.critical } : exitCodes;
+    const rules = findings.filter(({ severity }) => severity in accepted).map(({ rule }) => rule);
+    const isNamed = [...named, ...rules].some((id) => wanted.includes(id));
+    if (this.#isFirst && wanted.length > 0 && !(isNamed && Object.values(accepted).includes(code ?? 0))) {
       const failure = isNamed ? `ended with ${code}` : `does not name ${wanted.join(' or ')}`;
       this.#transcript.violate('right-cause', `the first triage on ${machine.host.name} ${failure}`);
     }

@@ -2,6 +2,7 @@ import { copyFaults } from './copy.js';
 import { damageFaults } from './damage.js';
 import type { Fault } from './fault.js';
 import { hostFaults } from './host.js';
+import { intermittentFaults } from './intermittent.js';
 import { membershipFaults } from './membership.js';
 import { mistakeFaults } from './mistakes.js';
 import { outageFaults } from './outages.js';
@@ -35,3 +36,6 @@ export const faults: readonly Fault[] = [
   ...mistakeFaults,
   ...spaceFaults,
 ].toSorted((one, other) => rank(one) - rank(other));
+
+/** The choices of `--fault`. Seeds draw only from `faults`, because a longer list would change what each seed plays. */
+export const namedFaults: readonly Fault[] = [...faults, ...intermittentFaults];

@@ -44,6 +44,8 @@ export interface Trouble {
   readonly causes?: readonly string[];
   /** For a member that serves: the rule that must have a critical finding. */
   readonly criticalRule?: string;
+  /** For a fault that comes and goes: the rule that must have a warning or a critical finding. */
+  readonly problemRule?: string;
   readonly handWork?: HandWork;
   /** A command that the fault has interrupted. The operator types it after each triage, until the trouble is repaired. */
   readonly job?: string;
