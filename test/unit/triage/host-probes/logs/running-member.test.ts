@@ -77,7 +77,7 @@ test('systemd tells a planned restart from a timeout and a kill', async (t) => {
     const log = await readLogEvidence(machineHostFiles(host.root), etcd, probedAtMs);
     const evidence = clusterOf(membersOf(3), { host: hostOf(), hostLog: { ...log, readAtMs: probedAtMs } });
     const finding = judgeCluster(evidence).find(({ rule }) => rule === 'crash-loop');
-return finding && formatFacts(finding.evidence);
+    return finding && formatFacts(finding.evidence);
   };
   assert.equal(
     await judgeEnds('etcd.service: Deactivated successfully.', 'Stopped etcd.service.'),

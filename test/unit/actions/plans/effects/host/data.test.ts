@@ -227,7 +227,11 @@ test('a plan that replaces data warns if a misspelt key hides the data from etcd
 
 test('a single voter does not start next to another quorum, except on other data', async (t) => {
   const { check } = await createData(t, { '/var/lib/etcd': 5, '/srv/etcd': 5 });
-  const alone = withData(aloneAndDown, { clusterId: 5n, memberId: 6n, members: [{ id: 6n, peerUrls: [] }] });
+  const alone = withData(aloneAndDown, {
+    clusterId: 5n,
+    memberId: 6n,
+    members: [{ id: 6n, peerUrls: [], clientUrls: [] }],
+  });
   const cluster = { ...alone, split: { rivals: splitOf()?.rivals ?? [], readAtMs: 0 } };
   assertChecks(await check(start, { etcd, nowMs, cluster }), ['failed', /second cluster/u]);
   assertChecks(await check(start, { etcd, nowMs, cluster: alone }), startsOnOwn);
