@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hostCommand, onExamined } from '../../../source/messages/typed-command.js';
 import { joinJudgements } from '../../../source/triage/chain/diagnosis.js';
+import { quoteOwnLog } from '../../../source/triage/facts.js';
 import type { Finding, FindingCode } from '../../../source/triage/finding.js';
 import type { RuleId } from '../../../source/triage/rule-id.js';
 import { countRows, printLines } from '../../support/triage/diagnosis.js';
@@ -126,7 +127,7 @@ test('one cause in three files is one finding with the commands for each, and --
 
 test('a nested error is cut to its innermost clause, but keeps the file that only an outer clause names', () => {
   const printQuote = (quote: string, isAll = false) =>
-    print([findingOf('down', 'critical', { evidence: `its log: ${quote}` })], { isAll })
+    print([findingOf('down', 'critical', { evidence: quoteOwnLog(quote) })], { isAll })
       .join(' ')
       .replaceAll(/ +/gu, ' ');
   const sandbox = `rpc error: failed to set up the network for sandbox "${'ab'.repeat(32)}": plugin failed (add): no IP addresses available in range set`;

@@ -411,7 +411,11 @@ test('a master with an external etcd moves its files, and restarts its control p
 test('a move also writes the new addresses of other members, unless an address has changed its owner', async (t) => {
   const { plan } = await createMaster(t);
   const withSecondAt = (address: string) =>
-    withData(downWithQuorum, { members: [{ name: 'm2', peerUrls: [`https://${address}:2380`] }] });
+    withData(downWithQuorum, {
+      members: [
+        { name: 'm2', peerUrls: [`https://${address}:2380`], clientUrls: [`https://${address}:2379`] },
+      ],
+    });
   const remedy = toRemedy(await plan(withSecondAt('192.0.2.11')));
   const order = [update, /^mv .*stopped$/u, /^sed .*10\.0\.0\.242/u, /^mv -n /u].map((each) =>
     findStep(remedy, each),

@@ -15,6 +15,7 @@ import { toLoggedChange } from '../../../../source/keyspace/watch/logged-change.
 import { WatchLog } from '../../../../source/keyspace/watch/watch-log.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { buildEtcdChain, judgeCluster } from '../../../../source/triage/etcd/judge.js';
+import { citeFile } from '../../../../source/triage/facts.js';
 import type { JudgedKubernetes } from '../../../../source/triage/kubernetes/check.js';
 import { omitObjects } from '../../../../source/triage/kubernetes/observe.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
@@ -123,7 +124,11 @@ describe('the state of the overview', () => {
     const findings = kubernetes.findings.slice(0, 1).map((finding) => ({
       ...finding,
       title: 'kubectl is down, and kube-apiserver.service was changed 15s ago',
-      evidence: `${path}, line 15; local API server fails: it rejects --insecure-port; nothing listens on 127.0.0.1:6443`,
+      evidence: [
+        citeFile(path, lines),
+        'local API server fails: it rejects --insecure-port',
+        'nothing listens on 127.0.0.1:6443',
+      ],
       change: { path, program: 'kube-apiserver', basis: 'cause', changedAtMs: 0, lines } as const,
     }));
     const state = reduceAll(initialOverview, {
