@@ -111,7 +111,7 @@ for (const [command, answers] of Object.entries(changes)) {
       await screen.advance(1_000);
       await screen.type(':key /config/a\r');
       await screen.advance(500);
-      await screen.press(/^members\.|\.defrag/u.test(command) ? '4' : '1');
+      await screen.press(command.startsWith('members.') ? '4' : '1');
       if (command === 'keys.delete-marked') {
         await screen.press('space');
       }
