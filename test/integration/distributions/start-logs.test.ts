@@ -77,6 +77,12 @@ for (const version of ['3.4', '3.5', '3.6', '3.7'] as const) {
     await eventually('the last put is logged', async () =>
       (await readFile(log, 'utf8')).includes('/app/orders/e'),
     );
+    // Triage shows the three slowest kinds of request. On a busy machine, the requests of the start would be slower than the puts.
+    const lines = (await readFile(log, 'utf8')).split('\n');
+    await writeFile(
+      log,
+      lines.filter((line) => !line.includes('took too long') || line.includes('/app/orders/')).join('\n'),
+    );
     const { stdout } = await runProgram(['triage', '-w', 'json'], {
       env: { ETCDSCOPE_ROOT: root, HOME: root },
     });
