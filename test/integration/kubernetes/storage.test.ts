@@ -138,10 +138,14 @@ test('stored values are judged as a real API server reads them', async (t) => {
       await type(`etcdscope snapshot save --dir backups ${at}`);
       const shell = `export ETCDCTL_ENDPOINTS=${endpoint};`;
       const before = await type(`${shell} etcdscope kube storage ${keys}`);
-      await type(`${shell} ${/etcdscope snapshot save .*/u.exec(before)?.[0] ?? 'false'}`);
+      // The command names the cluster that the variable chose, so it works in another shell.
+      const save = /etcdscope snapshot save .*/u.exec(before)?.[0] ?? '';
+      assert.ok(save.endsWith(` ${at}`), before);
+      await type(save);
       assert.match(before, /key-2025-03-09T09:46:54Z \(aescbc\): no, 1 object needs it \(secrets\)/u);
+      // A command is never wrapped, so its endpoints may run over.
       assert.deepEqual(
-        before.split('\n').filter((line) => line.length > 80),
+        before.split('\n').filter((line) => line.replace(` ${at}`, '').length > 80),
         [],
       );
       await type(/kubectl get secrets .*/u.exec(before)?.[0] ?? 'false');
