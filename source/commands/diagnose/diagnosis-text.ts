@@ -41,8 +41,8 @@ import { countRows, indent } from '../shared/output/indent.js';
 interface RecentView {
   readonly past: RecentPast;
   readonly nowMs: number;
-  /** True if the read of this host's WAL ended at its limit of time or size. */
-  readonly isWalLate?: boolean;
+  /** Set if the read of this host's WAL ended at its limit of time or size, or with an error. */
+  readonly walRead?: 'partial' | 'failed';
 }
 
 export interface DiagnosisView {
@@ -206,8 +206,8 @@ function listPast(
   if (recent === undefined || count === 0) {
     return [];
   }
-  const { past, nowMs, isWalLate } = recent;
-  const gap = isWalLate ? describeLateWal(past, nowMs) : undefined;
+  const { past, nowMs, walRead } = recent;
+  const gap = walRead === 'failed' ? 'the WAL could not be read' : walRead && describeLateWal(past, nowMs);
   const notes =
     gap === undefined ? [] : [`${gap}; for the rest: ${commandText(onExamined('timeline'), commandFlags)}`];
   const events = summarizePast(past, nowMs, columns - margin.length, Math.max(1, count - notes.length));

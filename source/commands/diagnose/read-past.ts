@@ -2,6 +2,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { EtcdError, isAccessRefusal } from '../../etcd/client/errors.js';
 import { findUrlHost } from '../../host/network/address-syntax.js';
 import { isLocal } from '../../host/network/local-address.js';
 import { ignoreGaps } from '../../host/probe-budget.js';
@@ -57,6 +58,7 @@ export function createPastReader(
   const startMs = performance.now();
   let reading: Promise<Timeline | undefined> | undefined;
   let isReading = false;
+  let hasFailed = false;
   const read = async () => {
     const [{ readWalTimeline }, { createPacedReads }] = await Promise.all([
       import('../../keyspace/history/recent/recent-timeline.js'),
@@ -86,9 +88,13 @@ export function createPastReader(
         first.sqlStore === undefined
       ) {
         isReading = true;
-        // The past is only information, so a WAL that cannot be read is left out of the sources.
+        // The past is only information, so a failed read changes no verdict.
         reading = ignoreGaps(read)
-          .catch(() => undefined)
+          .catch((error: unknown) => {
+            // A user who may read no keys misses nothing that `timeline` could show.
+            hasFailed = !(error instanceof EtcdError && isAccessRefusal(error));
+            return undefined;
+          })
           .finally(() => {
             isReading = false;
           });
@@ -105,11 +111,11 @@ export function createPastReader(
       stop.abort();
       const timeline = await wait(lastPartMs);
       // Without a clock, nothing shows that the unread part is within the last hour.
-      const isWalLate = isStopped || (timeline?.isAtLimit === true && timeline.clock.samples.length > 0);
+      const isPartial = isStopped || (timeline?.isAtLimit === true && timeline.clock.samples.length > 0);
       return {
         past: judgeRecent(observations, timeline),
         nowMs: io.now(),
-        isWalLate,
+        ...((hasFailed || isPartial) && { walRead: hasFailed ? 'failed' : 'partial' }),
       };
     },
     cancel(error) {
