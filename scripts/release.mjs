@@ -6,6 +6,7 @@
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
+  appendFileSync,
   chmodSync,
   copyFileSync,
   mkdirSync,
@@ -59,15 +60,24 @@ function fail(problem) {
 }
 
 /**
- * Lists the files of `dist/` that the executable for `arch` needs, by the names that
- * `source/startup/program-files.ts` uses.
+ * Joins the files of `dist/` that the executable for `arch` needs into one asset, with an index for
+ * `source/startup/program-files.ts`. Node touches each asset at its start, and Linux maps the pages around it.
  */
-function assetsFor(arch) {
+function packAssets(arch, work) {
   const parts = readdirSync(path.join(dist, 'parts'))
     .filter((file) => file.endsWith('.cjs') || file.includes(`-linux-${arch}-`))
     .map((file) => `parts/${file}`);
-  const names = [...parts, `native/lmdb-linux-${arch}-glibc.node`];
-  return Object.fromEntries(names.map((name) => [name, path.join(dist, name)]));
+  const assets = { files: path.join(work, `${arch}.files`), index: path.join(work, `${arch}.index`) };
+  const ranges = {};
+  let end = 0;
+  for (const name of [...parts.sort(), `native/lmdb-linux-${arch}-glibc.node`]) {
+    const contents = readFileSync(path.join(dist, name));
+    appendFileSync(assets.files, contents);
+    ranges[name] = [end, contents.length];
+    end += contents.length;
+  }
+  writeFileSync(assets.index, JSON.stringify(ranges));
+  return assets;
 }
 
 /**
@@ -84,7 +94,12 @@ function strip(file) {
 async function makeExecutable({ arch, folder, main, work }) {
   const settings = path.join(work, `${arch}.json`);
   const blob = path.join(work, `${arch}.blob`);
-  const contents = { main, output: blob, disableExperimentalSEAWarning: true, assets: assetsFor(arch) };
+  const contents = {
+    main,
+    output: blob,
+    disableExperimentalSEAWarning: true,
+    assets: packAssets(arch, work),
+  };
   writeFileSync(settings, JSON.stringify(contents));
   const { status, stderr } = spawnSync(process.execPath, ['--experimental-sea-config', settings]);
   if (status !== 0) {

@@ -25,14 +25,15 @@ export const loadNativeModule: (file: string) => unknown = __ETCDSCOPE_IS_ONE_FI
   ? loadExtracted
   : loadNextToEntry;
 
+/** The place of each file in the asset `files`. `scripts/release.mjs` writes both. */
+let ranges: Readonly<Record<string, readonly [offset: number, length: number]>> | undefined;
+
 function readAsset(file: string): Buffer | undefined {
-  const { getRawAsset } = requireFromNode('node:sea') as typeof import('node:sea');
-  try {
-    // This makes no copy: the buffer is in the executable's memory, which is read-only.
-    return Buffer.from(getRawAsset(file) as ArrayBuffer);
-  } catch {
-    return undefined;
-  }
+  const { getAsset, getRawAsset } = requireFromNode('node:sea') as typeof import('node:sea');
+  ranges ??= JSON.parse(getAsset('index', 'utf8'));
+  const range = ranges?.[file];
+  // This makes no copy: the buffer is in the executable's memory, which is read-only.
+  return range && Buffer.from(getRawAsset('files') as ArrayBuffer, ...range);
 }
 
 function pathNextToEntry(file: string): string {
