@@ -55,7 +55,11 @@ function chunksNeededBy(entries, outputs) {
 /** The package or the folder from which most of a chunk comes: `yaml`, `triage`, `commands-read`. */
 function areaOf({ inputs, entryPoint = 'source/base/' }) {
   const bySize = Object.keys(inputs).sort((a, b) => inputs[b].bytesInOutput - inputs[a].bytesInOutput);
-  const [, area] = /^(?:.*node_modules\/@?|source\/)?((?:commands|node-core)\/\w+(?=\/)|[\w-]+)/.exec(
+  // The inspector talks to the WAL's reader, and would load all offline code for these few messages.
+  if (bySize[0]?.startsWith('node-core/offline/history/thread/')) {
+    return 'history-thread';
+  }
+  const [, area] = /^(?:.*node_modules\/@?|source\/)?((?:commands|node-core|noble)\/\w+(?=\/)|[\w-]+)/.exec(
     bySize[0] ?? entryPoint,
   );
   return area.replace('/', '-');
@@ -84,7 +88,7 @@ function assign(outputs) {
 }
 
 /** The inspector loads these after its first verdict, and calls little of them. All their code would take 8 MB more. */
-const effectParts = ['actions', 'etcd', 'inspector', 'keys-re2js', 'local', 'noble'];
+const effectParts = ['actions', 'etcd', 'inspector', 'keys-re2js', 'local'];
 
 /** True for the parts that get the code of a real start of the inspector. */
 export const isStartPart = (part) =>
