@@ -28,7 +28,7 @@ import { readerPage } from './input/reader.js';
 import { findDialogExtent } from './layout/dialogs.js';
 import { type Placement, placementsFor } from './layout/layout.js';
 import { type PaneOf, panes } from './layout/panes.js';
-import { isUnseenChange } from './unseen-change.js';
+import { hidesLeases, isUnseenChange } from './unseen-change.js';
 
 export type EffectRunners = {
   readonly [Id in DomainId]: {
@@ -347,10 +347,9 @@ export class Runtime {
   }
 
   #paceTicks(nowMs: number): void {
-    const [ticks, { ui, watch }] = [sharedTicks(this.#services), this.#state];
-    const isSummary = ui.focus === 'overview' || (ui.focus === 'watch' && watch.tail.isShown);
+    const ticks = sharedTicks(this.#services);
     ticks.isIdle = this.#isIdle(nowMs);
-    ticks.hidesRenewals = ticks.isIdle && isSummary;
+    ticks.hidesRenewals = ticks.isIdle && hidesLeases(this.#state);
     if (!ticks.hidesRenewals || nowMs % idleRedrawMs < secondMs) {
       ticks.runDeferred();
     }

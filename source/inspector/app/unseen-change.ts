@@ -1,8 +1,8 @@
 /** Decides which changes of the state are worth no frame on an idle screen. They appear with its next frame. */
 
+import { leaseDirectories } from '../../kubernetes/codec/resources.js';
 import type { Finding } from '../../triage/finding.js';
 import { isProblem } from '../../triage/severity.js';
-import { onlyRenewsMarks } from '../keys/view/renewed-marks.js';
 import type { AppEvent, AppState } from '../state/app.js';
 import type { PaneId } from '../state/intent.js';
 import { looksSame } from '../watch/view/watch-pane.js';
@@ -41,16 +41,11 @@ function listFigureDomains(before: AppState, after: AppState, { event }: AppEven
   return isFigure && summarizeProbe(before) === summarizeProbe(after) ? probedDomains : [];
 }
 
-/** Value previews a directory of Keys. */
-function isUnseenInKeys({ keys }: AppState, { ui }: AppState, { event }: AppEvent): boolean {
-  const isShown = ui.focus === 'keys' || ui.focus === 'value';
-  return !isShown || (event.type === 'keys-changed' && onlyRenewsMarks(keys, event.changes, ui.nowMs));
-}
-
 /** Every change of a key reaches Keys and Watch, which passes its log on to Overview. */
 function listHiddenDomains(before: AppState, after: AppState, event: AppEvent): readonly string[] {
   return [
-    ...(isUnseenInKeys(before, after, event) ? ['keys'] : []),
+    // Value previews a directory of Keys.
+    ...(after.ui.focus === 'keys' || after.ui.focus === 'value' ? [] : ['keys']),
     ...(after.ui.focus === 'watch' && !looksSame(before.watch, after.watch) ? [] : ['watch']),
     ...(after.ui.focus !== 'overview' && event.event.type === 'watch-ticked' ? ['overview'] : []),
   ];
@@ -65,4 +60,17 @@ export function isUnseenChange(before: AppState, after: AppState, event: AppEven
   return (Object.keys(after) as (keyof AppState)[]).every(
     (id) => after[id] === before[id] || unseen.includes(id),
   );
+}
+
+/** True if the screen has no row that the renewal of a Kubernetes lease changes, apart from a directory's mark. */
+export function hidesLeases({ ui, watch, keys }: AppState): boolean {
+  if (ui.focus === 'keys') {
+    const { search, tree } = keys;
+    return (
+      search === undefined &&
+      tree.separator === '/' &&
+      !leaseDirectories.some((path) => tree.directories.has(path))
+    );
+  }
+  return ui.focus === 'overview' || (ui.focus === 'watch' && watch.tail.isShown);
 }

@@ -3,6 +3,7 @@
 import type { Event } from '../../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';
 import { collectWhileIdle, relaxHeap } from '../../base/heap-bounds.js';
+import { isInLeaseDirectory } from '../../kubernetes/codec/resources.js';
 import { perSession } from './per-session.js';
 import type { Services } from './services.js';
 import { Ticker } from './ticker.js';
@@ -19,7 +20,7 @@ const floodChanges = 60;
 export const idleRedrawMs = 6_000;
 
 const isRenewal = ({ kv }: Event): boolean =>
-  kv !== undefined && kv.version > 1 && /^\/registry\/(?:master)?leases\//u.test(fromBytes(kv.key));
+  kv !== undefined && kv.version > 1 && isInLeaseDirectory(fromBytes(kv.key));
 
 /**
  * Common times at which everything that follows changes reports them. The screen is then drawn once for all,
@@ -28,7 +29,7 @@ const isRenewal = ({ kv }: Event): boolean =>
 class SharedTicks {
   /** True while the time alone is worth no frame. The runtime sets it. */
   isIdle = false;
-  /** True while an idle Overview or pod tail is shown. */
+  /** True while the screen is idle, and has no row for a lease. */
   hidesRenewals = false;
   readonly #deferred = new Set<() => void>();
   readonly #ticker: Ticker;

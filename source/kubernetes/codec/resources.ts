@@ -47,6 +47,15 @@ export const usualRoots: readonly string[] = [defaultRoot, openShiftKubernetesRo
 
 export const knownRoots: readonly string[] = [...usualRoots, openShiftRoot];
 
+/** Kubernetes rewrites the keys in these directories every few seconds. */
+export const leaseDirectories: readonly string[] = usualRoots.flatMap((root) => [
+  `${root}leases/`,
+  `${root}masterleases/`,
+]);
+
+export const isInLeaseDirectory = (key: string): boolean =>
+  leaseDirectories.some((path) => key.startsWith(path));
+
 /**
  * Returns the roots at which to look for a registry first, as key bytes: the configured root, then the usual
  * roots.

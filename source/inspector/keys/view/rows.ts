@@ -21,7 +21,7 @@ export const bytesText = (key: ByteString): string => keyText(toBytes(key));
 type Clock = Pick<ViewContext, 'nowMs'>;
 
 /** The mark of a change stands out for this time, in milliseconds. */
-export const loudMs = 2_000;
+const loudMs = 2_000;
 
 /** `•` after a row that changed lately. The column is always there, so that nothing moves. */
 export function changeMark({ leaf, directory }: Child, clock: Clock): Span {

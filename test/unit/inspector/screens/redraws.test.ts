@@ -86,25 +86,42 @@ test('a key press on an idle Overview first applies the renewals that it has def
   });
 });
 
-test('renewals below a marked directory draw no idle tree, and an update elsewhere does within a tick', async () => {
-  const keys = { '/leases/node/a': '0', '/pods/shop/web': '0' };
+test('renewals below a closed directory draw no idle tree, and an update elsewhere does within a tick', async () => {
+  const keys = {
+    '/registry/configmaps/shop/a': '0',
+    '/registry/leases/node/a': '0',
+    '/registry/pods/shop/web': '0',
+  };
   const client = new FakeClient({ ...demoCluster, keys }).up();
   await withScreen({ client }, async (screen) => {
     await screen.advance(30_000);
     const lags: number[] = [];
     for (let second = 0; second < 10; second += 1) {
       await screen.advance(900);
-      client.write('/leases/node/a', `${second}`, screen.clock.nowMs());
+      client.write('/registry/leases/node/a', `${second}`, screen.clock.nowMs());
       await screen.settle();
       await screen.advance(100);
       lags.push(readClockLag(screen));
-      assert.match(screen.frame, /leases\/ +1 •.*\n.*pods\/ +1 [^•]/u);
     }
+    assert.match(screen.frame, /leases\/ +1 •.*\n.*pods\/ +1 [^•]/u);
     assert.ok(lags.filter((lag) => lag === 0).length <= 3, `${lags}`);
-    client.write('/pods/shop/web', '1', screen.clock.nowMs());
+    client.write('/registry/pods/shop/web', '1', screen.clock.nowMs());
     await screen.settle();
     await screen.advance(100);
     assert.match(screen.frame, /pods\/ +1 •/u);
+  });
+});
+
+test('an idle tree shows the renewal of a visible lease within a tick', async () => {
+  const key = '/registry/leases/node/a';
+  const client = new FakeClient({ ...demoCluster, keys: { [key]: 'first' } }).up();
+  await withScreen({ client }, async (screen) => {
+    await screen.advance(30_000);
+    assert.match(screen.frame, / a [^•]*first/u);
+    client.write(key, 'second', screen.clock.nowMs());
+    await screen.settle();
+    await screen.advance(100);
+    assert.match(screen.frame, / a .*•/u);
   });
 });
 
