@@ -5,7 +5,7 @@ import { span } from '../../../../base/text/rows.js';
 import { severitySign } from '../../../../base/text/severity-sign.js';
 import { wrapCommand } from '../../../../base/text/wrap-command.js';
 import { listNewFacts } from '../../../../triage/abridge.js';
-import { formatFacts } from '../../../../triage/facts.js';
+import { formatFact, formatFacts, listFacts } from '../../../../triage/facts.js';
 import type { Finding } from '../../../../triage/finding.js';
 import { listDetailLines } from '../../../../triage/finding-details.js';
 import { findFindingKey } from '../../../../triage/finding-targets.js';
@@ -129,16 +129,19 @@ function entryRows(entry: Entry, state: OverviewState, room: ScreenRoom, isWorst
 }
 
 /** A title about a changed file does not say what fails, and the first fact after the changed lines does. */
-const summarizeEvidence = (finding: Finding): string =>
-  (finding.change?.lines.length ? listNewFacts(finding)[0] : undefined) ??
-  (formatFacts(finding.evidence) || finding.why);
+function summarizeEvidence(finding: Finding): readonly string[] {
+  const afterChange = finding.change?.lines.length ? listNewFacts(finding)[0] : undefined;
+  const facts = listFacts(afterChange ?? finding.evidence).map(formatFact);
+  return facts.length > 0 ? facts : [finding.why];
+}
 
 /** Leaves out whole facts, and keeps the last, which are often the most specific. A single fact loses its end. */
-function fitFacts(text: string, width: number): string {
+function fitFacts(facts: readonly string[], width: number): string {
+  const text = formatFacts(facts);
   if (cellWidth(text) <= width) {
     return text;
   }
-  const kept = text.split('; ').reduceRight((later, fact) => {
+  const kept = facts.reduceRight((later, fact) => {
     const joined = later === '' ? fact : `${fact}; ${later}`;
     return cellWidth(`${joined} …`) <= width ? joined : later;
   }, '');
