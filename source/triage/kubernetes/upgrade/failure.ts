@@ -1,5 +1,5 @@
-import { hasCauseTrait } from '../../etcd/start/cause.js';
-import { type Facts, formatFacts, listFacts } from '../../facts.js';
+import { hasCauseTrait, type StartCause } from '../../etcd/start/cause.js';
+import { type Facts, findLogLine, listFacts } from '../../facts.js';
 import type { Finding } from '../../finding.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import type { UpgradedProgram } from './evidence.js';
@@ -24,32 +24,37 @@ export function findPodFailure({
 }: KubernetesEvidence): PodFailure | undefined {
   const cause = etcd?.start?.causes.find(({ id }) => hasCauseTrait(id, 'follows-new-version'));
   const fatal = hostApiServer?.readiness.kind === 'ready' ? undefined : hostApiServer?.log?.fatal;
-  const readLastLine = (program: UpgradedProgram) => ({
-    program,
-    error: components?.some((each) => each.program === program && each.state === 'down')
-      ? host?.staticPods.find((each) => each.program === program)?.lastLogLine
-      : undefined,
-  });
-  const errors = [
-    { program: 'etcd', error: cause && listFacts(cause.title, cause.evidence) },
-    { program: 'kube-apiserver', error: fatal?.line },
-    readLastLine('kube-controller-manager'),
-    readLastLine('kube-scheduler'),
-  ] as const;
-  const { program, error } =
-    errors.find(({ error }) => error && !transientErrors.test(formatFacts(error))) ?? {};
-  if (program === undefined || error === undefined) {
-    return undefined;
-  }
-  const flag =
-    program === 'kube-apiserver'
-      ? fatal?.flag
-      : /(?<![\w-])--([a-z][a-z\d-]{0,80})/u.exec(formatFacts(error))?.[1];
-  return {
-    program,
-    error,
-    flag: flag ?? (/feature.gate/u.test(formatFacts(error)) ? 'feature-gates' : undefined),
-  };
+  const readLastLine = (program: UpgradedProgram): PodFailure | undefined =>
+    components?.some((each) => each.program === program && each.state === 'down')
+      ? readFailure(program, host?.staticPods.find((each) => each.program === program)?.lastLogLine)
+      : undefined;
+  const apiServer = readFailure('kube-apiserver', fatal?.line);
+  return (
+    (cause && readEtcdFailure(cause)) ??
+    (apiServer && { ...apiServer, flag: fatal?.flag ?? findGateFlag(fatal?.line ?? '') }) ??
+    readLastLine('kube-controller-manager') ??
+    readLastLine('kube-scheduler')
+  );
+}
+
+const findGateFlag = (line: string): string | undefined =>
+  /feature.gate/u.test(line) ? 'feature-gates' : undefined;
+
+const findFlag = (line: string): string | undefined =>
+  /(?<![\w-])--([a-z][a-z\d-]{0,80})/u.exec(line)?.[1] ?? findGateFlag(line);
+
+/** The name of a flag, such as `--election-timeout`, is no error. */
+const isTransient = (line: string): boolean =>
+  transientErrors.test(line.replaceAll(/(?<![\w-])-[\w-]+/gu, ''));
+
+const readFailure = (program: UpgradedProgram, line: string | undefined): PodFailure | undefined =>
+  line && !isTransient(line) ? { program, error: line, flag: findFlag(line) } : undefined;
+
+function readEtcdFailure({ title, evidence, flags, witness }: StartCause): PodFailure | undefined {
+  const line = witness?.line ?? findLogLine(evidence);
+  return isTransient(line)
+    ? undefined
+    : { program: 'etcd', error: listFacts(title, evidence), flag: flags?.[0] ?? findFlag(line) };
 }
 
 export function isOfFailure({ code, program }: Finding, failure: PodFailure): boolean {

@@ -8,7 +8,7 @@ import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { buildProbeFailure } from '../../../../source/triage/collect/requests.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { formatFacts } from '../../../../source/triage/facts.js';
+import { type Facts, formatFacts, quoteOwnLog } from '../../../../source/triage/facts.js';
 import { type Finding, nextText } from '../../../../source/triage/finding.js';
 import { readKubernetesHost } from '../../../../source/triage/kubernetes/host/read-host.js';
 import type { HostUpgrade } from '../../../../source/triage/kubernetes/upgrade/evidence.js';
@@ -280,6 +280,29 @@ test('the last kubelet restarts its pods when no versions differ any more', asyn
     assert.equal(await countConsequences(upgrade, 20 * minuteMs), 1);
     assert.equal(await countConsequences(upgrade, 600 * minuteMs), 0);
   }
+});
+
+test('etcd’s rejected flag is named, also if its name sounds like a transient error', async () => {
+  const cause = {
+    id: 'invalid-flag',
+    concerns: 'configuration',
+    title: 'a value is invalid',
+    next: 'correct it',
+  } as const;
+  const readTitle = async (parts: { evidence: Facts; flags?: string[] }) => {
+    const etcd = withStartCause(aloneAndDown, { ...cause, ...parts });
+    return (await diagnoseWith(etcd, upgradedBy('running'))).headline?.title ?? '';
+  };
+  const rejected = /kubeadm.*etcd rejects --election-timeout/u;
+  assert.match(await readTitle({ flags: ['election-timeout'], evidence: 'the timeout is "1s"' }), rejected);
+  assert.match(
+    await readTitle({ evidence: quoteOwnLog('--election-timeout[100ms] should be at least 5 times') }),
+    rejected,
+  );
+  assert.doesNotMatch(
+    await readTitle({ evidence: quoteOwnLog('dial tcp: i/o timeout') }),
+    /etcd (?:rejects|fails)/u,
+  );
 });
 
 test('a pod that fails while kubeadm waits is named, and so is the origin of its flag', async () => {

@@ -51,6 +51,7 @@ async function checkNames(member: Member, flags: readonly Argument[]): Promise<R
   const commands = listEditCommands(member, refused);
   return configurationCause('unknown-flag', {
     title: `${describeProblem(first.flag, first.problem, version)}${more}`,
+    flags: listNames(refused.map(({ flag }) => flag)),
     evidence: [
       formatList(refused.map(({ flag }) => describeArgument(member, flag))),
       `${member.launch?.program ?? 'the image'} is etcd ${version}`,
@@ -59,6 +60,10 @@ async function checkNames(member: Member, flags: readonly Argument[]): Promise<R
     ...(commands && { commands }),
   });
 }
+
+/** Leaves out a mistyped argument, which may hold any text. */
+const listNames = (flags: readonly Argument[]): readonly string[] =>
+  flags.map(({ name }) => name).filter((name) => /^[\w-]{1,80}$/u.test(name));
 
 function describeProblem(flag: Argument, { kind, since }: FlagProblem, version: string): string {
   if (/\s/u.test(flag.name)) {
@@ -97,6 +102,7 @@ function checkSyntax(member: Member, { flags, hasOperand }: CommandLine): Correc
     ? undefined
     : configurationCause('invalid-flag', {
         title: `${spell(last)} has no value`,
+        flags: listNames([last]),
         evidence: describeArgument(member, last),
         next: `write ${spell(last)}=VALUE, or remove it`,
       });
