@@ -25,15 +25,25 @@ export const loadNativeModule: (file: string) => unknown = __ETCDSCOPE_IS_ONE_FI
   ? loadExtracted
   : loadNextToEntry;
 
-/** The place of each file in the asset `files`. `scripts/release.mjs` writes both. */
-let ranges: Readonly<Record<string, readonly [offset: number, length: number]>> | undefined;
+/** The asset `files`, and the place of each file in it. `scripts/release.mjs` writes both. */
+interface Assets {
+  readonly files: ArrayBuffer;
+  readonly ranges: Readonly<Record<string, readonly [offset: number, length: number]>>;
+}
+
+/** Opened only once, because V8 counts each buffer of the asset as new memory, and then collects garbage. */
+let assets: Assets | undefined;
+
+function openAssets(): Assets {
+  const { getAsset, getRawAsset } = requireFromNode('node:sea') as typeof import('node:sea');
+  // This makes no copy: the buffer is in the executable's memory, which is read-only.
+  return { files: getRawAsset('files') as ArrayBuffer, ranges: JSON.parse(getAsset('index', 'utf8')) };
+}
 
 function readAsset(file: string): Buffer | undefined {
-  const { getAsset, getRawAsset } = requireFromNode('node:sea') as typeof import('node:sea');
-  ranges ??= JSON.parse(getAsset('index', 'utf8'));
-  const range = ranges?.[file];
-  // This makes no copy: the buffer is in the executable's memory, which is read-only.
-  return range && Buffer.from(getRawAsset('files') as ArrayBuffer, ...range);
+  assets ??= openAssets();
+  const range = assets.ranges[file];
+  return range && Buffer.from(assets.files, ...range);
 }
 
 function pathNextToEntry(file: string): string {
