@@ -34,7 +34,7 @@ export const listCorrectionItems = ({ text, pastes }: Correction): readonly Advi
 ];
 
 /**
- * What `repair` would do about a finding: a remedy with its steps, or the reason why the operator must choose among
+ * The proposal of `repair` for a finding: a remedy with its steps, or the reason why the operator must choose among
  * options.
  */
 export type RepairAdvice = { readonly finding: Finding } & (

@@ -71,7 +71,7 @@ export interface LackingMoment {
   readonly later: readonly KnownBackup[];
   /** The backups out of the WAL's reach, or later than the moment, that seem to be of this cluster. */
   readonly related: readonly KnownBackup[];
-  /** What the present data lacks, if its history has the keys. */
+  /** The part that the present data lacks, if its history has the keys. */
   readonly present: 'leases' | 'users' | undefined;
 }
 

@@ -21,7 +21,7 @@ export interface Entry {
   readonly limitMinutes: number;
 }
 
-/** What the order of the queue and its seeds depend on. */
+/** The inputs that decide the order of the queue and its seeds. */
 export interface Choice {
   readonly commit: string;
   readonly editedFiles: ReadonlySet<string>;

@@ -1,4 +1,4 @@
-/** What to type for a new member that is a pod, besides the steps of its StatefulSet. */
+/** The commands for a new member that is a pod, besides the steps of its StatefulSet. */
 
 import type { Pod } from '../../etcd/distributions/pod-names.js';
 import { showPodLog } from '../../etcd/distributions/supervisors/stateful-set.js';

@@ -1,4 +1,4 @@
-/** Where `repair` can do the work, a recovery guide prints its remedy or its choices, and no steps of its own. */
+/** If `repair` can do the work, a recovery guide prints its remedy or its choices, and no steps of its own. */
 
 import { comment, fileLine } from '../../messages/script.js';
 import { onExamined } from '../../messages/typed-command.js';

@@ -21,11 +21,11 @@ export interface Remedy {
   readonly steps: readonly RemedyStep[];
   /** The manifests whose lines it changes. */
   readonly edits?: readonly FileEdit[];
-  /** What the operator must know before confirming, such as the writes that are lost. */
+  /** Warnings that the operator must read before confirming, such as the writes that are lost. */
   readonly cautions?: readonly string[];
   /** The working members that a restore removes. Triage reminds the operator until they have joined again. */
   readonly removedMembers?: Rescue['removed'];
-  /** What is left to do afterwards, such as the command for the next host. */
+  /** The steps that are left afterwards, such as the command for the next host. */
   readonly afterwards?: readonly Omit<AdviceItem, 'label'>[];
 }
 

@@ -24,7 +24,7 @@ import type { Forecast } from './salvage-forecast.js';
 /** All text but `flags` is safe for a terminal. A way decides nothing: `repair` makes its plan and its checks. */
 export interface RepairWay {
   readonly title: string;
-  /** What it loses, as far as that was read. */
+  /** The data that this way loses, as far as it was read. */
   readonly loss: string;
   /** The wall time of a backup. */
   readonly savedAtMs?: number;

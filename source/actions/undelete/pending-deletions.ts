@@ -41,7 +41,7 @@ export async function describePending(
   ports: UndeletePorts,
 ): Promise<readonly Text[]> {
   const kinds = objects.map(({ kind }) => kind);
-  // What is left in a Terminating namespace is among the restored objects.
+  // The remaining objects of a Terminating namespace are among the restored objects.
   if (
     target.kind !== 'namespace' ||
     (await findTerminating(target.root, [target.namespace], ports)).length > 0

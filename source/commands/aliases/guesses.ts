@@ -1,4 +1,4 @@
-/** What newcomers type first. The table is consulted only for a command line that would otherwise be refused. */
+/** Commands that newcomers try first. The table is consulted only for a command line that would otherwise be refused. */
 
 import { message, type Text } from '../../messages/message.js';
 import { onExamined, withoutCluster } from '../../messages/typed-command.js';

@@ -97,7 +97,7 @@ export type WatchMessage =
       readonly reason?: string;
     }
   /**
-   * What was read or delivered so far may be wrong: read it again. `created` follows. After a break, the watch continues
+   * Earlier reads and events may be wrong: read the keys again. `created` follows. After a break, the watch continues
    * at the present, so revisions can repeat; otherwise it continues where it was. A replay gets `refused` for a break.
    */
   | { readonly kind: 'reset'; readonly discontinuity: Discontinuity }

@@ -1,6 +1,6 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 
-/** What the server behind a connection supports. Code asks for a capability, and never tests the name. */
+/** The features of the server behind a connection. Code asks for a capability, and never tests the name. */
 export interface Capabilities {
   readonly name: string;
   /** False for a store that only has keys: no members, quota, alarms, WAL, snapshots, leases or users. It is only read. */

@@ -30,7 +30,7 @@ export class WatchCourse {
   #fragments: Event[] = [];
   /** Set for a watch that has missed changes. Its next creation proves nothing, so that is reported with its next message. */
   #stall: { created?: WatchMessage } | undefined;
-  /** Where the watch was when a stalled stream was last left, and how long that stream was waited for. */
+  /** The watch's position when it last left a stalled stream, and how long it waited for that stream. */
   #restart: { readonly nextRevision: number; readonly waitedMs: number } | undefined;
   #lastReport: 'nothing' | 'created' | 'interrupted' | 'refused' = 'nothing';
 

@@ -34,7 +34,7 @@ export interface Distribution {
   readonly rancherProgram?: 'k3s' | 'rke2';
   /** True if it chooses the member's name, data directory and peer listener, so that etcd's defaults do not apply. */
   readonly derivesSettings?: boolean;
-  /** Where the advertised client URL works by design. */
+  /** The hosts from which the advertised client URL works by design. */
   readonly clientReach?: 'everywhere' | 'own-host';
   /** True if `repair` can move the member to a new address. */
   readonly canMove?: boolean;
@@ -62,7 +62,7 @@ export interface Distribution {
   readonly managedClusters?: readonly ManagedCluster[];
   /** True if its own restore raises the revision. */
   readonly bumpsRevision?: boolean;
-  /** What to do about `force-new-cluster`, if its own recovery sets and removes that flag. */
+  /** The advice about `force-new-cluster`, if the distribution's own recovery sets and removes that flag. */
   readonly forcedClusterAdvice?: Text;
   /** True if its join adds the member to etcd, although it does not manage the member afterwards. */
   readonly addsMembers?: boolean;

@@ -38,7 +38,7 @@ export interface WriteGuard {
 export interface GuardOptions {
   /** Names the file in messages, in place of its path. */
   readonly subject?: string;
-  /** What the operator can do besides freeing space. */
+  /** The operator's alternative to freeing space. */
   readonly advice?: string;
   /** True if the writer opens the path, and so writes to the target of a symbolic link. */
   readonly followsLink?: boolean;

@@ -43,7 +43,7 @@ export const isValid = ({ containers, rejection }: Manifest): boolean =>
   containers.length > 0 && rejection === undefined;
 
 /**
- * Of the manifests of one pod, in the order of their names, returns the one that the kubelet runs. The kubelet
+ * Returns the manifest that the kubelet runs, given one pod's manifests in the order of their names. The kubelet
  * keeps the pods of its directory in a map by namespace and name, which it fills again every 20 s. So the last
  * valid manifest wins (kubelet: pkg/kubelet/config/file.go).
  */

@@ -6,7 +6,7 @@ import { splitWords } from '../shell-words.js';
 import { collectValues, parseServiceSettings, replaceSpecifiers } from './service-unit.js';
 
 /**
- * Of two rules for one path, the earlier kind wins. `bound`: systemd creates or mounts it for the service. `replaced`:
+ * The earlier kind wins if a path has two rules. `bound`: systemd creates or mounts it for the service. `replaced`:
  * an empty directory hides it.
  */
 const kinds = ['inaccessible', 'bound', 'replaced', 'read-only', 'writable'] as const;

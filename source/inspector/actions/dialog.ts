@@ -109,7 +109,7 @@ export interface WaysDialog {
   readonly kind: 'ways';
   /** The clause that says why `repair` does not choose. */
   readonly reason: string;
-  /** What to try or to know first. */
+  /** Advice to read before choosing a way. */
   readonly advice: RepairOutcome['next'];
   readonly ways: readonly RepairWay[];
   /** Undefined until the operator moves, so that no habit of pressing return chooses a way. */

@@ -13,7 +13,7 @@ export type ActionId =
 
 export type ActionGroup = 'Space' | 'Recover' | 'Save and test';
 
-/** What a dialog plans: an action of the list, or the undo of a change of this session. */
+/** A dialog plans an action of the list, or the undo of a change of this session. */
 export type PlannedId = ActionId | 'undo';
 
 export interface ActionItem {

@@ -1,4 +1,4 @@
-// Where the keys of Kubernetes are, as far as the tree and triage know.
+// The prefix of Kubernetes' keys, as far as the tree and triage know it.
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { findListedRegistries, findRegistryRoots } from '../keys/registries.js';

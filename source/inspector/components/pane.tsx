@@ -5,7 +5,7 @@ import type { PaneContent } from './pane-model.js';
 import { Prompt } from './prompt.js';
 import { paneRoom, type ScreenRoom } from './screen-room.js';
 
-/** What the layout gives the component of a pane. `columns` and `rows` include the border. */
+/** The props that the layout gives the component of a pane. `columns` and `rows` include the border. */
 export interface PaneSlotProps extends ScreenRoom {
   readonly isFocused: boolean;
 }

@@ -45,7 +45,7 @@ export interface Binding<State, Event> {
    */
   readonly isOffered?: (state: State) => boolean;
   /**
-   * What the shortcut changes, at once or after a plan. Running a plan on the cluster needs :write. The
+   * The target that the shortcut changes, at once or after a plan. Running a plan on the cluster needs :write. The
    * palette does not run such a binding for a near match.
    */
   readonly changes?: 'cluster' | 'this-host';
@@ -57,7 +57,7 @@ export interface Binding<State, Event> {
   readonly target?: 'none' | 'deleted' | 'diagnosis';
   /** True for a shortcut of a pane that acts on the selected row. Return and changes count as such anyway. */
   readonly isOnRow?: boolean;
-  /** What the shortcut needs from Kubernetes. The palette lists it only if the cluster has Kubernetes. */
+  /** The shortcut's need for Kubernetes. The palette lists it only if the cluster has Kubernetes. */
   readonly needs?: 'registry' | 'object';
   /** Returns why the shortcut does nothing now, or undefined if it works. */
   readonly disabled?: (state: State) => ShortcutRefusal | undefined;

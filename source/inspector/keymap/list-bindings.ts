@@ -60,7 +60,7 @@ interface ListOptions<State, Event> {
   /** Creates the event that moves the cursor. `by` may be infinite: the reducer stops at the ends. */
   readonly move: (by: number) => Event;
   readonly pageSize?: (state: State, direction: -1 | 1) => number;
-  /** What differs in this list. */
+  /** The fields of a binding that differ in this list. */
   readonly overrides?: { readonly [Name in MoveName]?: Partial<Binding<State, Event>> };
 }
 

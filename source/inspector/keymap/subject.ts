@@ -12,7 +12,7 @@ export const cursorRefusals = {
 } as const;
 
 /**
- * What is selected in a pane. A row can be several things, such as a change and the pod that it changed. Each
+ * The selection of a pane. A row can be several things, such as a change and the pod that it changed. Each
  * part brings its actions, which are declared in `app/input/subjects/`.
  */
 export interface Subject {

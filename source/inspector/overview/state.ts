@@ -30,7 +30,7 @@ export interface Filler {
 
 export const weigh = ({ bytes, keys }: Filler): number => bytes ?? keys;
 
-/** What fills the database. It is measured, and then follows the watch. */
+/** The use of the database's space. It is measured, and then follows the watch. */
 export type Usage =
   | { readonly kind: 'waiting' | 'measuring' }
   /** `reason` is safe text. */

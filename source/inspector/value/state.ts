@@ -82,7 +82,7 @@ export interface ValueState {
   readonly past: PastState | undefined;
   /** True if another pane has opened the history. */
   readonly isOpenedOnHistory: boolean;
-  /** What another pane wants to do with the value that is being read. */
+  /** The action that another pane requested for the value that is being read. */
   readonly pendingAction?: 'edit' | 'save' | undefined;
   readonly view: ValueView;
   readonly search: ValueSearch | undefined;

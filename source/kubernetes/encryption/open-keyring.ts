@@ -18,7 +18,7 @@ export interface KeySources {
   nowMs(): number;
 }
 
-/** What each keyring was made from. */
+/** The configuration that each keyring was made from. */
 const made = new WeakMap<Keyring, string>();
 
 /**

@@ -35,7 +35,7 @@ const extensionGroups = parseWords(
 /** The kinds of `extensions` have moved to other groups, and etcd stores nothing of the other two. */
 const unlistedGroups = parseWords('extensions apidiscovery.k8s.io meta.k8s.io');
 
-/** Of the retired kinds, only PodSecurityPolicy is common in registries. */
+/** PodSecurityPolicy is the only retired kind that is common in registries. */
 const isListed = ({ apiVersion, kind, last }: Lifetime): boolean =>
   !unlistedGroups.has(groupOf(apiVersion)) &&
   kind !== 'ComponentStatus' &&

@@ -93,7 +93,7 @@ function describeTurn(pod: PodView): string {
   return pod.trouble.severity === 'past' ? 'ready again' : 'crash loop';
 }
 
-/** Of several pods, the latest crash and the longest wait count. */
+/** The latest crash and the longest wait count among several pods. */
 function* comparePods(pods: readonly PodView[]) {
   const [restarts, nodes] = [new Set<number>(), new Set<string>()];
   let [crashMs, sinceMs] = [0, Number.POSITIVE_INFINITY];

@@ -80,7 +80,7 @@ export interface PodFacts extends ObjectFacts {
   readonly unready: Explanation | undefined;
   /** True if all its containers are ready. The pod itself need not be. */
   readonly hasReadyContainers: boolean;
-  /** What keeps a readiness gate closed. */
+  /** The reason why a readiness gate is closed. */
   readonly closedGate: string | undefined;
   /** The names of its containers, if some have succeeded and others still run. */
   readonly partlyDone: { readonly done: string; readonly running: string } | undefined;

@@ -11,7 +11,7 @@ export interface PodView {
   readonly stage: PodStage | 'gone';
   readonly isOutdated: boolean;
   readonly trouble: Trouble | undefined;
-  /** What a pod without trouble waits for. */
+  /** The reason why a pod without trouble waits. */
   readonly wait?: Wait | undefined;
   /** The colour of its status, as in the table of pods. Undefined for a healthy pod. */
   readonly severity?: PodHealth['severity'] | undefined;

@@ -29,7 +29,7 @@ export const pacePictures = (shortestMs: number, tookMs: number): number =>
 /** The layout of this many pods and workloads takes a few milliseconds. */
 const smallPictureMax = 200;
 
-/** What a picture knows about the objects. */
+/** The state of the objects that a picture shows. */
 interface Survey {
   readonly views: readonly WorkloadView[];
   readonly gaps: readonly string[];

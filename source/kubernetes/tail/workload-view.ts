@@ -48,7 +48,7 @@ export interface WorkloadView {
   readonly hasLeft: boolean;
   readonly isMatch: boolean;
   readonly trouble: Trouble | undefined;
-  /** What the trouble of the workload or its pods holds up. */
+  /** The runs or the update that the trouble of the workload or its pods holds up. */
   readonly blocker: Trouble | undefined;
   /** In no order. */
   readonly pods: readonly PodView[];

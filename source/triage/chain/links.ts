@@ -1,4 +1,4 @@
-/** What must be true for a cluster to work. Each link depends on the links before it. */
+/** The conditions for a working cluster. Each link depends on the links before it. */
 
 export const linkLabels = {
   host: 'host',

@@ -93,7 +93,7 @@ export interface FileChange extends ChangedFile {
   readonly isCause: boolean;
   /** True for a manifest whose earlier state was not found. `detail` has the reason. */
   readonly isUncompared?: boolean;
-  /** What was found out about the change, as safe text. */
+  /** Further facts about the edit, as safe text. */
   readonly detail?: Facts | undefined;
   /** The steps that undo it, if they are known. */
   readonly advice?: Advice | undefined;

@@ -33,7 +33,7 @@ export interface ProbeSession extends WritePorts {
 
 export interface Probe {
   /**
-   * What the probe needs. `host`: only this host, so it also runs while etcd is down. `members`: the status of the
+   * The probe's input. `host`: only this host, so it also runs while etcd is down. `members`: the status of the
    * members.
    */
   readonly input: 'host' | 'members';

@@ -23,7 +23,7 @@ interface UnfinishedRepair {
 
 export type RepairJournal = UnfinishedRepair | { readonly unreadableJournal: string };
 
-/** What the probe of the cluster has found out about the URLs of this host's member. */
+/** The URLs of this host's member, as the probe of the cluster found them. */
 export interface SetupUrls {
   /** The URLs at which it has responded. */
   readonly provenUrls: readonly string[];

@@ -8,7 +8,7 @@ type Measured<T> =
   | { readonly known: true; readonly value: T }
   | { readonly known: false; readonly why: { readonly message: string } };
 
-/** What was measured over a few seconds to find out why a cluster is slow. */
+/** Measurements over a few seconds, which show why a cluster is slow. */
 export interface LoadEvidence extends HostLoadEvidence {
   /** Bytes per second that this program read and wrote. They are an upper bound of its own traffic with etcd. */
   readonly own: { readonly readBytes: number; readonly writtenBytes: number };

@@ -2,7 +2,7 @@ import type { ManagedCluster } from '../../etcd/distributions/manager-store.js';
 import type { UnitLimit } from '../../host/logs/run-end.js';
 import type { Facts } from '../facts.js';
 
-/** What the log of this host's member says about its recent past, while it runs. All text is safe, and has no values. */
+/** The recent past of this host's running member, from its log. All text is safe, and has no values. */
 export interface LogEvidence {
   /** The runs of the last `failureWindowMs` that failed, the oldest first. */
   readonly failedRuns: readonly FailedRun[];
@@ -90,7 +90,7 @@ export interface FailedRun {
   readonly cause: string | undefined;
 }
 
-/** Where the time of a request went. `agreement` is the wait for a quorum of members. */
+/** The main cause of a request's delay. `agreement` is the wait for a quorum of members. */
 export type Delay = 'disk' | 'agreement' | 'size' | 'lease' | 'authentication' | 'unknown';
 
 export interface SlowRequests {

@@ -4,7 +4,7 @@ import { reportUnknown, toFinding } from '../finding.js';
 import type { KubernetesEvidence, ObjectName } from './evidence.js';
 import type { Judgements } from './upgrade/explain.js';
 
-/** What is known about the Kubernetes whose API server keeps its objects in this etcd. */
+/** The known state of the Kubernetes whose API server keeps its objects in this etcd. */
 export type KubernetesCheck =
   /** It is not known yet whether an API server keeps anything here. */
   | { readonly kind: 'searching' }

@@ -1,4 +1,4 @@
-/** What the members' status and metrics prove. The inspector keeps it from one probe to the next. */
+/** Sightings from the members' status and metrics. The inspector keeps them from one probe to the next. */
 
 import type { MemberMetrics } from '../../etcd/metrics/member-metrics.js';
 import type { ClusterEvidence, MemberEvidence } from '../etcd/evidence.js';

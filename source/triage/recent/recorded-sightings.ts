@@ -1,4 +1,4 @@
-/** What the supervisors, etcd's log and the WAL prove about runs and terms. */
+/** Sightings of runs and terms from the supervisors, etcd's log and the WAL. */
 
 import type { PodRun } from '../../host/containers/pod-runs.js';
 import { toMemberBits } from '../../keyspace/history/timeline/narrow-by-starts.js';

@@ -1,4 +1,4 @@
-/** What a source has seen of the members' processes and of the terms. Times are wall times of this host. */
+/** One source's observations of the members' processes and of the terms. Times are wall times of this host. */
 
 import { narrowBounds } from '../../keyspace/history/timeline/time-bounds.js';
 import type { TimeBounds, TimelineMark } from '../../keyspace/history/timeline/timeline.js';

@@ -67,7 +67,7 @@ test('each object has its source, in the list and in the dialog, and a foreign b
     await put(client, keyOf(name), configMap(name, 'saved'));
     await put(stranger, keyOf(name), configMap(name, 'foreign'));
   }
-  // Of these, only `kept` stays. The backup's later writes could be of a history that a restore has discarded.
+  // Only `kept` stays. The backup's later writes could be of a history that a restore has discarded.
   const own = await backUp(host, client, 'own.db');
   await backUp(other, stranger, 'foreign/late.db');
   await put(client, keyOf('changed'), configMap('changed', 'lost'));

@@ -33,7 +33,7 @@ async function deleteMany(client: EtcdClient): Promise<void> {
   await client.kv.deleteRange({ key: Buffer.from('/jobs/'), rangeEnd: Buffer.from('/jobs0') });
 }
 
-/** Of ten writes, five renew a lease, three update a pod, one updates a node, and one creates an event. */
+/** Five in ten writes renew a lease, three update a pod, one updates a node, and one creates an event. */
 function describeChurn(index: number): readonly [string, number] {
   const [kind, round] = [index % 10, Math.floor(index / 10)];
   if (kind < 5) {

@@ -1,4 +1,4 @@
-/** Where `check upgrade` says that something stops a version, real etcd fails. Where it does not, etcd starts. */
+/** Real etcd fails if `check upgrade` says that something stops its version. Otherwise etcd starts. */
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';

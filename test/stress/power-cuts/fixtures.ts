@@ -19,7 +19,7 @@ export interface Fixture extends Member {
   /** Oldest first. */
   readonly earlierDatabases: readonly string[];
   readonly backups: readonly string[];
-  /** What real etcd serves from an undamaged copy. */
+  /** The data that real etcd serves from an undamaged copy. */
   readonly truth: Contents;
   /** Every change, from watches. */
   readonly history: readonly Change[];

@@ -4,7 +4,7 @@ import type { Fixture } from './fixtures.js';
 import type { Change, Contents, KeyValue } from './real-etcd.js';
 import type { Traces } from './traces.js';
 
-/** What `etcdscope rescue` says about its result. */
+/** The claims of `etcdscope rescue` about its result. */
 export interface Claim {
   /** False if it has found no damage. It calls no key proven then. */
   readonly hasSalvage: boolean;

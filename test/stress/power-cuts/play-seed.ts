@@ -76,7 +76,7 @@ export async function examine(dataDirectory: string) {
   return examineData(machineHostFiles('/'), { dataDirectory }, { isThorough: true });
 }
 
-/** Where triage names no lasting cause, real etcd must start and accept a write. */
+/** If triage names no lasting cause, real etcd must start and accept a write. */
 async function checkDiagnosis(fixture: Fixture, directory: string): Promise<readonly string[]> {
   const { causes, unchecked } = await examine(join(directory, 'data'));
   if (unchecked.length > 0) {

@@ -8,7 +8,7 @@ import { Judge } from '../../support/real-hosts/judge.js';
 import { createCluster } from '../../support/real-hosts/kubeadm.js';
 import { reboot, startHosts } from '../../support/real-hosts/repair.js';
 
-/** What a few months leave behind. Faults of the users' own workloads are no faults of the cluster. */
+/** The leftovers of a few months. Faults of the users' own workloads are no faults of the cluster. */
 const everydayWork = `
   set -e
   app=localhost/app:1.0

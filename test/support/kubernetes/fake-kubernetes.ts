@@ -48,7 +48,7 @@ export interface FakeKubernetes {
   /** With one of these, the cluster is probed as a running one. */
   readonly etcd?: ClusterEvidence;
   readonly readiness?: Readiness;
-  /** What was observed on this host. The keys and kubeconfigs in `files` are not checked. */
+  /** The observations of this host. The keys and kubeconfigs in `files` are not checked. */
   readonly observed?: Partial<
     Pick<
       KubernetesEvidence,

@@ -1,7 +1,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { entry, field, stored } from './wire-writer.js';
 
-/** What Helm 4.2.0 wrote for revision 2 of `web` in `installReleases`, at 2026-12-26T17:11:58Z. */
+/** The record that Helm 4.2.0 wrote for revision 2 of `web` in `installReleases`, at 2026-12-26T17:11:58Z. */
 export const upgradedRelease = `
 H4sIAAAAAAAC/5RT72/aSBD9V6y5r8b1DwxlpX440gRIc4nSgAGfT9V6d7Ed9pe8ayip+N9PNgdc1UpVpf1gz+y+eTPvzTeQWDBAsGc5uFDJ
 jQL0DTZVbewXyjRXB0YBQeiHg14Q9sLBPBiiIEBx7EWjYd/3+/1RCi5w/KsH773BcDjoB3EUtA8oM6SutK2UBAQLXdSYMocooTmzDFwwFtvG

@@ -10,7 +10,7 @@ export interface Recording {
   readonly observations: Observations;
   /** The manifests and their copies, by path. Keys are not recorded. */
   readonly files: Readonly<Record<string, string>>;
-  /** What the released version printed for `triage --kubernetes` on the same host. */
+  /** The output of the released version for `triage --kubernetes` on the same host. */
   readonly released: {
     readonly etcdVerdict: string;
     readonly kubernetesVerdict: string;

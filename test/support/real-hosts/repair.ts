@@ -1,4 +1,4 @@
-/** What the scenarios of `repair` share. */
+/** Shared code of the scenarios of `repair`. */
 
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';

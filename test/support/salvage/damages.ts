@@ -1,4 +1,4 @@
-/** What a power cut or a bad disk does to the files of a member. */
+/** The damage that a power cut or a bad disk does to the files of a member. */
 
 import type { SeededRandom } from '../seeded-random.js';
 import { databasePath, type Files, type History, listSegments } from './member-files.js';

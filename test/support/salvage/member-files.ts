@@ -37,11 +37,11 @@ export interface History {
 }
 
 export interface HistoryOptions {
-  /** Of the workload. */
+  /** The number of requests in the workload. */
   readonly requests?: number;
   /** The data of the entries before the workload. */
   readonly firstRequests?: readonly Uint8Array[];
-  /** What they leave in the database. */
+  /** The contents that those entries leave in the database. */
   readonly buckets?: Buckets;
   /** True for the log of a restored cluster. */
   readonly isRestored?: boolean;

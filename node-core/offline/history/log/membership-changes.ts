@@ -125,7 +125,7 @@ export class MembershipChanges {
   }
 }
 
-/** Where the WAL does not show the member's role, assumes the role that the request needs. */
+/** Assumes the role that the request needs, if the WAL does not show the member's role. */
 function validate(request: Request, before: Role | undefined, members: Members) {
   const { id } = request.member;
   const isPresent = before === undefined ? !isAddition(request) : before !== 'absent';

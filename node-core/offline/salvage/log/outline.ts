@@ -1,4 +1,4 @@
-/** What a salvage must know of the whole WAL before it follows the entries. */
+/** The facts that a salvage needs about the whole WAL before it follows the entries. */
 
 import type { PutRequest } from '../../../../proto/generated/etcdserverpb.js';
 import type { Entry } from '../../../../proto/generated/raftpb.js';

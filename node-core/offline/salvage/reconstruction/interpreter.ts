@@ -11,7 +11,7 @@ import type { Leases } from './leases.js';
 import type { Ledger } from './ledger.js';
 import { both, probably, type Verdict, yes } from './rules.js';
 
-/** What the database shows of an entry. It only decides what the entry itself leaves open. */
+/** The database's record of an entry. It only decides what the entry itself leaves open. */
 export interface Witness {
   /** True if the entry raised the revision, false if it did not. */
   readonly hasWritten: boolean | undefined;

@@ -4,7 +4,7 @@ import { column } from '../database/change-rows.js';
 import type { StoredState } from '../database/stored-state.js';
 import { type Extent, readExtent } from '../files.js';
 
-/** What is known or guessed of a key at one point of the WAL. */
+/** The known or guessed state of a key at one point of the WAL. */
 export interface KeyVersion {
   /** True if its presence, value and lease are facts. */
   readonly isCertain: boolean;

@@ -32,7 +32,7 @@ export interface Evidence {
   readonly progress: Progress;
 }
 
-/** Where a stored state and the WAL disagree. */
+/** The differences between a stored state and the WAL. */
 export interface Audit {
   /** Number of puts that both have. */
   readonly anchors: number;

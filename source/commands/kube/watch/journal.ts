@@ -29,7 +29,7 @@ import { createPrinter, type Printer } from '../../shared/output/printer.js';
 import { linesText, write } from '../../shared/output/write.js';
 import { podJson, workloadJson } from './json.js';
 
-/** What was printed last about a workload and each of its pods. */
+/** The last printed state of a workload and of each of its pods. */
 interface Printed {
   readonly view: WorkloadView;
   readonly head: string;

@@ -12,7 +12,7 @@ import { listTabbedPanes, paneKey } from '../layout/tabs.js';
 import { selectionOf } from './subjects/action.js';
 import { subjectKinds } from './subjects/kinds.js';
 
-/** What a shortcut does in one pane. */
+/** The meaning of a shortcut in one pane. */
 interface Use {
   /** `Value (2)` */
   readonly place: string;
@@ -45,7 +45,7 @@ function findUse<Id extends PaneId>(state: AppState, id: Id, press: KeyPress): r
 /** With descriptions the text may take about this many rows. A longer text names only the panes. */
 const rowsMax = 2;
 
-/** What to press in place of a shortcut from k9s, lazygit or an earlier release, by pane and shortcut. */
+/** The replacement for a shortcut from k9s, lazygit or an earlier release, by pane and shortcut. */
 const advice: Readonly<Record<string, ShortcutRefusal>> = {
   'keys d': [advise('delete', 'to delete the selection (shows a plan first)'), advise('y', 'for its value')],
   'keys ctrl+d': ['ctrl+d moves a page down.', advise('delete', 'to delete; a plan is shown first')],

@@ -28,7 +28,7 @@ function selectFront({ ui }: AppState): 'quit' | 'reader' | 'palette' | 'dialog'
   return ui.palette === undefined ? 'dialog' : 'palette';
 }
 
-/** What covers the middle of the screen, if anything does. */
+/** Draws the overlay that covers the middle of the screen, if there is one. */
 export function Overlays({ screen }: OverlayProps): ReactNode {
   const front = useAppState(selectFront);
   return (

@@ -3,7 +3,7 @@ import { isProblem } from '../../../triage/severity.js';
 import type { Intent } from '../../state/intent.js';
 import type { OverviewState } from '../state.js';
 
-/** What return does on an item. */
+/** The action of the return key on an item. */
 export interface Link {
   /** One to three words: `what to do`. */
   readonly hint: string;

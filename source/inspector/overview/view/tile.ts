@@ -41,7 +41,7 @@ export interface Tile {
   readonly ageMs?: number;
   /** Leads to the tile's pane. */
   readonly link: Link;
-  /** What is wrong comes first if not all have room. The cursor reaches the others. */
+  /** Items with a problem come first if not all have room. The cursor reaches the others. */
   readonly items: readonly Item[];
 }
 

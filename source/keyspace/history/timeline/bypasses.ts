@@ -10,7 +10,7 @@ import { groupRuns, type Run } from './runs.js';
 import { boundRevisions } from './time-bounds.js';
 import type { Bypass, RevisionRange, TimelineClock, UntimedMark, WritersCheck } from './timeline.js';
 
-/** What one revision did to the registry. */
+/** The effect of one revision on the registry. */
 interface Write extends RevisionRange {
   readonly user: string;
   /** The first key, and its kind. */

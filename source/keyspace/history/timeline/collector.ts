@@ -37,7 +37,7 @@ interface Block extends RevisionRange, DeletionHistory {
   readonly rollouts: readonly UntimedMark[];
 }
 
-/** What the keys of a block say about the values that are worth reading. */
+/** The values of a block that are worth reading, judged by their keys. */
 interface Leads {
   readonly leases: Put[];
   readonly objects: Put[];

@@ -1,4 +1,4 @@
-/** What happened in a cluster, and when: the changes that a history has, without their values. */
+/** A timeline has the changes of a cluster's history with their times, and without their values. */
 
 import type { ByteString } from '../../../base/bytes/byte-string.js';
 import type { RevisionClock } from '../revision-clock.js';

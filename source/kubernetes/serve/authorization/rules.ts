@@ -13,7 +13,7 @@ export interface ResourceAccess {
   readonly name: string;
 }
 
-/** What a request does: with a resource, or with a path such as `/healthz`. */
+/** A request acts on a resource, or on a path such as `/healthz`. */
 export type Access = ResourceAccess | { readonly verb: string; readonly path: string };
 
 /** `pods`, or `pods/log`. */

@@ -76,7 +76,7 @@ export type StartCause = {
   readonly id: CauseId;
   /** Follows "m1 does not start: ". Lower case, at most about 60 characters. */
   readonly title: string;
-  /** What was read, with the file, and the line or offset. */
+  /** The facts that were read, with the file, and the line or offset. */
   readonly evidence: Facts;
   /** The settings that the evidence cites, as flags without dashes. */
   readonly flags?: readonly string[];
@@ -139,7 +139,7 @@ export interface Examination {
   readonly causes: readonly StartCause[];
   /** The ignored keys of the configuration file that explain no fault. */
   readonly remarks?: readonly Correction[];
-  /** What could not be examined, each with its reason. */
+  /** The subjects that could not be examined, each with its reason. */
   readonly unchecked: readonly string[];
 }
 

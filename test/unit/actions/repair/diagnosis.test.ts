@@ -1,4 +1,4 @@
-/** What `repair` takes from a diagnosis, and what it advises in triage. */
+/** Tests how `repair` reads a diagnosis, and its advice in triage. */
 
 import assert from 'node:assert/strict';
 import { adviseCaller, findRepairAdvice } from '../../../../source/actions/repair/advice.js';

@@ -1,4 +1,4 @@
-/** What a failed repair does if it cannot read the state of its host. */
+/** Tests a failed repair that cannot read the state of its host. */
 
 import assert from 'node:assert/strict';
 import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';

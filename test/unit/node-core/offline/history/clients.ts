@@ -28,12 +28,12 @@ export interface Habits {
   readonly users: number;
   /** The last requests are sent again. */
   readonly repeats: number;
-  /** Of the guards. */
+  /** A share of the guards. */
   readonly stale: number;
   readonly invented: number;
-  /** Of the puts. */
+  /** A share of the puts. */
   readonly sameValues: number;
-  /** Of the grants. etcd chooses the ids of the others. */
+  /** A share of the grants. etcd chooses the ids of the others. */
   readonly ownLeaseIds: number;
 }
 

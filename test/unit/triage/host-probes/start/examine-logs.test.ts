@@ -40,7 +40,7 @@ const podWith = (t: TestContext, ...runs: readonly (readonly string[])[]) =>
 
 const [crc, serving, stop] = [realLines('3.6', 'crc'), realLines('3.6', 'serving'), realLines('3.6', 'stop')];
 
-/** What was done to each real etcd, and so the cause. */
+/** The fault that each real etcd was given, which is the expected cause. */
 const states = {
   address: 'address-missing',
   cert: 'certificate-file',
