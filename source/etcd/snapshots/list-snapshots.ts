@@ -82,15 +82,15 @@ export interface NewestSnapshot {
 }
 
 /** Fewer backups do not show how often backups are made. */
-const backupsForGap = 4;
+const backupsForInterval = 4;
 
 /** Returns the median time between backups whose times are sorted newest first. Undefined when there are too few. */
-export function findUsualGap(timesMs: readonly number[]): number | undefined {
-  const gaps = timesMs
+export function findUsualInterval(timesMs: readonly number[]): number | undefined {
+  const intervals = timesMs
     .slice(1)
     .map((timeMs, index) => (timesMs[index] ?? 0) - timeMs)
     .toSorted((a, b) => a - b);
-  return timesMs.length < backupsForGap ? undefined : gaps[Math.floor(gaps.length / 2)];
+  return timesMs.length < backupsForInterval ? undefined : intervals[Math.floor(intervals.length / 2)];
 }
 
 export type OwnerCheck = (
@@ -122,7 +122,7 @@ export async function findNewestSnapshot(
   const futureDated = await findFirstBackup(all.filter(({ timeMs }) => isFutureDated(timeMs, nowMs)));
   // A job may write a checksum or a log next to each backup.
   const named = sorted.filter(({ name }) => usualName.test(name));
-  const usualGapMs = findUsualGap((named.length > 0 ? named : sorted).map(({ timeMs }) => timeMs));
+  const usualGapMs = findUsualInterval((named.length > 0 ? named : sorted).map(({ timeMs }) => timeMs));
   let newest: NewestSnapshot['file'];
   let damaged: NewestSnapshot['damaged'];
   for (const { path, name } of sorted) {

@@ -45,6 +45,6 @@ export function isShortlyBefore(
   changedAtMs: number,
   { failedAtMs, nowMs }: Pick<Comparison, 'failedAtMs' | 'nowMs'>,
 ): boolean {
-  const gapMs = (failedAtMs ?? nowMs) - changedAtMs;
-  return gapMs > -slackMs && gapMs < windowMs;
+  const leadMs = (failedAtMs ?? nowMs) - changedAtMs;
+  return leadMs > -slackMs && leadMs < windowMs;
 }

@@ -114,11 +114,11 @@ function blame(finding: Finding, change: Change, context: Context, detail?: Fact
 /** Mentions the change in the evidence, without calling it the cause. */
 function correlate(finding: Finding, change: Change, context: Context, detail?: Facts): Finding {
   const { changedAtMs } = change;
-  const gapMs = (context.failedAtMs ?? Number.NaN) - (changedAtMs ?? Number.NaN);
+  const leadMs = (context.failedAtMs ?? Number.NaN) - (changedAtMs ?? Number.NaN);
   const when =
-    gapMs >= 1_000
-      ? `${formatAge(gapMs)} before the first failure`
-      : gapMs > -60_000
+    leadMs >= 1_000
+      ? `${formatAge(leadMs)} before the first failure`
+      : leadMs > -60_000
         ? 'at the time of the first failure'
         : describeAge(changedAtMs ?? 0, context);
   const subject = change.lines.length === 0 ? locate(change) : `${locate(change)},`;

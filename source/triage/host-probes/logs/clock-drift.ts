@@ -3,7 +3,7 @@ import type { Entry } from '../../../host/logs/entry.js';
 import type { ClockDrift } from '../../etcd/log-evidence.js';
 
 /** etcd logs a drift of over a second every 30 s, once for each of its two connections to the peer. */
-const lineGapMs = { min: 20_000, max: 45_000 };
+const lineIntervalMs = { min: 20_000, max: 45_000 };
 const toleranceMs = 500;
 
 /** A late response also looks like a drift, so the previous measurement must agree with the last measurement. */
@@ -12,11 +12,11 @@ export function listClockDrifts(entries: readonly Entry[], nowMs: number): reado
     const { atMs = 0, aheadMs = 0 } = lines.at(-1) ?? {};
     const isConfirmed = lines.some(
       (earlier) =>
-        atMs - earlier.atMs >= lineGapMs.min &&
-        atMs - earlier.atMs <= lineGapMs.max &&
+        atMs - earlier.atMs >= lineIntervalMs.min &&
+        atMs - earlier.atMs <= lineIntervalMs.max &&
         Math.abs(aheadMs - earlier.aheadMs) < toleranceMs,
     );
-    return isConfirmed && nowMs - atMs <= lineGapMs.max ? { peerId, aheadMs } : [];
+    return isConfirmed && nowMs - atMs <= lineIntervalMs.max ? { peerId, aheadMs } : [];
   });
 }
 
