@@ -11,7 +11,7 @@ export function commandText(command: TypedCommand, flags: CommandFlags): string 
   if (flags.programAsRoot !== undefined && isRepairHere(command)) {
     return flags.programAsRoot + formatForRoot(command, { ...flags, unset: [] }).slice('etcdscope'.length);
   }
-  const sudo = flags.sudo ?? (worksOnHost(command) ? flags.hostSudo : undefined);
+  const sudo = flags.sudo ?? (isTypedOnHost(command) ? flags.hostSudo : undefined);
   return addSudo(formatForRoot(command, { ...flags, sudo }), sudo);
 }
 
@@ -38,7 +38,7 @@ function etcdscopeText(command: EtcdscopeCommand, flags: CommandFlags): string {
   const start = names.length === 0 ? [] : ['env', ...names.flatMap((name) => ['-u', name])];
   // The commands for a mounted host's member are typed on that host.
   const assignments =
-    command.target === 'examined' && !worksOnHost(command) && !isRepairHere(command)
+    command.target === 'examined' && !isTypedOnHost(command) && !isRepairHere(command)
       ? (flags.assignments ?? [])
       : [];
   return [...assignments, formatCommandLine([...start, 'etcdscope', ...command.words, ...connection])].join(
@@ -49,7 +49,8 @@ function etcdscopeText(command: EtcdscopeCommand, flags: CommandFlags): string {
 /** The commands that read or replace the files of a member. */
 const memberCommands = ['recover', 'rescue', 'rejoin'];
 
-const worksOnHost = (command: TypedCommand): boolean =>
+/** True for the commands that use the programs or files of a host, and so need its sudo. */
+const isTypedOnHost = (command: TypedCommand): boolean =>
   command.program === 'etcdscope'
     ? command.target === 'this-host' ||
       command.target === 'other-host' ||
