@@ -207,7 +207,7 @@ export const clusterShapes: readonly Shape[] = [
       ['ignored', 'boolean', 'always `true`; `severity` is then `ok`', 'the finding is an ignored warning'],
       ['link', oneOf(...linkIds), 'the link of the chain that the problem breaks', 'it breaks a link'],
       ['cause', 'string', 'id of the cause, such as `stale-database`', 'the rule is `start-failure`'],
-      ['change', 'object', 'the file whose change explains the finding', 'such a file was found'],
+      ['change', 'object', 'the file whose edit explains the finding', 'such a file was found'],
       ['change.path', 'string', 'the path of the file on this host'],
       [
         'change.basis',

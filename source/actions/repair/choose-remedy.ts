@@ -88,7 +88,7 @@ export const hasOtherRoot = (environment: RemedyContext['environment']): boolean
 /** Says why `repair` does nothing about a finding. It must agree with the finding's own steps. */
 export function explainNoRemedy(finding: Finding | undefined, choices: RemedyContext['choices']): string {
   if (finding !== undefined && offersRevert(finding) && !hasChoice(choices)) {
-    return 'only repair --revert puts the change back, because it is not proven to be the cause';
+    return 'only repair --revert undoes the edit, because it is not proven to be the cause';
   }
   return `repair has no remedy for ${finding?.code ?? 'this state'}${hasChoice(choices) ? ` with ${formatChoices(choices)[0]}` : ''}`;
 }

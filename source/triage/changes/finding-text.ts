@@ -229,7 +229,7 @@ function offerRevert(finding: Finding, change: ManifestChange, context: Context,
   if (verdict === 'upgraded' || verdict === 'outranked') {
     return verdict === 'upgraded' ? keepSteps(correlated, change, context) : correlated;
   }
-  const note = message`if the change is the cause, put it back with: ${revertCommand}`;
+  const note = message`if the edit is the cause, take it out with: ${revertCommand}`;
   const second = message`or, if the edit was a mistake, take it out with: ${revertCommand}`;
   return (
     (change.part === context.part ? putCorrectionFirst(correlated, change, second, []) : undefined) ?? {

@@ -175,7 +175,7 @@ function adviseEdit(path: string, text: string, restored: string, unit: string):
   const restart = unit === 'kubelet' ? restartKubeletCommand : hostCommand('systemctl', 'restart', unit);
   return joinAdvice(
     buildStep(
-      `undo these changes in ${safeText(path)}`,
+      `undo these edits in ${safeText(path)}`,
       ...(edits === undefined ? [] : [hostCommand('sed', '-i.bak', ...edits, path)]),
     ),
     buildStep(`restart ${unit === 'kubelet' ? 'the kubelet' : unit}`, restart),

@@ -63,7 +63,7 @@ export async function assessRevert(
     ...data.risks,
     ofImage,
     changesEncryption(earlier, present, manifest) &&
-      'the change concerns encryption, so going back can lock objects that were written since',
+      'the edit concerns encryption, so going back can lock objects that were written since',
     lacked.length > 0 &&
       `the earlier version needs ${formatList([...new Set(lacked)])}, which this host lacks`,
   ];
@@ -110,7 +110,7 @@ async function compareStorage(
     read('etcd-servers-overrides') !== settings.get('etcd-servers-overrides') && 'etcd-servers-overrides',
     trimPrefix(read('etcd-prefix')) !== trimPrefix(settings.get('etcd-prefix')) && 'etcd-prefix',
   ].find((each) => each !== false);
-  return flag && `--${flag} names other data now, and the earlier data lacks all writes since the change`;
+  return flag && `--${flag} names other data now, and the earlier data lacks all writes since the edit`;
 }
 
 /**
@@ -198,7 +198,7 @@ async function compareData(
   return isSame
     ? { risks: [], data: { earlier: directory } }
     : {
-        risks: [`etcd goes back to its data in ${directory}, which lacks all writes since the change`],
+        risks: [`etcd goes back to its data in ${directory}, which lacks all writes since the edit`],
         data: { earlier: directory, present: locateData(present, 'data-dir') ?? '' },
         finished: present && (await finishRestore(comparison, manifest, earlier, present)),
       };

@@ -55,7 +55,7 @@ export const findChangeRemedy: FindRemedy = (finding, context) => {
   if (doubted !== undefined && basis === 'correlation') {
     // This refusal has no options, so the finding keeps its own advice, which may correct just the wrong line.
     return {
-      reason: `only repair --revert puts the change back: ${listReasons(doubted).join('; ')}`,
+      reason: `only repair --revert undoes the edit: ${listReasons(doubted).join('; ')}`,
       options: [],
     };
   }
@@ -94,7 +94,7 @@ function offerChoices(change: ManifestChange): Refusal {
   const revert = choose(`Here: put ${nameFile(change)} back all the same`, '--revert');
   if (finished === undefined) {
     return {
-      reason: `putting the change back needs your choice: ${listReasons(change).join('; ')}`,
+      reason: `undoing the edit needs your choice: ${listReasons(change).join('; ')}`,
       options: [revert],
     };
   }
@@ -103,7 +103,7 @@ function offerChoices(change: ManifestChange): Refusal {
     reason: `only you know whether etcd should use ${directory} or its earlier data`,
     options: [
       choose(
-        `Here: finish the change, and mount ${directory}. The later writes in the earlier data are left behind`,
+        `Here: finish the edit, and mount ${directory}. The later writes in the earlier data are left behind`,
         '--finish-change',
       ),
       { ...revert, text: 'Here: or go back to the earlier data' },
@@ -130,7 +130,7 @@ async function planChoice(context: RemedyContext): Promise<Remedy | Refusal> {
   const { finished } = change;
   if (finished === undefined) {
     return {
-      reason: `the change of ${nameFile(change)} is no unfinished restore of a single member`,
+      reason: `the edit of ${nameFile(change)} is no unfinished restore of a single member`,
       options: [],
     };
   }

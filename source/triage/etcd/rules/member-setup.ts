@@ -14,7 +14,7 @@ const consequences = {
   'member-certificate-unusable': 'existing connections continue, but new TLS connections can fail',
   'member-files-deleted': 'the member loses its data when its process ends',
   'member-on-other-data':
-    'each directory may have writes that the other lacks, and the next change of a manifest or setting can switch between them',
+    'each directory may have writes that the other lacks, and the next edit of a manifest or setting can switch between them',
 } as const;
 type Code = keyof typeof consequences;
 

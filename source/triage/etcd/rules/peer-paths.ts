@@ -255,7 +255,7 @@ function advise(
         title: `etcd cannot reach ${names}, although this host can`,
         next: [
           'check the environment of etcd: with HTTP_PROXY or HTTPS_PROXY, NO_PROXY must name all members',
-          'check DNS inside its container. Restart etcd after a change',
+          'check DNS inside its container. Restart etcd after an edit',
         ],
       };
     case 'inbound':

@@ -144,7 +144,7 @@ function describeActivity(
 function describeRun({ state, movedAtMs }: KubeadmRun, nowMs: number): Facts {
   const ago = formatAgo(nowMs - movedAtMs);
   if (state === 'interrupted') {
-    return ['kubeadm was interrupted on this host', `its last change was ${ago}`];
+    return ['kubeadm was interrupted on this host', `its last edit was ${ago}`];
   }
   return `kubeadm ${state === 'rolled-back' ? 'put old manifests back' : 'replaced a manifest'} on this host ${ago}`;
 }

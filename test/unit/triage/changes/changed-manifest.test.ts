@@ -467,7 +467,7 @@ test('an etcd that became ready on an empty directory is the cause, if the rule 
   };
   const { named, refusal, finding, examined } = await examine(master);
   assert.equal(named, `cause ${etcdPath} 18- 18+`);
-  assert.match(refusal ?? '', /lacks all writes since the change/u);
+  assert.match(refusal ?? '', /lacks all writes since the edit/u);
   assert.ok(examined.ofEtcd.findings.includes(finding), 'the diagnosis of etcd has the same finding');
   assert.equal(
     await findNamed({ ...master, findings: [{ link: 'member' }] }),

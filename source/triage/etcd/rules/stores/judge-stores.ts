@@ -111,7 +111,7 @@ function reportUnread(
       : `. ${formatAge(nowMs - contents.checkedAtMs)} ago, its newest backup was ${newest.path}, which is ${formatAge(nowMs - newest.savedAtMs)} old now`;
   if (state.kind === 'unusable') {
     const isRancher = uploader === 'k3s' || uploader === 'rke2';
-    const restart = isRancher ? `. A change of flags or files needs a restart of ${uploader}` : '';
+    const restart = isRancher ? `. An edit of flags or files needs a restart of ${uploader}` : '';
     return [
       {
         severity: 'warning',
