@@ -25,7 +25,7 @@ export const listOpenGaps = ({ examined, choices, confirmedGaps = [] }: Evidence
   );
 
 const explain = (gaps: readonly Gap[]): string | undefined =>
-  gaps.length === 0 ? undefined : `the evidence is incomplete: ${describeGaps(gaps)}`;
+  gaps.length === 0 ? undefined : `the diagnosis is incomplete: ${describeGaps(gaps)}`;
 
 /** Returns a clause that follows "because". Undefined if the evidence is complete enough to act on. */
 export const explainGaps = (context: Evidence): string | undefined => explain(listOpenGaps(context));

@@ -419,7 +419,7 @@ test('triage prints no command to type while repair would refuse the evidence as
   const examined = diagnose({ ...recording.observations, gaps }, machineRules);
   const { advice } = await planOnFiles(t, examined, recording);
   const text = printLines(examined, { advice }).join('\n');
-  assert.match(text, /evidence is incomplete.*etcdscope repair/su);
+  assert.match(text, /diagnosis is incomplete.*etcdscope repair/su);
   assert.doesNotMatch(text, /mv -n|systemctl/u);
 });
 

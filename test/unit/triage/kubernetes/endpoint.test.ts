@@ -200,7 +200,7 @@ test('a stopped unit is started only if it is configured for the endpoint, and i
 test('the way around a dead endpoint is printed also if the repair has a doubt', async () => {
   const { finding } = await judgeOutage('EHOSTUNREACH', {});
   assert.ok(finding);
-  const advice = { finding, title: 'Start keepalived', steps: [], doubts: ['The evidence is incomplete.'] };
+  const advice = { finding, title: 'Start keepalived', steps: [], doubts: ['The diagnosis is incomplete.'] };
   for (const isBrief of [true, false]) {
     const [last] = listRepairItems(advice, isBrief).at(-1)?.commands ?? [];
     assert.match(last?.words.join(' ') ?? '', /--server https:\/\/10\.0\.0\.2:6443/u);
