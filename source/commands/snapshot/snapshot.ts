@@ -15,7 +15,7 @@ export const snapshotCommand: Command = {
     list: 'list the backups in a directory, with their age and revision',
     status: "show a snapshot's hash, revision, keys and size",
     verify: "check a snapshot's SHA-256, and read all its pages",
-    drill: 'test a restore of a snapshot, without touching the cluster',
+    drill: 'run a restore drill: test a snapshot without touching the cluster',
     restore: "create a member's data directory from a snapshot",
   },
   isListing: ([action]) => action === 'list',

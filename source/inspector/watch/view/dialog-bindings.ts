@@ -110,7 +110,7 @@ export const topBindings: readonly WatchBinding[] = [
     action: 'watch.top.choose',
     description:
       'show the keys of this row, or go to this key in the tree; for a method that reads, show the clients',
-    hint: 'drill down',
+    hint: 'details',
     disabled: ({ dialog }) =>
       dialog?.kind === 'top' && dialog.by === 'client' ? 'A connection does not show its keys.' : undefined,
     run: () => [{ type: 'top-chosen' }],

@@ -137,7 +137,7 @@ test('on a cluster that somebody else has started there is nothing to stop membe
     assert.doesNotMatch(screen.frame, /drill-|members\./u);
     await screen.type('-lose-leader');
     await screen.press('return');
-    assert.match(screen.frame, /Drills need their own cluster: run etcdscope local/u);
+    assert.match(screen.frame, /Outage drills need their own cluster: run etcdscope local/u);
     await screen.press('escape', '?', '/', 'local clusters only');
     assert.match(screen.frame, /nothing matches/u);
   });

@@ -154,7 +154,7 @@ const noDrillCommand: Command = {
   keys: '',
   isOffered: ({ members }) => members.own === undefined,
   isListed: ({ ui }) => ui.palette?.text.trimStart().startsWith('dri') === true,
-  disabled: () => 'Drills need their own cluster: run etcdscope local.',
+  disabled: () => 'Outage drills need their own cluster: run etcdscope local.',
   run: () => [],
 };
 

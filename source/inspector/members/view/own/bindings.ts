@@ -31,7 +31,7 @@ export const drillsBinding: OwnBinding = {
   action: 'members.drills',
   changes: 'this-host',
   target: 'none',
-  description: 'choose a drill, such as losing the leader, or end the drill (local clusters only)',
+  description: 'choose an outage drill, such as losing the leader, or end it (local clusters only)',
   hint: ({ own }) => (own?.drill === undefined ? 'drills' : 'end the drill'),
   isOffered,
   run: ({ own }) => [
