@@ -52,10 +52,14 @@ export function classifyName(name: string): NameKind | undefined {
 
 /** `key` alone usually names a label or an entry. In a section such as APISIX's `key-auth`, it is a credential. */
 export const classifyField = (name: string, readSection: () => string): NameKind | undefined =>
-  classifyName(name === 'key' && /(?:auth|api|jwt)$/iu.test(readSection()) ? 'auth.key' : name);
+  classifyName(name === 'key' && /(?:auth|api|csrf|jwt)$/iu.test(readSection()) ? 'auth.key' : name);
 
 /** The directory counts too, as in `/api/key` and `/passwords/alice`. */
 export function classifyKey(key: string): NameKind | undefined {
+  // Traefik stores each user of a middleware with the hash of the password.
+  if (/\/(?:basic|digest)auth\/users(?:\/\d+)?$/iu.test(key.slice(-nameMax))) {
+    return 'single';
+  }
   const [name = '', directory = ''] = key.slice(-nameMax).split('/').reverse();
   const parent = classifyName(directory);
   const kind = classifyName(parent === undefined && directory !== 'api' ? name : `${directory}/${name}`);

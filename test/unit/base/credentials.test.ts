@@ -30,6 +30,8 @@ test('a key or a form names a credential', () => {
     'db.pass',
     '/a/DB_PASSWORD_REPLICA',
     '/a/token_v2',
+    'traefik/http/middlewares/d/digestAuth/users/0',
+    'traefik/http/middlewares/b/basicauth/users/12',
   ]) {
     assert.equal(mask('QZJ', key), '••••', key);
   }
@@ -41,6 +43,7 @@ test('a key or a form names a credential', () => {
     'redis://:QZJ@a',
     'curl -u app:QZJ a',
     'requirepass QZJ',
+    '{"plugins":{"csrf":{"key":"QZJ"}}}',
     '{"u":"a:\\/\\/b:QZJ@c"}',
     'tokens:\n  ci: QZJ',
   ]) {
@@ -61,6 +64,7 @@ test('harmless values with similar names stay', () => {
     'key',
     'tokenizer',
     'password/min',
+    'users/0',
     'password-reset/host',
   ]) {
     assert.equal(mask('abc', `/app/${name}`), 'abc', name);
