@@ -203,7 +203,7 @@ export const globalBindings: readonly AppBinding[] = [
   {
     keys: ['ctrl+x'],
     action: 'app.hide-values',
-    description: 'hide or show all values, for a shared screen',
+    description: 'hide or show all values; mask or redact a shared screen',
     run: () => [{ to: 'ui', event: { type: 'values-toggled' } }],
   },
   {
