@@ -17,10 +17,10 @@ import { confirmationFor } from '../plans/confirmation.js';
 import type { KeysEffect } from '../plans/effects/effect.js';
 import { measureWrite } from '../plans/effects/write-volume.js';
 import { formatIfCluster } from '../plans/if-cluster.js';
-import type { PlanCheck, PlanResult, StoredBefore, WriteStep } from '../plans/plan.js';
+import type { PlanCheck, PlanResult, PreviewPart, StoredBefore, WriteStep } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
 import { buildTransaction } from '../plans/write-step.js';
-import { previewLines } from './preview.js';
+import { previewLines, previewUnopened } from './preview.js';
 import { type Change, findRefusal, isKubernetes, isSecretSubject } from './refusal.js';
 import { describeSelection, listBypassFlag, selectKey } from './selection.js';
 
@@ -111,6 +111,10 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
     [fromBytes(key)],
     ...listBypassFlag(request.bypasses),
   );
+  const part: PreviewPart =
+    request.change === 'restore' || value === undefined
+      ? previewUnopened(fromBytes(key), current?.value, value)
+      : { lines: previewLines(current?.value, value), isValue: true };
   const cluster = formatIfCluster(evidence.clusterId);
   const createUndo = (...guards: readonly string[]) =>
     onExamined('undo', String(facts.revision), ...words, ...guards, cluster);
@@ -138,7 +142,7 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
       clusterId: evidence.clusterId,
       evidence,
       steps: [step],
-      preview: { lines: previewLines(current?.value, value), isSecret: step.isSecret },
+      preview: { lines: part.lines, isSecret: step.isSecret, parts: [part] },
     },
   };
 }

@@ -1,11 +1,12 @@
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import { classifyKey } from '../../base/credentials/names.js';
 import { byteSize, formatCount, formatNumber, hexLease } from '../../base/text/quantities.js';
 import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
-import { previewLines } from '../edit/preview.js';
+import { previewUnopened } from '../edit/preview.js';
 import { nameKey } from '../edit/selection.js';
 import { addVolumes, noWrites } from '../plans/effects/write-volume.js';
-import type { PlanCheck, PlanPreview } from '../plans/plan.js';
+import type { PlanCheck, PlanPreview, PreviewPart } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
 import type { KeyChange, KeyPut } from './key-change.js';
 import { isSameContent, measureChange } from './key-change.js';
@@ -51,6 +52,21 @@ const previewDiffLinesMax = 12;
 
 const nameLease = (id: bigint): string => (id === 0n ? 'no lease' : `lease ${hexLease(id)}`);
 
+const indentDiff = (diff: readonly string[]): readonly string[] => [
+  ...diff.slice(0, previewDiffLinesMax).map((line) => `    ${line}`),
+  ...(diff.length > previewDiffLinesMax ? ['    …'] : []),
+];
+
+function previewReplacement({ source, put: { key, value } }: PutChange, found: KeyValue): PreviewPart {
+  if (isSecretValue(source ?? key, value) || isSecretValue(key, found.value)) {
+    return { lines: indentDiff(['(a secret, masked)']) };
+  }
+  // A copy of a password is still a password, whatever the name of its new key is.
+  const name = source !== undefined && classifyKey(key) !== 'single' && classifyKey(source) ? source : key;
+  const { lines, masked } = previewUnopened(name, found.value, value);
+  return { lines: indentDiff(lines), isValue: true, ...(masked && { masked: indentDiff(masked) }) };
+}
+
 /** Counts what puts would change, and keeps the first changes of each sort for the preview. */
 export class PutTally {
   created = 0;
@@ -65,7 +81,7 @@ export class PutTally {
   #changedLeases = 0;
   readonly #removedLines: string[] = [];
   readonly #createdLines: string[] = [];
-  readonly #replacedLines: string[] = [];
+  readonly #replacedParts: PreviewPart[] = [];
 
   get total(): number {
     return this.created + this.replaced + this.same;
@@ -95,14 +111,11 @@ export class PutTally {
     this.#changedLeases += Number(found.lease !== lease);
     this.firstReplaced ??= key;
     if (this.replaced <= previewKeysMax) {
-      const isSecret = isSecretValue(change.source ?? key, value) || isSecretValue(key, found.value);
-      const diff = isSecret ? ['(a secret, masked)'] : previewLines(found.value, value);
-      this.#replacedLines.push(
+      const lines = [
         `~ ${nameKey(key)}  ${byteSize(found.value.length)} → ${byteSize(value.length)}`,
         ...(found.lease === lease ? [] : [`    ${nameLease(found.lease)} → ${nameLease(lease)}`]),
-        ...diff.slice(0, previewDiffLinesMax).map((line) => `    ${line}`),
-        ...(diff.length > previewDiffLinesMax ? ['    …'] : []),
-      );
+      ];
+      this.#replacedParts.push({ lines }, previewReplacement(change, found));
     }
   }
 
@@ -121,12 +134,13 @@ export class PutTally {
   preview(): PlanPreview {
     const more = (count: number, sort: string) =>
       count > previewKeysMax ? [`… ${formatCount(count - previewKeysMax, `more ${sort} key`)}`] : [];
-    const replaced = [...this.#replacedLines, ...more(this.replaced, 'replaced')];
     const created = [...this.#createdLines, ...more(this.created, 'new')];
-    return {
-      lines: [...replaced, ...created, ...this.#removedLines, ...more(this.removed, 'deleted')],
-      isSecret: false,
-    };
+    const removed = [...this.#removedLines, ...more(this.removed, 'deleted')];
+    const parts = [
+      ...this.#replacedParts,
+      { lines: [...more(this.replaced, 'replaced'), ...created, ...removed] },
+    ];
+    return { lines: parts.flatMap(({ lines }) => lines), isSecret: false, parts };
   }
 
   checkChangedLeases(): readonly PlanCheck[] {

@@ -129,6 +129,15 @@ export interface PlanPreview {
   readonly lines: readonly string[];
   /** True when the lines are shown only on request. */
   readonly isSecret: boolean;
+  /** The same lines in groups, so that the inspector can hide or mask values. Missing if no line shows a value. */
+  readonly parts?: readonly PreviewPart[];
+}
+
+export interface PreviewPart {
+  readonly lines: readonly string[];
+  readonly isValue?: true;
+  /** The lines without their credentials. Missing if the values hold no credential, or if the operator typed them. */
+  readonly masked?: readonly string[];
 }
 
 /**

@@ -7,6 +7,7 @@ import { cellWidth, wrap } from '../../../base/text/cells.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import type { Row, Span } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
+import { markValue } from '../../../base/text/value-spans.js';
 import { wrapCommand } from '../../../base/text/wrap-command.js';
 import type { CommandFlags } from '../../../messages/command-flags.js';
 import { commandText } from '../../../messages/command-text.js';
@@ -58,6 +59,11 @@ function editRows(edit: FileEdit, width: number): readonly Row[] {
 
 const repeatedKeysMax = 3;
 
+export const hasCredentials = ({ preview }: MaintenancePlan): boolean =>
+  preview?.parts?.some(({ masked }) => masked !== undefined) === true;
+
+const markValues = (rows: readonly Row[]): readonly Row[] => rows.map((row) => row.map(markValue));
+
 function previewRows(
   { action, preview }: MaintenancePlan,
   showsSecrets: boolean,
@@ -68,6 +74,12 @@ function previewRows(
   }
   if (preview.isSecret && !showsSecrets) {
     return paragraph('This may be a secret, so its changes are masked.', width, 'warning');
+  }
+  if (preview.parts !== undefined) {
+    return preview.parts.flatMap(({ lines, isValue, masked = lines }) => {
+      const rows = diffRows(showsSecrets ? lines : masked, width);
+      return isValue ? markValues(rows) : rows;
+    });
   }
   const { lines } = preview;
   // The Undelete dialog has just listed the keys, so the operator need not page through them again.
@@ -134,8 +146,18 @@ const shellRows = (commands: readonly string[], width: number): readonly Row[] =
 export const undoCommandRows = (plan: MaintenancePlan, flags: CommandFlags, width: number): readonly Row[] =>
   headRows('Undo in a shell', shellRows(listUndoCommands(plan, flags), width));
 
+/** The command of a put contains the value. */
+function putRows(command: readonly Row[], isMasked: boolean, width: number): readonly Row[] {
+  const note = 'The command may hold a credential. Press tab in the plan to show it.';
+  return markValues(isMasked && command.length > 0 ? paragraph(note, width, 'warning') : command);
+}
+
 /** Draws all that `planRows` leaves out. */
-export function detailRows(plan: MaintenancePlan, flags: CommandFlags, width: number): readonly Row[] {
+export function detailRows(
+  { plan, showsSecrets }: RequestedPlan & { readonly showsSecrets: boolean },
+  flags: CommandFlags,
+  width: number,
+): readonly Row[] {
   const { background = [], backup, sameAs } = plan;
   const toRows = (commands: typeof sameAs) =>
     shellRows(
@@ -150,6 +172,11 @@ export function detailRows(plan: MaintenancePlan, flags: CommandFlags, width: nu
     headRows('Checked now', checkRows(selectChecks(plan, 'passed'), flags, width)),
     undoCommandRows(plan, flags, width),
     headRows('Save a backup first', toRows(backup === undefined ? [] : [backup.command])),
-    headRows('Same as', toRows(sameAs)),
+    headRows(
+      'Same as',
+      plan.action === 'put'
+        ? putRows(toRows(sameAs), hasCredentials(plan) && !showsSecrets, width)
+        : toRows(sameAs),
+    ),
   ]);
 }

@@ -1,5 +1,8 @@
 /** The list of all panes, and access to their content and dialogs. */
 
+import { cutEnd } from '../../../base/text/cells.js';
+import type { Row } from '../../../base/text/row.js';
+import { span } from '../../../base/text/rows.js';
 import { accessDialog, findAccessTypingHandler } from '../../access/view/dialog.js';
 import { actionsPane } from '../../actions/view/pane.js';
 import type {
@@ -106,11 +109,24 @@ export function findTypingHandler<Id extends DialogHostId>(
   return host.typing(state[id]);
 }
 
+/** The note replaces the first row that holds only a value, because some dialogs fill their height exactly. */
+function explainHiddenValues(lines: readonly Row[], columns: number): readonly Row[] {
+  const at = lines.findIndex(
+    (row) =>
+      row.some(({ isValue }) => isValue) && row.every(({ isValue, text }) => isValue || text.trim() === ''),
+  );
+  const note = cutEnd('Values are hidden. Press ctrl+x to show them.', columns);
+  return at < 0 ? lines : lines.with(at, [span(note, 'accent')]);
+}
+
 export function dialogOf<Id extends DialogHostId>(
   state: AppState,
   id: Id,
   size: PaneSize,
 ): DialogModel<DomainStates[Id], DomainEvents[Id]> | undefined {
   const host: DialogHost<Id> = dialogHosts[id];
-  return host.dialog?.(state[id], size, { nowMs: state.ui.nowMs });
+  const dialog = host.dialog?.(state[id], size, { nowMs: state.ui.nowMs });
+  return dialog !== undefined && state.ui.hidesValues
+    ? { ...dialog, lines: explainHiddenValues(dialog.lines, size.columns) }
+    : dialog;
 }

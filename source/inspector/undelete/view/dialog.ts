@@ -19,6 +19,7 @@ import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
+import { markValue } from '../../../base/text/value-spans.js';
 import { isSecretKind } from '../../../kubernetes/codec/mask.js';
 import { readCallerFlags } from '../../../messages/caller.js';
 import { describeKubectlTarget } from '../../../messages/kubectl.js';
@@ -312,7 +313,8 @@ function yamlRows(deletion: FoundDeletion, showsSecrets: boolean, columns: numbe
       if (rows.length === shownLinesMax) {
         return [...rows, [span('… the file has the rest', 'dim')]];
       }
-      rows.push([span(cutEnd(line, columns), line.startsWith('#') ? 'dim' : 'plain')]);
+      const text = cutEnd(line, columns);
+      rows.push([line.startsWith('#') ? span(text, 'dim') : markValue(span(text, 'plain'))]);
     }
   }
   return rows;

@@ -5,6 +5,7 @@ import { rowText } from '../../../../source/base/text/rows.js';
 import { spokenLines } from '../../../../source/inspector/app/screen/screen-reader.js';
 import { describeChange } from '../../../../source/keyspace/watch/describe-change.js';
 import { changeRow } from '../../../../source/keyspace/watch/rows/change-row.js';
+import { eventually } from '../../../support/eventually.js';
 import { change } from '../../../support/inspector/changes.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
@@ -101,5 +102,51 @@ test('ctrl+x hides the values in every pane and dialog, and shows them again', a
       await visit(screen, keys, /values hidden.*\(hidden\)/su, /db[12]/u);
     }
     await visit(screen, ['ctrl+x'], /QZJ/u, /\(hidden\)/u);
+  });
+});
+
+async function openPlan(screen: Screen, keys: readonly string[]): Promise<void> {
+  await screen.press(...keys);
+  await eventually('the plan is shown', async () => {
+    await screen.advance(100);
+    return screen.frame.includes('plan only');
+  });
+}
+
+test('the plan of an undo and its command mask a credential until tab, and ctrl+x hides their values', async () => {
+  const client = createClient();
+  await withScreen({ client, columns: 120, rows: 30 }, async (screen) => {
+    for (const keys of [['ctrl+x'], ['right', 'down'], ['return'], ['h']]) {
+      await visit(screen, keys, /values hidden/u);
+    }
+    client.write('/app/a', 'host=db2 pwd=JZQ-b7', screen.clock.nowMs());
+    await visit(screen, [], /as of rev/u);
+    await openPlan(screen, ['u']);
+    const note = /Values are hidden\. Press ctrl\+x/u;
+    await visit(screen, [], note, /db[12]/u);
+    await visit(screen, ['tab'], note, /db[12]/u);
+    await visit(screen, ['ctrl+o'], note, /db[12]/u);
+    await visit(screen, ['ctrl+x'], /put .*pwd=QZJ-a7/u, note);
+    // Value is open behind the dialog, and shows the older password.
+    await visit(screen, ['ctrl+o', 'tab'], /-host=db2 pwd=••••.*\+host=db1 pwd=••changed••/su, /JZQ/u);
+    await visit(screen, ['ctrl+o'], /may hold a credential/u, /put .*QZJ/u);
+  });
+});
+
+test('the plan of a copy masks the credentials of the keys that it replaces', async () => {
+  const keys = {
+    '/a/conf': 'host=db1 pwd=QZJ-a7',
+    '/a/password': 'QZJ-b7',
+    '/a/token': Buffer.from('\0\xffQZJ', 'latin1'),
+    '/b/conf': 'host=db2 pwd=JZQ-c7',
+    '/b/password': 'JZQ-d7',
+    '/b/token': Buffer.from('\0\xffJZQ', 'latin1'),
+  };
+  const client = new FakeClient({ ...demoCluster, keys }).up();
+  await withScreen({ client, columns: 120, rows: 40 }, async (screen) => {
+    await openPlan(screen, ['C', 'ctrl+u', ...'/b/', 'return']);
+    await visit(screen, [], /\+host=db1 pwd=••changed••.*\+••changed••.*holds a credential/su);
+    await visit(screen, ['tab'], /-JZQ-d7/u, /••changed/u);
+    await visit(screen, ['ctrl+x'], /~ \/b\/conf.*Values are hidden.*~ \/b\/password/su, /db[12]|QZJ|JZQ/u);
   });
 });
