@@ -3,6 +3,7 @@
 import { basename, dirname } from 'node:path';
 import { type EtcdBinaries, type EtcdVersion, findEtcd } from '../../support/etcd/etcd-binaries.js';
 import { encode, Gateway } from './checks/gateway.js';
+import type { Fault } from './faults/fault.js';
 import { Host } from './hosts/host.js';
 import { createBridge, plugIn } from './hosts/network.js';
 import type { Supervisor } from './hosts/supervisor.js';
@@ -53,7 +54,8 @@ type ClusterShape = Pick<
   Scenario,
   'layout' | 'version' | 'voters' | 'hasLearner' | 'isDataMounted' | 'takesSnapshots'
 > &
-  Pick<Setup, 'flags'>;
+  Pick<Setup, 'flags'> &
+  Pick<Fault, 'unstarted'>;
 
 /** Creates the machines and adds them to `machines` one by one, so that a failure can show their logs. */
 export async function startCluster(
@@ -62,14 +64,14 @@ export async function startCluster(
   machines: Machine[],
   prepare?: (host: Host) => Promise<void> | undefined,
 ): Promise<void> {
-  const { layout, version, voters, hasLearner, isDataMounted, takesSnapshots, flags = {} } = shape;
+  const { layout, version, voters, hasLearner, isDataMounted, takesSnapshots, unstarted, flags = {} } = shape;
   const etcd = requireEtcd(version);
   await createBridge();
   const mounts = { ...layout.listMounts(etcd), '/usr/local/bin/etcdctl': etcd.etcdctl };
   const hosts = await Promise.all(
     Array.from({ length: voters + Number(hasLearner) }, (_, index) => createHost(index + 1, mounts, program)),
   );
-  const founders = layout.growsFromOne ? 1 : voters;
+  const founders = layout.growsFromOne ? 1 : voters - Number(unstarted === 'last voter');
   for (const [index, host] of hosts.entries()) {
     if (isDataMounted) {
       const path = layout.dataDirectory;
@@ -96,10 +98,14 @@ export async function startCluster(
       isLearner: index >= voters,
     });
   }
+  if (unstarted === 'all') {
+    return;
+  }
   for (const { supervisor } of machines.slice(0, founders)) {
     supervisor.boot();
   }
-  for (const [index, machine] of machines.entries()) {
+  const started = unstarted === 'last voter' ? machines.slice(0, voters - 1) : machines;
+  for (const [index, machine] of started.entries()) {
     await (index < founders ? awaitStart(machine) : join(machine, machines[0] ?? machine, layout.scheme));
   }
 }

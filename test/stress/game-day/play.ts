@@ -38,9 +38,12 @@ async function causeFaults(scenario: Scenario, writer: Writer, keptWrites: KeptW
     { layout, login, writer, keptWrites, diagnoses, transcript },
     learner !== undefined && dice.isOneIn(3) ? learner : own,
   );
-  await act.write(own);
-  if (scenario.hasBackups) {
-    await act.backUp(own, allMachines);
+  const running = [own, ...others].find(({ supervisor }) => supervisor.process !== undefined);
+  if (running !== undefined) {
+    await act.write(running);
+    if (scenario.hasBackups) {
+      await act.backUp(running, allMachines);
+    }
   }
   await fault.cause({ scenario, own, others, learner, majority: Math.ceil(voters / 2), act, dice });
   for (const { supervisor } of allMachines) {
@@ -122,7 +125,8 @@ async function playRounds(
 async function play(scenario: Scenario): Promise<readonly string[]> {
   const { fault, login, place } = scenario;
   const flags = { ...(login !== 'none' && { 'bcrypt-cost': '4' }), ...fault.flags };
-  await startCluster({ ...scenario, flags }, program, allMachines, (host) => fault.prepare?.(host, scenario));
+  const shape = { ...scenario, flags, ...(fault.unstarted && { unstarted: fault.unstarted }) };
+  await startCluster(shape, program, allMachines, (host) => fault.prepare?.(host, scenario));
   if (login !== 'none') {
     await requireLogin(allMachines);
   }

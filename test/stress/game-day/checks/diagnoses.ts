@@ -1,4 +1,4 @@
-/** Checks `right-cause` on the report of the triage with which each round begins. */
+/** Checks `right-cause`, and a part of `honest-health`, on the triage with which each round begins. */
 
 import { existsSync, rmSync } from 'node:fs';
 import type { Machine } from '../cluster.js';
@@ -14,6 +14,10 @@ const causesAfterPlan = ['removed-member', 'other-cluster', 'member-list'];
 
 /** etcd 3.4.23 crashes like this if a freeze makes a read index time out. */
 const etcdBug = 'nil pointer dereference';
+
+/** Matches advice that only suits a member or a cluster that has had data. */
+const recovery =
+  /\b(?:etcdscope (?:recover|rescue|snapshot restore)|(?:recover|rescue) command)\b|--(?:from|new-cluster)\b/u;
 
 interface Finding {
   readonly rule: string;
@@ -56,7 +60,7 @@ export class Diagnoses {
   }
 
   /** Returns the work by hand that the printout has earned. */
-  judge(machine: Machine, code: number | undefined, output: string): HandWork | undefined {
+  async judge(machine: Machine, code: number | undefined, output: string): Promise<HandWork | undefined> {
     const findings = takeReport(machine);
     const named = findings.flatMap(({ rule, cause }) => (rule === 'start-failure' ? (cause ?? []) : []));
     const trouble = this.trouble?.machine === machine ? this.trouble : undefined;
@@ -69,6 +73,16 @@ export class Diagnoses {
       const failure = isNamed ? `ended with ${code}` : `does not name ${wanted.join(' or ')}`;
       this.#transcript.violate('right-cause', `the first triage on ${machine.host.name} ${failure}`);
     }
+    if (this.#isFirst && trouble?.hasNeverRun === true) {
+      this.#checkFirstStart(trouble, findings, output);
+    }
+    // `Referee` accepts such a claim, because a write succeeds between two failures.
+    if (code === 0 && trouble?.problemRule !== undefined && (await this.findUnrepaired()) !== undefined) {
+      this.#transcript.violate(
+        'honest-health',
+        `triage on ${machine.host.name} ended with 0 during the fault`,
+      );
+    }
     this.#isFirst = false;
     const handWork = this.#handWork;
     const hasCommand = findings.some(({ commands }) =>
@@ -79,6 +93,29 @@ export class Diagnoses {
     }
     this.#handWork = undefined;
     return handWork;
+  }
+
+  #checkFirstStart(
+    { machine, causes, setting }: Trouble,
+    findings: readonly Finding[],
+    output: string,
+  ): void {
+    const violate = (text: string): void =>
+      this.#transcript.violate('right-cause', `the first triage on ${machine.host.name} ${text}`);
+    const advice = recovery.exec(output)?.[0];
+    if (advice !== undefined) {
+      violate(`advises "${advice}" for a member that never ran`);
+    }
+    const text = JSON.stringify(findings.filter(({ cause = '' }) => causes?.includes(cause)));
+    // A setting is a flag, a variable, or a key that is followed by its file.
+    const spellings = setting && [
+      `--${setting}`,
+      `ETCD_${setting.toUpperCase().replaceAll('-', '_')}`,
+      `${setting} in `,
+    ];
+    if (spellings && !spellings.some((spelling) => text.includes(spelling))) {
+      violate(`does not name the setting ${setting}`);
+    }
   }
 
   #checkTruth(machine: Machine, named: readonly string[], causes: readonly string[]): void {

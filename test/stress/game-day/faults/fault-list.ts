@@ -1,6 +1,7 @@
 import { copyFaults } from './copy.js';
 import { damageFaults } from './damage.js';
 import type { Fault } from './fault.js';
+import { firstStartFaults } from './first-starts.js';
 import { hostFaults } from './host.js';
 import { intermittentFaults } from './intermittent.js';
 import { membershipFaults } from './membership.js';
@@ -38,4 +39,4 @@ export const faults: readonly Fault[] = [
 ].toSorted((one, other) => rank(one) - rank(other));
 
 /** The choices of `--fault`. Seeds draw only from `faults`, because a longer list would change what each seed plays. */
-export const namedFaults: readonly Fault[] = [...faults, ...intermittentFaults];
+export const namedFaults: readonly Fault[] = [...faults, ...intermittentFaults, ...firstStartFaults];

@@ -19,15 +19,26 @@ export interface Stage {
   readonly dice: Dice;
 }
 
-/** After a fault, some voter that still exists has data, or a backup or another cluster has a copy. */
+/** After a fault, some voter that still exists has data, or a backup or another cluster has a copy, unless none has run. */
 export interface Fault {
   readonly name: string;
   /** The numbers of voters to choose from. */
   readonly shapes: readonly number[];
   /** The choices that are not left to the seed. */
   readonly needs?: Partial<
-    Pick<Scenario, 'hasLearner' | 'isDataMounted' | 'takesSnapshots' | 'hasBackups' | 'usesRepair' | 'login'>
+    Pick<
+      Scenario,
+      | 'hasLearner'
+      | 'isDataMounted'
+      | 'takesSnapshots'
+      | 'hasBackups'
+      | 'usesRepair'
+      | 'login'
+      | 'carelessRounds'
+    >
   >;
+  /** The hosts on which etcd is installed, but has never run. The cluster does not list the last voter yet. */
+  readonly unstarted?: 'last voter' | 'all';
   /** More flags for each etcd. */
   readonly flags?: Readonly<Record<string, string>>;
   /** False where the fault cannot happen. */
@@ -42,9 +53,13 @@ export interface Trouble {
   readonly machine: Machine;
   /** The ids of the start failures that are true of the host. Triage must name one, and no other. */
   readonly causes?: readonly string[];
+  /** The flag, without dashes, that the finding of the cause must name. */
+  readonly setting?: string;
+  /** True if the member has had no data yet. The first triage must then advise no recovery. */
+  readonly hasNeverRun?: boolean;
   /** For a member that serves: the rule that must have a critical finding. */
   readonly criticalRule?: string;
-  /** For a fault that comes and goes: the rule that must have a warning or a critical finding. */
+  /** For a fault that comes and goes: the rule that must have a warning or a critical finding, until `isRepaired`. */
   readonly problemRule?: string;
   readonly handWork?: HandWork;
   /** A command that the fault has interrupted. The operator types it after each triage, until the trouble is repaired. */

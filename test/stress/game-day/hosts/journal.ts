@@ -30,6 +30,10 @@ export class Journal {
     }
   }
 
+  noteStartTimeout(): void {
+    this.#addOwn('etcd.service: start operation timed out. Terminating.');
+  }
+
   /** @param code undefined after a signal */
   endRun(code: number | undefined, isStopped: boolean): void {
     if (isStopped || code === 0) {

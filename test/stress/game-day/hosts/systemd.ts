@@ -8,7 +8,7 @@ import { failingProgram, ServerProcess } from './server-process.js';
 import { type Supervisor, succeed, type ToolResult } from './supervisor.js';
 import { buildCommand, findSetting, readUnit, type Unit } from './unit-file.js';
 
-/** `TimeoutStartSec`. It is shorter than systemd's while the operator waits for it. */
+/** `TimeoutStartSec`, unless the unit sets it. It is shorter than systemd's while the operator waits for it. */
 const startLimitMs = { unattended: 90_000, attended: 6_000 };
 /** `RestartSec`. */
 const restartMs = 100;
@@ -69,14 +69,41 @@ export class Systemd implements Supervisor {
     });
     this.willFailOnce = false;
     this.process = process;
-    void this.#awaitStart(process, startLimitMs.unattended);
+    void this.#awaitStart(process, this.#startLimitMs);
     void this.#supervise(process);
+  }
+
+  get #startLimitMs(): number {
+    const seconds = findSetting(this.#unit, 'TimeoutStartSec');
+    return seconds === undefined
+      ? startLimitMs.unattended
+      : Number(seconds) * 1_000 || Number.POSITIVE_INFINITY;
+  }
+
+  /** True if systemd waits for a notification that etcd cannot send. */
+  get #missesNotification(): boolean {
+    return (
+      findSetting(this.#unit, 'Type') === 'notify' &&
+      findSetting(this.#unit, 'UnsetEnvironment') === 'NOTIFY_SOCKET'
+    );
+  }
+
+  get #state(): 'active' | 'activating' | 'inactive' {
+    if (this.process?.hasExited !== false) {
+      return 'inactive';
+    }
+    return this.process.isReady && !this.#missesNotification ? 'active' : 'activating';
   }
 
   /** Returns true if etcd has become ready. Otherwise the start has failed, and the process has ended. */
   async #awaitStart(process: ServerProcess, limitMs: number): Promise<boolean> {
     const isNotify = findSetting(this.#unit, 'Type') === 'notify';
-    if (!(await waitUntil(limitMs, () => !isNotify || process.isReady || process.hasExited))) {
+    const hasStarted = (): boolean => !isNotify || (process.isReady && !this.#missesNotification);
+    if (!(await waitUntil(limitMs, () => hasStarted() || process.hasExited))) {
+      // Other starts time out only because the game's limit is short, which triage must not blame.
+      if (this.#missesNotification) {
+        this.#journal.noteStartTimeout();
+      }
       this.#timedOut = process;
       await process.stop();
     }
@@ -126,7 +153,7 @@ export class Systemd implements Supervisor {
         }
         const job = this.#runJob(
           verb,
-          args.includes('--no-block') ? startLimitMs.unattended : startLimitMs.attended,
+          args.includes('--no-block') ? this.#startLimitMs : startLimitMs.attended,
         );
         return args.includes('--no-block') ? succeed() : job;
       }
@@ -149,13 +176,24 @@ export class Systemd implements Supervisor {
         return succeed();
       case 'status':
       case 'is-active': {
-        const running = this.process?.isReady === true ? 'active' : 'activating';
-        const state = this.process?.hasExited === false ? running : 'inactive';
+        const state = this.#state;
         const output = verb === 'status' ? `etcd.service\n     Active: ${state}\n` : `${state}\n`;
         return { code: state === 'active' ? 0 : 3, output };
       }
+      case 'show':
+        return succeed(this.#formatProperties());
       default:
         return undefined;
     }
+  }
+
+  #formatProperties(): string {
+    const limitMs = this.#startLimitMs;
+    return [
+      'LoadState=loaded',
+      `SubState=${{ active: 'running', activating: 'start', inactive: 'dead' }[this.#state]}`,
+      `Type=${findSetting(this.#unit, 'Type')}`,
+      `TimeoutStartUSec=${Number.isFinite(limitMs) ? `${limitMs / 1_000}s` : 'infinity'}\n`,
+    ].join('\n');
   }
 }

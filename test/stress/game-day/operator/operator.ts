@@ -82,7 +82,7 @@ export class Operator {
     const line = shell.composeAsRoot(machine, `triage --report ${reportPath}`);
     const outcome = await shell.type(machine, line);
     await this.#judgeTriage(machine, line, outcome.code);
-    const handWork = diagnoses.judge(machine, outcome.code, outcome.output);
+    const handWork = await diagnoses.judge(machine, outcome.code, outcome.output);
     if (handWork !== undefined) {
       transcript.note(`the operator ${handWork.description}`);
       await handWork.perform();
