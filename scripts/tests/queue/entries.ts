@@ -36,10 +36,27 @@ const versionTurns = 12;
 const hazardCellCount = 120;
 const repairCount = 6;
 
+/**
+ * The faults that only `--fault` plays, with the number of seeds that have passed. `lossy-peer-network` is left out,
+ * because no seed decides which packets the kernel drops.
+ */
+const namedFaults = {
+  'unit-never-active': 2,
+  'added-voter-not-started': 3,
+  'added-voter-wrong-port': 3,
+  'founders-with-one-name': 2,
+};
+
 /** A commit plays `count` of the first `seeds`, which are known to pass, so that a failure is a regression. */
 const games = [
   { name: 'game day', flags: [], seeds: 100, count: 8 },
   { name: 'control plane', flags: ['--control-plane'], seeds: 36, count: 3 },
+  ...Object.entries(namedFaults).map(([fault, seeds]) => ({
+    name: `game day, ${fault}`,
+    flags: ['--fault', fault],
+    seeds,
+    count: 1,
+  })),
 ];
 
 /** Returns the texts of a test file and of the test code that it imports, directly or not. */

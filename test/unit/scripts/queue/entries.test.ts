@@ -57,6 +57,20 @@ test('the queue has every long file, both games, 120 hazard cells and repairs', 
   assert.ok(listArguments(queue, 'real-hosts-repairs').length >= 2);
 });
 
+test('each commit plays the same named faults of the game day, each of them once', () => {
+  const [first = [], ...others] = queues.map((each) =>
+    listArguments(each, 'game-day')
+      .filter((args) => args.includes('--fault'))
+      .map((args) => readFlag(args, '--fault'))
+      .toSorted(),
+  );
+  assert.ok(first.includes('unit-never-active') && first.includes('added-voter-not-started'));
+  assert.equal(new Set(first).size, first.length);
+  for (const faults of others) {
+    assert.deepEqual(faults, first);
+  }
+});
+
 test('the hazard cells of each commit have all commands and all hazards', () => {
   for (const flag of ['--command', '--hazard']) {
     const sets = queues.map(
@@ -95,7 +109,7 @@ test('what the latest commits edited comes first', () => {
   );
   for (const [edited, first] of [
     ['test/stress/hazards/operations/access.ts', /^hazard (user|role|auth|lease) /u],
-    ['test/stress/game-day/faults/host.ts', /^(game day|control plane), seed /u],
+    ['test/stress/game-day/faults/host.ts', /^(game day|control plane), /u],
     ['test/stress/real-hosts/repair/unit.ts', /^repair .*unit/u],
   ] as const) {
     assert.match(listFor(0, edited)[0]?.name ?? '', first);
