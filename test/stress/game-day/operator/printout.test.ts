@@ -76,3 +76,8 @@ test('a command keeps the variables in front of it, and a line of a settings fil
   assert.deepEqual(findPlanCommands(plan.join('\n'), 'Same as'), [etcdctl]);
   assert.deepEqual(findPlanCommands(plan.join('\n'), 'Undo'), ['sudo etcdscope undo 7 put k']);
 });
+
+test('the operator restores no keys that a client has deleted', () => {
+  const output = 'before 02:16: /app/side-147 deleted\n  etcdscope undelete --incident=53\n';
+  assert.deepEqual(readPrintout(output), { steps: [], hints: [] });
+});

@@ -5,8 +5,9 @@ import type { Step } from './printout.js';
 /** The assignments in front of a program, if there are any. */
 export const inlineVariables = String.raw`(?:[A-Z][A-Z_]*=(?:'[^']*'|[^\s'])* )*`;
 
+/** `undelete` is left out, because the game's clients delete keys on purpose, and `no-loss` checks that they stay deleted. */
 const names = [
-  'triage|repair|recover|rescue|rejoin|status|health|members|reclaim|compact|defrag|disarm|du|tree|timeline|damaged|undelete',
+  'triage|repair|recover|rescue|rejoin|status|health|members|reclaim|compact|defrag|disarm|du|tree|timeline|damaged',
   'kube triage|lease list|auth (?:enable|status)',
 ].join('|');
 const path = String.raw`[^\s;()"]*[^\s,;()".:]`;
