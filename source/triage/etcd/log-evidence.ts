@@ -28,6 +28,13 @@ export interface LogEvidence {
   readonly hasLoggedWipe?: boolean;
   readonly refusals?: readonly LoggedRefusal[];
   readonly clockDrifts?: readonly ClockDrift[];
+  /** The defragmentations that ended in the last `slowWindowMs`, the oldest first. */
+  readonly defragmentations?: readonly Defragmentation[];
+}
+
+export interface Defragmentation {
+  readonly endMs: number;
+  readonly tookMs: number;
 }
 
 /** The part of a client's request because of which etcd refuses it. */

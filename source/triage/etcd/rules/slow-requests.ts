@@ -6,6 +6,7 @@ import {
   formatNumber,
   minuteMs,
   percent,
+  secondMs,
 } from '../../../base/text/quantities.js';
 import type { Text } from '../../../messages/message.js';
 import { message } from '../../../messages/message.js';
@@ -13,7 +14,7 @@ import { hostCommand } from '../../../messages/typed-command.js';
 import { chainFacts, type Fact } from '../../facts.js';
 import { defineRule, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
-import { findServingOnHost } from '../host.js';
+import { findMemberOnHost, findServingOnHost } from '../host.js';
 import {
   type Delay,
   largeResponseBytes,
@@ -64,9 +65,50 @@ export const slowRequestsRule = defineRule(
   'slow-requests',
   'latency',
   ['slow-requests-logged'],
-  judgeSlowRequests,
+  (evidence: ClusterEvidence) => judgeDefragmentations(evidence) ?? judgeSlowRequests(evidence),
   { all: ['follows-slowness'] },
 );
+
+/** Clients with the usual timeouts notice a stall of this length. */
+const stallMinMs = 2 * secondMs;
+/** An operator may well run `reclaim` or `repair` twice in a row. */
+const stallsMin = 3;
+
+/**
+ * Reports repeated defragmentations that each stalled this host's member. The requests that waited are left out,
+ * because they only distract from the cause.
+ */
+function judgeDefragmentations(
+  evidence: ClusterEvidence,
+): readonly Verdict<'slow-requests-logged'>[] | undefined {
+  // The member does not return its status during a defragmentation.
+  const member = findMemberOnHost(evidence);
+  const all = findValue(evidence.hostLog)?.defragmentations ?? [];
+  const stalls = all.filter(({ tookMs }) => tookMs >= stallMinMs);
+  const last = stalls.at(-1);
+  if (member === undefined || last === undefined || stalls.length < stallsMin) {
+    return undefined;
+  }
+  const name = memberLabel(member);
+  const longestMs = Math.max(...stalls.map(({ tookMs }) => tookMs));
+  const agoMs = evidence.probedAtMs - last.endMs;
+  const end = agoMs < secondMs ? 'just now' : `${duration(agoMs)} ago`;
+  return [
+    {
+      severity: 'warning',
+      code: 'slow-requests-logged',
+      subject: name,
+      title: `${name} was defragmented ${formatCount(all.length, 'time')} in the last ${slowWindowMs / minuteMs} minutes, and served nothing for up to ${duration(longestMs)} each time`,
+      why: 'a defragmentation blocks all reads and writes of its member until it has finished',
+      evidence: `the log of etcd shows stalls of ${duration(sumOf(stalls, ({ tookMs }) => tookMs))} in total. The last stall took ${duration(last.tookMs)}, and ended ${end}`,
+      next: [
+        message`find the job that defragments ${name}: a systemd timer (${hostCommand('systemctl', 'list-timers')}), a cron job, a CronJob or a backup sidecar`,
+        'make the job run at most once a day, and only if much of the database file is unused',
+      ],
+      explainsSlowness: true,
+    },
+  ];
+}
 
 /** Judges the slow requests in the log of this host's member. One burst, as in an election, is only a remark. */
 function judgeSlowRequests(evidence: ClusterEvidence): readonly Verdict<'slow-requests-logged'>[] {

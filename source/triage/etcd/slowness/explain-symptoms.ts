@@ -64,7 +64,8 @@ function findCause<F extends Finding>(
   const { code, subject, members = [subject] } = symptom;
   const causes = all.filter(
     (cause) =>
-      hasTrait(symptom, 'follows-slowness') ||
+      // A symptom that names its own cause keeps its advice.
+      (hasTrait(symptom, 'follows-slowness') && !symptom.explainsSlowness) ||
       (hasTrait(symptom, 'follows-shortage') && canInflate(cause, symptom)) ||
       (isFailure(symptom) && cause.severity === 'critical'),
   );

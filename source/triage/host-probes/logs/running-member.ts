@@ -22,6 +22,7 @@ import { findOomKill } from './kernel-log.js';
 import { readLoggedLosses, showsWipe } from './manager-log.js';
 import { listLoggedRefusals } from './refusals.js';
 import { findRepeatedError } from './repeated-error.js';
+import { listDefragmentations } from './slow/defragmentations.js';
 import { parseSlowLine } from './slow/slow-line.js';
 import { sumUpSlowRequests } from './slow/slow-requests.js';
 
@@ -82,6 +83,7 @@ export async function readLogEvidence(
     repeatedError: findRepeatedError(recent, nowMs),
     refusals: listLoggedRefusals(listSince(minuteMs), nowMs),
     clockDrifts: listClockDrifts(recent, nowMs),
+    defragmentations: listDefragmentations(recent),
     addedIds: listAddedIds(last, nowMs),
     clusterMismatch: findRepeatedError(
       listSince(callPauseMs).filter(({ message }) => message.startsWith('request cluster ID mismatch')),

@@ -160,6 +160,14 @@ test('a shortage that explains a warning comes first with its culprit, and repla
   assert.doesNotMatch(stepsText(symptom?.next), /disk|network/u);
 });
 
+test('repeated defragmentations keep their advice on a host that they make busy', () => {
+  const defragmentations = [90, 60, 30].map((ago) => ({ endMs: probedAtMs - ago * 1_000, tookMs: 15_000 }));
+  const log = observed({ failedRuns: [], restarts: undefined, slowRequests: undefined, defragmentations });
+  const evidence = { ...withHostLoad(contendedCpu), hostLog: { ...log, readAtMs: probedAtMs } };
+  assert.deepEqual(listCodes(evidence), ['warning slow-requests-logged', 'ok cpu-shortage']);
+  assert.match(stepsText(listShown(evidence)[0]?.next), /job that defragments m1/u);
+});
+
 test('a member that times out because of its disk is not to be restarted', () => {
   const metrics = metricsOf([{ walFsync: [[2, 1]] }, { walFsync: [[2, 5]] }], 10_000);
   const value = {

@@ -264,3 +264,34 @@ test('the log is read once a minute, also when it cannot be read', async () => {
   assert.equal(readings, 2);
   assert.match(findFailure(hostLog) ?? '', /reading 2/u);
 });
+
+/** The lines of one defragmentation, as the loggers of etcd 3.4.23, 3.5 and 3.6 write them. */
+const defragmentationLogs = {
+  zap: (endMs: number, seconds: number) =>
+    criFile([`{"level":"info","msg":"finished defragmenting directory","took":"${seconds}s"}`], endMs),
+  earlyZap: (endMs: number, seconds: number) =>
+    criFile([`{"level":"info","msg":"defragmented","took":"${seconds}s"}`], endMs),
+  capnslog(endMs: number, seconds: number) {
+    const head = '2027-01-04 02:18:55.297945 N | etcdserver/api/v3rpc:';
+    return (
+      criFile([`${head} starting to defragment the storage backend...`], endMs - seconds * 1_000) +
+      criFile([`${head} finished defragmenting the storage backend`], endMs)
+    );
+  },
+};
+
+for (const [logger, write] of Object.entries(defragmentationLogs)) {
+  test(`only repeated, recent and long defragmentations are a warning (${logger})`, async (t) => {
+    const judgeEnds = async (seconds: number, ...minutes: readonly number[]) => {
+      const lines = minutes.map((each) => write(ago(each), seconds));
+      return (await judge(t, [criFile(serving, ago(5_000)) + lines.join('')])).findings;
+    };
+    const [finding] = await judgeEnds(25, 3, 2, 1);
+    assert.deepEqual([finding?.severity, finding?.code], ['warning', 'slow-requests-logged']);
+    assert.match(finding?.title ?? '', /^m1 was defragmented 3 times .* 25 s/u);
+    assert.deepEqual(await judgeEnds(25, 2, 1), [], 'reclaim twice in a row');
+    assert.deepEqual(await judgeEnds(0.3, 4, 3, 2, 1), [], 'quick');
+    assert.deepEqual(await judgeEnds(25, 13, 12, 11), [], 'old');
+    assert.deepEqual(await judgeEnds(25, 2_881, 1_441, 1), [], 'nightly');
+  });
+}
