@@ -208,8 +208,9 @@ function listPast(
   }
   const { past, nowMs, walRead } = recent;
   const gap = walRead === 'failed' ? 'the WAL could not be read' : walRead && describeLateWal(past, nowMs);
+  const lead = past.sources.some(({ kind }) => kind === 'wal') ? 'for the rest' : 'for the last hour';
   const notes =
-    gap === undefined ? [] : [`${gap}; for the rest: ${commandText(onExamined('timeline'), commandFlags)}`];
+    gap === undefined ? [] : [`${gap}; ${lead}: ${commandText(onExamined('timeline'), commandFlags)}`];
   const events = summarizePast(past, nowMs, columns - margin.length, Math.max(1, count - notes.length));
   return [...notes, ...events].slice(-count).map((line) => `${pastSign} ${line}`);
 }

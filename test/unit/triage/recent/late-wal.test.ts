@@ -24,6 +24,11 @@ test('a late WAL does not look like a quiet hour', () => {
   );
 });
 
+test('the line speaks of a rest only if a part of the WAL was read', () => {
+  assert.match(printPast({ sources }, 'partial').join(), /; for the rest: /u);
+  assert.match(printPast({ sources: [] }, 'partial').join(), /in time; for the last hour: /u);
+});
+
 test('a quiet cluster gets no line if its WAL is short or absent, or was read for the whole hour', () => {
   assert.deepEqual(
     [printPast({ sources }), printPast({ sources: [] }), printPast({}, 'partial')],
