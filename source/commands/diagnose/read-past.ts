@@ -110,8 +110,7 @@ export function createPastReader(
       const isStopped = isReading;
       stop.abort();
       const timeline = await wait(lastPartMs);
-      // Without a clock, nothing shows that the unread part is within the last hour.
-      const isPartial = isStopped || (timeline?.isAtLimit === true && timeline.clock.samples.length > 0);
+      const isPartial = isStopped || timeline?.isAtLimit === true;
       return {
         past: judgeRecent(observations, timeline),
         nowMs: io.now(),

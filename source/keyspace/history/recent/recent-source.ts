@@ -11,6 +11,7 @@ import type {
 } from '../../../../node-core/offline/history/log-history.js';
 import { allKeys, type ByteString } from '../../../base/bytes/byte-string.js';
 import { formatNumber } from '../../../base/text/quantities.js';
+import { EtcdError } from '../../../etcd/client/errors.js';
 import { findOldestReadableRevision } from '../../../etcd/client/history-edge.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { createDecryptingClient } from '../../../kubernetes/encryption/decrypting-client.js';
@@ -46,6 +47,8 @@ export class RecentSource implements ChangeSource {
   readonly newest: number;
   /** The key of a Kubernetes Lease whose renewals show the time. */
   lease: ByteString | undefined;
+  /** True if a WAL that may exist is not used, because the cluster has too many keys or the first read failed. */
+  isWalSkipped = false;
   readonly #opener: OpenHistory | undefined;
   #wal: Past | undefined;
   /** A sentence that says why the WAL is not used. */
@@ -113,6 +116,7 @@ export class RecentSource implements ChangeSource {
         throw error;
       }
       this.#walAbsence = error.message;
+      this.isWalSkipped ||= error.cause !== undefined && !(error.cause instanceof EtcdError);
     }
   }
 
@@ -128,6 +132,7 @@ export class RecentSource implements ChangeSource {
     const counting = { ...allKeys, countOnly: true, serializable: true };
     const keys = knownKeys ?? (await client.kv.range(counting, { signal })).count;
     if (keys > unaskedKeysMax) {
+      this.isWalSkipped = true;
       throw new NoLogError(`The write-ahead log is not read unasked with ${formatNumber(keys)} keys.`);
     }
   }
@@ -155,7 +160,8 @@ export class RecentSource implements ChangeSource {
     const wanted = Math.max(1, Math.min(revision, this.newest));
     const logged = await this.#wal?.reachBack(wanted, this.ports.signal);
     let oldestRevision = Math.min(this.newest, logged?.oldestRevision ?? this.newest);
-    if (logged?.isAtLimit && oldestRevision < this.newest) {
+    // If the end of the WAL proves no revision, only a replay can go further back.
+    if (logged?.isAtLimit && (oldestRevision < this.newest || this.ports.isWalOnly === true)) {
       return { ...logged, oldestRevision, newestRevision: this.newest };
     }
     if (oldestRevision > wanted) {

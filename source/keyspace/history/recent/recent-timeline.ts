@@ -1,5 +1,6 @@
 import { hourMs } from '../../../base/text/quantities.js';
 import { readNewestRevision } from '../find-moment.js';
+import { NoLogError } from '../log/past.js';
 import type { ChangeSource } from '../timeline/change-reader.js';
 import { readTimeline, type TimelinePorts } from '../timeline/read-timeline.js';
 import type { Timeline } from '../timeline/timeline.js';
@@ -69,11 +70,16 @@ export async function readWalTimeline(
   };
   try {
     const newest = await readNewestRevision(ports);
-    return await RecentSource.use(newest, { ...ports, isWalOnly: true }, async (source) =>
-      source.origin.kind === 'log'
-        ? readRecentTimeline(source, reads.nowMs(), { reads, isFile, onPart })
-        : undefined,
-    );
+    return await RecentSource.use(newest, { ...ports, isWalOnly: true }, async (source) => {
+      const { origin } = source;
+      if (origin.kind === 'log') {
+        return readRecentTimeline(source, reads.nowMs(), { reads, isFile, onPart });
+      }
+      if (source.isWalSkipped) {
+        throw new NoLogError(origin.reason);
+      }
+      return undefined;
+    });
   } catch (error) {
     if (signal.aborted) {
       return part;
