@@ -31,13 +31,15 @@ function listStarts({ member, runs, terms }: MemberSightings, name: string): rea
 
 /** Lists the silences that no start explains. The supervisor knows when and why the last run has ended. */
 function listStops(seen: MemberSightings, name: string, nowMs: number): readonly RecentEvent[] {
-  const { member, runs, silences, terms } = seen;
+  const { member, runs, silences, terms, respondedMs = 0 } = seen;
   return silences.flatMap(({ fromMs, toMs }): RecentEvent | [] => {
     if (toMs < nowMs) {
       const next = runs.find((run) => run.toMs > toMs);
       const isRestarted = next?.hasStart === true && next.fromMs > fromMs - startupMs;
-      const text = `${name} did not respond${toMs - fromMs < secondMs ? '' : ` for ${formatAge(toMs - fromMs)}`}`;
-      return isRestarted ? [] : { kind: 'stop', text, time: { earliestMs: fromMs, latestMs: fromMs } };
+      const hasDuration = toMs - fromMs >= secondMs;
+      const text = `${name} did not respond${hasDuration ? ` for ${formatAge(toMs - fromMs)}` : ''}`;
+      const time = { earliestMs: fromMs, latestMs: fromMs };
+      return isRestarted ? [] : { kind: 'stop', text, hasDuration, time };
     }
     const last = runs.at(-1);
     if (last?.downUntilMs === Infinity) {
@@ -45,10 +47,11 @@ function listStops(seen: MemberSightings, name: string, nowMs: number): readonly
       return { kind: 'stop', text: `${name} stopped`, cause: last.cause, time };
     }
     const reign = listReigns(terms).findLast(({ leaderId }) => leaderId === member);
-    const aliveMs = Math.max(last?.toMs ?? 0, (reign?.toMs ?? 0) - startupMs);
-    const time = { earliestMs: Math.min(aliveMs, fromMs), latestMs: fromMs };
-    // A member without any sign of life may have been down for any time.
-    return aliveMs <= 0 ? [] : { kind: 'stop', text: `${name} stopped responding`, time };
+    // A process can run without ever responding, and a frozen leader logs no end of its term.
+    const isStillRunning = last !== undefined && last.toMs >= fromMs;
+    const servedMs = Math.max(respondedMs, isStillRunning ? 0 : (reign?.toMs ?? 0) - startupMs);
+    const time = { earliestMs: Math.min(servedMs, fromMs), latestMs: fromMs };
+    return servedMs <= 0 ? [] : { kind: 'stop', text: `${name} stopped responding`, time };
   });
 }
 

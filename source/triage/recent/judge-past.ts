@@ -63,6 +63,7 @@ export function judgePast(given: PastEvidence): RecentPast {
     member,
     runs: seen.runs.filter((run) => run.member === member),
     silences: probed.silences.filter((silence) => silence.member === member),
+    respondedMs: probed.runs.findLast((run) => run.member === member)?.toMs,
     terms,
   });
   const nameOf = (key: MemberKey): string => (typeof key === 'bigint' ? labelOf(evidence, key) : key);
@@ -173,7 +174,9 @@ const limitTo = ({ fromMs }: Span, atMs: number | undefined) => atMs && Math.max
 
 function listTimelineSources(timeline: Timeline | undefined, hour: Span): readonly PastSource[] {
   const { samples = [], floors = [] } = timeline?.clock ?? {};
-  const fromMs = limitTo(hour, (samples[0] ?? floors[0])?.atMs);
+  // A start before the oldest proven revision does not show how far back the changes were read.
+  const floor = floors.find(({ revision }) => !timeline?.isAtLimit || revision >= timeline.fromRevision);
+  const fromMs = limitTo(hour, (samples[0] ?? floor)?.atMs);
   return timeline ? [{ kind: timeline.origin.kind === 'log' ? 'wal' : 'history', fromMs }] : [];
 }
 

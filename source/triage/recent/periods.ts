@@ -6,6 +6,8 @@ export interface MemberSightings {
   /** The member's own runs and silences, oldest first. */
   readonly runs: readonly SeenRun[];
   readonly silences: readonly Span[];
+  /** The last probe to which the member responded. */
+  readonly respondedMs?: number | undefined;
   readonly terms: readonly SeenTerm[];
 }
 

@@ -25,6 +25,8 @@ export interface RecentEvent {
     | 'incident';
   /** Safe text without a time, which can follow it: `m1 restarted`, `deployment shop/web deleted`. */
   readonly text: string;
+  /** True if the text ends with a duration. `time` is its beginning. */
+  readonly hasDuration?: boolean;
   /** Safe text: why the earlier run ended, if a witness says so. */
   readonly cause?: string | undefined;
   readonly time: TimeBounds;

@@ -49,6 +49,8 @@ function measureGap({ time: one }: RecentEvent, { time: other }: RecentEvent) {
 const areTogether = (one: RecentEvent, other: RecentEvent): boolean =>
   measureGap(one, other).mostMs <= togetherMs;
 
+const leadToAge = ({ text, hasDuration }: RecentEvent): string => (hasDuration ? `${text}, starting` : text);
+
 /** Tells the last event of each member. Members that started together share a line. Newest first. */
 function listMemberLines(events: readonly RecentEvent[], { members }: RecentPast): readonly Line[] {
   const nameOf = ({ memberId }: RecentEvent) => members.find(({ id }) => id === memberId)?.name;
@@ -75,7 +77,7 @@ function listMemberLines(events: readonly RecentEvent[], { members }: RecentPast
     if (shared === undefined) {
       lines.push({
         event,
-        text: isRepeated ? `${event.text} at least ${count} times, last` : event.text,
+        text: isRepeated ? `${event.text} at least ${count} times, last` : leadToAge(event),
         rest,
         names,
       });

@@ -222,6 +222,43 @@ test('the inspector keeps what it has seen of a leader that stops and returns', 
   assert.deepEqual(statesOf(past, 1), ['leader', 'down', 'follower']);
 });
 
+test('a silence that is over has its length apart from its age', () => {
+  const members = [1, 2, 3].map((each) => running(each, day));
+  const silent = [...members.slice(0, 2), silentMember(3)];
+  const evidence = arrive(members);
+  const probed = [
+    arrive(members, { probedAtMs: ago(65) }),
+    ...[63, 50].map((seconds) => arrive(silent, { probedAtMs: ago(seconds) })),
+    evidence,
+  ].reduce<ReturnType<typeof addProbe> | undefined>(addProbe, undefined);
+  assert.deepEqual(linesOf(judgePast({ evidence, probed })), [
+    'm3 did not respond for 13s, starting 63s ago',
+  ]);
+});
+
+test('a member has stopped responding only if it was seen to respond', () => {
+  const members = [1, 2, 3].map((each) => running(each, day));
+  const evidence = arrive([...members.slice(0, 2), silentMember(3)]);
+  const probed = addProbe(addProbe(undefined, arrive(members, { probedAtMs: ago(4) })), evidence);
+  assert.deepEqual(linesOf(judgePast({ evidence, probed })), ['m3 stopped responding about 2s ago']);
+  const timeline = timelineOf({ kind: 'start', time: between(40), facts: { member: 'm3' } });
+  assert.deepEqual(linesOf(judgePast({ evidence, timeline })), ['m3 started 40s ago']);
+});
+
+test('a start before the proven revisions does not say how far back the WAL was read', () => {
+  const timeline = timelineOf();
+  const findReachMs = (revision: number) =>
+    judgePast({
+      evidence: arrive([running(1, day)]),
+      timeline: {
+        ...timeline,
+        isAtLimit: true,
+        clock: { ...timeline.clock, floors: [{ revision, atMs: ago(120) }] },
+      },
+    }).sources.find(({ kind }) => kind === 'wal')?.fromMs;
+  assert.deepEqual([findReachMs(4), findReachMs(5)], [undefined, ago(120)]);
+});
+
 const startOf = (name: string, ordinal: number, seconds: number) =>
   ({
     kind: 'start',
@@ -390,6 +427,15 @@ test('while etcd is down, the journal says when and why it stopped', async (t) =
   );
   assert.deepEqual(linesOf(past), ['m1 stopped 50s ago (it was killed by SIGKILL)']);
   assert.deepEqual([statesOf(past, 1), statesOf(past, 2)], [['down'], []]);
+});
+
+test('a process that runs and has never responded has not stopped responding', async (t) => {
+  const silent = [1, 2, 3].map((each) => silentMember(each));
+  const past = await judgeUnit(t, [{ atMs: ago(50), lines: serving.slice(0, 2) }], silent);
+  assert.deepEqual(
+    past.events.filter(({ kind }) => kind === 'stop'),
+    [],
+  );
 });
 
 test('a killed container has a cause only in the record of the runtime', async (t) => {
