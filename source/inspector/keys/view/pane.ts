@@ -112,7 +112,12 @@ function treeLines(state: KeysState, size: PaneSize, context: ViewContext): read
       key: `${row.parent.path}|${name}`,
       row:
         absence && row.kind === 'child' && kept && !hasChild(state.tree, kept)
-          ? goneRow({ ...row, child: kept.child }, size.columns, absence)
+          ? goneRow(
+              { ...row, child: kept.child },
+              size.columns,
+              absence,
+              state.tree.directories.get(kept.parent)?.children.find(name),
+            )
           : treeRow(row, style),
       selected: state.top + at === selected,
       places: row.kind === 'child' ? listPlaces(row.child) : [],

@@ -2,7 +2,7 @@ import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
 import { cellWidth, cutMiddle } from '../../../base/text/cells.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import type { Row, Span, Tone } from '../../../base/text/row.js';
-import { rowWidth, span, spreadRow } from '../../../base/text/rows.js';
+import { cutRow, rowWidth, span, spreadRow } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
 import { type Absence, markGone } from '../../components/list-cursor.js';
 import type { ViewContext } from '../../components/pane-model.js';
@@ -113,12 +113,19 @@ export function tailRow(parent: Directory, indent: string, toEnd?: ReadingToEnd)
   return [span(indent), span(...tailText(parent, toEnd))];
 }
 
+/** @param remaining a key and a directory of the same name share a row, and only one of them may be gone */
 export function goneRow(
   { parent, child, depth }: Extract<TreeRow, { kind: 'child' }>,
   width: number,
   absence: Absence,
+  remaining: Child | undefined,
 ): Row {
-  return markGone([span(`${indentation(depth, width)}  ${nameText(parent, child)}`)], width, absence);
+  const row = markGone([span(`${indentation(depth, width)}  ${nameText(parent, child)}`)], width, absence);
+  if (remaining === undefined) {
+    return row;
+  }
+  const kind = remaining.directory === undefined ? 'key' : 'directory';
+  return cutRow([...row, span(`, but the ${kind} ${nameText(parent, remaining)} exists`)], width);
 }
 
 /** A directory that is being read to its end, and its number of keys if known. */

@@ -209,13 +209,13 @@ test('a row that becomes both a key and a directory stays what was chosen', () =
     assertDeletes(stateOf(screen), [], 'b');
     assertDeletes(stateOf(screen), ['right'], 'b/');
     await write('b');
-    assert.match(screen.frame, /❯ +b +✖ gone/u);
+    assert.match(screen.frame, /❯ +b +✖ gone, but the directory b\/ exists/u);
     assertRefused(stateOf(screen), ['delete'], /is gone/u);
     await screen.press('down', 'up');
     await write('b', '');
     assertDeletes(stateOf(screen), [], 'b/');
     await write('b/x');
-    assert.match(screen.frame, /❯ +b\/ +✖ gone/u);
+    assert.match(screen.frame, /❯ +b\/ +✖ gone, but the key b exists/u);
     assertRefused(stateOf(screen), ['delete'], /is gone/u);
   }));
 
