@@ -263,7 +263,7 @@ function describeDefragment(evidence: ClusterEvidence, steps: readonly PlanStep[
   );
   return [
     `Defragments ${describeOrder(steps)}.`,
-    `Each serves no requests for up to about ${duration(Math.max(...pauses))}, and needs up to ${byteSize(largest)} of free disk space.`,
+    `${pauses.length === 1 ? 'It' : 'Each'} serves no requests for up to about ${duration(Math.max(...pauses))}, and needs up to ${byteSize(largest)} of free disk space.`,
   ];
 }
 

@@ -168,8 +168,8 @@ function doneText(
   if (action === 'reclaim') {
     const advice = describeRemainingSpace(plan, joinSizes(steps));
     return advice === undefined
-      ? freedText(steps)
-      : `${freedText(steps)}, but ${renderText(advice.text, commandFlags)}: ${commandText(advice.commands[0], commandFlags)}`;
+      ? freedText(plan, steps)
+      : `${freedText(plan, steps)}, but ${renderText(advice.text, commandFlags)}: ${commandText(advice.commands[0], commandFlags)}`;
   }
   // Only the step knows the id of a new lease, and which leases it has kept.
   return `done: ${(action === 'grant-lease' || action === 'revoke-leases' ? steps[0]?.message : undefined) ?? title}`;
@@ -194,12 +194,20 @@ function addRestartAdvice(message: string, plan: MaintenancePlan): string {
   return canResume(plan) ? `${dropPeriod(message)}. ${restartAdvice}` : message;
 }
 
-/** Says how much smaller the files of all members are now. */
-function freedText(steps: readonly StepResult[]): string {
-  const freed = joinSizes(steps).map(({ before, after }) => before.dbSize - after.dbSize);
-  const total = freed.reduce((sum, bytes) => sum + Math.max(0, bytes), 0);
-  return `done: freed ${byteSize(total)} on ${formatCount(freed.length, 'member')}`;
+/** Says how much smaller the files of all members are now, and why the steps have reported more. */
+function freedText(plan: MaintenancePlan, steps: readonly StepResult[]): string {
+  const joined = joinSizes(steps);
+  const net = sumFreed(joined);
+  const gross = sumFreed(
+    steps.flatMap(({ sizes }, index) => (plan.steps[index]?.kind === 'defragment' ? sizes : [])),
+  );
+  const isLess = net < gross && byteSize(net) !== byteSize(gross);
+  const note = isLess ? ` (${byteSize(gross)} minus the growth during the run)` : '';
+  return `done: freed ${byteSize(net)} on ${formatCount(joined.length, 'member')}${note}`;
 }
+
+const sumFreed = (sizes: StepResult['sizes']): number =>
+  sizes.reduce((sum, { before, after }) => sum + Math.max(0, before.dbSize - after.dbSize), 0);
 
 function stoppedText(stepsDone: number, plan: MaintenancePlan, stop: AbortSignal): string {
   return stepsDone === 0

@@ -29,7 +29,7 @@ for (const version of chooseVersions(etcdVersions)) {
     const done = await reclaim(cluster, '--snapshot', file, '--yes');
     assert.equal(done.code, 0, done.stderr);
     // The alarm needs only one full file. The two others may be a little smaller.
-    assert.match(resultIn(done).message, /^done: freed (3[7-9]|4\d)\.\d MB on 3 members$/u);
+    assert.match(resultIn(done).message, /^done: freed (3[7-9]|4\d)\.\d MB on 3 members( \(.*\))?$/u);
     await assertWritable(cluster);
     assert.deepEqual(await readActions(cluster), [
       ...['confirm', 'save-snapshot', 'compact', 'defragment', 'defragment', 'move-leader', 'defragment'],

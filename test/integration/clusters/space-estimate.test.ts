@@ -209,5 +209,5 @@ test('reclaim says what still fills a file, and its next step frees the space', 
   await write(client, 200, () => ['/leader', 10]);
   await client.kv.deleteRange({ key: Buffer.from('/jobs/'), rangeEnd: Buffer.from('/jobs0') });
   assert.match(await reclaim('10'), /still uses 8\d % of its quota\. .*10 kept revisions.*--keep 0/u);
-  assert.match(await reclaim('0'), /done: freed 8\.\d MB on 1 member\n/u);
+  assert.match(await reclaim('0'), /done: freed 8\.\d MB on 1 member( \(.*\))?\n/u);
 });

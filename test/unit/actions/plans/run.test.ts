@@ -383,5 +383,6 @@ test('the freed space counts what the test write has added to the files', async 
     },
   });
   const result = await runPlan({ ...base, action: 'reclaim', steps }, ports, never, ignore);
-  assert.equal(result.message, 'done: freed 240 MB on 1 member');
+  assert.match(result.steps[0]?.message ?? '', /freed 252 MB$/u);
+  assert.equal(result.message, 'done: freed 240 MB on 1 member (252 MB minus the growth during the run)');
 });
