@@ -32,12 +32,14 @@ export function confirmationFor(contextName: string, { clusterId, members }: Clu
 /** These plans ask for the name of this host's member. */
 const hostActions: readonly MaintenancePlan['action'][] = ['repair', 'rescue', 'rejoin'];
 
-/** True if the plan asks for the cluster's name, which the operator could mistake for the member that it changes. */
+/** True if the plan asks for the cluster's name, which the operator could mistake for the member that it changes. That takes two members. */
 export function isNamedLikeMember({ action, confirmation, evidence }: MaintenancePlan): boolean {
   const names = [confirmation, confirmation.replace(/:\d+$/u, '')];
   return (
     !hostActions.includes(action) &&
-    evidence?.members.some(({ name }) => names.includes(safeText(name))) === true
+    evidence !== undefined &&
+    evidence.members.length > 1 &&
+    evidence.members.some(({ name }) => names.includes(safeText(name)))
   );
 }
 

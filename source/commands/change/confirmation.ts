@@ -40,7 +40,9 @@ export async function confirmPlan(plan: MaintenancePlan, io: CommandIo): Promise
     );
   }
   const declined = `not confirmed: the answer was not ${plan.confirmation}; nothing was done`;
-  const note = isNamedLikeMember(plan) ? "This asks for the cluster's name, not a member's.\n" : '';
+  const note = isNamedLikeMember(plan)
+    ? "This asks for the cluster's name. The cluster is named after one of its members.\n"
+    : '';
   const typed = await (io.screen?.askName() ??
     askLine(`${note}Type ${plan.confirmation} to confirm: `, declined, io));
   if (typed.trim() !== plan.confirmation) {

@@ -94,9 +94,10 @@ test('--yes passes a warning, but not a single doubt', async (t) => {
   assert.match(await runWith(t, 2, { yes: true, typed: 'm1' }), /doubt 1; doubt 2/u);
 });
 
-test("the prompt says that it asks for the cluster's name only if a member has that name", async () => {
-  const readPrompt = async (confirmation: string) => {
-    const plan = { action: 'move-leader', confirmation, evidence: { members: [{ name: 'm1' }] } };
+test("the prompt says that it asks for the cluster's name only if one of several members has that name", async () => {
+  const readPrompt = async (confirmation: string, names = ['m1', 'm2']) => {
+    const members = names.map((name) => ({ name }));
+    const plan = { action: 'move-leader', confirmation, evidence: { members } };
     const io = {
       stdin: Object.assign(new PassThrough(), { isTTY: true }),
       stderr: new PassThrough(),
@@ -107,6 +108,7 @@ test("the prompt says that it asks for the cluster's name only if a member has t
     return String(io.stderr.read());
   };
   assert.match(await readPrompt('m1'), /cluster's name.*\nType m1 to confirm/u);
+  assert.doesNotMatch(await readPrompt('m1', ['m1']), /cluster's name/u);
   assert.doesNotMatch(await readPrompt('prod'), /cluster's name/u);
 });
 
