@@ -73,7 +73,7 @@ export function listChoices({
 export const toIncidentChoice = ({ incident, time, text }: IncidentMark, nowMs: number): UndeleteChoice => ({
   target: { kind: 'incident', incident },
   revision: incident.fromRevision - 1,
-  name: `${formatBounds(time, nowMs)}: ${text}`,
+  name: `${formatBounds(time, nowMs, nowMs)}: ${text}`,
 });
 
 /** Without a value, the path alone shows whether an API server keeps the key. */

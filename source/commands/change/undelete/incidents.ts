@@ -57,7 +57,7 @@ export async function listIncidents(
 }
 
 function formatIncident(mark: IncidentMark, flags: CommandFlags, columns: number, nowMs: number) {
-  const [first = '', ...rest] = wrap(`${formatBounds(mark.time, nowMs)}: ${mark.text}`, columns - 2);
+  const [first = '', ...rest] = wrap(`${formatBounds(mark.time, nowMs, nowMs)}: ${mark.text}`, columns - 2);
   return [first, ...rest.map((line) => `  ${line}`), `  ${suggestRestore(mark.incident, flags)}`, ''];
 }
 

@@ -72,10 +72,19 @@ const preciseMs = 3_000;
 
 const dropSeconds = (time: string): string => time.slice(0, -3);
 
-/** `10:32:05`, `~10:32:05`, `10:32 to 11:47`, `before 11:47`. The day is left out if it is the day of `dayMs`. */
-export function formatBounds({ earliestMs, latestMs }: TimeBounds, dayMs: number | undefined): string {
-  const formatLatest = (atMs: number, ofDay: number | undefined): string =>
-    dropSeconds(formatDatedTime(Math.ceil(atMs / minuteMs) * minuteMs, ofDay));
+/**
+ * `10:32:05`, `~10:32:05`, `10:32 to 11:47`, `before 11:47`. The day is left out if it is the day of `dayMs`.
+ * @param nowMs an upper bound is not rounded up beyond this time, and keeps its seconds instead
+ */
+export function formatBounds(
+  { earliestMs, latestMs }: TimeBounds,
+  dayMs: number | undefined,
+  nowMs = Infinity,
+): string {
+  const formatLatest = (atMs: number, ofDay: number | undefined): string => {
+    const roundedMs = Math.ceil(atMs / minuteMs) * minuteMs;
+    return roundedMs > nowMs ? formatDatedTime(atMs, ofDay) : dropSeconds(formatDatedTime(roundedMs, ofDay));
+  };
   if (earliestMs === undefined) {
     return latestMs === undefined ? 'at an unknown time' : `before ${formatLatest(latestMs, dayMs)}`;
   }
