@@ -1,5 +1,6 @@
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import type { EtcdClient } from '../etcd/client/api.js';
+import { readDatabaseBytes } from './search/database-bytes.js';
 import { Budget, ratesFor } from './tree/budget.js';
 import type { ListingPorts } from './tree/listing.js';
 import { RangeBatch } from './tree/range-batch.js';
@@ -14,6 +15,7 @@ export function createPacedReads(client: EtcdClient, { now }: { readonly now: ()
       nowMs: now,
       sleep: (delayMs, signal) => sleep(delayMs, undefined, { signal }),
     }),
+    readDatabaseBytes: (signal) => readDatabaseBytes(client, signal),
     pause: () => setImmediate(),
     nowMs: now,
   };

@@ -27,7 +27,7 @@ export async function confirmExtent(
   if (extent.keys === 0 && options.prefix !== '') {
     await writeHint(io, `no key begins with "${keyText(toBytes(options.prefix))}"\n`);
   } else if (isLargeRead(extent)) {
-    const cost = `Searching ${describeReadingCost(extent.keys, extent.bytes, reads.budget)}.`;
+    const cost = `Searching ${describeReadingCost(extent.keys, extent, reads.budget)}.`;
     await confirmCost(cost, flags.has('yes'), io);
   }
   return extent;

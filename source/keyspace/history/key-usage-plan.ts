@@ -5,8 +5,10 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { findBytesInUse } from '../../etcd/client/capabilities.js';
 import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
 import { ignoreDenied, isDenied } from '../../etcd/client/read-failure.js';
+import { limitEstimate } from '../search/database-bytes.js';
 import { describeReadingCost } from '../search/describe-usage.js';
-import { estimateRoughly, surveyUsage, type UsagePorts } from '../search/usage.js';
+import { estimateValueBytes } from '../search/key-search.js';
+import { surveyUsage, type UsagePorts } from '../search/usage.js';
 import { unaskedKeysMax } from '../tree/budget.js';
 import { countKeys } from '../tree/count.js';
 import { noSeparator } from '../tree/separator.js';
@@ -56,7 +58,9 @@ export async function planKeyUsage(
   // Keys that were deleted since the compaction are read too.
   const then = await surveyUsage({ ...query, revision: oldest }, ports);
   const larger = then.keys > now.keys ? then : now;
-  const bytes = await estimateRoughly(larger, false, ports);
+  const sampled = await estimateValueBytes({ prefix, revision: larger.revision }, false, ports);
+  const values = await limitEstimate(sampled, ports, signal);
+  const { bytes } = values;
 
   const { hasRaft, replayRevisionsMax = Number.POSITIVE_INFINITY } = await client.readCapabilities({
     signal,
@@ -89,7 +93,7 @@ export async function planKeyUsage(
     revisionsMax,
     bytesMax,
     changesMax: isWhole ? Number.POSITIVE_INFINITY : unaskedChangesMax,
-    cost: `Reading ${history}${size}, and every value: ${describeReadingCost(larger.keys, bytes, budget)}.${risk}${omission}`,
+    cost: `Reading ${history}${size}, and every value: ${describeReadingCost(larger.keys, values, budget)}.${risk}${omission}`,
     isLarge: isHeavy || omission !== '' || isLargeRead({ keys: larger.keys, bytes }),
     needsConsent: isHeavy || (budget.isPaced && (larger.keys > unaskedKeysMax || bytes > unaskedBytesMax)),
   };

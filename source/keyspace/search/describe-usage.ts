@@ -3,6 +3,7 @@
 import { byteSize, duration, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { bytesOfVisit } from '../../etcd/client/response-size.js';
 import { type Budget, defaultRates } from '../tree/budget.js';
+import type { ReadingSize } from './database-bytes.js';
 import type { UsageRow } from './usage.js';
 import type { UsageEstimate } from './usage-estimate.js';
 
@@ -35,13 +36,18 @@ export function bytesText({ bytes, errorBytes, keys, sampled }: UsageEstimate): 
 export const samplingWords =
   '"About" is an estimate from a sample of each directory, ± two standard errors. It can miss rare large values.';
 
-/** Describes the cost of reading all values of these keys. */
-export function describeReadingCost(keys: number, bytes: number, { isPaced }: Budget): string {
-  const size = `${formatCount(keys, 'key')}, about ${byteSize(bytes)}`;
+/** Describes the cost of reading all values of these keys. It does not say "about", because the error is unknown. */
+export function describeReadingCost(
+  keys: number,
+  { bytes, isUpperBound }: ReadingSize,
+  { isPaced }: Budget,
+): string {
+  const size = `${formatCount(keys, 'key')}, ${isUpperBound ? 'up to' : 'an estimated'} ${byteSize(bytes)}`;
   if (!isPaced) {
     return size;
   }
-  const { requests, seconds } = estimateReadingTime(keys, bytes);
+  // The time is a lower bound, so it cannot follow from an upper bound of the bytes.
+  const { requests, seconds } = estimateReadingTime(keys, isUpperBound ? 0 : bytes);
   return `${size} in ${formatNumber(requests)} requests or more, ${duration(seconds * 1_000)} or more, rate-limited to protect the member`;
 }
 

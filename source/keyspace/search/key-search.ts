@@ -13,6 +13,7 @@ import { RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
 import { type ListingPorts, UnreadableRangeError } from '../tree/listing.js';
 import { defaultSeparator } from '../tree/separator.js';
 import { BestMatches, type RankedKey } from './best-matches.js';
+import { limitEstimate, type ReadingSize } from './database-bytes.js';
 import { createJsonMatcher } from './json-matcher.js';
 import { KeyScan, type ScanCost, type ScannedKey, type ScanShift } from './key-scan.js';
 import { type KeyMatcher, keyMatcher, type MatchMode } from './matcher.js';
@@ -54,7 +55,7 @@ export const readsValues = ({ value, damage }: SearchOptions): boolean =>
   value !== undefined || damage !== undefined;
 
 /** The amount that a search has to read. It is shown before the search begins. */
-export interface SearchExtent {
+export interface SearchExtent extends ReadingSize {
   readonly keys: number;
   /** The revision of the count. */
   readonly revision: number;
@@ -115,12 +116,12 @@ export async function measureExtent(
     ...ports,
     signal,
   });
-  return { ...extent, bytes: extent.bytes + bytes };
+  return { ...extent, ...(await limitEstimate(extent.bytes + bytes, ports, signal)) };
 }
 
 /** Estimates the bytes of all values. Samples each directory, because neighbours are alike. */
 export async function estimateValueBytes(
-  { prefix, revision }: SearchOptions,
+  { prefix, revision }: Pick<SearchOptions, 'prefix' | 'revision'>,
   isPast: boolean,
   ports: UsagePorts,
 ): Promise<number> {

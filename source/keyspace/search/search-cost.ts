@@ -2,6 +2,7 @@
 
 import { isLargeRead } from '../../base/large-read.js';
 import type { ListingPorts } from '../tree/listing.js';
+import { findBytesBound } from './database-bytes.js';
 import { estimateValueBytes, readsValues, type SearchExtent, type SearchOptions } from './key-search.js';
 
 /** The names of this many keys take about 3 MB and 150 requests. */
@@ -9,11 +10,6 @@ export const cheapKeysMax = 50_000;
 
 /** Bytes of values that the member may load from its database, page by page, without sending them. */
 const loadedBytesMax = 256_000_000;
-
-export interface CostPorts extends ListingPorts {
-  /** Reads how many bytes of the database are in use. */
-  readonly readDatabaseBytes: (signal: AbortSignal) => Promise<number>;
-}
 
 /**
  * Values count even in a search of names, because etcd answers a keys-only range by loading each value and
@@ -23,7 +19,7 @@ export interface CostPorts extends ListingPorts {
 export async function isCheapSearch(
   options: SearchOptions,
   { keys, bytes, revision }: SearchExtent,
-  ports: CostPorts,
+  ports: ListingPorts,
   signal: AbortSignal,
 ): Promise<boolean> {
   if (keys > cheapKeysMax || isLargeRead({ bytes })) {
@@ -32,8 +28,7 @@ export async function isCheapSearch(
   if (keys === 0 || readsValues(options) || !ports.budget.isPaced) {
     return true;
   }
-  // A user who may read keys can lack the permission for the member's status.
-  const bound = await ports.readDatabaseBytes(signal).catch(() => Number.POSITIVE_INFINITY);
+  const bound = await findBytesBound(ports, signal);
   const isPast = options.revision !== undefined;
   return (
     bound <= loadedBytesMax ||

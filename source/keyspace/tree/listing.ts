@@ -36,6 +36,8 @@ export interface ListingPorts {
   /** Reads several ranges in one request. Without it, each range is a request. */
   readonly batch?: RangeBatch | undefined;
   readonly budget: Budget;
+  /** Reads how many bytes of the database are in use. Without it, estimates have no upper bound. */
+  readonly readDatabaseBytes?: (signal: AbortSignal | undefined) => Promise<number>;
   /** Yields to the event loop during long work, so that key presses are handled. */
   readonly pause?: () => Promise<void>;
   /** A clock in milliseconds, to measure the time of a listing. */

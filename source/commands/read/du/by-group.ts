@@ -2,6 +2,7 @@ import { nameKey } from '../../../actions/edit/selection.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { byteSize, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { createPacedReads } from '../../../keyspace/paced-reads.js';
+import { limitEstimate } from '../../../keyspace/search/database-bytes.js';
 import { describeReadingCost, sumOfRows } from '../../../keyspace/search/describe-usage.js';
 import {
   listRows,
@@ -134,8 +135,9 @@ async function measureUsage(
   }
   line.end();
   const { keys, bytes = 0 } = sumOfRows(sampled);
+  const size = await limitEstimate(bytes, ports, io.signal);
   await confirmCost(
-    `Reading every value: ${describeReadingCost(keys, bytes, ports.budget)}.`,
+    `Reading every value: ${describeReadingCost(keys, size, ports.budget)}.`,
     flags.has('yes'),
     io,
   );

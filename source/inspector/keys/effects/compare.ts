@@ -15,6 +15,7 @@ import {
   stripPrefix,
 } from '../../../keyspace/history/keys-diff.js';
 import { diffWithoutManagers } from '../../../keyspace/history/value-diff.js';
+import { limitEstimate } from '../../../keyspace/search/database-bytes.js';
 import { describeReadingCost } from '../../../keyspace/search/describe-usage.js';
 import { measureExtent, type SearchExtent } from '../../../keyspace/search/key-search.js';
 import type { ListingPorts } from '../../../keyspace/tree/listing.js';
@@ -42,8 +43,9 @@ export async function compareMarks(
   report: Report,
 ): Promise<void> {
   try {
-    const { keys, bytes, revision } = await measure(request, ports);
-    const cost = describeReadingCost(keys, bytes, ports.budget);
+    const extent = await measure(request, ports);
+    const { keys, bytes, revision } = extent;
+    const cost = describeReadingCost(keys, extent, ports.budget);
     if (isLargeRead({ keys, bytes }) && !request.isAgreed) {
       report({ kind: 'offered', cost });
       return;
@@ -70,7 +72,8 @@ async function measure({ sides: [first, second], revision }: Request, ports: Por
   const all = { mode: 'fuzzy', pattern: '', value: Buffer.alloc(0), kept: 0 } as const;
   const one = await measureExtent({ ...all, prefix: first.path, revision }, ports, signal);
   const other = await measureExtent({ ...all, prefix: second.path, revision: one.revision }, ports, signal);
-  return { keys: one.keys + other.keys, bytes: one.bytes + other.bytes, revision: one.revision };
+  const size = await limitEstimate(one.bytes + other.bytes, ports, signal);
+  return { keys: one.keys + other.keys, ...size, revision: one.revision };
 }
 
 async function compare(

@@ -6,8 +6,9 @@ import { BestMatches } from '../../../keyspace/search/best-matches.js';
 import { KeyScan } from '../../../keyspace/search/key-scan.js';
 import { keyMatcher } from '../../../keyspace/search/matcher.js';
 import { limitPorts, measureReadableExtent } from '../../../keyspace/search/readable-extent.js';
-import { type CostPorts, cheapKeysMax, isCheapSearch } from '../../../keyspace/search/search-cost.js';
+import { cheapKeysMax, isCheapSearch } from '../../../keyspace/search/search-cost.js';
 import type { FoundKey } from '../../../keyspace/tree/discovery.js';
+import type { ListingPorts } from '../../../keyspace/tree/listing.js';
 import { findCandidate } from '../locks.js';
 import { describeChild, leafText } from '../row-detail.js';
 import { type Coverage, matchesMax, type SearchMatch, type SearchProgress } from '../search.js';
@@ -67,13 +68,13 @@ function findCoverage(tree: KeyTree): Names | undefined {
 
 /** One search from `/` until it is closed. It reads the names at most once. */
 export class NameSearch {
-  readonly #ports: CostPorts;
+  readonly #ports: ListingPorts;
   readonly #stop = new AbortController();
   readonly #signal: AbortSignal;
   #reading: Promise<Names> | undefined;
   #names: Names | undefined;
 
-  constructor(ports: CostPorts, sessionEnd: AbortSignal) {
+  constructor(ports: ListingPorts, sessionEnd: AbortSignal) {
     this.#ports = ports;
     this.#signal = AbortSignal.any([this.#stop.signal, sessionEnd]);
   }

@@ -2,6 +2,7 @@ import { type ByteString, fromBytes, toBytes } from '../../../base/bytes/byte-st
 import { explainError } from '../../../base/errors/explain-error.js';
 import type { KvApi } from '../../../etcd/client/api.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
+import { readDatabaseBytes } from '../../../keyspace/search/database-bytes.js';
 import { Budget, ratesFor } from '../../../keyspace/tree/budget.js';
 import { countKeys } from '../../../keyspace/tree/count.js';
 import { toFoundKey } from '../../../keyspace/tree/discovery.js';
@@ -63,6 +64,7 @@ class KeysRuns {
         txn: (request, options) => getKv().txn(request, options),
       }),
       budget: this.#budget,
+      readDatabaseBytes: (signal) => readDatabaseBytes(services.client, signal),
       pause: () => new Promise((resolve) => services.after(0, resolve)),
       nowMs,
     });

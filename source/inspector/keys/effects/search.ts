@@ -3,7 +3,7 @@ import { explainError } from '../../../base/errors/explain-error.js';
 import { describeReadingCost } from '../../../keyspace/search/describe-usage.js';
 import { KeySearch } from '../../../keyspace/search/key-search.js';
 import { limitPorts, measureReadableExtent } from '../../../keyspace/search/readable-extent.js';
-import { type CostPorts, isCheapSearch } from '../../../keyspace/search/search-cost.js';
+import { isCheapSearch } from '../../../keyspace/search/search-cost.js';
 import type { ListingPorts } from '../../../keyspace/tree/listing.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
@@ -30,17 +30,13 @@ export class KeysSearchRun {
   #cancel: () => void = () => {};
   #job: KeySearch | undefined;
   /** These ports do not decrypt, because only names and sizes are read through them. */
-  readonly #costPorts: CostPorts;
+  readonly #costPorts: ListingPorts;
   #names: NameSearch | undefined;
 
   constructor(services: Services, ports: ListingPorts) {
     this.#services = services;
     this.#roots = likelyRoots(services.registryRoot);
-    const readDatabaseBytes = async (signal: AbortSignal): Promise<number> => {
-      const { dbSize, dbSizeInUse } = await services.client.maintenance.status({ signal });
-      return dbSizeInUse || dbSize;
-    };
-    this.#costPorts = { ...ports, readDatabaseBytes };
+    this.#costPorts = ports;
     const { kv } = getDecryptingClient(services);
     this.#ports = {
       ...ports,
@@ -74,7 +70,7 @@ export class KeysSearchRun {
       if (signal.aborted) {
         return;
       }
-      const cost = describeReadingCost(extent.keys, extent.bytes, this.#ports.budget);
+      const cost = describeReadingCost(extent.keys, extent, this.#ports.budget);
       dispatch({ type: 'search-planned', extent, cost, isCheap });
     } catch (error) {
       if (!signal.aborted) {

@@ -44,7 +44,7 @@ async function estimateCost({ prefix, moment }: Request, ports: Ports): Promise<
     const reason = `This directory has more than ${formatNumber(keysMax)} keys. Go into a smaller directory, or use :du.`;
     return { kind: 'failed', reason };
   }
-  return { kind: 'offered', extent, cost: describeReadingCost(extent.keys, extent.bytes, ports.budget) };
+  return { kind: 'offered', extent, cost: describeReadingCost(extent.keys, extent, ports.budget) };
 }
 
 async function scanSizes(
