@@ -45,6 +45,7 @@ import { MemberProbes, type MemberProbesParts } from './member-probes.js';
 import { readMetricsPage } from './metrics-page.js';
 import { Pool } from './pool.js';
 import { type ProbeOptions, probe } from './probe.js';
+import { ReadQueue } from './read-queue.js';
 import { createSecureConnection, type SecureConnection } from './secure-connection.js';
 import { RecentHandshakes, readServedCertificate } from './served-certificate.js';
 import { WatchHub } from './watch-hub.js';
@@ -138,7 +139,8 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
     environment,
     closed,
   });
-  const kv = kvApi(caller);
+  const reads = new ReadQueue(environment);
+  const kv = kvApi(caller, reads, identities);
   const hubParts = {
     pool,
     caller,
@@ -172,7 +174,7 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
       ),
     kv,
     lease: leaseApi(caller),
-    cluster: clusterApi(caller, pool.cluster),
+    cluster: clusterApi(caller, pool.cluster, reads),
     maintenance: maintenanceApi(caller, (snapshotOptions) => streamSnapshot(caller, snapshotOptions)),
     auth: authApi(caller),
     watch: (watchOptions, listener) =>
@@ -307,16 +309,18 @@ class Dialer {
 }
 
 /** @param choice - learns the members of the cluster in use */
-function clusterApi(caller: Caller, choice: ClusterChoice): ClusterApi {
+function clusterApi(caller: Caller, choice: ClusterChoice, reads: ReadQueue): ClusterApi {
   return {
-    memberList: async (request = {}, options) => {
+    memberList: async (request = {}, options = {}) => {
       const policy =
         request.linearizable === true ? quorumReadPolicy('member list') : localReadPolicy('member list');
-      const response = await caller.callUnary(
-        ClusterService.memberList,
-        request,
+      const response = await caller.call(
         { ...policy, needsNoRaft: true, mayWorkWithoutLogin: true },
         options,
+        (attempt) => {
+          const send = () => attemptUnaryCall(ClusterService.memberList, request, attempt);
+          return options.endpoint === undefined ? reads.timeRoundTrip(send) : send();
+        },
       );
       if (response.header !== undefined) {
         choice.learn(response.header.clusterId, response.members);

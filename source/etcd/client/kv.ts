@@ -1,6 +1,7 @@
 import {
   KVService,
   type RangeRequest,
+  type RangeResponse,
   type RequestOp,
   type TxnRequest,
 } from '../../../proto/generated/etcdserverpb.js';
@@ -12,9 +13,11 @@ import { type CallPolicy, localReadPolicy, quorumReadPolicy, writePolicy } from 
 import type { Caller } from './caller.js';
 import type { KvRequest, KvResponse } from './continuity/seen-history.js';
 import { readInDirectory } from './directory-range.js';
+import type { Identities } from './identities.js';
 import { RangeStreams } from './range-stream.js';
+import type { ReadQueue } from './read-queue.js';
 
-export function kvApi(caller: Caller): KvApi {
+export function kvApi(caller: Caller, queue: ReadQueue, identities: Identities): KvApi {
   const streams = new RangeStreams(caller);
   const call = <Request, Response extends KvResponse>(
     definition: MethodDefinition<Request, Response>,
@@ -27,28 +30,34 @@ export function kvApi(caller: Caller): KvApi {
         caller.continuity.observe(attempt, options, request),
       ),
     );
+  const range = (request: Partial<RangeRequest>, options: CallOptions): Promise<RangeResponse> => {
+    const policy = request.serializable === true ? localReadPolicy('get') : quorumReadPolicy('get');
+    return caller.call({ ...policy, inEveryEtcd: true, needsNoRaft: true }, options, async (attempt) => {
+      const capabilities = await caller.readCapabilities(attempt);
+      const adapted = adaptRange(request, capabilities, attempt.endpoint);
+      const isWhole = capabilities.ranges !== 'directories';
+      const note = caller.continuity.observe(attempt, options, isWhole ? adapted : undefined);
+      const send = (each: Partial<RangeRequest>) => attemptUnaryCall(KVService.range, each, attempt);
+      const read = () => (isWhole ? send(adapted) : readInDirectory(adapted, send));
+      const version = identities.findKnownIdentity(attempt.client)?.version;
+      const response = await queue.timeRange(version, read);
+      createKeyRenamer(capabilities, request.key)(response.kvs);
+      return note(response);
+    });
+  };
   return {
-    range: (request, options) => {
-      const policy = request.serializable === true ? localReadPolicy('get') : quorumReadPolicy('get');
-      return caller.call(
-        { ...policy, inEveryEtcd: true, needsNoRaft: true },
-        options ?? {},
-        async (attempt) => {
-          const capabilities = await caller.readCapabilities(attempt);
-          const adapted = adaptRange(request, capabilities, attempt.endpoint);
-          const isWhole = capabilities.ranges !== 'directories';
-          const note = caller.continuity.observe(attempt, options, isWhole ? adapted : undefined);
-          const send = (each: Partial<RangeRequest>) => attemptUnaryCall(KVService.range, each, attempt);
-          const response = await (isWhole ? send(adapted) : readInDirectory(adapted, send));
-          createKeyRenamer(capabilities, request.key)(response.kvs);
-          return note(response);
-        },
-      );
-    },
+    range: (request, options = {}) =>
+      request.serializable === true
+        ? queue.run(options, () => range(request, options))
+        : range(request, options),
     rangeStream: (request, options) => streams.read(request, options),
     put: (request, options) => call(KVService.put, request, writePolicy('put'), options),
     deleteRange: (request, options) => call(KVService.deleteRange, request, writePolicy('delete'), options),
-    txn: (request, options) => call(KVService.txn, request, txnPolicy(request), options),
+    txn: (request, options = {}) => {
+      const policy = txnPolicy(request);
+      const send = () => call(KVService.txn, request, policy, options);
+      return policy.isIdempotent && isLocal(request) ? queue.run(options, send) : send();
+    },
     compact: (request, options) =>
       caller.callUnary(KVService.compact, request, writePolicy('compact'), options),
   };

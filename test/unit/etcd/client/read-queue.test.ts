@@ -1,0 +1,88 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { CallOptions } from '../../../../source/etcd/client/api.js';
+import { ReadQueue } from '../../../../source/etcd/client/read-queue.js';
+
+/** A queue that has timed one member list and one range, on a clock that only the test moves. */
+async function prepare({ version = '3.4.23', roundTripMs = 1, readMs = 80, count = 0 } = {}) {
+  let nowMs = 0;
+  const timers = new Set<() => void>();
+  const queue = new ReadQueue({
+    nowMs: () => nowMs,
+    after(_, callback) {
+      timers.add(callback);
+      return () => timers.delete(callback);
+    },
+  });
+  const respondAfter = (ms: number) => () => {
+    nowMs += ms;
+    return Promise.resolve({ count });
+  };
+  const timeRange = (ms: number) => queue.timeRange(version, respondAfter(ms));
+  await queue.timeRoundTrip(respondAfter(roundTripMs));
+  await timeRange(readMs);
+  const sent: PromiseWithResolvers<void>[] = [];
+  const send = () => {
+    const response = Promise.withResolvers<void>();
+    sent.push(response);
+    return response.promise;
+  };
+  async function start(reads: number, options: CallOptions = {}) {
+    for (let index = 0; index < reads; index += 1) {
+      queue.run(options, send).catch(() => undefined);
+    }
+    await nextTurn();
+  }
+  return { timers, timeRange, sent, start };
+}
+
+test('costly reads of etcd 3.4 are sent one at a time, also after a failure', async () => {
+  const { sent, start, timers } = await prepare();
+  await start(3);
+  assert.equal(sent.length, 1);
+  sent[0]?.resolve();
+  await nextTurn();
+  assert.equal(sent.length, 2);
+  sent[1]?.reject(new Error('refused'));
+  await nextTurn();
+  assert.equal(sent.length, 3);
+  assert.equal(timers.size, 0);
+});
+
+for (const [name, state] of [
+  ['reads are fast', { readMs: 2 }],
+  ['the link is slow', { roundTripMs: 200, readMs: 230 }],
+  ['the slow read has counted many keys', { count: 100_000 }],
+  ['etcd shares one copy of its buffer', { version: '3.5.0' }],
+] as const) {
+  test(`reads are sent together if ${name}`, async () => {
+    const { sent, start } = await prepare(state);
+    await start(3);
+    assert.equal(sent.length, 3);
+  });
+}
+
+test('reads are sent together again after a fast read', async () => {
+  const { sent, start, timeRange } = await prepare();
+  await timeRange(2);
+  await start(3);
+  assert.equal(sent.length, 3);
+});
+
+test('a read that hangs holds up no probe of a member, no cancellation, and no read for long', async () => {
+  const { sent, start, timers } = await prepare();
+  const cancel = new AbortController();
+  await start(2);
+  await start(1, { signal: cancel.signal });
+  await start(1, { endpoint: 'http://m2:2379' });
+  assert.equal(sent.length, 2);
+  cancel.abort();
+  await nextTurn();
+  assert.equal(sent.length, 3);
+  for (const fire of timers) {
+    fire();
+  }
+  await nextTurn();
+  assert.equal(sent.length, 4);
+});
