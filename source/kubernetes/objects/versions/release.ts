@@ -1,4 +1,5 @@
 import { describeValue } from '../../codec/describe.js';
+import { selectFields } from '../../codec/field-selection.js';
 import { listAt, textAt } from '../../codec/tree.js';
 import { findLifetime } from './lifetime.js';
 
@@ -14,6 +15,11 @@ export type ReadFirstValues = (prefix: string, limit: number) => Promise<readonl
 /** etcd has no key with the version. Every API server creates the last two kinds, in a version of its time. */
 const tellingPrefixes = ['pods/kube-system/kube-apiserver-', 'minions/', 'flowschemas/', 'servicecidrs/'];
 const valuesEach = 5;
+const versionFields = selectFields([
+  'spec.containers.name',
+  'spec.containers.image',
+  'status.nodeInfo.kubeletVersion',
+]);
 
 const oldestMinor = 16;
 
@@ -35,7 +41,7 @@ export async function readRelease(read: ReadFirstValues, image: string | undefin
 
 /** A kubelet is never newer than the API server, and a mirror pod may lag behind its manifest. */
 function listLowerBounds(value: Uint8Array): readonly number[] {
-  const object = describeValue(value);
+  const object = describeValue(value, versionFields);
   if (object.kind !== 'object') {
     return [];
   }
