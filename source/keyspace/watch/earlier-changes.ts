@@ -277,7 +277,7 @@ class EarlierReader {
   }
 }
 
-/** Dating a change may decode its values. */
-const datedAtOnce = 100;
+/** Dating a change may decode its values, which takes up to a millisecond before V8 has optimized the decoder. */
+const datedAtOnce = 20;
 
 const measure = (entry: LogEntry): number => (entry.kind === 'change' ? countBytes(entry) : 0);
