@@ -20,7 +20,7 @@ const encryptedKinds = {
   'widgets.acme.io': { apiVersion: 'acme.io/v1', kind: 'Widget', spec: { password: plaintext } },
 };
 
-/** Where the objects of the encrypted resource in one namespace are. */
+/** The prefix of the encrypted resource in one namespace. */
 export function locateEncrypted({ encrypted, namespace }: Pick<Plan, 'encrypted' | 'namespace'>): {
   path: string;
   prefix: string;

@@ -4,7 +4,7 @@ import { Dice, pickInTurn } from '../dice.js';
 
 const errandCommands = ['put', 'del', 'del --prefix', 'mv', 'cp'] as const;
 
-/** What another client does to a key. A finished job is a key that it writes and deletes. */
+/** The action of another client on a key. A finished job is a key that it writes and deletes. */
 export type KeyChange = 'new value' | 'same value' | 'finished job' | 'lease';
 
 /** A change to keys and its undo, after the cluster is repaired. */

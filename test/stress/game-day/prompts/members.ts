@@ -1,4 +1,4 @@
-/** What the members do while a prompt is open. */
+/** The members return or change their leader while a prompt is open. */
 
 import { once } from 'node:events';
 import { connect } from 'node:net';
