@@ -47,16 +47,14 @@ export function kvApi(caller: Caller, queue: ReadQueue, identities: Identities):
   };
   return {
     range: (request, options = {}) =>
-      request.serializable === true
-        ? queue.run(options, () => range(request, options))
-        : range(request, options),
+      queue.run(request.serializable === true, options, () => range(request, options)),
     rangeStream: (request, options) => streams.read(request, options),
     put: (request, options) => call(KVService.put, request, writePolicy('put'), options),
     deleteRange: (request, options) => call(KVService.deleteRange, request, writePolicy('delete'), options),
     txn: (request, options = {}) => {
       const policy = txnPolicy(request);
       const send = () => call(KVService.txn, request, policy, options);
-      return policy.isIdempotent && isLocal(request) ? queue.run(options, send) : send();
+      return policy.isIdempotent ? queue.run(isLocal(request), options, send) : send();
     },
     compact: (request, options) =>
       caller.callUnary(KVService.compact, request, writePolicy('compact'), options),

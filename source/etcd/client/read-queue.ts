@@ -5,7 +5,9 @@ import type { ClientEnvironment } from './environment.js';
 /** A member needs well under a millisecond to find one key or none. */
 const slowReadMs = 15;
 /** A read that hangs must not hold up the others for its whole timeout. */
-const waitMaxMs = 2_000;
+const waitMaxMs = 3_000;
+/** A write takes etcd's lock several times. Without a rest between two reads, it would wait for both. */
+const restMs = 50;
 
 /**
  * Sends serializable reads one at a time while every read is costly for etcd 3.4. That version copies its write buffer
@@ -17,7 +19,7 @@ export class ReadQueue {
   #roundTripMs = Number.POSITIVE_INFINITY;
   /** The duration of the last read that found at most one key, or 0 if a later version of etcd served it. */
   #smallReadMs = 0;
-  /** Resolves when all queued reads have ended. */
+  /** Resolves when all queued reads and their rests have ended. */
   #tail: Promise<unknown> = Promise.resolve();
 
   constructor(environment: ClientEnvironment) {
@@ -46,13 +48,22 @@ export class ReadQueue {
     return response;
   }
 
-  /** Runs a read in its turn. The probe of one member never waits, because its time is a measurement. */
-  run<Response>({ endpoint, signal }: CallOptions, read: () => Promise<Response>): Promise<Response> {
-    if (endpoint !== undefined || this.#smallReadMs <= 2 * this.#roundTripMs + slowReadMs) {
+  /**
+   * Runs a read in its turn. A probe of one member and a linearizable read never wait, because triage judges their
+   * time. The other reads wait for them too.
+   */
+  run<Response>(
+    isSerializable: boolean,
+    { endpoint, signal }: CallOptions,
+    read: () => Promise<Response>,
+  ): Promise<Response> {
+    if (this.#smallReadMs <= 2 * this.#roundTripMs + slowReadMs) {
       return read();
     }
-    const reading = this.#awaitTurn(signal).then(read);
-    this.#tail = Promise.allSettled([this.#tail, reading]).then(() => undefined);
+    const reading = isSerializable && endpoint === undefined ? this.#awaitTurn(signal).then(read) : read();
+    this.#tail = Promise.allSettled([this.#tail, reading]).then(
+      () => new Promise<void>((resolve) => this.#environment.after(restMs, resolve)),
+    );
     return reading;
   }
 

@@ -7,11 +7,12 @@ import { ReadQueue } from '../../../../source/etcd/client/read-queue.js';
 /** A queue that has timed one member list and one range, on a clock that only the test moves. */
 async function prepare({ version = '3.4.23', roundTripMs = 1, readMs = 80, count = 0 } = {}) {
   let nowMs = 0;
-  const timers = new Set<() => void>();
+  /** Each timer with its delay. */
+  const timers = new Map<() => void, number>();
   const queue = new ReadQueue({
     nowMs: () => nowMs,
-    after(_, callback) {
-      timers.add(callback);
+    after(delayMs, callback) {
+      timers.set(callback, delayMs);
       return () => timers.delete(callback);
     },
   });
@@ -28,26 +29,35 @@ async function prepare({ version = '3.4.23', roundTripMs = 1, readMs = 80, count
     sent.push(response);
     return response.promise;
   };
-  async function start(reads: number, options: CallOptions = {}) {
+  async function start(reads: number, options: CallOptions = {}, isSerializable = true) {
     for (let index = 0; index < reads; index += 1) {
-      queue.run(options, send).catch(() => undefined);
+      queue.run(isSerializable, options, send).catch(() => undefined);
     }
     await nextTurn();
   }
-  return { timers, timeRange, sent, start };
+  async function pass(ms: number) {
+    await nextTurn();
+    for (const [fire] of [...timers].filter(([, delayMs]) => delayMs <= ms)) {
+      timers.delete(fire);
+      fire();
+    }
+    await nextTurn();
+  }
+  return { pass, timeRange, sent, start };
 }
 
-test('costly reads of etcd 3.4 are sent one at a time, also after a failure', async () => {
-  const { sent, start, timers } = await prepare();
+test('costly reads of etcd 3.4 are sent one at a time with a rest for writers, also after a failure', async () => {
+  const { sent, start, pass } = await prepare();
   await start(3);
   assert.equal(sent.length, 1);
   sent[0]?.resolve();
-  await nextTurn();
+  await pass(0);
+  assert.equal(sent.length, 1);
+  await pass(100);
   assert.equal(sent.length, 2);
   sent[1]?.reject(new Error('refused'));
-  await nextTurn();
+  await pass(100);
   assert.equal(sent.length, 3);
-  assert.equal(timers.size, 0);
 });
 
 for (const [name, state] of [
@@ -70,19 +80,17 @@ test('reads are sent together again after a fast read', async () => {
   assert.equal(sent.length, 3);
 });
 
-test('a read that hangs holds up no probe of a member, no cancellation, and no read for long', async () => {
-  const { sent, start, timers } = await prepare();
+test('a read that hangs holds up no probe, no cancellation, and no read for long', async () => {
+  const { sent, start, pass } = await prepare();
   const cancel = new AbortController();
   await start(2);
   await start(1, { signal: cancel.signal });
   await start(1, { endpoint: 'http://m2:2379' });
-  assert.equal(sent.length, 2);
-  cancel.abort();
-  await nextTurn();
+  await start(1, {}, false);
   assert.equal(sent.length, 3);
-  for (const fire of timers) {
-    fire();
-  }
-  await nextTurn();
+  cancel.abort();
+  await pass(0);
   assert.equal(sent.length, 4);
+  await pass(5_000);
+  assert.equal(sent.length, 5);
 });
