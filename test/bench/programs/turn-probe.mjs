@@ -24,6 +24,7 @@ function awaitNextTurn(file, startMs) {
 }
 
 const file = process.env.BENCH_TURNS_FILE;
-if (isMainThread && file !== undefined) {
+// The child process that reads the WAL inherits the variables, but handles no key press.
+if (isMainThread && process.send === undefined && file !== undefined) {
   awaitNextTurn(file, readCpuMs());
 }
