@@ -1,7 +1,8 @@
 /** Gives new data the owner and the modes with which etcd can use it. */
 
 import { chmod, lchown, readdir, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import { makeDirectory } from '../../../node-core/shared/make-directory.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { readAccounts } from '../../etcd/connect/discovery/accounts.js';
 import type { HostFiles } from '../../host/host-files.js';
@@ -50,6 +51,17 @@ export function canGiveOwnership({ uid }: Ownership): boolean {
 export async function claimForOwner(directory: string, { uid, gid }: Ownership): Promise<void> {
   if ((await stat(directory)).uid !== uid) {
     await lchown(directory, uid, gid);
+  }
+}
+
+/** Gives a missing directory and its missing parents to the owner at once, so that a failed run leaves none to root. */
+export async function makeOwnedDirectory(directory: string, ownership: Ownership): Promise<void> {
+  const topmost = await makeDirectory(directory);
+  if (topmost === undefined) {
+    return;
+  }
+  for (let path = directory; path !== dirname(topmost); path = dirname(path)) {
+    await claimForOwner(path, ownership);
   }
 }
 

@@ -15,7 +15,7 @@ import type { DataStep } from '../plans/plan.js';
 import { fingerprintData, isDatabaseLocked } from './data-in-use.js';
 import { RescueError } from './errors.js';
 import type { LocalMember } from './local-member.js';
-import { applyOwnership, claimForOwner } from './ownership.js';
+import { applyOwnership, claimForOwner, makeOwnedDirectory, type Ownership } from './ownership.js';
 import {
   type DataDirectories,
   finishSwap,
@@ -62,7 +62,7 @@ export function createDataStep(replacement: Replacement): DataStep {
   const kept = { ...directories, name: keptName, canReturn };
   return createStep(
     directories,
-    { source, details, effects: [...effects, ...listManifestEffects(member)], kept },
+    { source, details, effects: [...effects, ...listManifestEffects(member)], kept, ownership },
     async (task) => {
       requireUnused();
       await removeWork(directories);
@@ -122,12 +122,13 @@ function createStep(
     details,
     effects,
     kept,
-  }: Pick<Replacement, 'source' | 'details' | 'effects'> & Pick<DataStep, 'kept'>,
+    ownership,
+  }: Pick<Replacement, 'source' | 'details' | 'effects'> & Pick<DataStep, 'kept'> & { ownership?: Ownership },
   work: (task: Task) => Promise<Text>,
 ): DataStep {
   const workAlone = async (task: Task): Promise<Text> => {
     for (const directory of listDirectories(directories)) {
-      await makeDirectory(directory);
+      await (ownership === undefined ? makeDirectory(directory) : makeOwnedDirectory(directory, ownership));
     }
     const lock = await realLocker.acquire(directories.data);
     try {
