@@ -23,7 +23,6 @@ export interface LoggedRun {
   readonly isOpen: boolean;
   /** The revisions that its transactions have made. Undefined if the audit log lacks them. */
   readonly writes: readonly RevisionRange[] | undefined;
-  readonly isMove: boolean;
   /** For an undo, the revision of the plan that it takes back. */
   readonly undoneRevision: number | undefined;
   /** For the write of a key's earlier state, a revision of that state. */
@@ -123,7 +122,6 @@ function joinRuns(revision: number, lines: readonly Entry[]): LoggedRun {
     applied: isKnown ? list('applied').reduce((sum, count) => sum + count, 0) : undefined,
     isOpen: !ends.some(isFinished),
     writes: isKnown && writes.every((each) => each !== undefined) ? writes.flat() : undefined,
-    isMove: lines[0]?.['change'] === 'move',
     undoneRevision: readNumber(lines[0], 'undone_revision'),
     restoredRevision: readNumber(lines[0], 'restored_revision'),
   };

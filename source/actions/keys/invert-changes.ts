@@ -54,7 +54,8 @@ async function invert(
       return { ...inversion, wasApplied: verdict !== 'not-by-run', foreign: course.key };
     }
   }
-  return { ...inversion, reverted: differing };
+  // Such a target is written again. That tells the undo of an earlier change that this key's move was taken back.
+  return { ...inversion, reverted: written };
 }
 
 async function judgeKey(course: KeyCourse, { later, endedLeases }: UndoneRun): Promise<KeyVerdict> {

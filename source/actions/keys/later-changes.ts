@@ -97,7 +97,7 @@ export class LaterChanges {
     return run === undefined ? this.#judgeUnlogged(trail, last) : judgeLogged(trail, last, run);
   }
 
-  /** Later changes may be this operator's own changes and undos from another host. But no undo repeats a content. */
+  /** Later changes may be this operator's own changes and undos from another host. But a repeated content counts as a change. */
   #judgeUnlogged(trail: KeyTrail, last: number): KeyVerdict {
     if (last < 0 || isSameContent(getState(trail, last - 1), getState(trail, last))) {
       return last === 0 ? 'untouched' : 'changed-again';

@@ -42,24 +42,14 @@ function findRestored(trail: KeyTrail, index: number, runs: readonly LoggedRun[]
   }
   return runs
     .filter((run) => hasWritten(run, event.revision))
-    .map((run) => findFirstUndone(trail, index, run, runs) - 1)
+    .map((run) => findFirstUndone(trail, run, runs) - 1)
     .find((each) => each >= -1 && each < index && isSameContent(getState(trail, each), event.state));
 }
 
-/** Returns the index of the first event that the run takes back with its own event at `index`, or -1. */
-function findFirstUndone(
-  { start, events }: KeyTrail,
-  index: number,
-  run: LoggedRun,
-  runs: readonly LoggedRun[],
-): number {
+/** Returns the index of the first event that the run takes back, or -1. */
+function findFirstUndone({ start, events }: KeyTrail, run: LoggedRun, runs: readonly LoggedRun[]): number {
   const target = run.undoneRevision ?? run.restoredRevision;
-  if (target === undefined) {
-    // A move also writes a target that has its value already, and the undo of the move leaves that target.
-    const isUndoneMove = run.isMove && runs.some(({ undoneRevision }) => undoneRevision === run.revision);
-    return isUndoneMove ? index : -1;
-  }
-  if (target < start.revision) {
+  if (target === undefined || target < start.revision) {
     return -1;
   }
   // Other clients may have changed the key between the plan of the undone run and its write.

@@ -69,6 +69,18 @@ testOnBundledServer('undo judges by revisions', {
     assert.deepEqual(await read('/both/'), { '/both/2': 'x' });
   },
 
+  'the undo of a copy keeps a key whose later move was not taken back': async (stage) => {
+    const { put, change, run, remove, read } = stage;
+    await Promise.all([put('/moved/a/1', 'x'), put('/moved/a/2', 'x')]);
+    const copy = await change('cp /moved/a/ /moved/b/ --prefix --yes');
+    const move = await change('mv /moved/a/ /moved/b/ --prefix --overwrite --yes');
+    await put('/moved/a/1', 'other');
+    await remove('/moved/a/1');
+    await run(move);
+    assert.match(await run(copy), /left as it is.*\/moved\/b\/1/u);
+    assert.deepEqual(await read('/moved/'), { '/moved/a/2': 'x', '/moved/b/1': 'x' });
+  },
+
   'an undo continues after put --from-revision, and after an own key has expired': async (stage) => {
     const { client, put, change, run, read } = stage;
     await put('/chain', 'old');
