@@ -4,7 +4,7 @@ import { bytes, text } from '../../support/etcd/connect.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { JsonReference } from '../../support/program/json-reference.js';
 import { runProgram } from '../../support/program/run-program.js';
-import { createMemberHost } from '../backups/member-host.js';
+import { backUp, createMemberHost } from '../backups/member-host.js';
 import { compactAll, put } from '../backups/writes.js';
 
 test('undelete lists the same incidents from etcd and from the WAL, and restores only the keys of one', async (t) => {
@@ -43,4 +43,28 @@ test('undelete lists the same incidents from etcd and from the WAL, and restores
     [1, 0, ['/app/a=new', '/app/b=old']],
     stderr,
   );
+});
+
+test('undelete accepts an incident of timeline that is routine in the longer history of etcd', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const host = await createMemberHost(t, '3.6');
+  let client = await host.start();
+  const runJob = async (name: string) => {
+    await put(client, `/queue/${name}`, name);
+    await client.kv.deleteRange({ key: bytes(`/queue/${name}`) });
+  };
+  for (let job = 0; job < 12; job += 1) {
+    await runJob(String(job));
+  }
+  // As after a rejoin, the database has the history and the WAL does not.
+  client = await host.restore(await backUp(host, client, 'backup.db'));
+  await runJob('last');
+
+  const { stdout: story } = await host.run('timeline');
+  const incident = /etcdscope undelete (--incident=\d+)/u.exec(story)?.[1] ?? assert.fail(story);
+  const { code, stderr } = await host.run('undelete', incident, '--yes');
+  const { kvs } = await client.kv.range({ key: bytes('/queue/'), rangeEnd: bytes('/queue0') });
+  assert.deepEqual([code, kvs.map(({ value }) => text(value))], [0, ['last']], stderr);
 });

@@ -95,7 +95,9 @@ export async function findIncident(
   target: ConnectionTarget,
   { io }: Invocation,
 ): Promise<IncidentMark> {
-  const { marks, extent, fromRevision } = await withTimelinePorts(client, target, io, readIncidents);
+  const { marks, extent, fromRevision } = await withTimelinePorts(client, target, io, (ports) =>
+    readIncidents(ports, revision),
+  );
   const found = marks.find((mark) => mark.fromRevision === revision);
   if (found !== undefined) {
     return found;

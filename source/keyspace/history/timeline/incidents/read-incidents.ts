@@ -14,14 +14,19 @@ export interface IncidentList extends Pick<Timeline, 'fromRevision' | 'toRevisio
   readonly extent: readonly string[];
 }
 
-/** Reads the WAL, or etcd's own history if that reaches further back. Rejects as `readTimeline` does. */
-export async function readIncidents(ports: TimelinePorts): Promise<IncidentList> {
+/**
+ * Reads the WAL, or etcd's own history if that reaches further back. Rejects as `readTimeline` does.
+ * @param wanted the first revision of an incident. `timeline` reads only the WAL, and may print an incident that is
+ *   routine in the longer history.
+ */
+export async function readIncidents(ports: TimelinePorts, wanted?: number): Promise<IncidentList> {
   const first = await readTimeline(undefined, ports);
   const { origin, toRevision } = first;
   const readable = await findOldestReadableRevision(ports.client, toRevision, ports.signal);
   const isShorter =
     origin.kind === 'log' && Math.max(readable, toRevision - replayedRevisionsMax) + 1 < first.fromRevision;
-  const timeline = isShorter ? await readTimeline(undefined, { ...ports, openHistory: undefined }) : first;
+  const longest = isShorter ? await readTimeline(undefined, { ...ports, openHistory: undefined }) : first;
+  const timeline = hasIncidentAt(first, wanted) && !hasIncidentAt(longest, wanted) ? first : longest;
   return {
     fromRevision: timeline.fromRevision,
     toRevision: timeline.toRevision,
@@ -29,6 +34,13 @@ export async function readIncidents(ports: TimelinePorts): Promise<IncidentList>
     extent: [...describeExtent(timeline), ...(origin.kind === 'cluster' ? [safeText(origin.reason)] : [])],
   };
 }
+
+const hasIncidentAt = ({ marks }: Timeline, wanted: number | undefined): boolean =>
+  marks.some(
+    ({ incident }) =>
+      incident !== undefined &&
+      (incident.fromRevision === wanted || incident.deletions.some(({ revision }) => revision === wanted)),
+  );
 
 function describeExtent({ origin, fromRevision, clock, endMs, holes }: Timeline): readonly string[] {
   const source = origin.kind === 'log' ? 'the write-ahead log' : "etcd's history";
