@@ -63,6 +63,8 @@ export interface ConnectionTarget {
   readonly readHost?: ReadHost;
   /** The data directory of this host's member, when the endpoints are its own. */
   readonly dataDirectory?: string | undefined;
+  /** That member's `--wal-dir`. */
+  readonly walDirectory?: string | undefined;
   /** The kine on this host, when its files led to it. */
   readonly sqlStore?: Resolved['sqlStore'];
   readonly isOfInstance?: Resolved['isOfInstance'];
@@ -314,6 +316,7 @@ async function resolveTarget(given: ConnectionRequest): Promise<ConnectionTarget
     registryRoot,
     flagsByResource: resolved.flagsByResource,
     dataDirectory: resolved.ownMember?.dataDirectory,
+    walDirectory: resolved.ownMember?.walDirectory,
     sqlStore: resolved.sqlStore,
     isOfInstance: resolved.isOfInstance,
     openKeyring: createKeyringOpener(invocation),

@@ -1,14 +1,17 @@
+import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { readApiServerName } from '../../etcd/connect/discovery/api-server-name.js';
-import { openHost } from '../../host/host-files.js';
+import { listNames, openHost, statFile } from '../../host/host-files.js';
+import { findWal, type WalSearch } from '../../host/member-data/find-wal.js';
 import { describeProgress } from '../../keyspace/history/log/past.js';
 import {
   readTimeline,
   type Since,
   type TimelinePorts,
 } from '../../keyspace/history/timeline/read-timeline.js';
+import type { EarlierData } from '../../keyspace/history/timeline/rescue-marks.js';
 import type { Timeline, WritersCheck } from '../../keyspace/history/timeline/timeline.js';
 import { createPacedReads } from '../../keyspace/paced-reads.js';
 import { listKeptData } from '../../triage/host-probes/data-directories/kept-data.js';
@@ -26,7 +29,7 @@ export const readCommandTimeline = (
 /** Reads the history of a command's cluster or file, with progress. `client` delivers values as they are stored. */
 export async function withTimelinePorts<Result>(
   client: EtcdClient,
-  { file, openHistory, openKeyring, registryRoot, dataDirectory }: ConnectionTarget,
+  { file, openHistory, openKeyring, registryRoot, dataDirectory, walDirectory }: ConnectionTarget,
   io: CommandIo,
   read: (ports: TimelinePorts) => Promise<Result>,
 ): Promise<Result> {
@@ -40,17 +43,29 @@ export async function withTimelinePorts<Result>(
     registryRoot,
     apiServerName: isFile ? undefined : await readApiServerName(openHost(io.env)),
     isFile,
-    earlierData: isFile ? [] : await listEarlierData(dataDirectory, io).catch(() => []),
+    earlierData:
+      isFile || dataDirectory === undefined
+        ? []
+        : await listEarlierData({ dataDirectory, walDirectory }, io).catch(() => []),
     signal: io.signal,
     onProgress: (progress) => line.show(describeProgress(progress)),
   }).finally(() => line.end());
 }
 
-async function listEarlierData(dataDirectory: string | undefined, io: CommandIo) {
+/** A rejoin may replace data that has lost both its database and its WAL. Either of them is enough for a timeline. */
+async function listEarlierData(directories: WalSearch, io: CommandIo): Promise<readonly EarlierData[]> {
   const host = openHost(io.env);
-  const kept = await listKeptData(host, dataDirectory);
+  const kept = await listKeptData(host, directories.dataDirectory);
   return Promise.all(
-    kept.map(async (each) => ({ ...each, path: await host.actualPath(`${dataDirectory}/${each.name}`) })),
+    kept.map(async (each) => {
+      const path = `${directories.dataDirectory}/${each.name}`;
+      const wal = await findWal((listed) => listNames(host, listed), { ...directories, keptName: each.name });
+      const lacksDatabase = await statFile(host, `${path}/member/snap/db`).then(
+        () => false,
+        (error: unknown) => errorCode(error) === 'ENOENT',
+      );
+      return { ...each, path: wal === undefined && lacksDatabase ? undefined : await host.actualPath(path) };
+    }),
   );
 }
 

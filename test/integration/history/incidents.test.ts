@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { cp, mkdir, rm, symlink } from 'node:fs/promises';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { bytes, text } from '../../support/etcd/connect.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
@@ -67,4 +69,42 @@ test('undelete accepts an incident of timeline that is routine in the longer his
   const { code, stderr } = await host.run('undelete', incident, '--yes');
   const { kvs } = await client.kv.range({ key: bytes('/queue/'), rangeEnd: bytes('/queue0') });
   assert.deepEqual([code, kvs.map(({ value }) => text(value))], [0, ['last']], stderr);
+});
+
+test('timeline suggests the data from before a rejoin unless it has lost its database and its WAL', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const host = await createMemberHost(t, '3.6');
+  await put(await host.start(), '/old', 'value');
+  await host.stop('SIGTERM');
+  for (const [day, lost] of [['wal', 'snap/db'], ['wal'], ['snap/db']].entries()) {
+    const kept = join(host.data, `before-rejoin-2026010${day + 1}T000000Z`);
+    await mkdir(kept);
+    await cp(join(host.data, 'member'), join(kept, 'member'), { recursive: true });
+    await Promise.all(lost.map((path) => rm(join(kept, 'member', path), { recursive: true })));
+  }
+  await host.start();
+
+  const { stdout: story } = await host.run('timeline');
+  const paths = [...story.matchAll(/etcdscope timeline --file (\S+)/gu)].map(([, path = '']) => path);
+  assert.equal(story.match(/member rejoined/gu)?.length, 3, story);
+  assert.equal(paths.length, 2, story);
+  for (const path of paths) {
+    const { stdout, stderr } = await host.run('timeline', '--file', path);
+    assert.match(stdout, /1 change/u, stderr);
+  }
+});
+
+test('timeline does not take old data that it cannot read for missing', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const host = await createMemberHost(t, '3.6');
+  await put(await host.start(), '/new', 'value');
+  const kept = join(host.data, 'before-rejoin-20260101T000000Z');
+  await mkdir(kept);
+  // Root may read every directory, but cannot follow a loop.
+  await symlink('member', join(kept, 'member'));
+  assert.match((await host.run('timeline')).stdout, /timeline --file \S+before-rejoin/u);
 });

@@ -8,7 +8,8 @@ import type { Timeline, TimelineMark } from './timeline.js';
 /** The data directory that this host's member had before. */
 export interface EarlierData {
   readonly action: 'rescue' | 'rejoin';
-  readonly path: string;
+  /** Undefined if it has neither a database nor a WAL. */
+  readonly path: string | undefined;
   /** Wall time in milliseconds. */
   readonly atMs: number;
 }
@@ -46,7 +47,7 @@ function findRescueMarks(
           ? rescued
           : 'this host’s member rescued',
     time: { earliestMs: atMs, latestMs: atMs },
-    command: ['timeline', '--file', path],
+    command: path === undefined ? undefined : ['timeline', '--file', path],
   }));
   if (revision === undefined || earlier.at(-1)?.action === 'rescue') {
     return ofHost;
