@@ -18,7 +18,7 @@ import type { DeletionHistory } from './incidents/incident.js';
 import { type DeletionPorts, DeletionReader } from './incidents/read-deletions.js';
 import { narrowByStarts } from './narrow-by-starts.js';
 import { type Put, readTimes } from './read-times.js';
-import { findRegistryPlace, isSystemLease } from './registry-places.js';
+import { findRegistryPlace, isSystemLease, type RegistryPlace } from './registry-places.js';
 import { type RolloutPorts, readRollouts, workloadResources } from './rollouts.js';
 import { boundRevisions } from './time-bounds.js';
 import type { RevisionRange, Timeline, TimelineClock, UntimedMark, WritersCheck } from './timeline.js';
@@ -43,6 +43,15 @@ interface Leads {
   readonly objects: Put[];
   readonly workloadDirectories: Set<ByteString>;
   readonly deletions: DeletionReader;
+}
+
+function notePut(put: Put, place: RegistryPlace, { changes }: LoggedRevision, leads: Leads): void {
+  if (isSystemLease(place)) {
+    leads.leases.push(put);
+  } else if (changes.length === 1) {
+    // An API server writes one key in a revision. The objects of a restore or an import have older times.
+    leads.objects.push(put);
+  }
 }
 
 export class TimelineCollector {
@@ -111,7 +120,7 @@ export class TimelineCollector {
       }
       leads.deletions.note(logged, change, key, place);
       if (place !== undefined && !change.isDeletion) {
-        (isSystemLease(place) ? leads.leases : leads.objects).push({ revision: logged.revision, key });
+        notePut({ revision: logged.revision, key }, place, logged, leads);
         if (workloadResources.includes(place.resource)) {
           leads.workloadDirectories.add(`${place.root}${place.resource}/`);
         }

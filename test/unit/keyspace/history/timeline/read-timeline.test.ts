@@ -145,6 +145,18 @@ describe('the times of a timeline', () => {
     assert.match(describeTimes(timeline), /managedFields, most within 5 s/u);
   });
 
+  test('do not come from the old objects of an import', async () => {
+    const history = new ScriptedHistory(startMs);
+    const old = deploymentWith('web:1', 1, startMs - 600 * minuteMs);
+    for (let batch = 0; batch < 30; batch += 1) {
+      history.nowMs += 5_000;
+      history.write(['a', 'b'].map((name) => [`/registry/deployments/shop/${name}${batch}`, old]));
+    }
+    const timeline = await read(history);
+    assertBoundsHold(timeline, history);
+    assert.doesNotMatch(describeTimes(timeline), /managedFields, most within/u);
+  });
+
   test('are only bounds without Kubernetes, and have no minutes', async () => {
     const history = new ScriptedHistory(startMs);
     for (let index = 1; index <= 300; index += 1) {
