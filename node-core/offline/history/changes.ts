@@ -149,13 +149,20 @@ class Page {
   readonly #sources: ValueSources;
   readonly #values: ChangesRequest['values'];
   readonly #limit: number;
+  readonly #isPreviousOptional: boolean;
   readonly #found: Found[] = [];
   /** By row. Undefined for a row whose value the WAL lacks. */
   readonly #versions = new Map<number, KeyValue | undefined>();
+  /** The rows whose values `finish` looks for outside the WAL. */
+  readonly #lacking = new Set<number>();
   #changeCount = 0;
   #bytes = 0;
 
-  constructor(sources: ValueSources, { values, limit = pageChanges }: ChangesRequest) {
+  constructor(
+    sources: ValueSources,
+    { values, limit = pageChanges, isPreviousOptional = false }: ChangesRequest,
+  ) {
+    this.#isPreviousOptional = isPreviousOptional;
     this.#limit = Math.min(limit, pageChanges);
     this.#sources = sources;
     this.#values = values;
@@ -178,10 +185,10 @@ class Page {
     }
     for (const row of found.rows.filter((one) => facts.isChange.get(one) === yes)) {
       if (facts.kind.get(row) === Row.put) {
-        this.#read(row);
+        this.#read(row, true);
       }
       if (this.#values === 'both' && facts.exists.get(facts.previous.get(row)) === yes) {
-        this.#read(facts.previous.get(row));
+        this.#read(facts.previous.get(row), !this.#isPreviousOptional);
       }
     }
   }
@@ -189,7 +196,7 @@ class Page {
   async finish(signal: AbortSignal | undefined): Promise<LoggedRevision[]> {
     const { facts } = this.#sources;
     const { program } = facts;
-    const lacking = [...this.#versions].flatMap(([row, kv]) => (kv === undefined ? [row] : []));
+    const lacking = [...this.#lacking];
     const versions = await readVersions(this.#sources, lacking, signal);
     for (const [at, row] of lacking.entries()) {
       this.#versions.set(row, versions[at]);
@@ -210,11 +217,14 @@ class Page {
     });
   }
 
-  #read(row: number): void {
+  #read(row: number, isNeeded: boolean): void {
     if (!this.#versions.has(row)) {
       const kv = readLogged(this.#sources, row);
       this.#versions.set(row, kv);
       this.#bytes += kv?.value.length ?? 1024;
+    }
+    if (isNeeded && this.#versions.get(row) === undefined) {
+      this.#lacking.add(row);
     }
   }
 

@@ -109,6 +109,8 @@ export interface ChangesRequest {
   readonly revisionLimit?: number;
   /** True to read no older entries for what the page lacks. It may then have more holes and unknown values. */
   readonly isPreview?: boolean;
+  /** True to ask etcd for no previous value that the WAL lacks, because each costs a request. It is then unknown. */
+  readonly isPreviousOptional?: boolean;
 }
 
 export interface PastRangeRequest extends Partial<RangeRequest>, Pick<ChangesRequest, 'isPreview'> {

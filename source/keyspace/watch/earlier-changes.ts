@@ -1,8 +1,9 @@
 /** Reads the changes before the first entry of a log, from the newest backward. */
 
 import type { LoggedRevision } from '../../../node-core/offline/history/log-history.js';
-import { type Event, Event_EventType } from '../../../proto/generated/mvccpb.js';
+import { type Event, Event_EventType, type KeyValue } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
+import { sumOf } from '../../base/collections.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { isRevisionGone } from '../../etcd/client/read-failure.js';
 import { findNoiseRule, noiseRules } from '../../kubernetes/codec/noise-rules.js';
@@ -11,6 +12,7 @@ import { ChangeClock } from '../history/recent/change-clock.js';
 import type { RecentSource } from '../history/recent/recent-source.js';
 import { ChangeReader } from '../history/timeline/change-reader.js';
 import type { RevisionRange } from '../history/timeline/timeline.js';
+import { RangeBatch } from '../tree/range-batch.js';
 import { chooseFolds } from './filter.js';
 import { type LogEdge, type LogEntry, wholeBytesMax } from './log-entry.js';
 import type { LogLimits } from './log-limits.js';
@@ -46,7 +48,10 @@ interface Group {
   readonly bytes: number;
 }
 
-const blockRevisions = { first: 64, most: 1_024 } as const;
+/** The first blocks are small, so that the reads of previous values go to the newest changes. */
+const blockRevisions = { first: 2, growth: 4, most: 1_024 } as const;
+/** A block is read whole, however little of it fits, so blocks of large transactions are short. */
+const blockEntriesMax = 2_000;
 /** About 50 minutes of a cluster with 100 nodes. */
 const revisionsMax = 40_000;
 /** One request can delete any number of keys, and must not push all other changes out. */
@@ -65,6 +70,7 @@ class EarlierReader {
   readonly #request: EarlierRequest;
   readonly #reader: ChangeReader;
   readonly #clock: ChangeClock;
+  readonly #batch: RangeBatch;
   readonly #folds: ReadonlySet<string>;
   /** Newest first. */
   readonly #entries: LogEntry[] = [];
@@ -77,11 +83,12 @@ class EarlierReader {
     this.#source = source;
     this.#request = request;
     this.#reader = new ChangeReader(
-      { changes: (asked) => source.changes({ ...asked, revisionLimit }) },
+      { changes: (asked) => source.changes({ ...asked, revisionLimit, isPreviousOptional: true }) },
       { signal },
       openKeyring && (() => openKeyring(client)),
     );
     this.#clock = new ChangeClock(this.#reader, source.lease);
+    this.#batch = new RangeBatch(client.kv);
     this.#folds = chooseFolds(request.prefix);
     this.#after = request.toRevision;
   }
@@ -99,7 +106,7 @@ class EarlierReader {
 
   /** @returns why no older changes can be read, if that is so */
   async #readBack(): Promise<string | undefined> {
-    for (let size: number = blockRevisions.first; ; size = Math.min(2 * size, blockRevisions.most)) {
+    for (let size: number = blockRevisions.first; ; ) {
       if (this.#after <= 1) {
         return 'the history begins here';
       }
@@ -115,13 +122,16 @@ class EarlierReader {
         toRevision: this.#after,
       };
       await this.#clock.read(block);
-      for (const group of (await this.#readBlock(block)).toReversed()) {
+      const groups = await this.#readBlock(block);
+      for (const group of groups.toReversed()) {
         if (!this.#take(group)) {
           this.#after = group.revision;
           return undefined;
         }
       }
       this.#after = block.fromRevision - 1;
+      const room = blockEntriesMax / sumOf(groups, ({ entries }) => entries.length);
+      size = Math.min(blockRevisions.most, Math.ceil(size * Math.min(blockRevisions.growth, room)));
     }
   }
 
@@ -235,28 +245,30 @@ class EarlierReader {
   }
 
   /** Reads previous values from etcd, because the words of a change need them. */
-  async #addPrevious(events: readonly Event[]): Promise<void> {
-    const { client, signal } = this.#source.ports;
+  async #addPrevious(events: readonly (Event & { readonly kv: KeyValue })[]): Promise<void> {
+    const { signal } = this.#source.ports;
     const counts = this.#counts;
     const stored = events.length === 0 ? 0 : await this.#source.findStored();
-    const open = events.filter(
-      ({ kv }) => kv && kv.modRevision > stored && !this.#isFoldedKey(fromBytes(kv.key)),
-    );
-    const addTo = async (event: Event): Promise<void> => {
-      const { key = new Uint8Array(), modRevision = 0 } = event.kv ?? {};
-      const response = await client.kv
-        .range({ key, revision: modRevision - 1, serializable: true }, { signal })
-        .catch((error: unknown) => (isRevisionGone(error) ? undefined : Promise.reject(error)));
-      event.prevKv = response?.kvs[0];
-      counts.previous += 1;
-      counts.previousBytes += event.prevKv?.value.length ?? 0;
-    };
+    const open = events.filter(({ kv }) => kv.modRevision > stored && !this.#isFoldedKey(fromBytes(kv.key)));
     while (
       open.length > 0 &&
       counts.previous < previousReads.count &&
       counts.previousBytes < previousReads.bytes
     ) {
-      await Promise.all(open.splice(0, previousReads.atOnce).map(addTo));
+      const some = open.splice(0, previousReads.atOnce);
+      const requests = some.map(({ kv }) => ({
+        key: kv.key,
+        revision: kv.modRevision - 1,
+        serializable: true,
+      }));
+      const responses = await this.#batch
+        .readRanges(requests, { signal })
+        .catch((error: unknown) => (isRevisionGone(error) ? [] : Promise.reject(error)));
+      for (const [index, event] of some.entries()) {
+        event.prevKv = responses[index]?.kvs[0];
+        counts.previous += 1;
+        counts.previousBytes += event.prevKv?.value.length ?? 0;
+      }
     }
   }
 

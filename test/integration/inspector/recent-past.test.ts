@@ -1,7 +1,7 @@
 /** The inspector opens after something has happened on a real etcd. */
 
 import assert from 'node:assert/strict';
-import { readdir, rename } from 'node:fs/promises';
+import { readdir, readFile, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { PutRequest, RequestOp } from '../../../proto/generated/etcdserverpb.js';
@@ -45,10 +45,12 @@ async function put(client: EtcdClient, key: string, value: string | Uint8Array):
   return (await client.kv.put(request)).header?.revision ?? 0;
 }
 
-async function putMany(client: EtcdClient, prefix: string, count: number): Promise<void> {
+async function putMany(client: EtcdClient, prefix: string, count: number, value = ''): Promise<void> {
   for (let first = 0; first < count; first += 100) {
     const success = Array.from({ length: 100 }, (_, index) =>
-      RequestOp.create({ requestPut: PutRequest.create({ key: bytes(`${prefix}${first + index}`) }) }),
+      RequestOp.create({
+        requestPut: PutRequest.create({ key: bytes(`${prefix}${first + index}`), value: bytes(value) }),
+      }),
     );
     await client.kv.txn({ success });
   }
@@ -126,6 +128,25 @@ for (const hasWal of [true, false]) {
     await terminal.see('changed 2,800 more keys');
   });
 }
+
+test('previous values that the end of the WAL lacks are read from etcd for the newest changes only', async (t) => {
+  if (!haveEtcd(t, '3.4')) {
+    return;
+  }
+  const { client, host, open } = await startCluster(t);
+  await putMany(client, '/app/', 3_000, 'old');
+  // More than the inspector reads of the WAL by itself.
+  for (let megabyte = 0; megabyte < 40; megabyte += 1) {
+    await put(client, '/filler', 'x'.repeat(1 << 20));
+  }
+  await putMany(client, '/app/', 3_000, 'new');
+  const log = join(host.root, 'debug.log');
+  const terminal = open(true, `--debug=${log}`);
+  await showWatch(terminal);
+  await terminal.see(/\/app\/2999 +old→new/u);
+  const reads = (await readFile(log, 'utf8')).match(/ request .*method=KV\//gu)?.length ?? 0;
+  assert.ok(reads > 0 && reads < 500, `${reads} reads`);
+});
 
 test('a user who is limited to a prefix gets the past of that prefix', async (t) => {
   if (!haveEtcd(t, '3.4')) {
