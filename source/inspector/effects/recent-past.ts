@@ -21,6 +21,8 @@ import { getDecryptingClient } from './decrypting-client.js';
 import { perSession } from './per-session.js';
 import { getReadableKeys } from './readable-keys.js';
 import type { Services } from './services.js';
+import { sharedTicks } from './shared-ticks.js';
+import { createSleep } from './sleep.js';
 
 export interface RecentStart {
   readonly reads: ListingPorts;
@@ -37,6 +39,8 @@ export interface ChangesJob extends Omit<EarlierRequest, 'pause'> {
 
 /** The deletions of one cause come within moments, and make one mark. */
 const gatherMs = 1_000;
+/** Live changes go first. At 10,000 of them a second, the longest timeline takes 12 s more. */
+const floodPace = { fullAtChanges: 2_500, msPerChange: 0.3 } as const;
 
 /**
  * Reads the recent past of a session after its first verdict: the changes before a log, and once the timeline of the
@@ -171,10 +175,22 @@ class RecentPastReader {
       return;
     }
     const { isFile = false, dataTimeMs, nowMs } = this.#services;
-    timeline.past = await readRecentTimeline(source, dataTimeMs?.() ?? nowMs(), { reads, isFile });
+    timeline.past = await readRecentTimeline(source, dataTimeMs?.() ?? nowMs(), {
+      reads,
+      isFile,
+      pace: (changes) => this.#yieldToFlood(changes),
+    });
     if (timeline === this.#timeline && !this.#services.signal.aborted) {
       onTimeline(timeline.past);
       this.#scheduleUpdate();
+    }
+  }
+
+  async #yieldToFlood(changes: number): Promise<void> {
+    const share = Math.min(1, sharedTicks(this.#services).floodSize / floodPace.fullAtChanges);
+    const pauseMs = Math.floor(changes * share * floodPace.msPerChange);
+    if (pauseMs > 0) {
+      await createSleep(this.#services)(pauseMs, this.#services.signal);
     }
   }
 

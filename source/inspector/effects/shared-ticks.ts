@@ -31,6 +31,8 @@ class SharedTicks {
   isIdle = false;
   /** True while the screen is idle, and has no row for a lease. */
   hidesRenewals = false;
+  /** The number of changes that the last tick has brought, or 0 unless they are a flood. */
+  floodSize = 0;
   readonly #deferred = new Set<() => void>();
   readonly #ticker: Ticker;
   readonly #waiting = new Set<() => void>();
@@ -68,6 +70,7 @@ class SharedTicks {
   /** Sets the time until the next tick by the number of changes that this tick has brought. */
   pace(changes: number): void {
     this.#ticker.intervalMs = changes < floodChanges ? tickMs : floodTickMs;
+    this.floodSize = changes < floodChanges ? 0 : changes;
     relaxHeap(changes >= floodChanges);
   }
 

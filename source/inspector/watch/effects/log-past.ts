@@ -7,6 +7,7 @@ import type { LogLimits } from '../../../keyspace/watch/log-limits.js';
 import { countBytes } from '../../../keyspace/watch/packed-changes.js';
 import type { WatchLog } from '../../../keyspace/watch/watch-log.js';
 import { perSession } from '../../effects/per-session.js';
+import { getReadableKeys } from '../../effects/readable-keys.js';
 import { getRecentPast } from '../../effects/recent-past.js';
 import type { Services } from '../../effects/services.js';
 
@@ -27,6 +28,8 @@ export class LogPast {
   readonly #openedMs: number;
   /** The log has the changes after this revision. */
   #after: number;
+  /** The watches of a limited user begin at different revisions, so some deliver changes from before the opening. */
+  readonly #mayRepeat: boolean;
   #phase: 'idle' | 'reading' | 'failed' | 'ended' = 'idle';
 
   constructor(
@@ -41,6 +44,7 @@ export class LogPast {
     this.#after = beginning.after;
     this.#onExtended = onExtended;
     this.#openedMs = services.nowMs();
+    this.#mayRepeat = getReadableKeys(services).spans !== undefined;
   }
 
   readLastHour(): void {
@@ -93,7 +97,7 @@ export class LogPast {
 
   #take({ edge, entries }: EarlierChanges): void {
     const known = getKnownTimes(this.#services);
-    const added = this.#dropRepeated(entries).map((entry) =>
+    const added = (this.#mayRepeat ? this.#dropRepeated(entries) : entries).map((entry) =>
       entry.kind === 'change' ? known.date(entry, entry.writtenAfterMs) : entry,
     );
     const bytes = added.reduce((sum, entry) => sum + (entry.kind === 'change' ? countBytes(entry) : 0), 0);
@@ -113,7 +117,6 @@ export class LogPast {
     this.#onExtended();
   }
 
-  /** The watches of a limited user begin at different revisions, so some deliver changes from before the opening. */
   #dropRepeated(entries: readonly LogEntry[]): readonly LogEntry[] {
     const log = this.#log;
     const delivered = new Set<string>();

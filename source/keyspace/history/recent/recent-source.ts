@@ -10,6 +10,7 @@ import type {
   Reach,
 } from '../../../../node-core/offline/history/log-history.js';
 import { allKeys, type ByteString } from '../../../base/bytes/byte-string.js';
+import { sumOf } from '../../../base/collections.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
 import { findOldestReadableRevision } from '../../../etcd/client/history-edge.js';
@@ -39,7 +40,12 @@ export interface RecentPorts extends ReplayPorts {
 const unaskedWalBytes = 32 << 20;
 
 /** The main thread takes a page of this size in a few milliseconds. */
-const pageChanges = 1_000;
+const pageChanges = 300;
+const revisionLimit = 1_000;
+/** A replay repeats all changes after the revision that the WAL lacks. That revision is worth this many. */
+const repeatedChangesMax = 10_000;
+/** etcd's default limit for a transaction. A larger revision is a deletion, and says nothing about the others. */
+const usualChangesMax = 128;
 
 /** Its methods reject with an EtcdError, or with a NoLogError if the WAL fails after it was opened. */
 export class RecentSource implements ChangeSource {
@@ -53,6 +59,8 @@ export class RecentSource implements ChangeSource {
   #wal: Past | undefined;
   /** A sentence that says why the WAL is not used. */
   #walAbsence = '';
+  /** The number of changes of each revision that the WAL has returned. */
+  readonly #changeCounts = new Map<number, number>();
   #stored: Promise<number> | undefined;
   #replay: Promise<BoundedReplay> | undefined;
   /** Why the history ends, once `reach` has met its end. */
@@ -180,7 +188,7 @@ export class RecentSource implements ChangeSource {
     const page = await this.#readWal(request);
     const lacking = page.revisions.filter((logged) => this.#isLacking(logged));
     const last = Math.max(0, lacking.at(-1)?.revision ?? 0, page.holes.at(-1)?.toRevision ?? 0);
-    const replay = last === 0 ? undefined : await this.#replayFor(last);
+    const replay = last === 0 || !this.#isWorthReplay(last) ? undefined : await this.#replayFor(last);
     if (replay === undefined || last <= replay.after) {
       return page;
     }
@@ -200,6 +208,12 @@ export class RecentSource implements ChangeSource {
     };
   }
 
+  #isWorthReplay(revision: number): boolean {
+    const counts = [...this.#changeCounts.values()];
+    const mean = sumOf(counts, (count) => Math.min(count, usualChangesMax)) / Math.max(1, counts.length);
+    return this.#replay !== undefined || mean * (this.newest - revision) <= repeatedChangesMax;
+  }
+
   /** Kubernetes' Events end with leases that are older than what is read of the WAL. They are worth no replay. */
   #isLacking({ isComplete, isLeaseEnd }: LoggedRevision): boolean {
     return !isComplete && !(isLeaseEnd && this.lease !== undefined);
@@ -207,8 +221,11 @@ export class RecentSource implements ChangeSource {
 
   async #readWal(request: ChangesRequest): Promise<ChangesPage> {
     const { fromRevision, toRevision } = request;
-    const bounded = { limit: pageChanges, revisionLimit: pageChanges, ...request, isPreview: true };
+    const bounded = { limit: pageChanges, revisionLimit, ...request, isPreview: true };
     const page = await this.#wal?.read((wal, options) => wal.changes(bounded, options), this.ports.signal);
+    for (const { revision, changes } of page?.revisions ?? []) {
+      this.#changeCounts.set(revision, Math.max(changes.length, this.#changeCounts.get(revision) ?? 0));
+    }
     return page ?? { revisions: [], holes: [{ fromRevision, toRevision }], nextRevision: undefined };
   }
 

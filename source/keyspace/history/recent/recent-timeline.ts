@@ -1,3 +1,4 @@
+import { sumOf } from '../../../base/collections.js';
 import { hourMs } from '../../../base/text/quantities.js';
 import { readNewestRevision } from '../find-moment.js';
 import { NoLogError } from '../log/past.js';
@@ -6,10 +7,15 @@ import { readTimeline, type TimelinePorts } from '../timeline/read-timeline.js';
 import type { Timeline } from '../timeline/timeline.js';
 import { type RecentPorts, RecentSource } from './recent-source.js';
 
-type Ports = Pick<TimelinePorts, 'reads' | 'isFile' | 'onPart'>;
+interface Ports extends Pick<TimelinePorts, 'reads' | 'isFile' | 'onPart'> {
+  /** Awaited after each page, with the number of its changes. */
+  readonly pace?: (changes: number) => Promise<void>;
+}
 
 /** About 50 minutes of a cluster with 100 nodes. */
 const changesMax = 40_000;
+/** The first block shows how many changes a revision has. */
+const leastRevisions = 100;
 
 /**
  * Reads the hour before `endMs`, or its newest part on a busy cluster.
@@ -30,19 +36,29 @@ export async function readRecentTimeline(
     },
     async changes(request) {
       const page = await recent.changes(request);
-      for (const { changes } of request.values === 'none' ? page.revisions : []) {
-        changeCount += changes.length;
-      }
+      const added = request.values === 'none' ? sumOf(page.revisions, ({ changes }) => changes.length) : 0;
+      changeCount += added;
+      await ports.pace?.(added);
       // A transaction changes many keys. The block that is being read is the last one then.
       floor = changeCount > changesMax ? Math.max(floor, request.toRevision) : floor;
       return page;
     },
     marks: (revision) => recent.marks(revision),
   };
+  const limitBlock = (readRevisions: number): number =>
+    leastRevisions +
+    Math.max(0, Math.floor((readRevisions * (changesMax - changeCount)) / Math.max(1, changeCount)));
   const reach = await recent.reach(recent.newest);
   const timeline = await readTimeline(
     { kind: 'time', atMs: endMs - hourMs },
-    { ...recent.ports, ...ports, apiServerName: undefined, opened: { source, origin: recent.origin, reach } },
+    {
+      ...recent.ports,
+      ...ports,
+      apiServerName: undefined,
+      opened: { source, origin: recent.origin, reach },
+      // A caller that takes parts stops the read in time, and needs a first part of some minutes.
+      ...(ports.onPart === undefined && { limitBlock }),
+    },
   );
   const isAtLimit = timeline.isAtBeginning && timeline.fromRevision <= floor + 1;
   // The names of the API servers may be in revisions that were not read.

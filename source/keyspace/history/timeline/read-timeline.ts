@@ -44,6 +44,8 @@ export interface TimelinePorts {
   readonly onPart?: (timeline: Timeline) => void;
   /** A history that is open already, and replaces `openHistory` and the replay. */
   readonly opened?: OpenSource;
+  /** Returns the most revisions that the next block may have. */
+  readonly limitBlock?: (readRevisions: number) => number;
 }
 
 /** The first block is small, so that the last minutes are shown at once. */
@@ -60,7 +62,7 @@ const incidentMarginRevisions = 500;
  * @throws EtcdError, or ExpectedError if the WAL cannot be read
  */
 export async function readTimeline(since: Since | undefined, ports: TimelinePorts): Promise<Timeline> {
-  const { signal, onProgress, onPart, reads } = ports;
+  const { signal, onProgress, onPart, reads, limitBlock = () => Number.POSITIVE_INFINITY } = ports;
   const options = { signal, onProgress };
   const { source, createCollector, reach, origin, clusterId } = await prepare(ports);
   if (onPart !== undefined && origin.kind === 'log' && ports.opened === undefined) {
@@ -76,7 +78,8 @@ export async function readTimeline(since: Since | undefined, ports: TimelinePort
   const start = toStart(since, reach.newestRevision);
   let [size, shownMs]: [number, number] = [blockRevisions.first, Number.NEGATIVE_INFINITY];
   for (; ; size = Math.min(2 * size, blockRevisions.most)) {
-    const wanted = Math.max(1, collector.fromRevision - 1 - size);
+    const allowed = limitBlock(reach.newestRevision + 1 - collector.fromRevision);
+    const wanted = Math.max(1, collector.fromRevision - 1 - Math.min(size, allowed));
     const { oldestRevision, unplacedWrites } = await source.reach(wanted, options);
     const first = Math.max(wanted, oldestRevision) + 1;
     const times = await collector.readBack(Math.min(first, collector.fromRevision));
