@@ -44,7 +44,8 @@ export interface WatchOptions {
   readonly rangeEnd?: Uint8Array;
   /** 0 or absent: start with the next change. */
   readonly startRevision?: number;
-  readonly prevKv?: boolean;
+  /** etcd makes one read for each previous value. `unless-costly` goes without them while `areReadsCostly` is true. */
+  readonly prevKv?: boolean | 'unless-costly';
   readonly filters?: readonly etcd.WatchCreateRequest_FilterType[];
   /** True for a watch that reads the past, and is cancelled at the present. It gets `progress` as soon as it is there. */
   readonly isReplay?: boolean;
@@ -290,6 +291,8 @@ export interface EtcdClient {
   findCutOffEndpoint?(): Endpoint | undefined;
   /** Wall time since when the connection to this endpoint has lasted. undefined without one. */
   connectedSinceMs(endpoint: Endpoint): number | undefined;
+  /** True while etcd 3.4 is slow even to read one key, as it is after a mass deletion. */
+  areReadsCostly(): boolean;
   close(): void;
 }
 

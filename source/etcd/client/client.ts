@@ -145,6 +145,7 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
     pool,
     caller,
     kv,
+    reads,
     probeCapabilities,
     identities,
     isPrivate,
@@ -188,6 +189,7 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
       dialer.metricsPage(url, timeoutMs, options),
     findCutOffEndpoint: () => pool.findCutOffEndpoint(),
     connectedSinceMs: (endpoint) => pool.connectedSinceMs(endpoint),
+    areReadsCostly: () => reads.areReadsCostly,
     close: () => {
       closing.abort();
       watches.close();

@@ -40,7 +40,7 @@ export function kvApi(caller: Caller, queue: ReadQueue, identities: Identities):
       const send = (each: Partial<RangeRequest>) => attemptUnaryCall(KVService.range, each, attempt);
       const read = () => (isWhole ? send(adapted) : readInDirectory(adapted, send));
       const version = identities.findKnownIdentity(attempt.client)?.version;
-      const response = await queue.timeRange(version, read);
+      const response = await queue.timeRange(version, request.serializable === true, read);
       createKeyRenamer(capabilities, request.key)(response.kvs);
       return note(response);
     });

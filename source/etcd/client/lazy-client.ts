@@ -132,6 +132,10 @@ class LazyClient implements EtcdClient {
     return this.#client?.connectedSinceMs(endpoint);
   }
 
+  areReadsCostly(): boolean {
+    return this.#client?.areReadsCostly() === true;
+  }
+
   close(): void {
     this.#isClosed = true;
     this.#client?.close();

@@ -1,13 +1,22 @@
+import { performance } from 'node:perf_hooks';
 import { compareVersions } from '../../../node-core/shared/etcd-version.js';
 import type { CallOptions } from './api.js';
 import type { ClientEnvironment } from './environment.js';
 
-/** A member needs well under a millisecond to find one key or none. */
-const slowReadMs = 15;
+/**
+ * A member needs well under a millisecond to find one key or none. Costly reads vary widely, so after a slow read only
+ * a much faster read counts as fast.
+ */
+const slowRead = { first: { roundTrips: 2, extraMs: 15 }, next: { roundTrips: 1.25, extraMs: 6 } } as const;
+/** A few slow reads prove nothing, and a few fast reads do not end a costly time. */
+const score = { first: 3, slow: 1, fast: -2, proven: 6, max: 10 } as const;
 /** A read that hangs must not hold up the others for its whole timeout. */
 const waitMaxMs = 3_000;
-/** A write takes etcd's lock several times. Without a rest between two reads, it would wait for both. */
-const restMs = 50;
+/**
+ * A write takes etcd's lock several times. Without a rest between two reads, it would wait for both. The slowest reads
+ * meet a garbage collection of etcd, which the next read should not meet too.
+ */
+const rest = { provenMinMs: 100, maxMs: 500, perReadMs: 3 } as const;
 
 /**
  * Sends serializable reads one at a time while every read is costly for etcd 3.4. That version copies its write buffer
@@ -16,36 +25,70 @@ const restMs = 50;
  */
 export class ReadQueue {
   readonly #environment: ClientEnvironment;
+  readonly #readIdleMs: () => number;
+  readonly #listeners: (() => void)[] = [];
+  #isProven = false;
   #roundTripMs = Number.POSITIVE_INFINITY;
-  /** The duration of the last read that found at most one key, or 0 if a later version of etcd served it. */
-  #smallReadMs = 0;
+  /** The evidence for costly reads, from the reads that found at most one key. */
+  #score = 0;
   /** Resolves when all queued reads and their rests have ended. */
-  #tail: Promise<unknown> = Promise.resolve();
+  #tail: Promise<void> = Promise.resolve();
 
-  constructor(environment: ClientEnvironment) {
+  /** @param readIdleMs returns the time that the event loop has spent waiting so far */
+  constructor(environment: ClientEnvironment, readIdleMs = (): number => performance.nodeTiming.idleTime) {
+    this.#readIdleMs = readIdleMs;
     this.#environment = environment;
+  }
+
+  /** True from the proof until the queue ends. */
+  get areReadsCostly(): boolean {
+    return this.#isProven;
+  }
+
+  onCostChange(listener: () => void): void {
+    this.#listeners.push(listener);
   }
 
   /** Times a request that reads no key, so that a slow link is not taken for costly reads. */
   async timeRoundTrip<Response>(send: () => Promise<Response>): Promise<Response> {
     const startMs = this.#environment.nowMs();
     const response = await send();
-    this.#roundTripMs = Math.min(this.#roundTripMs, this.#environment.nowMs() - startMs);
+    const tookMs = this.#environment.nowMs() - startMs;
+    // The wall clock may have been set back.
+    this.#roundTripMs = tookMs < 0 ? this.#roundTripMs : Math.min(this.#roundTripMs, tookMs);
     return response;
   }
 
-  /** Times a range on a member of this version. */
+  /**
+   * Times a range on a member of this version. A slow read starts the queue. It adds to the proof only if the time was the
+   * member's: it was sent alone, needed no peer, and this process was waiting for it.
+   */
   async timeRange<Response extends { readonly count: number }>(
     version: string | undefined,
+    isSerializable: boolean,
     send: () => Promise<Response>,
   ): Promise<Response> {
-    const startMs = this.#environment.nowMs();
+    const [startMs, idleMs, isAlone] = [this.#environment.nowMs(), this.#readIdleMs(), this.#score > 0];
     const response = await send();
     if (response.count <= 1) {
       const copiesBuffer = version !== undefined && compareVersions(version, '3.5') < 0;
-      this.#smallReadMs = copiesBuffer ? this.#environment.nowMs() - startMs : 0;
+      const { roundTrips, extraMs } = slowRead[this.#score === 0 ? 'first' : 'next'];
+      const limitMs = roundTrips * this.#roundTripMs + extraMs;
+      const isProof = isAlone && isSerializable && this.#readIdleMs() - idleMs > limitMs;
+      const raised = Math.max(score.first, this.#score + (isProof ? score.slow : 0));
+      const next = this.#environment.nowMs() - startMs > limitMs ? raised : this.#score + score.fast;
+      this.#setScore(copiesBuffer ? Math.max(0, Math.min(score.max, next)) : 0);
     }
     return response;
+  }
+
+  #setScore(value: number): void {
+    const wasProven = this.#isProven;
+    this.#score = value;
+    this.#isProven = value >= score.proven || (wasProven && value > 0);
+    for (const listener of wasProven === this.#isProven ? [] : this.#listeners) {
+      listener();
+    }
   }
 
   /**
@@ -57,14 +100,24 @@ export class ReadQueue {
     { endpoint, signal }: CallOptions,
     read: () => Promise<Response>,
   ): Promise<Response> {
-    if (this.#smallReadMs <= 2 * this.#roundTripMs + slowReadMs) {
+    if (this.#score === 0) {
       return read();
     }
-    const reading = isSerializable && endpoint === undefined ? this.#awaitTurn(signal).then(read) : read();
-    this.#tail = Promise.allSettled([this.#tail, reading]).then(
-      () => new Promise<void>((resolve) => this.#environment.after(restMs, resolve)),
-    );
+    let startMs = 0;
+    const send = (): Promise<Response> => {
+      startMs = this.#environment.nowMs();
+      return read();
+    };
+    const reading = isSerializable && endpoint === undefined ? this.#awaitTurn(signal).then(send) : send();
+    const restAfter = () => this.#rest(this.#environment.nowMs() - startMs);
+    this.#tail = Promise.all([this.#tail, reading.then(restAfter, restAfter)]).then(() => undefined);
     return reading;
+  }
+
+  #rest(readMs: number): Promise<void> {
+    const minMs = this.areReadsCostly ? rest.provenMinMs : 0;
+    const restMs = Math.min(rest.maxMs, Math.max(minMs, rest.perReadMs * readMs));
+    return new Promise((resolve) => this.#environment.after(this.#score === 0 ? 0 : restMs, resolve));
   }
 
   #awaitTurn(signal: AbortSignal | undefined): Promise<void> {

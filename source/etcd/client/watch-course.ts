@@ -64,6 +64,10 @@ export class WatchCourse {
     return { ...this.range, after: this.isVerifiable ? this.#quietAfter : until, until };
   }
 
+  get dependsOnCost(): boolean {
+    return this.#options.prevKv === 'unless-costly';
+  }
+
   /** True once the reader has got a message. */
   get hasBegun(): boolean {
     return this.#lastReport !== 'nothing';
@@ -74,14 +78,14 @@ export class WatchCourse {
    * @param inFragments allows batches in parts, which costs etcd time that grows with the square of their
    * events
    */
-  createRequest(inFragments = false): Partial<WatchCreateRequest> {
+  createRequest(inFragments = false, areReadsCostly = false): Partial<WatchCreateRequest> {
     this.#requestedFrom = this.#nextRevision;
     const { key, rangeEnd, prevKv, filters } = this.#options;
     return {
       key,
       ...(rangeEnd === undefined ? {} : { rangeEnd }),
       filters: [...(filters ?? [])],
-      prevKv: prevKv === true,
+      prevKv: prevKv === true || (this.dependsOnCost && !areReadsCostly),
       startRevision: this.#nextRevision - Number(this.#nextRevision === this.#doubtedRevision),
       progressNotify: true,
       fragment: inFragments,

@@ -14,6 +14,7 @@ import type { Identities } from './identities.js';
 import type { ReadyEndpoint } from './link.js';
 import type { Pool } from './pool.js';
 import { findProbeKey } from './probe-key.js';
+import type { ReadQueue } from './read-queue.js';
 import { LoginFailed } from './token-source.js';
 import { WatchCourse } from './watch-course.js';
 import { keepsLastDeletions, sendsProgressInOrder } from './watch-fixes.js';
@@ -24,6 +25,7 @@ export interface WatchHubParts {
   readonly pool: Pool;
   readonly caller: Caller;
   readonly kv: KvApi;
+  readonly reads: ReadQueue;
   readonly probeCapabilities: CallerParts['probeCapabilities'];
   readonly identities: Identities;
   /** True for the server of a file, which any version of etcd may have compacted. */
@@ -88,6 +90,7 @@ export class WatchHub {
       }
     });
     parts.pool.onSilence((endpoint) => this.#leaveSilent(endpoint));
+    parts.reads.onCostChange(() => this.#renewForCost());
   }
 
   watch(options: WatchOptions, listener: (message: WatchMessage) => void): WatchSubscription {
@@ -129,6 +132,13 @@ export class WatchHub {
     }
     for (const watch of [...this.#watches, ...this.#leaving, ...this.#refused]) {
       watch.deliver(watch.course.reset(found));
+    }
+  }
+
+  #renewForCost(): void {
+    if (this.#stream !== undefined && [...this.#watches].some(({ course }) => course.dependsOnCost)) {
+      this.#abandon(this.#stream);
+      this.#openAfter(0);
     }
   }
 
@@ -238,6 +248,7 @@ export class WatchHub {
       mayLackDeletions: this.#mayLackDeletions(at),
       environment: this.#parts.environment,
       inFragments: this.#inFragments,
+      areReadsCostly: () => this.#parts.reads.areReadsCostly,
       ...server,
       onUnsupported: (watch, error) => this.#refuse(watch, error),
       onRefused: (watch, reason) => this.#receiveRefusal(watch, reason, stream),

@@ -46,6 +46,7 @@ export interface WatchStreamParts {
   readonly environment: ClientEnvironment;
   /** Requests batches in fragments, because a whole batch was larger than a response may be. */
   readonly inFragments: boolean;
+  readonly areReadsCostly: () => boolean;
   /** True if the server may accept a watch at its compacted revision, and leave out the deletions of that revision. */
   readonly mayLackDeletions: boolean;
   readonly capabilities: Capabilities;
@@ -194,13 +195,13 @@ export class WatchStream {
       this.#createNext();
       return;
     }
-    const { at, capabilities, inFragments } = this.#parts;
+    const { at, capabilities, inFragments, areReadsCostly } = this.#parts;
     const isByDirectory = capabilities.ranges === 'directories';
     if (isByDirectory) {
       // Without a start, this server would send all of its history.
       watch.course.startAfter(this.#newestRevision);
     }
-    const request = watch.course.createRequest(inFragments);
+    const request = watch.course.createRequest(inFragments, areReadsCostly());
     try {
       checkReplay(request.startRevision ?? 0, this.#newestRevision, capabilities, at.endpoint);
       const bounds =

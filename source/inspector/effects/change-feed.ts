@@ -13,7 +13,7 @@ import { watchSpans } from './watch-spans.js';
 type Listener = (message: WatchMessage) => void;
 
 /** The range of all keys. Like API servers, it asks for the previous values, too. */
-const everything = { ...allKeys, prevKv: true };
+const everything = { ...allKeys, prevKv: 'unless-costly' } as const;
 
 /** Each span that a limited user may read takes a watch. With more spans, the feed is refused. */
 const spansMax = 100;

@@ -29,7 +29,10 @@ export function watchSpans(
     }
   });
   const subscriptions = spans.map(({ from, to }) =>
-    client.watch({ key: rangeStart(from), rangeEnd: rangeEnd(to), prevKv: true }, merger.addPart()),
+    client.watch(
+      { key: rangeStart(from), rangeEnd: rangeEnd(to), prevKv: 'unless-costly' },
+      merger.addPart(),
+    ),
   );
   return {
     cancel() {

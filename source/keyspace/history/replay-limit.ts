@@ -29,6 +29,7 @@ export interface KnownSize {
   readonly keys?: number | undefined;
   /** The bytes of the database that are in use. */
   readonly usedBytes?: number | undefined;
+  readonly areReadsCostly?: boolean;
 }
 
 /** A large database with few revisions may have been filled by transactions that are larger than etcd's default allows. */
@@ -46,11 +47,18 @@ function findStrideMax({ after, newest }: RevisionSpan, usedBytes: number): numb
 export async function findReplayLimit(
   span: RevisionSpan,
   countKeys: (revision: number) => Promise<number>,
-  { keys: knownKeys = 0, usedBytes = 0 }: KnownSize = {},
+  { keys: knownKeys = 0, usedBytes = 0, areReadsCostly = false }: KnownSize = {},
 ): Promise<ReplayLimit> {
   const { newest } = span;
   if (span.after >= newest) {
     return { after: newest };
+  }
+  // A count also walks over the deleted keys, until a compaction frees their bytes.
+  if (areReadsCostly && usedBytes > keysMax * changeBytesMin) {
+    return {
+      after: newest,
+      reason: 'a replay would delay writes, because etcd is slow even to read one key',
+    };
   }
   let keys = knownKeys > keysMax ? knownKeys : await countKeys(newest);
   if (keys > keysMax) {

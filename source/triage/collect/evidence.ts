@@ -58,6 +58,10 @@ export async function collectEvidence(
     ? { members: list.value.members, sources: ['cluster'] as const }
     : await recallMembers(context);
   const knownId = list.known ? list.value.clusterId : previous?.clusterId;
+  if (client.areReadsCostly()) {
+    // A status is as costly as a read, and writers would wait for both.
+    await reading;
+  }
   const { asked, results } = await probeAllMembers(context, listed, knownId);
   // Without a member list, the first member that responded decides.
   const clusterId = knownId ?? asked.flatMap(({ member }) => findValue(member.status) ?? [])[0]?.clusterId;

@@ -112,6 +112,7 @@ async function replayWrites(
   const limit = await findReplayLimit({ after: oldest, newest }, countKeys, {
     keys: knownKeys,
     usedBytes: dbSizeInUse,
+    areReadsCostly: client.areReadsCostly(),
   });
   const { tally, after } = await replayRecent(
     {

@@ -159,6 +159,10 @@ export class FakeClient implements EtcdClient {
     return this.#whenUp(() => this.store.metricsPage(endpoint));
   }
 
+  areReadsCostly(): boolean {
+    return false;
+  }
+
   connectedSinceMs(): undefined {
     return undefined;
   }
@@ -201,7 +205,7 @@ export class FakeClient implements EtcdClient {
       }
       const events = message.events
         .filter(({ kv }) => kv !== undefined && inRange(kv.key, options))
-        .map((event) => (options.prevKv === true ? event : { ...event, prevKv: undefined }));
+        .map((event) => (options.prevKv ? event : { ...event, prevKv: undefined }));
       if (events.length > 0) {
         listener({ ...message, events });
       }

@@ -98,7 +98,7 @@ class LoggedWatch {
       {
         key: rangeStart(prefix),
         rangeEnd: rangeEnd(prefixEnd(prefix)),
-        prevKv: true,
+        prevKv: since === undefined ? 'unless-costly' : true,
         ...(since === undefined
           ? {}
           : { startRevision: since.revision, withTimes: true, pace: () => this.#pace() }),

@@ -188,7 +188,7 @@ class LogWatchReplay {
     const events = revisions
       .flatMap(({ changes }) => changes)
       .filter(({ isDeletion }) => !filters.includes(isDeletion ? Filter.NODELETE : Filter.NOPUT))
-      .map((change) => toEvent(change, prevKv));
+      .map((change) => toEvent(change, prevKv !== false));
     const revision = events.at(-1)?.kv?.modRevision;
     if (revision !== undefined) {
       this.#listener({ kind: 'events', revision, events, receivedMs: Date.now(), writtenAfterMs });

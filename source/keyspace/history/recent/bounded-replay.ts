@@ -90,5 +90,9 @@ async function limitByKeys(span: RevisionSpan, usedBytes: number, ports: ReplayP
   }
   const countKeys = async (revision: number) =>
     (await client.kv.range({ ...allKeys, countOnly: true, serializable: true, revision }, { signal })).count;
-  return await findReplayLimit(span, countKeys, { keys: knownKeys, usedBytes });
+  return await findReplayLimit(span, countKeys, {
+    keys: knownKeys,
+    usedBytes,
+    areReadsCostly: client.areReadsCostly(),
+  });
 }

@@ -5,22 +5,26 @@ import type { CallOptions } from '../../../../source/etcd/client/api.js';
 import { ReadQueue } from '../../../../source/etcd/client/read-queue.js';
 
 /** A queue that has timed one member list and one range, on a clock that only the test moves. */
-async function prepare({ version = '3.4.23', roundTripMs = 1, readMs = 80, count = 0 } = {}) {
+async function prepare({ version = '3.4.23', roundTripMs = 1, readMs = 80, count = 0, isBusy = false } = {}) {
   let nowMs = 0;
   /** Each timer with its delay. */
   const timers = new Map<() => void, number>();
-  const queue = new ReadQueue({
-    nowMs: () => nowMs,
-    after(delayMs, callback) {
-      timers.set(callback, delayMs);
-      return () => timers.delete(callback);
+  const queue = new ReadQueue(
+    {
+      nowMs: () => nowMs,
+      after(delayMs, callback) {
+        timers.set(callback, delayMs);
+        return () => timers.delete(callback);
+      },
     },
-  });
+    () => (isBusy ? 0 : nowMs),
+  );
   const respondAfter = (ms: number) => () => {
     nowMs += ms;
     return Promise.resolve({ count });
   };
-  const timeRange = (ms: number) => queue.timeRange(version, respondAfter(ms));
+  const timeRange = (ms: number, isSerializable = true) =>
+    queue.timeRange(version, isSerializable, respondAfter(ms));
   await queue.timeRoundTrip(respondAfter(roundTripMs));
   await timeRange(readMs);
   const sent: PromiseWithResolvers<void>[] = [];
@@ -43,13 +47,17 @@ async function prepare({ version = '3.4.23', roundTripMs = 1, readMs = 80, count
     }
     await nextTurn();
   }
-  return { pass, timeRange, sent, start };
+  const advance = (ms: number) => {
+    nowMs += ms;
+  };
+  return { queue, advance, respondAfter, pass, timeRange, sent, start };
 }
 
 test('costly reads of etcd 3.4 are sent one at a time with a rest for writers, also after a failure', async () => {
-  const { sent, start, pass } = await prepare();
+  const { sent, start, pass, advance } = await prepare();
   await start(3);
   assert.equal(sent.length, 1);
+  advance(20);
   sent[0]?.resolve();
   await pass(0);
   assert.equal(sent.length, 1);
@@ -73,8 +81,59 @@ for (const [name, state] of [
   });
 }
 
-test('reads are sent together again after a fast read', async () => {
+test('reads are sent together again after two fast reads', async () => {
   const { sent, start, timeRange } = await prepare();
+  await timeRange(2);
+  await timeRange(2);
+  await start(3);
+  assert.equal(sent.length, 3);
+});
+
+test('the rest after a slow read is longer', async () => {
+  const { sent, start, pass, advance } = await prepare();
+  await start(2);
+  advance(150);
+  sent[0]?.resolve();
+  await pass(150);
+  assert.equal(sent.length, 1);
+  await pass(500);
+  assert.equal(sent.length, 2);
+});
+
+test('reads count as costly only after several slow reads, and until several are fast', async () => {
+  const { queue, timeRange } = await prepare();
+  const timeRanges = async (...times: readonly number[]) => {
+    for (const ms of times) {
+      await timeRange(ms);
+    }
+    return queue.areReadsCostly;
+  };
+  assert.equal(await timeRanges(80, 2, 80, 80, 2), false);
+  // The times of a real etcd 3.4 after the deletion of 400,000 keys.
+  assert.equal(await timeRanges(78, 14, 14, 15, 16, 43, 15, 17, 151, 32), true);
+  assert.equal(await timeRanges(2, 2, 2), true);
+  assert.equal(await timeRanges(2, 2), false);
+});
+
+test('linearizable reads that wait for distant peers never count as costly', async () => {
+  const { queue, timeRange } = await prepare({ readMs: 2 });
+  for (let probe = 0; probe < 50; probe += 1) {
+    await timeRange(80, false);
+  }
+  assert.equal(queue.areReadsCostly, false);
+});
+
+test('reads never count as costly while this process is too busy to take their responses', async () => {
+  const { queue, timeRange } = await prepare({ isBusy: true });
+  for (let read = 0; read < 50; read += 1) {
+    await timeRange(80);
+  }
+  assert.equal(queue.areReadsCostly, false);
+});
+
+test('a clock that is set back during a member list makes no read slow', async () => {
+  const { queue, respondAfter, timeRange, sent, start } = await prepare({ readMs: 2 });
+  await queue.timeRoundTrip(respondAfter(-60_000));
   await timeRange(2);
   await start(3);
   assert.equal(sent.length, 3);

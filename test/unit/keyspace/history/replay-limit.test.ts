@@ -28,3 +28,15 @@ test('a cluster with many revisions needs few counts, however large it is', asyn
   assert.deepEqual(await findReplayLimit(span, countKeys, { usedBytes: 2e9 }), { after: span.after });
   assert.ok(counts <= 10, `${counts} counts`);
 });
+
+test('while every read is costly, the keys of a large database are not even counted', async () => {
+  const span = { after: 100, newest: 200 };
+  const limit = await findReplayLimit(span, () => assert.fail('a count'), {
+    usedBytes: 30_000_000,
+    areReadsCostly: true,
+  });
+  assert.equal(limit.after, 200);
+  assert.match(limit.reason ?? '', /would delay writes/u);
+  const small = { usedBytes: 1_000_000, areReadsCostly: true };
+  assert.deepEqual(await findReplayLimit(span, async () => 10, small), { after: 100 });
+});
