@@ -377,8 +377,8 @@ function addLayoutRequest(next: WatchStep): WatchStep {
     : step({ ...next.state, tail }, [...next.effects, ...effects], next.intents);
 }
 
-const addSearchRequest = (next: WatchStep): WatchStep =>
-  needsSearch(next.state) ? { ...next, effects: [...next.effects, { type: 'filter-more' }] } : next;
+const addSearchRequest = (next: WatchStep, mayLag: boolean): WatchStep =>
+  needsSearch(next.state, mayLag) ? { ...next, effects: [...next.effects, { type: 'filter-more' }] } : next;
 
 /** The list of changes keeps the scope of the tail. From all pods, it returns to what it has listed before. */
 function carryScope(state: WatchState, isNarrowed: boolean): WatchStep {
@@ -409,7 +409,8 @@ const watchPrefix = (state: WatchState, prefix: ByteString): WatchStep =>
 
 /** Many events end a pause or close the top dialog. Each of them must also release the log, or stop the sampling. */
 export const reduceWatch: Reduce<WatchState, WatchEvent, WatchEffect> = (state, event) => {
-  const next = addSearchRequest(addLayoutRequest(reduceLogOrTail(state, event)));
+  const mayLag = event.type === 'watch-ticked' || state.tail.isPaused;
+  const next = addSearchRequest(addLayoutRequest(reduceLogOrTail(state, event)), mayLag);
   if (next.state.pause?.log !== state.pause?.log) {
     state.pause?.log.release();
   }

@@ -68,8 +68,12 @@ const isSame = (one: PodScope | undefined, other: PodScope | undefined): boolean
 const hasNewEdge = (known: TailChanges, { edge }: WatchLogView): boolean =>
   edge !== undefined && edge !== known.edge;
 
-/** True if the changes need a tick although none has come. A key press leaves the search to that tick. */
-export function needsSearch(state: TailPane): boolean {
+/**
+ * True if the changes need a tick although none has come. A key press leaves the search to that tick.
+ * @param mayLag true after a tick or a pause, which can leave entries out. Other new entries bring their own tick, which
+ * an idle screen may have deferred.
+ */
+export function needsSearch(state: TailPane, mayLag: boolean): boolean {
   const { tail, tailChanges: known, log } = state;
   if (!tail.isShown || log === undefined) {
     return false;
@@ -79,7 +83,9 @@ export function needsSearch(state: TailPane): boolean {
     known?.log !== log ||
     known.isSearching ||
     hasNewEdge(known, log) ||
-    (!tail.isPaused && [known.selected, known.others].some((each) => each && each.high < log.next)) ||
+    (mayLag &&
+      !tail.isPaused &&
+      [known.selected, known.others].some((each) => each && each.high < log.next)) ||
     !isSame(known.selected.scope, selected) ||
     !isSame((known.others ?? known.selected).scope, whole)
   );

@@ -102,13 +102,17 @@ export class FollowedUsage {
       this.#lose();
       return;
     }
+    let hasChanged = false;
     for (const event of events) {
       const change = toKeyChange(event);
       if (change !== undefined && this.#early !== undefined) {
         this.#early.push(change);
       } else if (change !== undefined && this.#counts?.apply(change)) {
-        this.#ticker.schedule();
+        hasChanged = true;
       }
+    }
+    if (hasChanged && !sharedTicks(this.#services).deferRenewals(events, this.#report)) {
+      this.#ticker.schedule();
     }
     if ((this.#counts?.addedGroups ?? 0) > addedGroupsMax) {
       this.#lose();

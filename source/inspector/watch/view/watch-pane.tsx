@@ -15,8 +15,8 @@ function pickVisible(state: WatchState): object {
     const changes = [
       selected?.scope,
       selected?.entries,
-      others?.scope,
-      others?.entries,
+      // A full list of the selection gets a new, empty list of the others with each tick.
+      ...(others?.entries.length ? [others.scope, others.entries] : []),
       state.markers,
       state.filter.cleared,
       describeReach(selected?.oldest),

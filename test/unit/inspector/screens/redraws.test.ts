@@ -3,9 +3,11 @@ import { test } from 'node:test';
 import { keysPane } from '../../../../source/inspector/keys/view/pane.js';
 import { membersPane } from '../../../../source/inspector/members/view/pane.js';
 import { valuePane } from '../../../../source/inspector/value/view/pane.js';
+import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
-import { type Screen, withScreen } from '../../../support/inspector/harness.js';
+import { type Screen, startMs, withScreen } from '../../../support/inspector/harness.js';
+import { readyStatus, replica, stuckRollout } from '../../../support/kubernetes/workloads.js';
 
 test('a change in one pane does not recompute the others', async (context) => {
   await withScreen({ client: new FakeClient(demoCluster).up(), columns: 120, rows: 40 }, async (screen) => {
@@ -70,6 +72,41 @@ test('leases draw no idle screen, and another change does within a tick', async 
     await screen.settle();
     await screen.advance(100);
     assert.match(screen.lines.join('\n'), /a-new-key/u);
+  });
+});
+
+test('leases draw no idle pod tail whose list of changes is full, and a new pod does', async () => {
+  const keys = Object.fromEntries(stuckRollout(startMs).map(({ key, value }) => [key, value]));
+  const client = new FakeClient({ ...demoCluster, keys }).up();
+  await withScreen({ client, columns: 120, rows: 40 }, async (screen) => {
+    const renewLease = () => client.write('/registry/leases/kube-system/a', 'holder', screen.clock.nowMs());
+    const writePod = (name: string) => {
+      const { key, value } = replica(`web-7d9f-${name}`, startMs, readyStatus(startMs));
+      client.write(key, value, screen.clock.nowMs());
+    };
+    const see = (pattern: RegExp) =>
+      eventually(`the screen shows ${pattern}`, async () => {
+        await screen.advance(100);
+        return pattern.test(screen.frame);
+      });
+    await screen.press('3', 'w');
+    await see(/shop\/web.*Changes ─/su);
+    renewLease();
+    for (let pod = 0; pod < 100; pod += 1) {
+      writePod(`n${pod}`);
+    }
+    await see(/\+ shop\/web-7d9f-n99/u);
+    await screen.advance(30_000);
+    const clocks = new Set<string | undefined>();
+    for (let second = 0; second < 12; second += 1) {
+      renewLease();
+      await screen.settle();
+      await screen.advance(1_000);
+      clocks.add(screen.lines[0]);
+    }
+    assert.ok(clocks.size <= 5, [...clocks].join('\n'));
+    writePod('last');
+    await see(/\+ shop\/web-7d9f-last/u);
   });
 });
 
