@@ -6,7 +6,8 @@ import { baselineCommand, installBaseline, readBaseline } from './support/baseli
 import { fillMasterWalIfWanted } from './support/full-wal.js';
 import { median } from './support/statistics.js';
 
-const rounds = 9;
+/** With nine rounds, the ratio varied by a tenth between runs. */
+const rounds = 21;
 const masters = Number(process.env['ETCDSCOPE_MASTERS'] ?? 1);
 /** The aims are ratios to release 23c60e38. */
 const aims = { triage: 0.6, 'triage --kubernetes': 0.6, 'triage -w json': 0.6, 'kube triage': 0.6 };

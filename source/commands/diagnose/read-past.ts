@@ -19,14 +19,11 @@ import type { DiagnosisView } from './diagnosis-text.js';
 interface PastReader {
   /** Begins to read the WAL if a member may serve on this host. */
   readonly start: (first: ClusterEvidence) => void;
-  /** Waits briefly for the WAL, and judges what was read. */
+  /** Stops reading, so that the WAL delays no verdict, and judges what was read. */
   finish(observations: Observations): Promise<DiagnosisView['recent']>;
   /** Stops reading, and throws the error. */
   readonly cancel: (error: unknown) => never;
 }
-
-/** The WAL may delay a verdict by this share of the time that the probes took, and of `--command-timeout`. */
-const delayShares = { probes: 0.08, timeout: 0.2 } as const;
 
 /** An hour of a small cluster. More could not be read while the probes run. */
 const walBytesMax = 16 << 20;
@@ -55,7 +52,6 @@ export function createPastReader(
 ): PastReader {
   const { io } = invocation;
   const stop = new AbortController();
-  const startMs = performance.now();
   let reading: Promise<Timeline | undefined> | undefined;
   let isReading = false;
   let hasFailed = false;
@@ -77,8 +73,6 @@ export function createPastReader(
       signal,
     });
   };
-  const wait = (ms: number): Promise<Timeline | undefined> =>
-    Promise.race([reading, pause(ms, undefined, { ref: false })]);
   return {
     start(first) {
       if (
@@ -101,15 +95,9 @@ export function createPastReader(
       }
     },
     async finish(observations) {
-      const delayMs = Math.min(
-        delayShares.probes * (performance.now() - startMs),
-        delayShares.timeout * client.commandTimeoutMs,
-      );
-      // The survey of all objects follows the probes, and has given the WAL more time already.
-      await wait(invocation.flags.has('kubernetes') ? 0 : delayMs);
       const isStopped = isReading;
       stop.abort();
-      const timeline = await wait(lastPartMs);
+      const timeline = await Promise.race([reading, pause(lastPartMs, undefined, { ref: false })]);
       const isPartial = isStopped || timeline?.isAtLimit === true;
       return {
         past: judgeRecent(observations, timeline),
