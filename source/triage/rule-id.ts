@@ -51,6 +51,7 @@ type OfEtcd =
   | 'sql-disk'
   | 'sql-size'
   | 'sql-store'
+  | 'stalls'
   | 'start-failure'
   | 'supervisor'
   | 'unit-limit'

@@ -9,6 +9,7 @@ import { chooseMember } from '../../etcd/identity/choose-side.js';
 import { editProse, message, setting, type Text } from '../../messages/message.js';
 import { placeSettings } from '../../messages/render.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
+import { isDefragmenting } from '../../triage/etcd/defragmentation.js';
 import {
   findDownMember,
   isDamaged,
@@ -316,6 +317,12 @@ function explainPossibleQuorum(
       first: [
         `${wait} Its data is probably intact. If the disk is lost permanently, run this on another host, or after you have replaced the disk.`,
       ],
+    };
+  }
+  if (isDefragmenting(evidence)) {
+    return {
+      title: 'this host’s member is being defragmented',
+      first: [`${wait} Do not restart the member, and run this again once the defragmentation has finished.`],
     };
   }
   if (findDownMember(evidence)?.causes.some(isPending) === true) {

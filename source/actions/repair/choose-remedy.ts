@@ -1,6 +1,7 @@
 import { distributionOf } from '../../etcd/distributions/registry.js';
 import { linkIds } from '../../triage/chain/links.js';
 import { offersRevert } from '../../triage/changes/finding-text.js';
+import { isDefragmenting } from '../../triage/etcd/defragmentation.js';
 import { findValue } from '../../triage/etcd/probe-result.js';
 import type { Finding } from '../../triage/finding.js';
 import { type Examined, findKubernetes } from '../../triage/observations.js';
@@ -94,7 +95,8 @@ export function explainNoRemedy(finding: Finding | undefined, choices: RemedyCon
 }
 
 /** Says why no remedy applies to this host. */
-export function explainNoRepair({ etcd: { host, sqlStore }, kubernetes }: RemedyContext): string | undefined {
+export function explainNoRepair({ etcd, kubernetes }: RemedyContext): string | undefined {
+  const { host, sqlStore } = etcd;
   const installation = host?.etcd?.installation;
   if (installation !== undefined && distributionOf(installation).isManaged) {
     return `${installation.kind} manages etcd on this host`;
@@ -104,6 +106,9 @@ export function explainNoRepair({ etcd: { host, sqlStore }, kubernetes }: Remedy
   }
   if (host?.hungDisk !== undefined) {
     return 'no step can help while the disk of this host’s member does not respond';
+  }
+  if (isDefragmenting(etcd)) {
+    return 'this host’s member is being defragmented, and must not be restarted';
   }
   return host?.isSource === true ? undefined : 'this host’s files do not describe the cluster';
 }

@@ -107,7 +107,9 @@ export function listMain(view: DiagnosisView, { columns, rows }: Screen): readon
   // A fault inside its grace period, a step that waits and the line about work take no room from the rest.
   const isEtcdSound = diagnosis.chain.every(({ id, state }) => isKubernetesLink(id) || state !== 'broken');
   const urgent = notes.filter((each) =>
-    each.isInGrace ? headline === undefined : each.awaitsOperator && isEtcdSound,
+    each.isInGrace
+      ? headline === undefined || each.code === 'member-stalled'
+      : each.awaitsOperator && isEtcdSound,
   );
   const optional = [...new Set([...urgent, ...problems, ...unknown, ...notes])];
   const describeNote = (note: Finding): string => noteText(note, commandFlags, columns);

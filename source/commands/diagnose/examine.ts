@@ -3,13 +3,15 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { openHost } from '../../host/host-files.js';
-import { collectGaps, type Gap } from '../../host/probe-budget.js';
+import { collectGaps, type Gap, noteGap } from '../../host/probe-budget.js';
 import {
   collectEvidenceRepeatedly,
   needsMoreProbes,
   type RepeatPorts,
 } from '../../triage/collect/collect-repeatedly.js';
+import { readHostLog } from '../../triage/collect/host-checks.js';
 import { buildProbeFailure } from '../../triage/collect/requests.js';
+import { StallWatch } from '../../triage/collect/stall-watch.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { closeGaps, listUnexplainedGaps } from '../../triage/gaps.js';
 import { noteSlowMembers } from '../../triage/host-probes/peers/slow-members.js';
@@ -49,6 +51,14 @@ export interface Examination {
 export async function examineCluster(examination: Examination): Promise<Examined> {
   const { target, invocation, ignored } = examination;
   const progress = new ProgressLine(invocation.io);
+  const ended = new AbortController();
+  const signal = AbortSignal.any([invocation.io.signal, ended.signal]);
+  const watch = new StallWatch({
+    client: examination.client,
+    signal,
+    nowMs: invocation.io.now,
+    pause: (ms) => pause(ms, undefined, { signal }).catch(() => undefined),
+  });
   const examined = await closeGaps({
     async diagnose(scale) {
       const { commandTimeoutMs, dialTimeoutMs } = target.options;
@@ -57,7 +67,7 @@ export async function examineCluster(examination: Examination): Promise<Examined
       const client = patient ?? examination.client;
       // The first attempt keeps the caller's timeouts.
       const probeScale = scale === 1 ? undefined : scale;
-      const observing = collectGaps(() => observe({ ...examination, client }, scale), probeScale);
+      const observing = collectGaps(() => observe({ ...examination, client }, scale, watch), probeScale);
       const { value, gaps } = await observing.finally(() => patient?.close());
       invocation.io.signal.throwIfAborted();
       const plain = diagnose({ ...value, gaps }, ignored);
@@ -68,7 +78,10 @@ export async function examineCluster(examination: Examination): Promise<Examined
     listGaps: examination.listGaps ?? listUnexplainedGaps,
     report: (text) => progress.show(text),
     nowMs: invocation.io.now,
-  }).finally(() => progress.end());
+  }).finally(() => {
+    ended.abort();
+    progress.end();
+  });
   const compared = needsRepairAdvice(examined) ? await compareWithPast(examined, examination) : examined;
   invocation.io.signal.throwIfAborted();
   return compared;
@@ -101,7 +114,11 @@ async function compareWithPast(
   });
 }
 
-async function observe(examination: Examination, scale: number): Promise<Omit<Observations, 'gaps'>> {
+async function observe(
+  examination: Examination,
+  scale: number,
+  watch: StallWatch,
+): Promise<Omit<Observations, 'gaps'>> {
   const { client, target, invocation, depth, objectsTimeoutMs, ignored } = examination;
   const { io } = invocation;
   const host = openHost(io.env);
@@ -140,6 +157,7 @@ async function observe(examination: Examination, scale: number): Promise<Omit<Ob
   const collected = await collect({
     mayProbeOnce: examination.omitsEtcdRisks === true,
     onFirstProbe(first, isOnlyProbe) {
+      watch.addMembers(first);
       recall?.start(first);
       examination.onFirstProbe?.(first);
       isProbedOnce = isOnlyProbe;
@@ -155,15 +173,35 @@ async function observe(examination: Examination, scale: number): Promise<Omit<Ob
   const isRepeated =
     isProbedOnce && needsSamples({ etcd: collected, kubernetes: await checking, gaps: [] }, ignored);
   const probed = isRepeated ? await collect() : collected;
-  const [etcd, observed] = await Promise.all([
+  const [recalled, observed] = await Promise.all([
     recall?.add(probed) ?? probed,
     checking,
     probed.host?.isSource === true && noteSlowMembers(host, probed),
   ]);
+  const etcd = await addStalls(recalled, watch, target);
   const kubernetes = observed.known
     ? { ...observed, value: observed.value && { ...observed.value, etcd } }
     : observed;
   return { etcd, kubernetes };
+}
+
+async function addStalls(
+  evidence: ClusterEvidence,
+  watch: StallWatch,
+  { readHost }: ConnectionTarget,
+): Promise<ClusterEvidence> {
+  const stalls = watch.listStalls(evidence);
+  if (stalls.length === 0) {
+    return evidence;
+  }
+  if (stalls.some(({ isOver, wasRefused }) => !isOver && !wasRefused)) {
+    // The member has stopped responding after the probes, so only another attempt can find the cause.
+    noteGap({ probe: 'a read from a member', hides: 'member', isTentative: true });
+  }
+  // etcd logs the cause of a stall at its end.
+  const isLogOld = stalls.some(({ endMs }) => endMs > (evidence.hostLog?.readAtMs ?? Infinity));
+  const hostLog = isLogOld ? await readHostLog(evidence, undefined, readHost) : undefined;
+  return { ...evidence, stalls, hostLog: hostLog?.known ? hostLog : evidence.hostLog };
 }
 
 /** A single probe does not show whether a fault lasts, or whether a slow etcd causes it. */

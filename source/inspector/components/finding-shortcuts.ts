@@ -5,6 +5,7 @@ import type { CommandFlags } from '../../messages/command-flags.js';
 import type { Part, Text } from '../../messages/message.js';
 import { isCommand, joinTexts, listParts, message } from '../../messages/message.js';
 import { isRepairCommand, nameExaminedCommand, type TypedCommand } from '../../messages/typed-command.js';
+import { isDefragmenting } from '../../triage/etcd/defragmentation.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { canRepairHost } from '../../triage/etcd/repairable-host.js';
 import type { Finding } from '../../triage/finding.js';
@@ -38,7 +39,7 @@ const fixingCommands = ['reclaim', 'compact', 'defrag', 'disarm', 'recover'];
 /** Names the command that `R` opens for a finding. Undefined if none can help. */
 export function chooseRepair(context: FindingContext, finding: Finding | undefined): string | undefined {
   const { evidence, isFile, advice } = context;
-  if (finding === undefined || evidence === undefined || isFile) {
+  if (finding === undefined || evidence === undefined || isFile || isDefragmenting(evidence)) {
     return undefined;
   }
   const isRepairable =

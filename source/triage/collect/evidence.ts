@@ -139,7 +139,7 @@ function describeCutOff(
   return connection.kind === 'down' && responding.length > 0 ? connection.error.message : undefined;
 }
 
-const healthKey = new TextEncoder().encode('health');
+export const healthKey = new TextEncoder().encode('health');
 
 /**
  * Makes the read that `etcdctl endpoint health` makes. If etcd refuses the key, the read still counts,

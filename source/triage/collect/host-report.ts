@@ -26,6 +26,7 @@ export interface HostProbes {
   /** Adds the state of the clock, the disks and the data to what the files say. */
   examineHost(evidence: ClusterEvidence, configured: HostEvidence): Promise<HostEvidence>;
   readDisks(etcd: HostEtcd): Promise<HostEvidence['disks']>;
+  findDefragmentationFile(etcd: HostEtcd): Promise<string | undefined>;
   readLog(etcd: HostEtcd): Promise<ProbeResult<LogEvidence>>;
   readRuns(etcd: HostEtcd): Promise<ProbeResult<RunRecord>>;
   /** Returns the function that ends the measurement. */

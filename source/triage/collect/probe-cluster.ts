@@ -1,8 +1,9 @@
+import { mayBeBlocked } from '../etcd/defragmentation.js';
 import { findDownMember } from '../etcd/down-member.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import { listSplitCandidates } from '../etcd/split-brain.js';
 import { collectEvidence } from './evidence.js';
-import { addHostReport, type ReadHost } from './host-report.js';
+import { addHostReport, type ReadHost, settleHost } from './host-report.js';
 import type { ProbePorts } from './requests.js';
 import { addSplitEvidence } from './split-brain.js';
 import { addStartEvidence } from './start-evidence.js';
@@ -38,10 +39,27 @@ export async function probeCluster(
   const first = await addHostReport(probed, kept, report === undefined ? readHost : () => report);
   // A member that was just stopping may have applied more after the others were asked.
   const mayBeAhead = first.host !== kept?.host && findDownMember(first)?.data === 'ahead';
-  const withHost = mayBeAhead ? await addHostReport(await collect(), first, readHost) : first;
-  const task = { isThorough: start === 'thorough', signal, onProgress };
+  const current = mayBeAhead ? await addHostReport(await collect(), first, readHost) : first;
+  const withHost = await addDefragmentationFile(current, report === undefined ? readHost : () => report);
+  // A scan of the data would delay the defragmentation.
+  const isThorough = start === 'thorough' && withHost.defragmentationFile === undefined;
+  const task = { isThorough, signal, onProgress };
   const examined = start === undefined ? withHost : await addStartEvidence(withHost, kept, readHost, task);
   const isSearched =
     split === 'always' || (split === 'suspected' && listSplitCandidates(examined).length > 0);
   return isSearched ? addSplitEvidence(examined, kept, readHost, signal) : examined;
+}
+
+async function addDefragmentationFile(
+  evidence: ClusterEvidence,
+  read: ReadHost | undefined,
+): Promise<ClusterEvidence> {
+  const etcd = evidence.host?.etcd;
+  if (etcd === undefined || read === undefined || !mayBeBlocked(evidence)) {
+    return evidence;
+  }
+  const found = await settleHost(read().then((report) => report.findDefragmentationFile(etcd)));
+  return found.known && found.value !== undefined
+    ? { ...evidence, defragmentationFile: found.value }
+    : evidence;
 }

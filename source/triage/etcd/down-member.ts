@@ -7,6 +7,7 @@ import { listStartCommands, listStopCommands } from '../../etcd/distributions/pr
 import { isAhead } from '../../etcd/identity/choose-side.js';
 import type { ManifestProof } from '../../host/last-run/last-run.js';
 import { repairCommand, type TypedCommand } from '../../messages/typed-command.js';
+import { isDefragmenting } from './defragmentation.js';
 import type { ClusterEvidence, MemberEvidence, ProbeFailure } from './evidence.js';
 import { findHostEtcd, findMemberOnHost } from './host.js';
 import { mayAdviseMove } from './manifest-doubt.js';
@@ -52,7 +53,10 @@ export function findDownMember(evidence: ClusterEvidence): DownMember | undefine
   if (!isDown) {
     return undefined;
   }
-  const causes = selectCauses(evidence, data, () => describeData(evidence, { etcd, data }));
+  // A member that defragments has started, whatever older lines of its log say.
+  const causes = isDefragmenting(evidence)
+    ? []
+    : selectCauses(evidence, data, () => describeData(evidence, { etcd, data }));
   // The kernel drops new connections once the backlog is full.
   const isRunning = isListening || causes.some(isOutOfConnections);
   return {

@@ -18,7 +18,7 @@ import type { LogEvidence } from './log-evidence.js';
 import type { PeerPaths } from './path-evidence.js';
 import type { RunRecord } from './run-evidence.js';
 import type { SplitEvidence } from './split-evidence.js';
-import type { ReadSeries } from './stall-evidence.js';
+import type { ReadSeries, Stall } from './stall-evidence.js';
 import type { Correction, Examination, StartEvidence } from './start/cause.js';
 import type { StoreEvidence } from './store-evidence.js';
 import type { DatabaseSize, RecentWrites } from './write-evidence.js';
@@ -82,12 +82,16 @@ export interface ClusterEvidence {
   readonly history: ClusterHistory;
   /** Latency probes at a fixed rate. Undefined in the inspector, which has the samples of `history`. */
   readonly latencyRounds?: readonly LatencyRound[] | undefined;
+  /** The stalls during all attempts of a command. Undefined in the inspector, which has `history`. */
+  readonly stalls?: readonly Stall[] | undefined;
   /** The result of reading this host's files. If it failed, `host`, `start` or `split` are missing. */
   readonly hostFiles?: ProbeResult<'read'> | undefined;
   /** The etcd that those files describe. */
   readonly host?: HostEvidence | undefined;
   /** Why this host's member does not serve. Undefined while it does, and where nobody asks for the cause. */
   readonly start?: StartEvidence | undefined;
+  /** The file that a defragmentation of this host's member is writing. Only searched while the member is blocked. */
+  readonly defragmentationFile?: string | undefined;
   /** The log of this host's member while it runs. */
   readonly hostLog?: (ProbeResult<LogEvidence> & { readonly readAtMs: number }) | undefined;
   /** The supervisor's record of this host's member, whether it runs or not. */

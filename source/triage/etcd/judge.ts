@@ -39,6 +39,7 @@ import { refusalsRule } from './rules/refusals.js';
 import { sameClusterRule } from './rules/same-cluster.js';
 import { responseTimesRule } from './rules/slow-members.js';
 import { slowRequestsRule } from './rules/slow-requests.js';
+import { stallsRule } from './rules/stalls.js';
 import { fragmentationRule, quotaRule } from './rules/storage.js';
 import { backupStoreRule } from './rules/stores/judge-stores.js';
 import { versionsRule } from './rules/versions.js';
@@ -55,6 +56,7 @@ const risks = [
   diskSpeedRule,
   endpointsRule,
   clientLoadRule,
+  stallsRule,
   responseTimesRule,
   slowRequestsRule,
   openFilesRule,
@@ -142,7 +144,8 @@ function rankFinding(finding: Finding, all: readonly Finding[]): number {
   }
   const isLossUnexplained = rule === 'same-cluster' && !all.some(explainsOtherData);
   const isUrgent = rule === 'split-brain' || code === 'force-new-cluster-set' || isLossUnexplained;
-  return link !== undefined && isUrgent ? -1 : rankLink(link);
+  // A defragmentation causes shortages of its own, and a higher limit often needs a restart.
+  return link !== undefined && (isUrgent || code === 'defragmenting') ? -1 : rankLink(link);
 }
 
 /** A store without Raft has no links, and the links of a replaced cluster cannot be observed. */
@@ -172,8 +175,9 @@ const shortenUnknown = (finding: Finding<EtcdRule>): Finding<EtcdRule> =>
  * looks the same. A cause on this host makes it 2.
  */
 export function triageExitCode(evidence: ClusterEvidence, findings: readonly Finding[]): TriageExitCode {
-  const isCause = ({ cause, rule, severity, link, explainsSlowness }: Finding): boolean =>
+  const isCause = ({ cause, code, rule, severity, link, explainsSlowness }: Finding): boolean =>
     cause !== undefined ||
+    code === 'defragmenting' ||
     link === 'peers' ||
     rule === 'clock' ||
     (link === 'host' && explainsSlowness === true) ||

@@ -30,6 +30,8 @@ export interface LogEvidence {
   readonly clockDrifts?: readonly ClockDrift[];
   /** The defragmentations that ended in the last `slowWindowMs`, the oldest first. */
   readonly defragmentations?: readonly Defragmentation[];
+  /** The wall time at which the present run began a defragmentation whose end it has not logged. */
+  readonly defragmentingSinceMs?: number | undefined;
 }
 
 export interface Defragmentation {

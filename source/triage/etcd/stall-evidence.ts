@@ -31,3 +31,22 @@ export interface PeerTraffic {
   /** Retransmissions, except for segments that the other end has reported as duplicates. */
   readonly lost: number;
 }
+
+/** Clients with the usual timeouts notice a stall of this length. */
+export const stallMinMs = 2_000;
+
+/** A period of one diagnosis in which the member `id` did not respond. */
+export interface Stall {
+  readonly id: bigint;
+  /** Wall times. */
+  readonly startMs: number;
+  readonly endMs: number;
+  /** The part of the period in which etcdscope itself ran, and would have read a response. */
+  readonly silentMs: number;
+  /** False if the stall may have begun before the diagnosis. */
+  readonly hasRespondedBefore: boolean;
+  readonly isOver: boolean;
+  /** True if requests failed at once, as they do during a restart. */
+  readonly wasRefused: boolean;
+  readonly haveOthersResponded: boolean;
+}

@@ -5,7 +5,7 @@ import type { ConnectOptions } from '../../etcd/connect/options.js';
 import type { HostSqlStore } from '../../etcd/distributions/sql-store.js';
 import type { HostFiles } from '../../host/host-files.js';
 import type { HostProbes } from '../collect/host-report.js';
-import { observe } from '../collect/observe.js';
+import { observe, observeOrDefault } from '../collect/observe.js';
 import type { HostSqlStoreEvidence } from '../etcd/evidence.js';
 import type { StartCause } from '../etcd/start/cause.js';
 import { readDisks } from './disk/data-disk.js';
@@ -32,6 +32,11 @@ export function createHostProbes(host: HostFiles, ports: HostPorts): HostProbes 
   return {
     examineHost: (evidence, configured) => examineHost(host, { ...evidence, host: configured }, ports),
     readDisks: (etcd) => readDisks(host, etcd),
+    async findDefragmentationFile(etcd) {
+      const { findDefragmentationFile } = await import('./disk/defragmentation-file.js');
+      const gap = { probe: 'the search for a defragmentation', hides: 'member' } as const;
+      return observeOrDefault(gap, findDefragmentationFile(host, etcd), undefined);
+    },
     readLog: async (etcd) =>
       (await import('./logs/running-member.js')).readLogEvidence(host, etcd, openedAtMs),
     readRuns: async (etcd) => (await import('./logs/run-record.js')).readRunRecord(host, etcd, openedAtMs),

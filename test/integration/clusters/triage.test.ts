@@ -3,7 +3,7 @@ import { chooseVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { checkHealthy, healthyClusters } from '../../support/triage/healthy-clusters.js';
 import { defragmentOneByOne, restartOneByOne } from '../../support/triage/moved-leaders.js';
 import { repairFullQuota, replaceLostMember } from '../../support/triage/repairs.js';
-import { findSlowMember } from '../../support/triage/slow-member.js';
+import { findSlowMember, findStall } from '../../support/triage/slow-member.js';
 
 for (const cluster of healthyClusters) {
   test(`triage says nothing untrue about a healthy cluster: ${cluster.name}`, async (t) => {
@@ -52,5 +52,11 @@ for (const version of chooseVersions(['3.4', '3.7'])) {
 test('etcd 3.6: defragmentation by another program is not taken for an unstable leader', async (t) => {
   if (haveEtcd(t, '3.6')) {
     await defragmentOneByOne(t, '3.6');
+  }
+});
+
+test('etcd 3.6: triage reports a stall that ends before its probes time out', async (t) => {
+  if (haveEtcd(t, '3.6')) {
+    await findStall(t, '3.6');
   }
 });

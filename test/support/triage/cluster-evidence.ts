@@ -10,9 +10,9 @@ import type {
   ProbeFailureReason,
 } from '../../../source/triage/etcd/evidence.js';
 import { extendHistory } from '../../../source/triage/etcd/history.js';
-import { type ExamplePage, writeExamplePage } from '../etcd/example-page.js';
-
 /** Evidence of a healthy cluster, with the values of real members, for tests to change. */
+import type { Stall } from '../../../source/triage/etcd/stall-evidence.js';
+import { type ExamplePage, writeExamplePage } from '../etcd/example-page.js';
 
 export const probedAtMs = Date.UTC(2026, 10, 21, 10, 42, 7);
 export const clusterId = 0xcdf818194e3a8c32n;
@@ -173,3 +173,16 @@ export function hostOf(change: Partial<HostEtcd> = {}): HostEvidence {
     readAtMs: probedAtMs,
   };
 }
+
+/** A stall that has just ended. */
+export const stallOf = (ordinal: number, silentMs: number, change: Partial<Stall> = {}): Stall => ({
+  id: memberId(ordinal),
+  startMs: probedAtMs - silentMs,
+  endMs: probedAtMs,
+  silentMs,
+  hasRespondedBefore: true,
+  isOver: true,
+  wasRefused: false,
+  haveOthersResponded: false,
+  ...change,
+});

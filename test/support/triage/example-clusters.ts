@@ -29,6 +29,7 @@ import {
   observed,
   probedAtMs,
   silentMember,
+  stallOf,
   unstartedMember,
   withMetrics,
   withStatus,
@@ -278,6 +279,17 @@ export const exampleClusters: Readonly<Record<EtcdRule, readonly ClusterEvidence
   'apply-lag': [
     withLog({ appliedIndex: 31_198_118, revision: 29_247_467 }),
     withLog({ appliedIndex: 31_198_118 }),
+  ],
+  stalls: [
+    clusterOf(membersOf(3), {
+      host: hostOf(),
+      hasReadTimeout: true,
+      defragmentationFile: '/var/lib/etcd/member/snap/db.tmp.4711',
+    }),
+    clusterOf(
+      [1, 2, 3].map((ordinal) => withMetrics(ordinal)),
+      { stalls: [stallOf(2, 12_000, { haveOthersResponded: true })] },
+    ),
   ],
   'response-times': [withSlowMember()],
   'host-resources': [

@@ -53,6 +53,21 @@ export async function findSlowMember(
   });
 }
 
+/** The member responds before any probe has timed out. */
+export async function findStall(t: TestContext, version: EtcdVersion): Promise<void> {
+  const etcd = await start(t, version, 1);
+  const [pid] = etcd.pids();
+  assert.ok(pid !== undefined);
+  process.kill(pid, 'SIGSTOP');
+  const [{ findings, code }] = await Promise.all([
+    triage(etcd.endpoints, ['--command-timeout', '300s', '--dial-timeout', '60s']),
+    pause(10_000).then(() => process.kill(pid, 'SIGCONT')),
+  ]);
+  const stall = findings.find((each) => each.code === 'member-stalled');
+  // From another host, the network may be the cause.
+  assert.deepEqual([stall?.subject, stall?.severity, code], ['m1', 'ok', 0]);
+}
+
 /**
  * Before 3.4.38, a member that receives data while it is defragmented can be corrupted. So defragmentation
  * does not begin while one is behind.

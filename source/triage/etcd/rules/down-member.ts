@@ -13,6 +13,7 @@ import type { Text } from '../../../messages/message.js';
 import { message } from '../../../messages/message.js';
 import { onExamined, onThisHost } from '../../../messages/typed-command.js';
 import { type Advice, addNote, joinSteps, listSteps, type Verdict } from '../../finding.js';
+import { isDefragmenting, waitForDefragmentation } from '../defragmentation.js';
 import {
   type DownMember,
   describeData,
@@ -266,6 +267,9 @@ export function suggestWithoutQuorum(evidence: ClusterEvidence, forOthers: Text)
   }
   if (listBrokenVoterPaths(evidence).length > 0) {
     return { next: repairPathFirst };
+  }
+  if (isDefragmenting(evidence)) {
+    return { next: joinSteps(waitForDefragmentation, forOthers) };
   }
   const found = findDownMember(evidence);
   if (found?.causes.some(isPending) === true) {

@@ -25,6 +25,7 @@ import {
 import { findValue } from '../probe-result.js';
 import { memberLabel } from '../responding-members.js';
 import { describeUnmeasuredHosts } from '../slowness/culprits.js';
+import { stallMinMs } from '../stall-evidence.js';
 
 const groupsShown = 3;
 
@@ -69,8 +70,14 @@ export const slowRequestsRule = defineRule(
   { all: ['follows-slowness'] },
 );
 
-/** Clients with the usual timeouts notice a stall of this length. */
-const stallMinMs = 2 * secondMs;
+export const defragmentationImpact =
+  'a defragmentation blocks all reads and writes of its member until it has finished';
+
+export const adviseOnDefragmentations = (name: string, condition = ''): readonly Text[] => [
+  message`${condition}find the job that defragments ${name}: a systemd timer (${hostCommand('systemctl', 'list-timers')}), a cron job, a CronJob or a backup sidecar`,
+  'make the job run at most once a day, and only if much of the database file is unused',
+];
+
 /** An operator may well run `reclaim` or `repair` twice in a row. */
 const stallsMin = 3;
 
@@ -99,12 +106,9 @@ function judgeDefragmentations(
       code: 'slow-requests-logged',
       subject: name,
       title: `${name} was defragmented ${formatCount(all.length, 'time')} in the last ${slowWindowMs / minuteMs} minutes, and served nothing for up to ${duration(longestMs)} each time`,
-      why: 'a defragmentation blocks all reads and writes of its member until it has finished',
+      why: defragmentationImpact,
       evidence: `the log of etcd shows stalls of ${duration(sumOf(stalls, ({ tookMs }) => tookMs))} in total. The last stall took ${duration(last.tookMs)}, and ended ${end}`,
-      next: [
-        message`find the job that defragments ${name}: a systemd timer (${hostCommand('systemctl', 'list-timers')}), a cron job, a CronJob or a backup sidecar`,
-        'make the job run at most once a day, and only if much of the database file is unused',
-      ],
+      next: adviseOnDefragmentations(name),
       explainsSlowness: true,
     },
   ];

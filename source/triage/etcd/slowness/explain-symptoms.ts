@@ -35,6 +35,9 @@ export function explainSymptoms<F extends Finding>(
       : [];
   const rewrite = (finding: F): F => {
     const [root, harms] = [findRoot(finding), listHarms(finding)];
+    if (root !== finding && root.code === 'defragmenting') {
+      return { ...finding, next: root.next, commands: [] };
+    }
     if (root !== finding) {
       const caution = isFailure(finding) ? '. A restart does not help' : '';
       return { ...finding, next: `fix the likely cause first: ${root.title}${caution}`, commands: [] };
@@ -67,7 +70,7 @@ function findCause<F extends Finding>(
       // A symptom that names its own cause keeps its advice.
       (hasTrait(symptom, 'follows-slowness') && !symptom.explainsSlowness) ||
       (hasTrait(symptom, 'follows-shortage') && canInflate(cause, symptom)) ||
-      (isFailure(symptom) && cause.severity === 'critical'),
+      (isFailure(symptom) && (cause.severity === 'critical' || cause.code === 'defragmenting')),
   );
   const silent = () => findVoters(evidence).filter(({ status }) => !status.known);
   const names = subject === wholeCluster ? silent().map(memberLabel) : members;

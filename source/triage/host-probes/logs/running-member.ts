@@ -22,7 +22,7 @@ import { findOomKill } from './kernel-log.js';
 import { readLoggedLosses, showsWipe } from './manager-log.js';
 import { listLoggedRefusals } from './refusals.js';
 import { findRepeatedError } from './repeated-error.js';
-import { listDefragmentations } from './slow/defragmentations.js';
+import { findOpenDefragmentation, listDefragmentations } from './slow/defragmentations.js';
 import { parseSlowLine } from './slow/slow-line.js';
 import { sumUpSlowRequests } from './slow/slow-requests.js';
 
@@ -84,6 +84,7 @@ export async function readLogEvidence(
     refusals: listLoggedRefusals(listSince(minuteMs), nowMs),
     clockDrifts: listClockDrifts(recent, nowMs),
     defragmentations: listDefragmentations(recent),
+    defragmentingSinceMs: last.fatal || last.end ? undefined : findOpenDefragmentation(recent),
     addedIds: listAddedIds(last, nowMs),
     clusterMismatch: findRepeatedError(
       listSince(callPauseMs).filter(({ message }) => message.startsWith('request cluster ID mismatch')),
