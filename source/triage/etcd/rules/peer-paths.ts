@@ -50,6 +50,9 @@ export const peerPathsRule = defineRule('peer-paths', 'members', codes, judgePee
   'own-peer-port-closed': ['follows-restart'],
 });
 
+const lacksListener = ({ fault }: BrokenPath): boolean =>
+  fault.step === 'inbound' && fault.reason === 'not-listening';
+
 /** Reports the step at which the path from this host to a peer fails. */
 export function judgePeerPaths(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   const probed = findPeerPaths(evidence);
@@ -59,7 +62,9 @@ export function judgePeerPaths(evidence: ClusterEvidence): readonly Verdict<Code
   }
   // The old addresses of members that have moved usually have no route either.
   const hasMoved = all.some(({ fault }) => fault.step === 'moved');
-  const paths = all.filter(({ fault }) => !hasMoved || fault.step !== 'route');
+  const paths = all
+    .filter(({ fault }) => !hasMoved || fault.step !== 'route')
+    .toSorted((one, other) => Number(lacksListener(other)) - Number(lacksListener(one)));
   const isWorking = hasQuorum(evidence);
   const ownId = findMemberOnHost(evidence)?.id;
   const failsReads = evidence.memberReads?.some(({ id, result }) => id === ownId && !result.known) === true;
@@ -221,14 +226,19 @@ function advise(
         next: `repair the network interface or the routes of this host. ${then}`,
         commands: [hostCommand('ip', '-brief', 'address'), hostCommand('ip', 'route')],
       };
-    case 'tcp':
+    case 'tcp': {
+      const opening = adviseOpening(access, 'each member’s host');
+      const check = message`check ${setting('listen-peer-urls')} on ${names}`;
       return {
         title: `this host cannot reach ${names} on ${formatPorts(blocked)}`,
-        ...joinAdvice(
-          adviseOpening(access, 'each member’s host'),
-          message`if the peer port is open, check ${setting('listen-peer-urls')} on ${names}`,
-        ),
+        // The hosts of a cluster usually get their settings from one template.
+        ...(findPeerPaths(evidence)?.broken.some(lacksListener)
+          ? {
+              next: message`${check}, because it is wrong on this host. If it is right there, check their firewalls`,
+            }
+          : joinAdvice(opening, message`if the peer port is open, ${check}`)),
       };
+    }
     case 'tls':
       return {
         title: `large packets are lost on the path to ${names}`,
@@ -261,7 +271,7 @@ function advise(
     case 'inbound':
       return {
         title: `the other members cannot connect to ${names} on port ${ports}`,
-        ...(group.some(({ fault }) => fault.step === 'inbound' && fault.reason === 'not-listening')
+        ...(group.some(lacksListener)
           ? {
               next: message`add the peer URL of the member list to ${setting('listen-peer-urls')}, and restart etcd`,
             }

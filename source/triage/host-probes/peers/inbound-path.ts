@@ -10,8 +10,8 @@ import type { PathFault } from '../../etcd/path-evidence.js';
 interface Observed {
   /** True if this host has connected to the member's own peer URL. */
   readonly isConnected: boolean;
-  /** True if the member responds to clients. */
-  readonly isServing: boolean;
+  /** True if the member has opened its listeners. */
+  readonly hasStarted: boolean;
   /** True if another member runs, and so dials this member. */
   readonly hasPeers: boolean;
 }
@@ -19,7 +19,7 @@ interface Observed {
 /** Finds out whether the others can connect to this host's member. Rejects on a system without `/proc`. */
 export async function findInboundFault(
   { peerUrls: [text = ''] }: KnownMember,
-  { isConnected, isServing, hasPeers }: Observed,
+  { isConnected, hasStarted, hasPeers }: Observed,
 ): Promise<PathFault | undefined> {
   const [url] = parseUrls('', text);
   // An address that is not on this host may lead here through NAT or a proxy.
@@ -31,7 +31,7 @@ export async function findInboundFault(
     return (await isPortBlocked(url)) ? { step: 'inbound', reason: 'blocked' } : undefined;
   }
   if (!isConnected) {
-    return isServing ? { step: 'inbound', reason: 'not-listening' } : undefined;
+    return hasStarted ? { step: 'inbound', reason: 'not-listening' } : undefined;
   }
   // Most firewalls let a host reach itself, so that connection proves nothing. But each running peer keeps connections
   // open, so a port without any connection is not reached.

@@ -6,6 +6,7 @@ import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { connectPort } from '../../../host/network/connect-port.js';
+import { isSameSocket, parseUrls } from '../../../host/network/flag-urls.js';
 import { isRepeatedProbe, noteFailure, noteGap } from '../../../host/probe-budget.js';
 import { findDownMember, isListComplete } from '../../etcd/down-member.js';
 import type { ClusterEvidence } from '../../etcd/evidence.js';
@@ -14,7 +15,7 @@ import type { BrokenPath, PathFault, PeerPaths, UnreachedMember } from '../../et
 import { findValue } from '../../etcd/probe-result.js';
 import { isUnstarted } from '../../etcd/responding-members.js';
 import { listWorkingVoters } from '../../etcd/start/join-obstacle.js';
-import { type Member, readMember } from '../configuration/member.js';
+import { listListeners, type Member, readMember } from '../configuration/member.js';
 import { listConfigured } from '../membership/merge-members.js';
 import { findDialErrors, findRejectedCallers, isProxyError } from './dial-errors.js';
 import { findInboundFault } from './inbound-path.js';
@@ -86,7 +87,8 @@ export async function probePeerPaths(
     const { isConnected = true, outcome } = responses.get(member) ?? {};
     const move = isConnected ? undefined : await findMove(member, etcd, clusterId, options);
     if (move !== undefined || member === own) {
-      const observed = { isConnected, isServing: own?.status.known === true, hasPeers: proven.length > 0 };
+      const hasStarted = own?.status.known === true || waitsWithoutListener(evidence, setup, member);
+      const observed = { isConnected, hasStarted, hasPeers: proven.length > 0 };
       return move ?? findInboundFault(member, observed).catch(() => undefined);
     }
     if (outcome === undefined) {
@@ -136,6 +138,21 @@ export async function probePeerPaths(
     access,
     ...(evidence.host?.stored && { lists }),
   };
+}
+
+/**
+ * Before its first quorum, a member responds to no client. Its client port is then open, but another process could
+ * hold that port. So its settings must lack the peer URL too.
+ */
+function waitsWithoutListener({ host }: ClusterEvidence, setup: Member, { peerUrls }: KnownMember): boolean {
+  const [url] = parseUrls('', peerUrls[0] ?? '');
+  const listeners = listListeners(setup).filter(({ flag }) => flag === 'listen-peer-urls');
+  return (
+    host?.isListening === true &&
+    url !== undefined &&
+    listeners.length > 0 &&
+    !listeners.some((listener) => isSameSocket(url, listener))
+  );
 }
 
 /**

@@ -123,6 +123,22 @@ test('a peer port without callers is no fault of a member that has just started'
   ]);
 });
 
+test('a missing listener of this host comes before the closed peer ports of the others', () => {
+  const faults = [
+    { step: 'tcp', otherPort: 2379 },
+    { step: 'inbound', reason: 'not-listening' },
+  ] as const;
+  const broken = faults.map((fault, index) => {
+    const name = `m${2 - index}`;
+    return { name, url: `https://${name}:2380`, isLearner: false, fault, seenAtMs: probedAtMs };
+  });
+  const hostChecks = { services: observed({ running: [], causes: [] }), paths: { broken, proven: [] } };
+  assert.deepEqual(judgePath(faults[0], withMetrics(1), { hostChecks }), [
+    'own-peer-port-closed',
+    'peer-port-blocked',
+  ]);
+});
+
 test('the flags of a member that has stopped during the check are not blamed for its closed peer port', () => {
   const judge = (reason: 'timeout' | 'unreachable') =>
     judgePath({ step: 'inbound', reason: 'not-listening' }, withMetrics(1), {
