@@ -9,7 +9,13 @@ import type { ClusterEvidence } from '../evidence.js';
 import { findHostEtcd, isManagedCluster, parseInitialCluster, sharesUrl } from '../host.js';
 import { findValue } from '../probe-result.js';
 import type { Correction, StartCause } from './cause.js';
-import { type Addition, findAddition, findOtherInitialList, judgeMemberPast } from './member-past.js';
+import {
+  type Addition,
+  findAddition,
+  findOtherInitialList,
+  haveSameUrls,
+  judgeMemberPast,
+} from './member-past.js';
 import { fatalMessages } from './messages/etcd.js';
 
 export const isSetToJoin = ({ settings }: HostEtcd): boolean =>
@@ -62,6 +68,22 @@ export function findJoinMismatch(
 /** etcd derives the cluster id from `--initial-cluster`, so new members with different lists reject each other. */
 export function findBootstrapMismatch(evidence: ClusterEvidence): Correction | undefined {
   const peer = findOtherInitialList(evidence);
+  if (peer !== undefined && haveSameUrls(peer.members, findValue(evidence.host?.stored)?.members ?? [])) {
+    return {
+      id: 'initial-cluster',
+      concerns: 'configuration',
+      title: 'its first start had another token than the first start of a peer',
+      evidence: [
+        `${safeText(peer.peerUrls.join())} has the same members with other ids`,
+        'neither has had a leader, and this host has no keys',
+      ],
+      next: [
+        message`if the cluster should have data, find it first. If it is new, use the same ${setting('initial-cluster-token')} on every host`,
+        'etcd keeps the token of its first start. So on each host that had another token at that start and has no keys, stop etcd, move the directory "member" out of its data directory, and start etcd',
+      ],
+      isLastStep: true,
+    };
+  }
   const format = (members: Addition['members'] = []): string =>
     safeText(
       members

@@ -33,21 +33,28 @@ export function judgeMemberPast(evidence: ClusterEvidence): MemberPast | undefin
   return start?.causes.some(({ id }) => settingCauses.includes(id)) ? 'never-started' : 'unknown';
 }
 
-/** Finds a peer that has bootstrapped with other members than this host, if neither has ever had a leader. */
+/** Finds a peer that has bootstrapped with other members or another token than this host, if neither has ever had a leader. */
 export function findOtherInitialList(evidence: ClusterEvidence): PeerList | undefined {
   const own = findValue(evidence.host?.stored)?.members ?? [];
   if (own.length === 0 || hasHadLeader(own) || !hasNoWrites(evidence) || showsEarlierRun(evidence)) {
     return undefined;
   }
-  const joinUrls = (members: readonly KnownMember[]) =>
-    members
-      .flatMap(({ peerUrls }) => peerUrls)
-      .toSorted()
-      .join();
+  // etcd derives a member's id from its peer URLs and the token.
+  const hasOtherId = ({ id }: KnownMember) =>
+    id !== undefined && own.every((each) => each.id !== undefined && each.id !== id);
   return evidence.start?.paths?.lists?.find(
-    ({ members }) => members.length > 0 && joinUrls(members) !== joinUrls(own),
+    ({ members }) => members.length > 0 && (!haveSameUrls(members, own) || members.every(hasOtherId)),
   );
 }
+
+const joinUrls = (members: readonly KnownMember[]): string =>
+  members
+    .flatMap(({ peerUrls }) => peerUrls)
+    .toSorted()
+    .join();
+
+export const haveSameUrls = (one: readonly KnownMember[], other: readonly KnownMember[]): boolean =>
+  joinUrls(one) === joinUrls(other);
 
 /** A member needs a leader to publish its client URLs. */
 const hasHadLeader = (members: readonly KnownMember[]): boolean =>

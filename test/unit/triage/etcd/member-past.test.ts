@@ -131,7 +131,15 @@ test('different lists are blamed on the first start only if no side has had a le
     );
   assert.match(advise(listOf(1, 2, 3)), /first start/u);
   assert.doesNotMatch(advise(listOf(1, 2, 3)), /recover/u);
-  for (const advice of [advise(listOf(2, 1)), advise(listOf(1, 2, 3), 9), advise([running(2)])]) {
+  const withOtherIds = listOf(1, 2).map((each) => ({ ...each, id: (each.id ?? 0n) + 100n }));
+  assert.match(advise(withOtherIds), /keeps the token of its first start/u);
+  assert.doesNotMatch(advise(withOtherIds), /recover/u);
+  for (const advice of [
+    advise(listOf(2, 1)),
+    advise(listOf(1, 2, 3), 9),
+    advise(withOtherIds, 9),
+    advise([running(2)]),
+  ]) {
     assert.doesNotMatch(advice, /first start/u);
   }
 });
