@@ -1,6 +1,7 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, shortDuration } from '../../../base/text/quantities.js';
 import { message, setting, type Text } from '../../../messages/message.js';
+import { onExamined } from '../../../messages/typed-command.js';
 import { buildSubject, defineRule, listSteps, reportOk, type Verdict } from '../../finding.js';
 import type { ClusterEvidence } from '../evidence.js';
 import {
@@ -42,11 +43,11 @@ function judgePeerSpeed(evidence: ClusterEvidence): readonly Verdict<'slow-peer-
   const measured = 'round-trip time, p99';
   if (present.length + distant.length > 0) {
     const [tense, shown] = present.length > 0 ? (['is', present] as const) : (['seems', distant] as const);
-    return [reportPaths(evidence, tense, shown, measured)];
+    return [reportPaths(evidence, tense, shown, measured, adviseLeaderMove(evidence, reads))];
   }
   if (reads.length > 0) {
     const heading = `least wait for the peers in ${formatCount(Math.min(...reads.map(({ count }) => count)), 'linearizable read')}`;
-    return [reportPaths(evidence, 'seems', reads, heading)];
+    return [reportPaths(evidence, 'seems', reads, heading, adviseLeaderMove(evidence, reads))];
   }
   if (slow.length > 0) {
     return [reportPaths(evidence, 'was at times', slow, measured)];
@@ -87,6 +88,7 @@ function reportPaths(
   tense: 'is' | 'seems' | 'was at times',
   paths: readonly Path[],
   heading: string,
+  leaderMove?: Text,
 ): Verdict<'slow-peer-network'> {
   // Both ends of a path measure it.
   const pairs = Map.groupBy(paths, ({ names }) => formatList(names.toSorted()));
@@ -108,14 +110,14 @@ function reportPaths(
       ...describeUnmeasuredHosts(evidence, members),
     ],
     next: listSteps(
-      tense === 'was at times' ? undefined : adviseLeaderMove(evidence),
+      leaderMove,
       message`check the network between their hosts for congestion and packet loss. If the distance between the hosts explains the delay, raise ${setting('heartbeat-interval')} to the round-trip time and ${setting('election-timeout')} to ten times that, on all members`,
     ),
   };
 }
 
 /** Longer timeouts only prevent elections. If the leader is the distant member, another leader also makes writes fast. */
-function adviseLeaderMove(evidence: ClusterEvidence): Text | undefined {
+function adviseLeaderMove(evidence: ClusterEvidence, reads: readonly SlowLink[]): Text | undefined {
   const [voters, paths] = [findVoters(evidence), listPaths(evidence, [])];
   const serving = voters.filter(({ status }) => status.known).map(memberLabel);
   const times = serving.flatMap((name) => {
@@ -130,5 +132,20 @@ function adviseLeaderMove(evidence: ClusterEvidence): Text | undefined {
   const leader = findRespondingLeader(evidence)?.member;
   const leaderMs = times.find(({ name }) => leader && name === memberLabel(leader))?.roundTripMs ?? 0;
   const [nearest] = times.toSorted((a, b) => a.roundTripMs - b.roundTripMs);
-  return leaderMs > roundTripGuidanceMs ? adviseNearerLeader(leaderMs, nearest) : undefined;
+  return leaderMs > roundTripGuidanceMs
+    ? adviseNearerLeader(leaderMs, nearest)
+    : adviseByReads(reads, serving, quorumSize(voters.length));
+}
+
+/** The members' round trips need minutes. Reads show at once that the leader is distant, but not how near the others are. */
+function adviseByReads(
+  reads: readonly SlowLink[],
+  voters: readonly string[],
+  quorum: number,
+): Text | undefined {
+  const delayed = reads.map(({ names: [, follower] }) => follower);
+  const [first, ...others] = voters.filter((name) => delayed.includes(name));
+  return first !== undefined && others.length + 1 >= quorum
+    ? message`if ${formatList([first, ...others])} are near each other, let one of them lead: ${onExamined('move-leader', first)}`
+    : undefined;
 }

@@ -17,6 +17,7 @@ const readsMin = 3;
 export const writesPerRead = 4;
 
 export interface SlowLink {
+  /** The leader and the follower. */
   readonly names: readonly string[];
   /** The least time that a read waited for the peers. */
   readonly timeMs: number;

@@ -265,6 +265,20 @@ test('a link is slow if it delays every read of a follower', () => {
   assert.deepEqual(judgeReads([330, 324, 326], slowCommits), ['slow-disk m1']);
 });
 
+test('before the members have measured it, slow reads of a majority suggest another leader', () => {
+  const advise = (...ordinals: readonly number[]) => {
+    const memberReads = ordinals.map((ordinal) => ({
+      id: memberId(ordinal),
+      result: observed({}),
+      latenciesMs: [230, 204, 206],
+    }));
+    const [finding] = listShown(clusterOf([withMetrics(1), withMetrics(2), withMetrics(3)], { memberReads }));
+    return stepsText((finding ?? assert.fail()).next);
+  };
+  assert.match(advise(2, 3), /if m2 and m3 are near each other.*move-leader m2/isu);
+  assert.doesNotMatch(advise(3), /move-leader/u);
+});
+
 test('heavy traffic is a remark that names the client, unless it is this program’s own', () => {
   assert.deepEqual(listCodes(withBusyClient(5e6)), ['ok client-load']);
   assert.match(
