@@ -15,6 +15,8 @@ export interface OwnState extends OwnCluster {
   readonly drill: RunningDrill | undefined;
   /** Wall time of the latest change of a process or the network. */
   readonly changedMs: number;
+  /** True from the end of a drill until the next probe, whose notices would replace the notice about that end. */
+  readonly isDrillJustOver?: boolean;
 }
 
 export type OwnDialog =
@@ -276,7 +278,11 @@ function endOrders(own: OwnState, { orders, problem }: Extract<OwnEvent, { type:
       return step(own);
     }
     const over: Intent = { type: 'notify', tone: 'ok', text: 'The drill is over. Every member runs again.' };
-    return step({ ...own, drill: undefined }, [], problem === undefined ? [...intents, over] : intents);
+    return step(
+      { ...own, drill: undefined, isDrillJustOver: true },
+      [],
+      problem === undefined ? [...intents, over] : intents,
+    );
   }
   return step(own, [], intents);
 }
@@ -285,7 +291,7 @@ function endOrders(own: OwnState, { orders, problem }: Extract<OwnEvent, { type:
 export function watchDrill(own: OwnState, evidence: ClusterEvidence): OwnState {
   const { drill } = own;
   if (drill?.step === undefined || (drill.phase !== 'acting' && drill.phase !== 'watching')) {
-    return own;
+    return own.isDrillJustOver === true ? { ...own, isDrillJustOver: false } : own;
   }
   const { signs } = drill.step;
   const seen = signs.flatMap(({ isSeen }, at) =>

@@ -454,7 +454,9 @@ function noticesOf(
   const { history } = evidence;
   const moved = history.leader !== before.leader ? history.leaderChanges.at(-1) : undefined;
   const leader: readonly Intent[] =
-    moved === undefined ? [] : [describeNewLeader(evidence, moved, ownLeader)];
+    moved === undefined || own?.isDrillJustOver === true
+      ? []
+      : [describeNewLeader(evidence, moved, ownLeader)];
   const members = history.memberChanges
     .filter(({ atMs }) => atMs === evidence.probedAtMs && !isDisturbed(own, atMs))
     .map(({ name, what }): Intent => {

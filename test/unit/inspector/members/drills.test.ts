@@ -87,6 +87,23 @@ test('a drill that is left half-way brings every member back', async () => {
   });
 });
 
+test('an election at the end of a drill does not hide that the drill is over, and a later one is announced', async () => {
+  await withOwnCluster(sizes[0], async (screen, cluster) => {
+    await screen.press('D', 'return');
+    const carryOut = cluster.carryOut.bind(cluster);
+    cluster.carryOut = async (order) => {
+      await carryOut({ type: 'kill', name: 'm2' });
+      await carryOut(order);
+    };
+    await screen.press('D');
+    await screen.advance(1_000);
+    assert.match(screen.frame, /leader m1.*The drill is over/su);
+    await carryOut({ type: 'kill', name: 'm1' });
+    await screen.advance(3_000);
+    assert.match(screen.frame, /m2 was elected leader/u);
+  });
+});
+
 test('a step that failed is offered again', async () => {
   await withOwnCluster(sizes[0], async (screen, cluster) => {
     cluster.carryOut = () => Promise.reject(new ExpectedError('m2 did not start.'));
