@@ -36,14 +36,18 @@ async function listSockets(proc = '/proc') {
   // A kernel without IPv6 has no such table. Half of the sockets would show a listener as missing.
   const ignoreAbsent = (error: unknown) => (findInconclusiveCode(error) ? Promise.reject(error) : '');
   const tables = [await read(`${proc}/net/tcp`), await read(`${proc}/net/tcp6`).catch(ignoreAbsent)];
-  return tables
+  const sockets = tables
     .flatMap((table) => table.split('\n'))
     .map((line) => {
-      const [, local = '', port = '', remote = '', , state, , queue, , , , , , inode] = line
+      const [, local = '', port = '', remote = '', remotePort, state, , queue, , , , , , inode] = line
         .trim()
         .split(/[\s:]+/u);
-      return { local, port: Number.parseInt(port, 16), remote, state, queue, inode };
+      // Listeners with SO_REUSEPORT share their address, and a connection gets its inode only when it is accepted.
+      const id = [local, port, remote, remotePort, state === listenState && inode].join();
+      return [id, { local, port: Number.parseInt(port, 16), remote, state, queue, inode }] as const;
     });
+  // The kernel repeats rows if sockets are added while the table is read.
+  return [...new Map(sockets).values()];
 }
 
 export async function listListeningSockets(proc?: string): Promise<readonly ListeningSocket[]> {
@@ -78,10 +82,13 @@ export interface ClientConnections {
 }
 
 /** Counts the connections of a listener by the client's address, the largest count first. */
-export async function countConnections(listener: ListeningSocket): Promise<readonly ClientConnections[]> {
+export async function countConnections(
+  listener: ListeningSocket,
+  proc?: string,
+): Promise<readonly ClientConnections[]> {
   // A socket has an inode only while a process has it open.
   const isAccepted = ({ inode }: { readonly inode: string | undefined }): boolean => inode !== '0';
-  const atPort = (await listSockets())
+  const atPort = (await listSockets(proc))
     .filter(({ port, state }) => port === listener.port && state !== listenState)
     .filter((socket) => socket.state === establishedState || isAccepted(socket));
   const own = [...Map.groupBy(atPort, ({ local }) => local)].flatMap(([local, sockets]) =>
