@@ -1,15 +1,16 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Clock } from '../../../node-core/ports/clock.js';
 import { openBackend } from '../../../node-core/storage/backend/open.js';
 import type { Backend } from '../../../node-core/storage/backend/types.js';
+import { removeAtEnd } from '../empty-folder.js';
 import { testClock } from './clocks.js';
 
 export function temporaryDirectory(t: Pick<TestContext, 'after'>): string {
   const directory = mkdtempSync(join(tmpdir(), 'etcdscope-backend-'));
-  t.after(() => rmSync(directory, { recursive: true, force: true }));
+  removeAtEnd(t, directory);
   return directory;
 }
 
