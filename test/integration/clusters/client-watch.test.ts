@@ -191,9 +191,8 @@ for (const version of etcdVersions) {
     // From a later revision, etcd 3.4 is asked twice, and the cut could hit the events of the cancelled watch.
     const watch = record(client, { startRevision: 1 });
     await broken;
-    await watch.has('interrupted');
-    assert.deepEqual(watch.revisions(), []);
     await watch.hasRevision(9);
+    assert.deepEqual(watch.kinds().slice(0, 2), ['created', 'interrupted'], 'no event before the cut');
     assert.deepEqual(watch.revisions(), range(2, 9));
     const kinds = watch.kinds().filter((kind) => kind !== 'events');
     assert.deepEqual(kinds, ['created', 'interrupted', 'created']);

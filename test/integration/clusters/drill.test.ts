@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
@@ -7,6 +8,20 @@ import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
 import { temporaryDirectory } from '../../support/node-core/temporary-backend.js';
 import { runProgram, startProgram } from '../../support/program/run-program.js';
+
+/**
+ * Writes an `etcd` with which a drill cannot end by itself: the real etcd runs in another working directory, so its
+ * socket is not where the drill waits for it.
+ * @returns the PATH that has it, and the file to which it writes its process id
+ */
+async function writeUnreachableEtcd(directory: string): Promise<{ PATH: string; pidFile: string }> {
+  const programs = join(directory, 'programs');
+  const pidFile = join(directory, 'pid');
+  await mkdir(programs);
+  const script = `#!/bin/sh\ncd ${programs}\necho $$ > ${pidFile}\nexec ${findEtcd('3.6')?.etcd} "$@"\n`;
+  await writeFile(join(programs, 'etcd'), script, { mode: 0o755 });
+  return { PATH: `${programs}:${process.env['PATH']}`, pidFile };
+}
 
 test('a drill proves that a backup brings the cluster back, and leaves nothing', async (t) => {
   if (!haveEtcd(t, '3.6')) {
@@ -64,7 +79,8 @@ test('a drill proves that a backup brings the cluster back, and leaves nothing',
   });
   assert.deepEqual([untried.code, /no etcd in PATH/u.test(untried.stderr)], [3, true]);
 
-  const stopped = startProgram(['snapshot', 'drill', backup], { env });
+  const { PATH } = await writeUnreachableEtcd(directory);
+  const stopped = startProgram(['snapshot', 'drill', backup, '--etcd'], { env: { ...env, PATH } });
   await eventually('the drill has begun', async () => (await readdir(room)).length > 0);
   stopped.signal('SIGINT');
   assert.equal((await stopped.finished).code, 130);
@@ -83,36 +99,25 @@ test('a killed drill leaves no process and no data, at any time', async (t) => {
   await etcd.etcdctl('snapshot', 'save', backup);
   const room = join(directory, 'room');
   await mkdir(room);
-  // The drill cannot end by itself: this etcd only waits.
-  const programs = join(directory, 'programs');
-  await mkdir(programs);
-  const real = findEtcd('3.6')?.etcd;
-  const started = join(directory, 'started');
-  await writeFile(
-    join(programs, 'etcd'),
-    `#!/bin/sh\necho $$ > ${started}\nexec ${real} --unsafe-no-fsync "$@"\n`,
-    {
-      mode: 0o755,
-    },
-  );
-  const env = { TMPDIR: room, PATH: `${programs}:${process.env['PATH']}` };
+  const { PATH, pidFile } = await writeUnreachableEtcd(directory);
+  const env = { TMPDIR: room, PATH };
   const runsOn = async (pid: number) =>
     (await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '')).includes(room);
 
   const killed = startProgram(['snapshot', 'drill', backup, '--etcd'], { env });
-  const pid = await eventually(
-    'etcd runs',
-    async () => Number(await readFile(started, 'utf8').catch(() => '')) || undefined,
-  );
-  assert.ok(await runsOn(pid));
+  const pid = await eventually('etcd runs', async () => {
+    const written = Number(await readFile(pidFile, 'utf8').catch(() => ''));
+    return (await runsOn(written)) && written;
+  });
   killed.signal('SIGKILL');
   await killed.finished;
   await eventually('etcd has ended', async () => !(await runsOn(pid)));
   await eventually('its data is removed', async () => (await readdir(room)).length === 0);
 
-  const early = startProgram(['snapshot', 'drill', backup], { env });
+  const early = startProgram(['snapshot', 'drill', backup, '--etcd'], { env });
+  // Before the restore, the drill removes another directory, on which a recursive listing would fail.
   await eventually('the restore has begun', async () =>
-    (await readdir(room, { recursive: true })).some((name) => name.endsWith('/data')),
+    (await readdir(room)).some((name) => existsSync(join(room, name, 'data'))),
   );
   early.signal('SIGKILL');
   await early.finished;

@@ -14,19 +14,43 @@ import {
   resultIn,
   startFullCluster,
 } from '../../support/etcd/full-cluster.js';
-import { eventually } from '../../support/eventually.js';
-import { startProgram } from '../../support/program/run-program.js';
+import { type RunningProgram, startProgram } from '../../support/program/run-program.js';
 
-/** Kills the program as soon as its audit log has a line about this action. */
-async function killAfter(cluster: FullCluster, action: string, file: string): Promise<void> {
-  const program = startProgram(reclaimWords(cluster, ['--snapshot', file, '--yes']), {
-    env: { XDG_STATE_HOME: cluster.directory },
+/** Runs inside the program. It holds the run after the audit log has got a line about an action, until SIGUSR2. */
+const holdScript = (action: string) => `
+const files = require('node:fs/promises');
+const released = new Promise((resolve) => process.on('SIGUSR2', resolve));
+const { open } = files;
+files.open = async (...args) => {
+  const file = await open(...args);
+  const append = file.appendFile.bind(file);
+  file.appendFile = async (text) => {
+    await append(text);
+    if (text.includes('"action":"${action}"')) {
+      const keepAlive = setInterval(() => {}, 60_000);
+      process.stderr.write('held by the test\\n');
+      await released;
+      clearInterval(keepAlive);
+    }
+  };
+  return file;
+};
+require('node:module').syncBuiltinESMExports();
+`;
+
+/** Starts a run, and waits until it is held after an action. Otherwise the next step would begin within milliseconds. */
+async function holdAfter(
+  cluster: FullCluster,
+  action: string,
+  ...words: readonly string[]
+): Promise<RunningProgram> {
+  const script = path.join(cluster.directory, 'hold.cjs');
+  await writeFile(script, holdScript(action));
+  const program = startProgram(reclaimWords(cluster, [...words, '--yes']), {
+    env: { XDG_STATE_HOME: cluster.directory, NODE_OPTIONS: `--require=${script}` },
   });
-  await eventually(`${action} is in the audit log`, async () =>
-    (await readActions(cluster)).includes(action),
-  );
-  program.signal('SIGKILL');
-  await program.finished;
+  await program.see('held by the test', 'stderr');
+  return program;
 }
 
 const kills = [
@@ -43,7 +67,9 @@ for (const [version, action] of kills) {
     }
     const cluster = await startFullCluster(t, version);
     const file = path.join(cluster.directory, 'before.db');
-    await killAfter(cluster, action, file);
+    const killed = await holdAfter(cluster, action, '--snapshot', file);
+    killed.signal('SIGKILL');
+    await killed.finished;
     const savedAtMs = (await stat(file)).mtimeMs;
     const rest = await reclaim(cluster, '--snapshot', file, '--yes');
     assert.equal(rest.code, 0, rest.stderr);
@@ -61,15 +87,11 @@ test('a member dies in the middle: the run waits for it, and a stopped run is fi
   }
   const cluster = await startFullCluster(t, '3.6');
   const { etcd } = cluster;
-  const start = () =>
-    startProgram(reclaimWords(cluster, ['--no-snapshot', '--yes']), {
-      env: { XDG_STATE_HOME: cluster.directory },
-    });
-  const stopped = start();
-  await eventually('history is dropped', async () => (await readActions(cluster)).includes('compact'));
+  const stopped = await holdAfter(cluster, 'compact', '--no-snapshot');
   await etcd.kill(2);
   // The run cannot end by itself now, because m3 is needed for the next step.
   stopped.signal('SIGINT');
+  stopped.signal('SIGUSR2');
   const first = await stopped.finished;
   assert.notEqual(first.code, 0);
   assert.match(resultIn(first).message, /stopped as asked, after \d of \d steps\. Run it again to resume/u);
@@ -79,11 +101,9 @@ test('a member dies in the middle: the run waits for it, and a stopped run is fi
   assert.match(refused.stderr, /nothing was done: m3 does not respond/u);
 
   await etcd.restart();
-  const waiting = start();
-  const defragmented = async () =>
-    (await readActions(cluster)).filter((action) => action === 'defragment').length > 0;
-  await eventually('a member is defragmented', defragmented);
+  const waiting = await holdAfter(cluster, 'defragment', '--no-snapshot');
   await etcd.kill(2);
+  waiting.signal('SIGUSR2');
   await etcd.restart();
   const second = await waiting.finished;
   if (second.code !== 0) {

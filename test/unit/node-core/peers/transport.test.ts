@@ -48,12 +48,14 @@ async function startParty(
     socket?: string;
     clock?: Clock;
     origin?: string;
+    peerUrls?: readonly string[];
   } = {},
 ): Promise<Party> {
   const [port = 0] = await freePorts(1);
   const { tls, cluster = clusterId, socket: path, clock = realClock, origin } = options;
   const url =
     path === undefined ? `${tls === undefined ? 'http' : 'https'}://127.0.0.1:${port}` : `unix://${path}`;
+  const { peerUrls = [url] } = options;
   const received: Message[] = [];
   const databases: Buffer[] = [];
   const removed = new Set<bigint>();
@@ -74,7 +76,7 @@ async function startParty(
     handleRequest: async () => ({ status: 404 }),
   };
   const transport = new Transport({
-    identity: { memberId: id, clusterId: cluster, version: '3.6.16', peerUrls: [url], origin },
+    identity: { memberId: id, clusterId: cluster, version: '3.6.16', peerUrls, origin },
     client: createPeerClient(() => tls?.context()),
     clock: keepingAlive(clock),
     service,
@@ -181,7 +183,9 @@ test('a peer that is never reached is complained about once in a while, with the
 });
 
 test('a peer whose process has ended is reported, and not one that only lost its connections', async (t) => {
-  const [a, b, c] = [await startParty(t, 1n), await startParty(t, 2n), await startParty(t, 3n)];
+  // A member takes back a peer that sends its URLs, so the connections would be lost only for milliseconds.
+  const a = await startParty(t, 1n, { peerUrls: [] });
+  const [b, c] = [await startParty(t, 2n), await startParty(t, 3n)];
   introduce(a, b, c);
   await eventually('all are connected', () =>
     [2n, 3n].every((id) => a.transport.activeSinceMs(id) !== undefined),
@@ -190,6 +194,7 @@ test('a peer whose process has ended is reported, and not one that only lost its
   await eventually('one has lost its connections', () => a.transport.activeSinceMs(3n) === undefined);
   await b.transport.close();
   await eventually('the other one is reported', () => a.stopped.includes(2n));
+  assert.equal(a.transport.activeSinceMs(3n), undefined);
   assert.ok(!a.stopped.includes(3n));
 });
 
