@@ -10,6 +10,7 @@ import {
   KVService,
   MaintenanceService,
 } from '../../proto/generated/etcdserverpb.js';
+import { waitForSameData } from '../support/etcd/ask-members.js';
 import { haveEtcd } from '../support/etcd/etcd-binaries.js';
 import { joinEtcd } from '../support/etcd/join-etcd.js';
 import { type NodeClusterMember, startNodeCluster } from '../support/etcd/node-cluster.js';
@@ -59,6 +60,8 @@ async function startWithStoppedFollower(t: TestContext, flags: readonly string[]
   const [first] = cluster.members;
   assert.ok(first !== undefined);
   assert.ok('response' in (await connect(t, first).put('k', 'right')));
+  // A quorum acknowledges the put, and the follower that is stopped need not be part of it.
+  await waitForSameData(cluster.members);
   const { leader } = (await connect(t, first).status()) ?? {};
   for (const member of cluster.members) {
     const id = (await connect(t, member).status())?.header?.memberId;

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { ClusterService, MaintenanceService } from '../../proto/generated/etcdserverpb.js';
+import { askMember } from '../support/etcd/ask-members.js';
 import { chooseVersions, type EtcdVersion, haveEtcd } from '../support/etcd/etcd-binaries.js';
 import { startNodeCluster } from '../support/etcd/node-cluster.js';
 import { startEtcd } from '../support/etcd/start-etcd.js';
@@ -88,9 +89,17 @@ async function runAll(
     const args = line.split(' ').map((word) => ids.get(word)?.toString(16) ?? word);
     // A removed member accepts requests until it stops, and etcdctl would then warn of its retry.
     const asked = position < commands.indexOf('member remove FOLLOWER') ? endpoints : endpoints.slice(0, 1);
+    await Promise.all(asked.map(waitUntilApplied));
     outputs.push(listParts(await runEtcdctl(version, asked, directory, { args })));
   }
   return outputs;
+}
+
+/** etcdctl picks any endpoint, and a member that is behind would answer from its old member list. */
+async function waitUntilApplied(address: string): Promise<void> {
+  await eventually(`${address} has applied all changes`, () =>
+    askMember({ address }, ClusterService.memberList, { linearizable: true }),
+  );
 }
 
 /** Members only accept changes after all have been connected for five seconds, and know the cluster's version. */

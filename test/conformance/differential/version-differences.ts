@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { methods } from '../../support/wire/methods.js';
 import type { CallStep, Step } from '../../support/wire/random-program.js';
 import type { SubjectName } from '../../support/wire/subjects.js';
+import { compactedBefore } from './watch-session.js';
 
 interface Difference {
   readonly version: SubjectName;
@@ -89,6 +90,14 @@ const differences: readonly Difference[] = [
       'request' in step &&
       step.request['role'] === 'root' &&
       areEqualWithout(['perm'], ours, theirs),
+  },
+  {
+    version: '3.4',
+    reason: 'cannot report whether a watch has caught up, so a compaction may end it before it is cancelled',
+    applies: (step, ours, theirs) =>
+      'cancel' in step &&
+      theirs === compactedBefore &&
+      (ours === 'silence' || fieldOf(ours, 'canceled') === 1),
   },
   {
     version: '3.4',

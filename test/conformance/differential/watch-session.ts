@@ -21,6 +21,9 @@ export type Settlement =
   | { readonly by: 'progress'; readonly settled: (seen: Tally) => void }
   | { readonly by: 'tally'; readonly next: () => Promise<Tally> };
 
+/** The result of cancelling a watch that a compaction has ended. */
+export const compactedBefore = 'compacted before';
+
 const progressId = -1n;
 const askAgainMs = 20;
 const settleBoundMs = 5_000;
@@ -59,7 +62,10 @@ export class WatchSession {
     const request = { cancelRequest: { watchId } };
     if (!activeIds(stream).has(watchId)) {
       stream.send(request);
-      return 'silence';
+      const isCompacted = stream.received.some(
+        (each) => each.watchId === watchId && each.compactRevision > 0,
+      );
+      return isCompacted ? compactedBefore : 'silence';
     }
     return this.#answered(stream, ({ canceled, created }) => canceled && !created, request);
   }

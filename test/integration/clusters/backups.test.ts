@@ -178,6 +178,9 @@ test('a member that became a cluster of its own is not asked for a backup', asyn
   t.after(etcd.stop);
   await etcd.etcdctl('put', 'a', '1');
   await etcd.secede(2);
+  // m3 may have been the leader, and a backup during an election gets a warning.
+  const { kv } = connect(t, { endpoints: etcd.endpoints.slice(0, 1) });
+  await eventually('the others have a leader', () => kv.range({ key: Buffer.from('a') }).catch(() => false));
   const directory = temporaryDirectory(t);
   const saved = await runCommand(snapshotCommand, etcd, 'save', '--dir', directory, '-w', 'json');
   assert.deepEqual([saved.code, JSON.parse(saved.stdout).keys], [0, 1]);

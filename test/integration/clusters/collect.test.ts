@@ -66,7 +66,7 @@ for (const version of etcdVersions) {
     assert.deepEqual(lost, ['m3 lost']);
 
     const [, , dead = ''] = etcd.endpoints;
-    const alone = connect(t, { endpoints: [dead], dialTimeoutMs: 300 });
+    const alone = connect(t, { endpoints: [dead] });
     const cutOff = await eventually('the endpoint that was given is known to be dead', async () => {
       const next = await look(alone, second);
       return alone.connection.kind === 'down' ? next : undefined;

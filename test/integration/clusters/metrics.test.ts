@@ -159,25 +159,23 @@ test('a disk that is slow now is found, however quick it was before', async (t) 
   passedMs = 20_000;
 
   const [pid = 0] = etcd.pids();
-  const ended = new AbortController();
-  const write = async (): Promise<void> => {
-    while (!ended.signal.aborted) {
-      await client.kv.put({ key: Buffer.from('a'), value: Buffer.from('b') });
-    }
-  };
-  const writers = Array.from({ length: 20 }, write);
-  try {
-    await eventually('the disk is called slow', async () => {
-      // A write that is under way while the process is stopped takes as long as on a slow disk.
-      process.kill(pid, 'SIGSTOP');
-      await pause(700);
-      process.kill(pid, 'SIGCONT');
-      return (await severity()) === 'warning';
+  await eventually('the disk is called slow', async () => {
+    // Little is written between the stops, because many quick writes would keep the p99 low.
+    let isWriting = true;
+    const writers = Array.from({ length: 20 }, async () => {
+      while (isWriting) {
+        await client.kv.put({ key: Buffer.from('a'), value: Buffer.from('b') });
+      }
     });
-  } finally {
-    ended.abort();
+    await pause(10);
+    // A write that is under way while the process is stopped takes as long as on a slow disk.
+    process.kill(pid, 'SIGSTOP');
+    isWriting = false;
+    await pause(700);
+    process.kill(pid, 'SIGCONT');
     await Promise.all(writers);
-  }
+    return (await severity()) === 'warning';
+  });
 });
 
 test('TLS with client certificates: the certificates of the connection are used', async (t) => {

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { inspect } from 'node:util';
 import { ClusterService, KVService } from '../../../proto/generated/etcdserverpb.js';
-import { waitForSameData } from '../../support/etcd/ask-members.js';
+import { findLeader, waitForSameData } from '../../support/etcd/ask-members.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import {
   type NodeCluster,
@@ -195,6 +195,8 @@ test('a member without the data of the restored cluster is refused in a sentence
   const alone = await startNodeCore([`--data-dir=${second.dataDirectory}`, '--force-new-cluster']);
   t.after(() => alone.stop());
   await put(alone.address, 'alone');
+  // If m2 was the leader, a write that m1 forwards to it before the election is lost.
+  await findLeader([first, third]);
   await put(first.address, 'four');
 });
 

@@ -116,14 +116,16 @@ test('the keys of a load whose client is gone belong to leases that end soon', a
   t.after(etcd.stop);
   const cutOff = connect(t, { endpoints: etcd.endpoints });
   const client = connect(t, { endpoints: etcd.endpoints });
-  const running = writeLoad(stepFor(etcd.endpoints), portsOf(cutOff), never, ({ writes }) => {
-    if (writes > 100) {
+  const step = stepFor(etcd.endpoints);
+  const { figures, leftForMs } = await writeLoad(step, portsOf(cutOff), never, ({ writes, elapsedMs }) => {
+    // On a busy machine, the load can end before it has written that much.
+    if (writes > 100 || elapsedMs >= step.durationMs) {
       cutOff.close();
     }
   });
-  assert.ok((await running).leftForMs > 0);
+  assert.ok(leftForMs > 0);
   const [keys = 0] = await countLeft(client);
-  assert.ok(keys > 100);
+  assert.ok(keys > figures.writes, 'the first key and each acknowledged write are left');
   const { leases } = await client.lease.list();
   assert.ok(leases.length > 0);
   for (const { id } of leases) {

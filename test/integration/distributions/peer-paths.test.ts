@@ -43,6 +43,10 @@ async function startCluster(t: TestContext, peerHost = (ordinal: number) => `10.
     return host.start(`echo $$ >pid; exec etcd ${flags}`);
   });
   const running = await Promise.all(members);
+  // A write needs only two members, and the third may not have its data directory yet.
+  await eventually('all members serve', () =>
+    running.every((each) => each.output().includes('serving client traffic')),
+  );
   const write = () => eventually('a write', () => first.run('etcdctl put k v').catch(() => undefined));
   await write();
   return {

@@ -11,6 +11,7 @@ import { createServer } from 'node:net';
 import { after, type TestContext, test } from 'node:test';
 import { createAuthority, loopbackHosts } from '../../support/etcd/certificates.js';
 import { type EtcdVersion, haveEtcd, skip } from '../../support/etcd/etcd-binaries.js';
+import { eventually } from '../../support/eventually.js';
 import { createServiceHost, type Flags, type ServiceHost } from '../../support/hosts/service-host.js';
 
 const versions: readonly EtcdVersion[] = ['3.4', '3.5', '3.6', '3.7'];
@@ -278,6 +279,10 @@ test('a frozen member is not in its own way, and a second etcd with its port or 
   const host = await createServiceHost(t, '3.5');
   const first = await host.start();
   process.kill(first.pid, 'SIGSTOP');
+  // A process stops only when it next gets a CPU.
+  await eventually('etcd has stopped', () =>
+    readFileSync(`/proc/${first.pid}/stat`, 'utf8').includes(') T '),
+  );
   assert.deepEqual(await host.listCauses(), ['process-frozen']);
   await host.configure({ flags: { 'snapshot-count': '7' } });
   assert.deepEqual(await host.listCauses(), ['process-frozen'], 'it was not restarted after a change');

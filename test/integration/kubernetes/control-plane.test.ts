@@ -20,7 +20,7 @@ import { createStorageProbe } from '../../../source/triage/kubernetes/probe-stor
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { batchPortsOf } from '../../support/etcd/fake-range.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
-import { eventually } from '../../support/eventually.js';
+import { eventually, eventuallySucceeds } from '../../support/eventually.js';
 import { haveKubernetes, kubernetesBinary, startApiServer } from '../../support/kubernetes/api-server.js';
 import { startComponent } from '../../support/kubernetes/component.js';
 import { runProgram } from '../../support/program/run-program.js';
@@ -193,9 +193,9 @@ test('each fault of a control plane is found, also when no API server runs any m
     await apply(lease('master-1', Date.now()));
     await apply(dnsPod);
     await setPodStatus(running);
-    await eventually('the controllers work, and the authority is known', async () => {
+    await eventuallySucceeds('the controllers work, and the authority is known', async () => {
       await api.kubectl(['get', 'lease', '-n', 'kube-system', 'kube-scheduler', 'kube-controller-manager']);
-      return (await api.kubectl(['get', 'cm', '-n', 'kube-system', 'kube-root-ca.crt'])) !== '';
+      await api.kubectl(['get', 'cm', '-n', 'kube-system', 'kube-root-ca.crt']);
     });
     await apply(lease('master-1', Date.now()));
     const findings = await look();

@@ -145,10 +145,15 @@ test('a quota is kept, and the alarm it raises', async (t) => {
 });
 
 test('a lease that runs out takes its keys along', async (t) => {
-  const { member } = await startTestMember(t, { heartbeatMs: 10, electionMs: 50 });
+  let heldMs: number | undefined;
+  const clock = keepingAlive({ ...realClock, monotonicMs: () => heldMs ?? realClock.monotonicMs() });
+  const { member } = await startTestMember(t, { clock, heartbeatMs: 10, electionMs: 50 });
+  // On a busy disk, the put can take longer than the lease lasts.
+  heldMs = realClock.monotonicMs();
   const { ttlSeconds } = await member.grantLease(LeaseGrantRequest.create({ id: 7n, ttl: 0 }));
   assert.equal(ttlSeconds, 1, 'the shortest follows from the election timeout');
   await put(member, 'a', '1', 7n);
+  heldMs = undefined;
   await eventually('the key is gone', async () => (await get(member, 'a')) === undefined);
   assert.equal(await member.findLease(7n), undefined);
   assert.equal(await member.renewLease(7n), 0);
