@@ -21,6 +21,7 @@ import { type SeededRandom, seededRandom } from '../../support/seeded-random.js'
 
 const firstSeed = Number(process.env['TEST_SEED'] ?? 1);
 const histories = Number(process.env['SALVAGE_HISTORIES'] ?? 3);
+const extraHistoriesMax = 30;
 const known = new Map<number, History>();
 
 interface Trial {
@@ -29,14 +30,21 @@ interface Trial {
   readonly label: string;
 }
 
+interface TrialOptions {
+  readonly checkedEntries?: number;
+  /** While this returns false, further histories follow the usual ones, at most `extraHistoriesMax`. */
+  readonly isCovered?: () => boolean;
+}
+
 async function runTrials(
   directory: string,
   choose: (random: SeededRandom) => readonly (readonly [string, Damage])[],
   check: (trial: Trial) => void,
   trials: number,
-  checkedEntries?: number,
+  { checkedEntries, isCovered = () => true }: TrialOptions = {},
 ): Promise<void> {
-  for (let seed = firstSeed; seed < firstSeed + histories; seed += 1) {
+  const endSeed = () => firstSeed + histories + (isCovered() ? 0 : extraHistoriesMax);
+  for (let seed = firstSeed; seed < endSeed(); seed += 1) {
     const history = known.get(seed) ?? (await runHistory(seed));
     known.set(seed, history);
     for (let trial = 0; trial < trials; trial += 1) {
@@ -135,9 +143,11 @@ test('a check of the end of the log accepts sound files, and salvages damaged on
     requireExact(trial);
   };
   for (const checkedEntries of [1, 30]) {
-    await runTrials(directory, () => [], requireSound, 1, checkedEntries);
+    await runTrials(directory, () => [], requireSound, 1, { checkedEntries });
   }
-  await runTrials(directory, (random) => pickSome(random, visibleDamages, 1), requireExact, 3, 30);
+  await runTrials(directory, (random) => pickSome(random, visibleDamages, 1), requireExact, 3, {
+    checkedEntries: 30,
+  });
 });
 
 test('no proven key differs from the truth when both the database and the log are damaged', (t) =>
@@ -189,6 +199,8 @@ test('a changed value that the log no longer has is not proven, next to damage t
       }
     },
     8,
+    // Most damage makes the changed keys stale, so some histories have no changed key that is unverified.
+    { isCovered: () => hidden > 0 },
   );
   assert.ok(hidden > 0, 'no trial has hidden a change');
 });
