@@ -140,7 +140,7 @@ async function play(scenario: Scenario): Promise<readonly string[]> {
   }
   const act = await causeFaults(scenario, writer, keptWrites);
   const machines = allMachines.filter(({ host }) => host.link !== 'gone');
-  const referee = new Referee(machines, writer, keptWrites, diagnoses, transcript);
+  const referee = new Referee(machines, scenario.layout, writer, keptWrites, diagnoses, transcript);
   const world = { machines, act, writer, referee, transcript };
   const prompts = new Prompts(world);
   const { returning, movesLeader, slowPrompt, usesYes, prefersBackup } = scenario.prompts;

@@ -2,6 +2,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Machine } from '../cluster.js';
+import type { Layout } from '../layouts/layout.js';
 import { waitUntil } from '../limits.js';
 import type { Transcript } from '../transcript.js';
 import type { Diagnoses } from './diagnoses.js';
@@ -12,6 +13,8 @@ import type { Writer } from './writer.js';
 const electionMs = 2_500;
 /** Enough for a start and several elections. */
 export const settleMs = 15_000;
+/** etcd's initial corruption check asks one peer after the other. A peer in the same check lets the request time out. */
+const peerCheckMs = 7_000;
 
 /** A printed command with which the program offers to bring back the member of a host. */
 const offer =
@@ -21,6 +24,7 @@ export class Referee {
   /** The number of confirmed plans. */
   confirmations = 0;
   readonly #machines: readonly Machine[];
+  readonly #layout: Layout;
   readonly #writer: Writer;
   readonly #keptWrites: KeptWrites;
   readonly #diagnoses: Diagnoses;
@@ -31,12 +35,14 @@ export class Referee {
   /** Must be created after the faults. @param machines those that still exist */
   constructor(
     machines: readonly Machine[],
+    layout: Layout,
     writer: Writer,
     keptWrites: KeptWrites,
     diagnoses: Diagnoses,
     transcript: Transcript,
   ) {
     this.#machines = machines;
+    this.#layout = layout;
     this.#writer = writer;
     this.#keptWrites = keptWrites;
     this.#diagnoses = diagnoses;
@@ -125,7 +131,8 @@ export class Referee {
       supervisor.willFailOnce = false;
       supervisor.boot();
     }
-    const names = (await this.#awaitWorking(members)).map(({ host }) => host.name);
+    const limitMs = settleMs + (this.#layout.checksCorruption ? peerCheckMs * (members.length - 1) : 0);
+    const names = (await this.#awaitWorking(members, limitMs)).map(({ host }) => host.name);
     if (names.length > 0) {
       this.#transcript.violate(
         'progress',
@@ -135,11 +142,11 @@ export class Referee {
   }
 
   /** Returns those that still do not work after the limit. */
-  async #awaitWorking(machines: readonly Machine[]): Promise<readonly Machine[]> {
+  async #awaitWorking(machines: readonly Machine[], limitMs = settleMs): Promise<readonly Machine[]> {
     const results = await Promise.all(
       machines.map((machine) =>
         waitUntil(
-          settleMs,
+          limitMs,
           async () => (await this.#writer.probe(machine)) && this.#keptWrites.check(machine),
         ),
       ),

@@ -69,6 +69,7 @@ export async function runPhases(host: Host, setup: Setup, phases: readonly strin
 }
 
 const staticPod = {
+  checksCorruption: true,
   scheme: 'https',
   readCertificate: readEtcdCertificate,
   keyPrefix: '/registry/configmaps/default/',

@@ -28,6 +28,8 @@ export interface Layout {
   readonly growsFromOne: boolean;
   /** True if the API server has a manifest and never runs. `repair` would wait for it in vain. */
   readonly hasIdleApiServer?: true;
+  /** True if etcd compares its data with its peers before it serves. */
+  readonly checksCorruption?: true;
   readonly keyPrefix: string;
   readonly dataDirectory: string;
   readonly walDirectory?: string;
