@@ -123,7 +123,8 @@ export const membershipFaults: readonly Fault[] = [
     // A restore by 3.4 keeps the old members in the database. 3.5 before 3.5.26 hides them, and 3.6 counts them again.
     name: 'zombie-members',
     shapes: [1],
-    needs: { hasLearner: false },
+    // Without a Raft snapshot that 3.6 wrote, the remedy begins with an edit of etcd's settings, which no command does.
+    needs: { hasLearner: false, takesSnapshots: true },
     fits: (_, version) => version === '3.6',
     // Only the snapshot of etcd's start proves that a removal is safe. The game's short interval would soon purge it.
     flags: { 'max-snapshots': '1000' },
