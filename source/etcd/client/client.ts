@@ -176,7 +176,7 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
     kv,
     lease: leaseApi(caller),
     cluster: clusterApi(caller, pool.cluster, reads),
-    maintenance: maintenanceApi(caller, (snapshotOptions) => streamSnapshot(caller, snapshotOptions)),
+    maintenance: maintenanceApi(caller, reads, (snapshotOptions) => streamSnapshot(caller, snapshotOptions)),
     auth: authApi(caller),
     watch: (watchOptions, listener) =>
       (watchOptions.isReplay === true ? replays : watches).watch(watchOptions, listener),
@@ -373,6 +373,7 @@ function streamSnapshot(
 
 function maintenanceApi(
   caller: Caller,
+  reads: ReadQueue,
   snapshot: (options?: CallOptions) => AsyncIterable<SnapshotResponse>,
 ): MaintenanceApi {
   return {
@@ -386,7 +387,11 @@ function maintenanceApi(
       caller.call(
         { ...localReadPolicy('status'), inEveryEtcd: true, needsNoRaft: true, mayWorkWithoutLogin: true },
         options,
-        (attempt) => readStatus(caller, attempt),
+        async (attempt) => {
+          const status = await readStatus(caller, attempt);
+          reads.noteDatabaseSize(status.dbSize);
+          return status;
+        },
       ),
     defragment: (options) =>
       caller.callUnary(MaintenanceService.defragment, {}, localWritePolicy('defragment'), options),

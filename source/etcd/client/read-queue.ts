@@ -10,6 +10,8 @@ import type { ClientEnvironment } from './environment.js';
 const slowRead = { first: { roundTrips: 2, extraMs: 15 }, next: { roundTrips: 1.25, extraMs: 6 } } as const;
 /** A few slow reads prove nothing, and a few fast reads do not end a costly time. */
 const score = { first: 3, slow: 1, fast: -2, proven: 6, max: 10 } as const;
+/** A buffer is slow to copy with about 100,000 keys. In a smaller database, slow reads have another cause, such as a busy host. */
+const databaseBytesMin = 10_000_000;
 /** A read that hangs must not hold up the others for its whole timeout. */
 const waitMaxMs = 3_000;
 /**
@@ -28,6 +30,7 @@ export class ReadQueue {
   readonly #readIdleMs: () => number;
   readonly #listeners: (() => void)[] = [];
   #isProven = false;
+  #hasSeenLargeDatabase = false;
   #roundTripMs = Number.POSITIVE_INFINITY;
   /** The evidence for costly reads, from the reads that found at most one key. */
   #score = 0;
@@ -47,6 +50,12 @@ export class ReadQueue {
 
   onCostChange(listener: () => void): void {
     this.#listeners.push(listener);
+  }
+
+  /** Takes the size of a member's database file, which a compaction does not reduce. */
+  noteDatabaseSize(bytes: number): void {
+    this.#hasSeenLargeDatabase ||= bytes >= databaseBytesMin;
+    this.#setScore(this.#score);
   }
 
   /** Times a request that reads no key, so that a slow link is not taken for costly reads. */
@@ -85,7 +94,7 @@ export class ReadQueue {
   #setScore(value: number): void {
     const wasProven = this.#isProven;
     this.#score = value;
-    this.#isProven = value >= score.proven || (wasProven && value > 0);
+    this.#isProven = wasProven ? value > 0 : value >= score.proven && this.#hasSeenLargeDatabase;
     for (const listener of wasProven === this.#isProven ? [] : this.#listeners) {
       listener();
     }

@@ -20,6 +20,10 @@ test('a watch goes without previous values while reads of etcd 3.4 are costly, a
   const client = connect(t, { endpoints: etcd.endpoints });
   const key = bytes('/limit');
   const read = () => client.kv.range({ key, serializable: true });
+  async function readSlowly(): Promise<void> {
+    process.kill(pid, 'SIGSTOP');
+    await Promise.all([read(), pause(frozenMs).then(() => process.kill(pid, 'SIGCONT'))]);
+  }
   const messages: WatchMessage[] = [];
   const listChanges = () =>
     messages
@@ -36,9 +40,17 @@ test('a watch goes without previous values while reads of etcd 3.4 are costly, a
   for (let count = 0; count < 10; count += 1) {
     await client.cluster.memberList({});
   }
+  await client.maintenance.status();
+  for (let count = 0; count < 6; count += 1) {
+    await readSlowly();
+  }
+  assert.ok(!client.areReadsCostly(), 'a small database has no large buffer');
+  for (let megabyte = 0; megabyte < 11; megabyte += 1) {
+    await client.kv.put({ key: bytes('/filler'), value: new Uint8Array(1 << 20) });
+  }
   await eventuallySucceeds('reads are costly', async () => {
-    process.kill(pid, 'SIGSTOP');
-    await Promise.all([read(), pause(frozenMs).then(() => process.kill(pid, 'SIGCONT'))]);
+    await client.maintenance.status();
+    await readSlowly();
     assert.ok(client.areReadsCostly());
   });
   await change('3', ['1→2', '?→3']);

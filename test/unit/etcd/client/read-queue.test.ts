@@ -5,7 +5,14 @@ import type { CallOptions } from '../../../../source/etcd/client/api.js';
 import { ReadQueue } from '../../../../source/etcd/client/read-queue.js';
 
 /** A queue that has timed one member list and one range, on a clock that only the test moves. */
-async function prepare({ version = '3.4.23', roundTripMs = 1, readMs = 80, count = 0, isBusy = false } = {}) {
+async function prepare({
+  version = '3.4.23',
+  roundTripMs = 1,
+  readMs = 80,
+  count = 0,
+  isBusy = false,
+  databaseBytes = 60_000_000,
+} = {}) {
   let nowMs = 0;
   /** Each timer with its delay. */
   const timers = new Map<() => void, number>();
@@ -25,6 +32,7 @@ async function prepare({ version = '3.4.23', roundTripMs = 1, readMs = 80, count
   };
   const timeRange = (ms: number, isSerializable = true) =>
     queue.timeRange(version, isSerializable, respondAfter(ms));
+  queue.noteDatabaseSize(databaseBytes);
   await queue.timeRoundTrip(respondAfter(roundTripMs));
   await timeRange(readMs);
   const sent: PromiseWithResolvers<void>[] = [];
@@ -129,6 +137,16 @@ test('reads never count as costly while this process is too busy to take their r
     await timeRange(80);
   }
   assert.equal(queue.areReadsCostly, false);
+});
+
+test('slow reads count as costly only once the database is large enough for a mass deletion', async () => {
+  const { queue, timeRange } = await prepare({ databaseBytes: 2_000_000 });
+  for (let read = 0; read < 50; read += 1) {
+    await timeRange(80);
+  }
+  assert.equal(queue.areReadsCostly, false);
+  queue.noteDatabaseSize(60_000_000);
+  assert.equal(queue.areReadsCostly, true);
 });
 
 test('a clock that is set back during a member list makes no read slow', async () => {
