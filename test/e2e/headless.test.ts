@@ -103,8 +103,6 @@ for (const version of oldestAndNewest) {
     }
     const etcd = await startEtcd({ version, members: 3 });
     t.after(etcd.stop);
-    // A member lists the client URLs that it has applied. The health check is a linearizable read on each member.
-    await etcd.etcdctl('endpoint', 'health');
     const theirs = parseEtcdctl(await etcd.etcdctl('member', 'list', '-w', 'json')) as {
       header: { cluster_id: string };
       members: { ID: string; name: string; peerURLs: string[]; clientURLs: string[] }[];

@@ -41,13 +41,6 @@ async function createHost(
   };
 }
 
-/** Stops m1 in an orderly way, which puts the client URLs of all members into its database. */
-async function storeMembersAndStop(etcd: RunningEtcd): Promise<void> {
-  // m1 is ready once it has applied its own URL. After a linearizable read, it has also applied the other URLs.
-  await etcd.etcdctl('endpoint', 'health');
-  await etcd.terminate(0);
-}
-
 const start = ['systemctl reset-failed etcd || true', 'systemctl restart --no-block etcd'];
 
 test('with TLS, commands and triage use the other members while this host’s is frozen or down', async (t) => {
@@ -72,7 +65,8 @@ test('with TLS, commands and triage use the other members while this host’s is
     '--trusted-ca-file=/ca.crt --cert-file=/server.crt --key-file=/server.key',
     files,
   );
-  await storeMembersAndStop(etcd);
+  // An orderly stop puts the client URLs of all members into the database.
+  await etcd.terminate(0);
   await host.copyData(etcd);
   await etcd.restart();
 
@@ -110,7 +104,7 @@ test('a cluster that only a hint leads to is not used, and a new one of the know
   const host = await createHost(t, etcd.endpoints[0] ?? '', '', {
     '/etc/systemd/system/kube-apiserver.service': apiServer,
   });
-  await storeMembersAndStop(etcd);
+  await etcd.terminate(0);
   await etcd.kill();
   await host.copyData(etcd);
   assert.notEqual((await host.run('put', 'a', '1', '--yes')).code, 0);

@@ -115,16 +115,20 @@ async function startOnce(options: EtcdOptions, binaries: EtcdBinaries): Promise<
   const removeData = (index: number) =>
     rm(join(directory, `m${index + 1}`), { recursive: true, force: true });
   const etcdctl = etcdctlOf(binaries.etcdctl, members, options);
+  const credentials = options.auth === undefined ? undefined : `root:${options.auth.rootPassword}`;
   try {
     await start(options.flags ?? []);
     if (options.auth !== undefined) {
       await enableAuth(etcdctl, options.auth.rootPassword);
     }
+    if (members.length > 1) {
+      // A member is ready once it has applied its own URL. This linearizable read makes each one apply the rest too.
+      await etcdctl(['endpoint', 'health'], credentials);
+    }
   } catch (error) {
     await stop();
     throw error;
   }
-  const credentials = options.auth === undefined ? undefined : `root:${options.auth.rootPassword}`;
   return {
     version: options.version,
     endpoints: members.map((member) => member.clientUrl),
