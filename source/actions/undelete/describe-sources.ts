@@ -33,6 +33,10 @@ const describeFreshness = (span: string): Readonly<Record<Freshness, string>> =>
 export const labelSources = ({ found, log }: FoundDeletion): ReadonlyMap<ByteString, string> =>
   new Map(Array.from(log?.sources ?? [], ([key, source]) => [key, describeSource(source, found.revision)]));
 
+/** True if the history was searched, and it begins after the cluster did. */
+export const isHistoryCut = ({ revision, since }: FoundDeletion['found']): boolean =>
+  revision === undefined && since > 1;
+
 /** Returns sentences that count the values of each source, and say where the search has ended. */
 export function describeSources(deletion: FoundDeletion): readonly string[] {
   const { found, restoration, log, noLog } = deletion;
@@ -44,13 +48,10 @@ export function describeSources(deletion: FoundDeletion): readonly string[] {
   const labelled = [...restoration.objects, ...restoration.plain].filter(({ key }) => labels.has(key));
   const groups = Map.groupBy(labelled, ({ key }) => labels.get(key));
   const counts = Array.from(groups, ([label, values]) => `${formatNumber(values.length)} ${label}`);
-  const isCut = found.revision === undefined && found.since > 1;
-  return counts.length === 0
-    ? []
-    : [
-        `Values: ${counts.join('; ')}.`,
-        ...(isCut ? [`${unsearched}, because the write-ahead log proves nothing older.`] : []),
-      ];
+  return [
+    ...(counts.length === 0 ? [] : [`Values: ${counts.join('; ')}.`]),
+    ...(isHistoryCut(found) ? [`${unsearched}, because the write-ahead log proves nothing older.`] : []),
+  ];
 }
 
 /** Longer lists are cut. `--dry-run -w json` has all keys. */

@@ -9,6 +9,7 @@ import { isCompacted } from '../../etcd/client/read-failure.js';
 import { NoLogError } from '../../keyspace/history/log/past.js';
 import { BeyondReachError } from '../../keyspace/history/log/past-errors.js';
 import { message } from '../../messages/message.js';
+import { isHistoryCut } from './describe-sources.js';
 import { type FoundKeys, findLostKeys, refuseCompacted } from './find-lost.js';
 import { findExpiring } from './log/expiring.js';
 import { LoggedPast } from './log/logged-past.js';
@@ -97,8 +98,7 @@ function needsLog(target: UndeleteTarget, found: FoundKeys): boolean {
   if (found.kind !== 'found') {
     return found.kind === 'refused' && found.isCompacted;
   }
-  const isCut = found.revision === undefined && found.since > 1;
-  return isCut && (target.kind !== 'key' || found.lost.some(isMarkedObject));
+  return isHistoryCut(found) && (target.kind !== 'key' || found.lost.some(isMarkedObject));
 }
 
 async function searchLog(

@@ -38,6 +38,25 @@ test('a dry run counts the values that the next compaction destroys, and its com
   );
 });
 
+test('a search whose deleted keys all exist again still says where it has ended', async (t) => {
+  const member = await startMember(t);
+  await writeObject(member.client, '/app/old', bytes('deleted before the WAL begins'));
+  await writeObject(member.client, '/app/old');
+  await member.cutLog();
+  const { client } = member;
+  await renewLease(client);
+  await writeObject(client, '/app/new', bytes('first'));
+  await writeObject(client, '/app/new');
+  await writeObject(client, '/app/new', bytes('second'));
+  await renewLease(client);
+  await compactAll(client);
+  for (const flags of [[], ['--dry-run'], ['--keys', '--dry-run']]) {
+    const { stderr } = await member.run('undelete', '--prefix', '/app/', ...flags);
+    assert.match(stderr, /\/app\/new/u);
+    assert.match(stderr, /Deletions before rev \d+ were not searched/u);
+  }
+});
+
 test('the undo commands of put and del work after a compaction', async (t) => {
   const { client, run } = await startMember(t);
   await put(client, '/app/a', 'first');

@@ -17,7 +17,12 @@ import {
   describeLeftOut,
   describeRemarks,
 } from '../../../actions/undelete/describe-restoration.js';
-import { describeLacks, describeSources, isWhole } from '../../../actions/undelete/describe-sources.js';
+import {
+  describeLacks,
+  describeSources,
+  isHistoryCut,
+  isWhole,
+} from '../../../actions/undelete/describe-sources.js';
 import type { ValueSource } from '../../../actions/undelete/log/value-sources.js';
 import { hasEndingDefinition } from '../../../actions/undelete/pending-deletions.js';
 import type { Restoration, RestoredObject } from '../../../actions/undelete/restore-objects.js';
@@ -147,8 +152,8 @@ function describeSearch(deletion: FoundDeletion): string {
   if (again.length > 0) {
     return 'nothing to create again: what was deleted exists again';
   }
-  if (revision === undefined && deletion.log !== undefined && since > 1) {
-    return `nothing to create again: no deletion was found since rev ${formatNumber(since)}, and the write-ahead log proves nothing older; compare a backup with the cluster, by adding --file SNAPSHOT`;
+  if (deletion.log !== undefined && isHistoryCut(deletion.found)) {
+    return `nothing to create again: no deletion was found since rev ${formatNumber(since)}; compare a backup with the cluster, by adding --file SNAPSHOT`;
   }
   return revision === undefined
     ? `nothing to create again: no deletion was found in the history, which is kept since rev ${formatNumber(since)}; a snapshot may have older keys`

@@ -9,6 +9,7 @@ import {
   describeExpiring,
   describeLacks,
   describeSources,
+  isHistoryCut,
   isWhole,
 } from '../../../actions/undelete/describe-sources.js';
 import type { FoundDeletion } from '../../../actions/undelete/search-result.js';
@@ -288,11 +289,14 @@ function nothingView(deletion: FoundDeletion, columns: number): UndeleteView {
     found.revision === undefined
       ? `No deletion was found in the history, which is kept since rev ${formatNumber(found.since)}. A snapshot may have older keys.`
       : `Nothing that existed at rev ${formatNumber(found.revision)} is missing now.`;
+  // Deleted keys that exist again, or that are left out, have their own sentences below.
+  const hasDeletions = found.lost.length + found.again.length > 0;
+  const isProven = isWhole(deletion) && !isHistoryCut(found) && found.lost.length === 0;
   return {
-    title: [span(isWhole(deletion) ? 'Undelete: nothing is missing' : 'Undelete: nothing was found')],
+    title: [span(isProven ? 'Undelete: nothing is missing' : 'Undelete: nothing to bring back')],
     tone: 'plain',
     lines: [
-      ...(log === undefined || isWhole(deletion) ? paragraph(text, columns) : []),
+      ...(!hasDeletions && (log === undefined || isWhole(deletion)) ? paragraph(text, columns) : []),
       ...[
         ...describeSources(deletion),
         ...describeGap(found),
