@@ -46,7 +46,7 @@ function chooseQueries(random: SeededRandom, newest: number): readonly Query[] {
       words: ['watch', '--prefix', '', `--rev=${from}`, `--max-events=${newest - from}`],
       facts: /\/app\/\w\/\d/gu,
     },
-    { words: ['history', key(), '-w', 'json'], facts: /"revision": ?\d+(?=,)|"deleted": ?true/gu },
+    { words: ['history', key(), '-w', 'json'], facts: /"revision":\d+,(?:"deleted")?/gu },
   ];
 }
 
@@ -56,12 +56,31 @@ async function ask(run: Run, { words, facts }: Query, directory: string) {
   const file = join(directory, randomUUID());
   const { code, stdout, stderr } = await run(...words.map((word) => (word === 'FILE' ? file : word)));
   const output = words.includes('FILE') ? await readFile(file, 'utf8').catch(() => '') : stdout;
-  return { answer: { code, facts: output.match(facts) ?? [] }, said: stdout + stderr };
+  const untimed = output.replaceAll(/"written\w+":"[^"]*",/gu, '');
+  const found: readonly string[] = untimed.match(facts) ?? [];
+  return { answer: { code, facts: found }, said: stdout + stderr };
 }
 
-/** The JSON of `history` says it in a field: `end.kind` is `unknown` if the WAL lacks the key's earlier state. */
+type Asked = Awaited<ReturnType<typeof ask>>;
+
+/**
+ * Returns both answers of `history` without the steps that one of them says it could not see: those before the oldest
+ * revision of the WAL, and those that the few reads before the compaction have skipped.
+ */
+function alignHistories(after: Asked, before: Asked): readonly [Asked['answer'], Asked['answer']] {
+  const oldest = Number(/"kind":"created","oldestRevision":(\d+)/u.exec(after.said)?.[1] ?? 0);
+  const hasSkipped = /"revisionsNotLookedAt":[1-9]|revisions? not checked/u.test(before.said);
+  const readable = before.answer.facts.filter((fact) => Number(/\d+/u.exec(fact)) > oldest);
+  const checked = after.answer.facts.filter((fact) => !hasSkipped || before.answer.facts.includes(fact));
+  return [
+    { ...after.answer, facts: checked },
+    { ...before.answer, facts: readable },
+  ];
+}
+
+/** The JSON of `history` says it in `end`: the WAL lacks the key's earlier state, or does not name some deleted keys. */
 const namesLack =
-  /"end": \{"kind":"unknown"|compacted|No write-ahead log|were not searched|proves nothing|does not prove|before the WAL begins|the WAL lacks|may be missing|may have deleted|as first written after/u;
+  /"end": \{"kind":"unknown"|"revisionsNotLookedAt":[1-9]|compacted|No write-ahead log|were not searched|proves nothing|does not prove|before the WAL begins|the WAL lacks|may be missing|may have deleted|as first written after/u;
 
 const [firstSeed, seeds] = [
   Number(process.env['TEST_SEED'] ?? 1),
@@ -90,9 +109,11 @@ for (let seed = firstSeed; seed < firstSeed + seeds; seed += 1) {
     assert.ok(before.filter(({ answer }) => answer.facts.length > 0).length > 3, 'the history gives answers');
     const revision = newest - random.below(Math.floor(newest * 0.75));
     await member.client.kv.compact({ revision, physical: true });
-    for (const [index, { answer, said }] of (await askAll()).entries()) {
-      const [words = [], expected] = [queries[index]?.words, before[index]?.answer];
-      const context = `etcdscope ${words.join(' ')}, compacted at ${revision}:\n${said}\nbefore:\n${before[index]?.said}`;
+    for (const [index, after] of (await askAll()).entries()) {
+      const [words = [], earlier = assert.fail(), { said }] = [queries[index]?.words, before[index], after];
+      const [answer, expected] =
+        words[0] === 'history' ? alignHistories(after, earlier) : [after.answer, earlier.answer];
+      const context = `etcdscope ${words.join(' ')}, compacted at ${revision}:\n${said}\nbefore:\n${earlier.said}`;
       if (log === 'whole') {
         assert.deepEqual(answer, expected, context);
       } else if (!isDeepStrictEqual(answer, expected)) {
