@@ -59,7 +59,7 @@ export function findGoneRows(shown: KeyTree, current: KeyTree, cursor: ChildName
   return tree === current ? undefined : { lineage, tree };
 }
 
-const isListedPast = (directory: Directory | undefined, path: ByteString): boolean =>
+export const isListedPast = (directory: Directory | undefined, path: ByteString): boolean =>
   directory !== undefined && (directory.reading.kind === 'done' || path < directory.frontier);
 
 /** True if the tree proves that the directory, or a directory above it, has no keys. */

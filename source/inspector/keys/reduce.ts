@@ -35,6 +35,7 @@ import {
   type UnsettledStep,
 } from './directories.js';
 import { keepVisitedChildren, withEarlyChildren } from './early-children.js';
+import { updateFoundKey } from './late-look-up.js';
 import { reduceMarks } from './marks.js';
 import { followSelectedDirectory, readPreviewedDirectory } from './preview.js';
 import { readAgain } from './read-again.js';
@@ -212,8 +213,9 @@ function restoreRow(state: KeysState): KeysStep {
 }
 
 function goToLookedUpKey(state: KeysState, { key, found }: EventOf<'looked-up'>): KeysStep {
-  if (found !== undefined) {
-    return revealKey(state, found);
+  const current = found && updateFoundKey(state, found);
+  if (current !== undefined) {
+    return revealKey(state, current);
   }
   const { separator } = state.tree;
   if (separator !== '' && key.endsWith(separator)) {

@@ -58,6 +58,29 @@ test('a key that is gone stays with its directory, returns, and leaves when the 
   });
 });
 
+for (const key of ['/svc/lock/1', '/svc/z']) {
+  test(`a look-up that ends after the deletion of ${key} does not bring it back`, async () => {
+    const keys = { '/svc/a': '1', '/svc/lock/1': 'held', '/svc/z': '2' };
+    const client = new FakeClient({ ...demoCluster, keys }).up();
+    const { range } = client.kv;
+    let held: Promise<void> | undefined;
+    client.kv.range = (request) => Promise.all([range(request), held]).then(([response]) => response);
+    await withScreen({ client }, async (screen) => {
+      await screen.type(`:key ${key}\r`);
+      const { promise, resolve } = Promise.withResolvers<void>();
+      held = promise;
+      await screen.type(`:key ${key}\r`);
+      client.write(key, undefined, screen.clock.nowMs());
+      await screen.advance(300);
+      resolve();
+      await screen.advance(300);
+      assert.match(screen.frame, /❯ +(1|z) +✖ gone/u);
+      await screen.type(':key /svc/a\r');
+      assert.doesNotMatch(screen.frame, key === '/svc/z' ? /│ +z /u : /│ +. lock\//u);
+    });
+  });
+}
+
 test('a deleted pod stays selected in its table, the tail, the search and Overview', async () => {
   const client = new FakeClient(objectsCluster).up();
   await withScreen({ client, writable: true, columns: 120, rows: 40 }, async (screen) => {
