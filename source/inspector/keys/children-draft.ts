@@ -98,6 +98,15 @@ export class ChildrenDraft {
     }
   }
 
+  /** Leaves the open counts of changed directories unknown, because a later revision includes some of their changes. */
+  forgetDrifts(): void {
+    for (const { directory } of this.#before) {
+      if (directory !== undefined && directory.count === undefined && directory.drift !== 0) {
+        this.setDirectory({ ...directory, drift: undefined });
+      }
+    }
+  }
+
   /** Stores a count that arrived after the directory was found, corrected by the changes since. */
   #count(entry: DirectoryEntry, found: number): void {
     const count = entry.drift === undefined ? undefined : found + entry.drift;

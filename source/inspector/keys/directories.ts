@@ -209,7 +209,9 @@ export function applyListing(state: KeysState, event: ListingEvent): KeysStep {
   if (lost !== undefined) {
     return lost;
   }
-  if (directory.isBehind) {
+  // After a compaction, the listing continues at a later revision. Counts are then unknown where keys have changed.
+  const hasMoved = (event.revision ?? 0) > (directory.readTo ?? Number.POSITIVE_INFINITY);
+  if (directory.isBehind || (hasMoved && directory.children.length < pageSize(state))) {
     const restarted = restartListing(state, directory);
     return settleCursor(state, restarted.state, restarted.effects);
   }
@@ -218,6 +220,9 @@ export function applyListing(state: KeysState, event: ListingEvent): KeysStep {
   removeMissingChildren(draft, directory.ahead, ahead, event.discoveries);
   if (directory.isOutdated) {
     draft.copyChildren(directory.children, ahead);
+  }
+  if (hasMoved) {
+    draft.forgetDrifts();
   }
   draft.applyDiscoveries(event.discoveries);
   const isNew = event.discoveries.length > 0 || event.reading.kind === 'done';
