@@ -85,10 +85,7 @@ export function judgeSilentMembers(
     // Without a quorum no member can be removed, and the finding about it leads to `recover`.
     ...unstarted
       .filter(({ isLearner }) => isLearner || !isQuorumLost(evidence))
-      .map((member) => ({
-        ...judgeUnstarted(member, measureMargin(evidence).spare === 0),
-        ...blameAddress(evidence, member),
-      })),
+      .map((member) => judgeAdded(evidence, member)),
     ...listGroups(unprobed, reasonOf).map((group) => judgeUnprobed(evidence, group)),
   ];
 }
@@ -243,6 +240,25 @@ function judgeUnprobed(evidence: ClusterEvidence, members: Group<MemberEvidence>
       ? message`it is connected to its peers. To see its status, run ${onOtherHost('triage')} on its own host`
       : ((reason && adviceByReason[reason]) ?? ''),
     names,
+  );
+}
+
+/** A new member votes for some seconds before it publishes its name. A read that needs such a vote shows that. */
+function judgeAdded(evidence: ClusterEvidence, member: MemberEvidence): Verdict<Code> {
+  const voters = findVoters(evidence);
+  const isNeeded = voters.filter((each) => !isUnstarted(each)).length < quorumSize(voters.length);
+  if (member.isLearner || !isNeeded || !evidence.quorumRead.known) {
+    return {
+      ...judgeUnstarted(member, measureMargin(evidence).spare === 0),
+      ...blameAddress(evidence, member),
+    };
+  }
+  const name = memberLabel(member);
+  return reportUnknown(
+    `${name}: status`,
+    'it has no name and no client URL yet, but linearizable reads work, which they could not without a new member',
+    'it is probably starting: check again in a few seconds',
+    name,
   );
 }
 

@@ -199,6 +199,14 @@ test('a voter that never started is the headline also if the other member return
   }
 });
 
+test('a voter without a name has started if reads work that need its vote', () => {
+  const needed = judgeCluster(clusterOf([withStatus(1, {}), unstartedMember(2)]));
+  assert.ok(needed.every(({ code }) => code !== 'member-never-started'));
+  assert.ok(needed.some(({ severity, subject }) => severity === 'unknown' && subject === peerUrlOf(2)));
+  const spare = clusterOf([withStatus(1, {}), withStatus(2, {}), unstartedMember(3)]);
+  assert.ok(find(spare, 'member-never-started'));
+});
+
 test('with a damaged database, a member without a name may have started', async () => {
   const members = [silentMember(1), ...[2, 3].map((ordinal) => ({ ...silentMember(ordinal), name: '' }))];
   const evidence = withStartCause({ ...aloneAndDown, members }, staleDatabase);
