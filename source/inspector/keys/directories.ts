@@ -225,7 +225,8 @@ export function applyListing(state: KeysState, event: ListingEvent): KeysStep {
     draft.forgetDrifts();
   }
   draft.applyDiscoveries(event.discoveries);
-  const isNew = event.discoveries.length > 0 || event.reading.kind === 'done';
+  const isNew =
+    event.discoveries.length > 0 || event.reading.kind === 'done' || (hasMoved && !directory.isOutdated);
   const next: Directory = {
     ...(isNew ? withChildren(directory, draft) : directory),
     reading: event.reading,

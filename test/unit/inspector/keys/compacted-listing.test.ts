@@ -6,7 +6,7 @@ import type { Discovery } from '../../../../source/keyspace/tree/discovery.js';
 import { noCost } from '../../../../source/keyspace/tree/listing-cost.js';
 
 /** Lists `/a/` without its count and some keys at revision 9. Then one of its three keys is deleted, and 9 is compacted. */
-function listAcrossCompaction(hasFullPage: boolean) {
+function listAcrossCompaction(hasFullPage: boolean, hasEmptyReport = false) {
   let state = initialKeys;
   const listings: number[] = [];
   function send(event: KeysEvent): void {
@@ -32,6 +32,9 @@ function listAcrossCompaction(hasFullPage: boolean) {
   list(9, [{ kind: 'directory', path: '/a/', count: undefined }, ...leaves], 'reading');
   const deletion = { type: 'deleted', key: '/a/1', revision: 10, version: 0, lease: 0n, atMs: 0 } as const;
   send({ type: 'keys-changed', changes: [deletion], revision: 10 });
+  if (hasEmptyReport) {
+    list(10, [], 'reading');
+  }
   list(10, [{ kind: 'counted', path: '/a/', count: 2 }], 'done');
   const readCount = () => state.tree.directories.get('')?.children.find('/a')?.directory?.count;
   return { listings, list, readCount };
@@ -48,4 +51,8 @@ test('a long listing continues, and counts no change twice', () => {
   const { listings, readCount } = listAcrossCompaction(true);
   assert.equal(listings.length, 1);
   assert.equal(readCount(), undefined);
+});
+
+test('no change is counted twice if a report without children brings the new revision', () => {
+  assert.equal(listAcrossCompaction(true, true).readCount(), undefined);
 });
