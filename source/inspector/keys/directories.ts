@@ -27,15 +27,24 @@ export interface UnsettledStep {
   readonly effects: readonly KeysEffect[];
 }
 
+/** True if the feed has delivered every change since the directory's listing began. */
+export const hasAllChanges = ({ feed, missedTo }: KeysState, { revision, isOutdated }: Directory): boolean =>
+  feed.kind === 'live' &&
+  feed.isRestricted !== true &&
+  revision !== undefined &&
+  revision >= Math.max(feed.from, missedTo) &&
+  !isOutdated;
+
 /**
  * Number of keys in a directory, and a revision at which it is exact. Both are undefined unless the feed has
  * delivered every change since the count.
  */
 function knownTotal(
-  { feed, missedTo, moment }: KeysState,
+  state: KeysState,
   parent: Directory | undefined,
   child: Child | undefined,
 ): { readonly total: number | undefined; readonly revision: number | undefined } {
+  const { feed, moment } = state;
   const count = child?.directory?.count;
   const revision = parent?.revision;
   if (moment !== undefined) {
@@ -43,11 +52,9 @@ function knownTotal(
   }
   const isExact =
     feed.kind === 'live' &&
-    feed.isRestricted !== true &&
     revision !== undefined &&
     revision === parent?.readTo &&
-    revision >= Math.max(feed.from, missedTo) &&
-    !parent.isOutdated;
+    hasAllChanges(state, parent);
   if (count === undefined || !isExact) {
     return { total: undefined, revision: undefined };
   }

@@ -3,15 +3,14 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { directoriesAbove } from '../../keyspace/tree/child.js';
 import type { FoundKey } from '../../keyspace/tree/discovery.js';
+import { hasAllChanges } from './directories.js';
 import { isListedPast } from './gone-rows.js';
 import type { KeysState } from './state.js';
 import { type Directory, directoryName, type KeyTree } from './tree.js';
 
 /** Returns the key as the tree should show it now, or undefined if the tree proves that it was deleted since. */
-export function updateFoundKey(
-  { feed, missedTo, moment, tree }: KeysState,
-  found: FoundKey,
-): FoundKey | undefined {
+export function updateFoundKey(state: KeysState, found: FoundKey): FoundKey | undefined {
+  const { feed, moment, tree } = state;
   if (moment !== undefined || feed.kind !== 'live' || feed.revision <= found.modRevision) {
     return found;
   }
@@ -23,8 +22,7 @@ export function updateFoundKey(
   if (leaf !== undefined) {
     return leaf.modRevision > found.modRevision ? leaf : found;
   }
-  const hasAllChanges = feed.isRestricted !== true && (parent.revision ?? 0) >= Math.max(feed.from, missedTo);
-  return hasAllChanges && isListedPast(parent, path) ? undefined : found;
+  return hasAllChanges(state, parent) && isListedPast(parent, path) ? undefined : found;
 }
 
 /** Goes down to the first directory that is not listed, or to the key. `parent` is undefined if it was not opened. */
