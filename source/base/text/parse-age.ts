@@ -24,8 +24,6 @@ export function parseAge(text: string): number | undefined {
 
 /** A valid age with the unit `m`, which means minutes here, and months in restic and borg. */
 export interface MinutesOrMonths {
-  /** The length of that part alone, as minutes. */
-  readonly minutesMs: number;
   /** The whole age, spelled without doubt. */
   readonly asMinutes: string;
   readonly asMonths: string;
@@ -36,9 +34,7 @@ export function findMinutesOrMonths(age: string): MinutesOrMonths | undefined {
   const text = age.replaceAll(/\s/gu, '').toLowerCase();
   const [, before, amount, after] = /^([^hs]*?)([\d.]+)m(?![a-z])([^s]*)$/u.exec(text) ?? [];
   const spell = (unit: string): string => `${before}${amount}${unit}${after}`;
-  return amount === undefined
-    ? undefined
-    : { minutesMs: Number(amount) * minuteMs, asMinutes: spell('min'), asMonths: spell('mo') };
+  return amount === undefined ? undefined : { asMinutes: spell('min'), asMonths: spell('mo') };
 }
 
 /** Explains why `parseAge` refuses a text such as `3M`. Undefined for a text with another fault. */

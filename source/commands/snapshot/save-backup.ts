@@ -30,7 +30,6 @@ import { LocalEvidence } from '../../triage/host-probes/backups/local-evidence.j
 import { StoreMemory } from '../../triage/host-probes/backups/stores/store-memory.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
-import { write } from '../shared/output/write.js';
 import { withProgress } from '../shared/progress.js';
 import { openDestination } from './open-destination.js';
 import { printSaved } from './print-saved.js';
@@ -48,8 +47,6 @@ interface Outcome {
   readonly member: string;
   readonly removed: readonly string[];
   readonly problems: readonly string[];
-  /** Unlike a problem, it leaves the exit code at 0. */
-  readonly warning: string | undefined;
 }
 
 /**
@@ -57,23 +54,20 @@ interface Outcome {
  * removes older backups.
  */
 export async function runSaveBackup(invocation: Invocation, directory: string): Promise<number> {
-  const keep = parseKeep(invocation.flags);
+  const { keep, refusals } = parseKeep(invocation.flags);
   if (!isS3Url(directory)) {
     await requireDirectory(directory);
   }
-  const { saved, member, removed, problems, warning } = await withProgress(invocation.io, async (task) => {
+  const { saved, member, removed, problems } = await withProgress(invocation.io, async (task) => {
     const destination = await openDestination(directory, invocation, task);
     return withClient({ ...invocation, checksWholeLog: true }, (client) =>
       saveAndPrune({ client, destination, invocation, task }, keep),
     );
   });
-  if (warning !== undefined) {
-    await write(invocation.io.stderr, `warning: ${safeText(warning)}\n`);
-  }
   const { path, bytes, keys, revision, clusterId } = saved;
   const checked = saved.doubt === undefined;
   const pruned = removed.length === 0 ? '' : `; ${formatCount(removed.length, 'older one')} removed`;
-  return printSaved(invocation, problems, {
+  return printSaved(invocation, [...refusals, ...problems], {
     json: { path, bytes, keys, revision, cluster: hexId(clusterId), member, checked, removed },
     text: `Backup saved${checked ? ' and checked' : ', but not checked'}: ${safeText(path)}, ${byteSize(bytes)}, ${formatCount(keys, 'key')} at revision ${formatNumber(revision)}, from ${member}${pruned}\n`,
   });
@@ -111,7 +105,6 @@ async function saveAndPrune(saving: Saving, keep: Keep | undefined): Promise<Out
     saved,
     member: memberLabel(member),
     removed: pruning.removed.map(({ path }) => path),
-    warning: pruning.warning,
     problems: [
       ...doubts.map((doubt) => `${doubt}; no older backup was removed`),
       ...pruning.problems,
@@ -181,18 +174,27 @@ async function describeNewBackup(
   };
 }
 
-function parseKeep(flags: FlagValues): Keep | undefined {
+/** An age that could mean months is no usage error, because a scheduled job must still save its backup. */
+function parseKeep(flags: FlagValues): { readonly keep?: Keep; readonly refusals: readonly string[] } {
   const text = flags.get('keep');
   if (typeof text !== 'string') {
-    return undefined;
+    return { refusals: [] };
   }
   const count = /^\d+$/u.test(text) ? Number(text) : undefined;
   const ageMs = parseAge(text);
   if (count !== undefined && count >= 1) {
-    return { kind: 'count', count };
+    return { keep: { kind: 'count', count }, refusals: [] };
   }
   if (ageMs !== undefined && ageMs > 0) {
-    return { kind: 'age', ageMs, minutesOrMonths: findMinutesOrMonths(text) };
+    const spellings = findMinutesOrMonths(text);
+    if (spellings === undefined) {
+      return { keep: { kind: 'age', ageMs }, refusals: [] };
+    }
+    return {
+      refusals: [
+        `no older backup was removed, because the m in --keep is ambiguous: write --keep ${spellings.asMonths} for months, or --keep ${spellings.asMinutes} for minutes`,
+      ],
+    };
   }
   const ambiguity = explainAmbiguousAge(text);
   throw new UsageError(

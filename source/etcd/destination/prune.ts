@@ -14,7 +14,6 @@ export interface Pruning {
   readonly removed: readonly Backup[];
   /** A sentence each. */
   readonly problems: readonly string[];
-  readonly warning?: string | undefined;
 }
 
 /**
@@ -48,7 +47,6 @@ export async function pruneBackups(
     return {
       removed,
       problems: [...(retention?.problems ?? []), ...problems, ...describeAhead(ahead)],
-      warning: retention?.warning,
     };
   } catch (error) {
     task.signal.throwIfAborted();
@@ -108,7 +106,6 @@ async function chooseExpired(
   const left = new Set((spared.length === 0 ? [] : await destination.listBackups()).map(({ path }) => path));
   return {
     expired: expired.filter((each) => !owners.isWitness(each)),
-    warning: retention.warning,
     problems: [
       ...retention.problems,
       ...(await owners.describeSpared(spared.filter(({ path }) => left.has(path)))),

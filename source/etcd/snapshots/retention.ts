@@ -4,15 +4,12 @@
  * all backups from before it.
  */
 
-import type { MinutesOrMonths } from '../../base/text/parse-age.js';
 import { dayMs, formatAge, formatCount } from '../../base/text/quantities.js';
-import { findAmbiguity } from './ambiguous-minutes.js';
 import type { Backup } from './keep-backups.js';
 
 /** How many of the newest backups to keep, or for how long. */
 export type Keep =
-  | { readonly kind: 'count'; readonly count: number }
-  | { readonly kind: 'age'; readonly ageMs: number; readonly minutesOrMonths?: MinutesOrMonths | undefined };
+  { readonly kind: 'count'; readonly count: number } | { readonly kind: 'age'; readonly ageMs: number };
 
 /** `unknown` for an encrypted backup without a label, and undefined for a damaged backup. */
 export type KeyCount = number | 'unknown' | undefined;
@@ -23,8 +20,6 @@ export interface Retention {
   readonly spared: readonly Backup[];
   /** Why backups stay although they may be too old. A sentence each. */
   readonly problems: readonly string[];
-  /** Set if `Keep` may not say what the operator means. It is no problem, because the job has worked as it is written. */
-  readonly warning?: string;
 }
 
 /** Backups that stay, whatever `Keep` says. */
@@ -71,14 +66,9 @@ export async function planRetention(
   const candidates = sorted.filter(
     ({ revision, savedAtMs }) => revision <= saved.revision && savedAtMs < saved.savedAtMs,
   );
-  const times = [saved, ...candidates].map(({ savedAtMs }) => savedAtMs);
-  const unit = keep.kind === 'age' ? keep.minutesOrMonths : undefined;
-  const ambiguity = unit && findAmbiguity(times, unit);
   const policy: Policy = {
     newest: keep.kind === 'count' ? keep.count : newestKept,
-    keepsByAge: ({ savedAtMs }) =>
-      (keep.kind === 'age' && saved.savedAtMs - savedAtMs <= keep.ageMs) ||
-      (ambiguity !== undefined && savedAtMs <= ambiguity.keptUntilMs),
+    keepsByAge: ({ savedAtMs }) => keep.kind === 'age' && saved.savedAtMs - savedAtMs <= keep.ageMs,
   };
   const unread = { isOwn: async () => true, isDamaged: async () => false };
   const byName = await findExpired(candidates, saved, policy, unread);
@@ -90,9 +80,7 @@ export async function planRetention(
   const holds = [
     holdDamaged(damaged),
     findFutureBackups(sorted, saved),
-    keep.kind === 'age' && ambiguity === undefined
-      ? findTimeJump(older, expired, saved, keep.ageMs)
-      : undefined,
+    keep.kind === 'age' ? findTimeJump(older, expired, saved, keep.ageMs) : undefined,
     ...(await findLostKeys(older, expired, saved.keys, countKeys)),
   ].filter((hold) => hold !== undefined);
   const held = new Set(holds.flatMap((hold) => hold.backups));
@@ -100,7 +88,6 @@ export async function planRetention(
     expired: expired.filter((each) => !held.has(each)),
     spared: byName.expired.filter((each) => !older.includes(each) && !damaged.includes(each)),
     problems: holds.map(({ problem }) => problem),
-    ...(ambiguity && { warning: ambiguity.warning }),
   };
 }
 

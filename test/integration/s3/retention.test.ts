@@ -141,23 +141,26 @@ test('retention in a shared place', { skip: s3Skip }, async (t) => {
     assert.deepEqual((await fast.save(2 * hour, ...job)).removed, [second?.path, slow.path]);
   });
 
-  await t.test('--keep 6m removes no daily backup, and both spellings of its warning work', async () => {
-    for (const place of listPlaces()) {
-      const host = createHost(t, pg, s3.environment);
-      const save = (day: number, age: string) =>
-        host.save((day - 6) * 24 * hour, '--dir', place, '--keep', age);
-      for (const day of [0, 1, 2, 3, 4]) {
-        const { code, removed, stderr } = await save(day, '6m');
-        assert.deepEqual([code, removed], [0, []]);
-        assert.equal(/--keep 6mo .* --keep 6min /u.test(stderr), day > 0);
+  await t.test(
+    '--keep 6m saves, removes nothing and fails, and both spellings of its message work',
+    async () => {
+      for (const place of listPlaces()) {
+        const host = createHost(t, pg, s3.environment);
+        const save = (day: number, age: string) =>
+          host.save((day - 6) * 24 * hour, '--dir', place, '--keep', age);
+        for (const day of [0, 1, 2, 3, 4]) {
+          const { code, removed, problems } = await save(day, '6m');
+          assert.deepEqual([code, removed], [2, []]);
+          assert.match(problems.join(), /--keep 6mo .* --keep 6min /u);
+        }
+        const [months, minutes] = [await save(5, '6mo'), await save(6, '6min')];
+        assert.deepEqual(
+          [months.code, months.removed.length, minutes.code, minutes.removed.length],
+          [0, 0, 0, 4],
+        );
       }
-      const [months, minutes] = [await save(5, '6mo'), await save(6, '6min')];
-      assert.deepEqual(
-        [months.code, months.removed.length, minutes.code, minutes.removed.length],
-        [0, 0, 0, 4],
-      );
-    }
-  });
+    },
+  );
 
   await t.test(
     'after all values were replaced and compacted, only the host that saved a backup removes it',
