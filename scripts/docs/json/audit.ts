@@ -79,9 +79,7 @@ export const auditShape: Shape = {
       '`put` and `delete` that are done, `compact`, `compare-data`, a rescue, `make-mirror --rev`',
     ],
     ['size', 'number', 'bytes of the new value', '`put`'],
-    ['sha256', 'string', 'SHA-256 of the new value', '`put`, unless the key is a Secret'],
     ['size_before', 'number', 'bytes of the old value', 'the key existed'],
-    ['sha256_before', 'string', 'SHA-256 of the old value', 'the key existed and is not a Secret'],
     [
       'change',
       oneOf('put', 'delete', 'copy', 'move', 'import', 'restore'),

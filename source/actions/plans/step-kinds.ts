@@ -1,4 +1,3 @@
-import { loadCrypto } from '../../../node-core/shared/lazy-builtins.js';
 import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { keyLine, keyText, safeText } from '../../base/text/safe-text.js';
 import type { AuditEntry } from './audit.js';
@@ -258,15 +257,11 @@ export const stopsAtOnce = (step: PlanStep): boolean => kindOf(step).stops !== '
 export const listEffects = (step: PlanStep, plan: Pick<MaintenancePlan, 'action'>): Effects<StepEffect> =>
   kindOf(step).effects(step, plan);
 
-/** Details for the audit log: sizes, hashes and revisions identify a value without showing it. */
+/** Details for the audit log: sizes and revisions identify a value. A hash would let a reader test guesses of it. */
 function writeDetails(
-  { key, value, before, isSecret }: WriteStep,
+  { key, value, before }: WriteStep,
   outcome: WriteOutcome | undefined,
 ): Readonly<Record<string, string | number>> {
-  const hashField = (name: string, bytes: Uint8Array | undefined) =>
-    bytes === undefined || isSecret
-      ? {}
-      : { [name]: loadCrypto().createHash('sha256').update(bytes).digest('hex') };
   return {
     key: keyLine(key),
     expected_revision: before?.modRevision ?? 0,
@@ -274,7 +269,5 @@ function writeDetails(
     ...(outcome?.kind === 'conflict' ? { found_revision: outcome.found?.modRevision ?? 0 } : {}),
     ...(before === undefined ? {} : { size_before: before.value.length }),
     ...(value === undefined ? {} : { size: value.length }),
-    ...hashField('sha256_before', before?.value),
-    ...hashField('sha256', value),
   };
 }

@@ -100,7 +100,7 @@ for (const version of etcdVersions) {
 
     const log = await readFile(ports.audit.path, 'utf8');
     assert.ok(!log.includes('hunter'), log);
-    const [, put, , , , hidden] = log
+    const [, put] = log
       .trimEnd()
       .split('\n')
       .map((line) => JSON.parse(line) as Record<string, unknown>);
@@ -109,8 +109,7 @@ for (const version of etcdVersions) {
     assert.equal(put?.['expected_revision'], 2);
     assert.equal(put?.['revision'], 3);
     assert.equal(put?.['size'], 7);
-    assert.equal(put?.['sha256'], createHash('sha256').update('hunter2').digest('hex'));
-    assert.equal(hidden?.['sha256'], undefined);
+    assert.ok(!log.includes(createHash('sha256').update('hunter2').digest('hex').slice(0, 16)), log);
   });
 
   test(`etcd ${version}: the line that etcdctl is said to take, it takes`, async (t) => {
