@@ -1,16 +1,12 @@
 /** Shows what an edit changes before it is confirmed. */
 
-import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
-import { CredentialMasker } from '../../base/credentials/masker.js';
-import { classifyKey } from '../../base/credentials/names.js';
-import { plainText } from '../../base/text/plain-text.js';
+import type { ByteString } from '../../base/bytes/byte-string.js';
 import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { diffLines, diffValues } from '../../keyspace/history/value-diff.js';
-import { compareMasked } from '../../keyspace/watch/describe-change.js';
-import { maskValue } from '../../keyspace/watch/mask-value.js';
-import { describeValue } from '../../kubernetes/codec/describe.js';
-import { estimateContentBytes, recognizeValue } from '../../kubernetes/codec/formats/recognize.js';
+import { maskPair } from '../../keyspace/watch/masked-pair.js';
+import { estimateContentBytes } from '../../kubernetes/codec/formats/recognize.js';
+import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
 import type { PreviewPart } from '../plans/plan.js';
 
 /** A preview is for a dialog: more lines, or longer lines, do not help there. */
@@ -46,33 +42,30 @@ export function previewLines(
     : [...lines.slice(0, linesMax), `… ${formatCount(lines.length - linesMax, 'more line')}`];
 }
 
-const readText = (value: Uint8Array): string | undefined => recognizeValue(value)?.text ?? plainText(value);
+const holdsSecret = (key: ByteString, ...values: readonly (Uint8Array | undefined)[]): boolean =>
+  values.some((value) => isSecretValue(key, value));
 
-function holdsCredential(key: ByteString, value: Uint8Array): boolean {
-  const masker = new CredentialMasker();
-  const described = describeValue(value);
-  if (described.kind === 'object') {
-    maskValue(key, described, masker);
-  } else {
-    masker.mask(readText(value) ?? fromBytes(value), classifyKey(key));
-  }
-  return masker.hasMasked;
-}
-
-/** Like `previewLines`, for values that the operator has not seen. `key` is the name that may identify a credential. */
-export function previewUnopened(
+/**
+ * Returns the change of a value for a plan. This is the only way of a value into a plan.
+ * @param key the name that may identify a Secret or a credential
+ */
+export function previewChange(
   key: ByteString,
   before: Uint8Array | undefined,
   after: Uint8Array | undefined,
 ): PreviewPart {
-  const part = { lines: previewLines(before, after), isValue: true } as const;
-  const values = [before, after].filter((value) => value !== undefined);
-  if (values.some(isTooLarge) || !values.some((value) => holdsCredential(key, value))) {
-    return part;
+  const lines = previewLines(before, after);
+  const hide = (masked: readonly string[]) => ({ lines: masked, revealed: lines, isValue: true }) as const;
+  if (holdsSecret(key, before, after)) {
+    return hide(['This may be a secret, so its changes are masked.']);
   }
-  // Only a text can be masked in part.
-  const masked = values.every((value) => readText(value) !== undefined)
-    ? previewLines(before, after, () => compareMasked({ key, before, after }).diff)
-    : ['(holds a credential, masked)'];
-  return { ...part, masked };
+  const pair = [before, after].some(isTooLarge) ? undefined : maskPair(key, before, after);
+  switch (pair?.kind) {
+    case 'masked':
+      return hide(previewLines(pair.before, pair.after));
+    case 'binary':
+      return hide(['(holds a credential, masked)']);
+    default:
+      return { lines, isValue: true };
+  }
 }

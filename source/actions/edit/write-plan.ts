@@ -17,11 +17,11 @@ import { confirmationFor } from '../plans/confirmation.js';
 import type { KeysEffect } from '../plans/effects/effect.js';
 import { measureWrite } from '../plans/effects/write-volume.js';
 import { formatIfCluster } from '../plans/if-cluster.js';
-import type { PlanCheck, PlanResult, PreviewPart, StoredBefore, WriteStep } from '../plans/plan.js';
+import type { PlanCheck, PlanResult, StoredBefore, WriteStep } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
 import { buildTransaction } from '../plans/write-step.js';
-import { previewLines, previewUnopened } from './preview.js';
-import { type Change, findRefusal, isKubernetes, isSecretSubject } from './refusal.js';
+import { previewChange } from './preview.js';
+import { type Change, findRefusal, isKubernetes } from './refusal.js';
 import { describeSelection, listBypassFlag, selectKey } from './selection.js';
 
 /** A wanted change of one key. */
@@ -111,10 +111,9 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
     [fromBytes(key)],
     ...listBypassFlag(request.bypasses),
   );
-  const part: PreviewPart =
-    request.change === 'restore' || value === undefined
-      ? previewUnopened(fromBytes(key), current?.value, value)
-      : { lines: previewLines(current?.value, value), isValue: true };
+  const part = previewChange(fromBytes(key), current?.value, value);
+  // The command of a put contains the value.
+  const isTypable = value === undefined || part.revealed === undefined;
   const cluster = formatIfCluster(evidence.clusterId);
   const createUndo = (...guards: readonly string[]) =>
     onExamined('undo', String(facts.revision), ...words, ...guards, cluster);
@@ -124,7 +123,9 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
       action: value === undefined ? 'delete' : 'put',
       title: `${titleWord(request, current)} ${keyText(key)}`,
       happens: describeEffects(request, current),
-      sameAs: equivalentCommands(step, findRespondingLeader(evidence) ?? findRespondingMembers(evidence)[0]),
+      sameAs: isTypable
+        ? equivalentCommands(step, findRespondingLeader(evidence) ?? findRespondingMembers(evidence)[0])
+        : [],
       checks: [
         ...checkKey(request, facts),
         ...checkFormerLease(request, current),
@@ -142,7 +143,7 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
       clusterId: evidence.clusterId,
       evidence,
       steps: [step],
-      preview: { lines: part.lines, isSecret: step.isSecret, parts: [part] },
+      preview: [part],
     },
   };
 }
@@ -162,7 +163,6 @@ function buildWriteStep(
     current === undefined
       ? undefined
       : { modRevision: current.modRevision, value: current.value, lease: current.lease };
-  const isSecret = [current?.value, value].some((each) => isSecretSubject({ key, value: each }));
   // etcd can keep a lease only for a key that exists.
   const kept = lease === 'keep' && current === undefined ? 0n : lease;
   const step = {
@@ -171,7 +171,6 @@ function buildWriteStep(
     value,
     before,
     lease: kept,
-    isSecret,
     ...(ttlSeconds !== undefined && { ttlSeconds }),
   } as const;
   const requestBytes = TxnRequest.encode(TxnRequest.create(buildTransaction(step))).length;
@@ -302,16 +301,16 @@ function toTypedText(bytes: Uint8Array): string | undefined {
 }
 
 /**
- * Returns the same change as a command for etcdctl. There is none for a value that is secret, long or not
+ * Returns the same change as a command for etcdctl. There is none for a value that is long or not
  * text, or whose lease does not exist yet.
  */
 function equivalentCommands(
-  { key, value, before, lease, ttlSeconds, isSecret }: WriteStep,
+  { key, value, before, lease, ttlSeconds }: WriteStep,
   member: { readonly member: { readonly endpoint: string | undefined } } | undefined,
 ): readonly TypedCommand[] {
   const endpoint = member?.member.endpoint;
   const name = toTypedText(key);
-  const written = value === undefined || isSecret ? undefined : toTypedText(value);
+  const written = value === undefined ? undefined : toTypedText(value);
   const isTyped = value === undefined || written !== undefined;
   if (endpoint === undefined || name === undefined || !isTyped || ttlSeconds !== undefined) {
     return [];

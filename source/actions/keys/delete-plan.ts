@@ -213,7 +213,7 @@ export async function planDeletion(
         failedChecks(checks).length === 0 && {
           next: [comment('Free the space. This drops all history, and the undo with it:'), reclaim],
         }),
-      preview: { lines: listEntries(counted), isSecret: false },
+      preview: [{ lines: listEntries(counted) }],
     },
   };
 }

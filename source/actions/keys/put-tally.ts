@@ -2,8 +2,8 @@ import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { classifyKey } from '../../base/credentials/names.js';
 import { byteSize, formatCount, formatNumber, hexLease } from '../../base/text/quantities.js';
-import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
-import { previewUnopened } from '../edit/preview.js';
+import { isSecretKey } from '../../kubernetes/codec/registry-key.js';
+import { previewChange } from '../edit/preview.js';
 import { nameKey } from '../edit/selection.js';
 import { addVolumes, noWrites } from '../plans/effects/write-volume.js';
 import type { PlanCheck, PlanPreview, PreviewPart } from '../plans/plan.js';
@@ -58,13 +58,12 @@ const indentDiff = (diff: readonly string[]): readonly string[] => [
 ];
 
 function previewReplacement({ source, put: { key, value } }: PutChange, found: KeyValue): PreviewPart {
-  if (isSecretValue(source ?? key, value) || isSecretValue(key, found.value)) {
-    return { lines: indentDiff(['(a secret, masked)']) };
-  }
-  // A copy of a password is still a password, whatever the name of its new key is.
-  const name = source !== undefined && classifyKey(key) !== 'single' && classifyKey(source) ? source : key;
-  const { lines, masked } = previewUnopened(name, found.value, value);
-  return { lines: indentDiff(lines), isValue: true, ...(masked && { masked: indentDiff(masked) }) };
+  // A copy of a password or a Secret is still one, whatever the name of its new key is.
+  const isSecretSource =
+    source !== undefined &&
+    (isSecretKey(source) || (!isSecretKey(key) && classifyKey(key) !== 'single' && classifyKey(source)));
+  const { lines, revealed } = previewChange(isSecretSource ? source : key, found.value, value);
+  return { lines: indentDiff(lines), isValue: true, ...(revealed && { revealed: indentDiff(revealed) }) };
 }
 
 /** Counts what puts would change, and keeps the first changes of each sort for the preview. */
@@ -136,11 +135,7 @@ export class PutTally {
       count > previewKeysMax ? [`… ${formatCount(count - previewKeysMax, `more ${sort} key`)}`] : [];
     const created = [...this.#createdLines, ...more(this.created, 'new')];
     const removed = [...this.#removedLines, ...more(this.removed, 'deleted')];
-    const parts = [
-      ...this.#replacedParts,
-      { lines: [...more(this.replaced, 'replaced'), ...created, ...removed] },
-    ];
-    return { lines: parts.flatMap(({ lines }) => lines), isSecret: false, parts };
+    return [...this.#replacedParts, { lines: [...more(this.replaced, 'replaced'), ...created, ...removed] }];
   }
 
   checkChangedLeases(): readonly PlanCheck[] {

@@ -123,21 +123,16 @@ export interface MaintenancePlan {
   readonly preview?: PlanPreview;
 }
 
-/** The change of a value, as the lines of a diff. */
-export interface PlanPreview {
-  /** Safe text, bounded. */
-  readonly lines: readonly string[];
-  /** True when the lines are shown only on request. */
-  readonly isSecret: boolean;
-  /** The same lines in groups, so that the inspector can hide or mask values. Missing if no line shows a value. */
-  readonly parts?: readonly PreviewPart[];
-}
+/** The keys and values that change, as the lines of a diff. */
+export type PlanPreview = readonly PreviewPart[];
 
 export interface PreviewPart {
+  /** Safe text, bounded, without Secrets and credentials. */
   readonly lines: readonly string[];
+  /** True if the lines show a value, which the inspector can hide. */
   readonly isValue?: true;
-  /** The lines without their credentials. Missing if the values hold no credential, or if the operator typed them. */
-  readonly masked?: readonly string[];
+  /** The lines without their masks, for `--show-secrets`. Missing if nothing is masked. */
+  readonly revealed?: readonly string[];
 }
 
 /**
@@ -408,8 +403,6 @@ export interface WriteStep {
   readonly lease: 'keep' | bigint;
   /** Grants a new lease with this TTL, which the key gets in place of `lease`. */
   readonly ttlSeconds?: number;
-  /** True when the audit log must not hold anything from which the value could be guessed, such as a hash. */
-  readonly isSecret: boolean;
 }
 
 export interface StoredBefore {

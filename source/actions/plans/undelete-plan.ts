@@ -63,7 +63,7 @@ export function planUndelete(facts: UndeleteFacts): PlanResult {
       clusterId: evidence.clusterId,
       evidence,
       steps: splitKeys(keys),
-      preview: { lines: listKeys(keys), isSecret: false },
+      preview: [{ lines: listKeys(keys) }],
     },
   };
 }

@@ -9,7 +9,7 @@ import type { Command, CommandIo } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { leaseFlags, parseLeaseFlags } from './lease-flags.js';
 import { bypassFlag, withKeysPorts } from './many-keys.js';
-import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
+import { confirmAndRunPlan, gateFlags, showSecretsFlag } from './run-maintenance.js';
 
 export const importCommand: Command = {
   name: 'import',
@@ -25,6 +25,7 @@ export const importCommand: Command = {
       description: 'accept a file that has no values at all, and write empty values',
     },
     bypassFlag,
+    showSecretsFlag,
     ...gateFlags,
   ],
   examples: {

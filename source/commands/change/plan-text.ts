@@ -1,7 +1,7 @@
 /** The text of a plan. */
 
 import { formatEdit } from '../../actions/plans/file-edit.js';
-import type { MaintenancePlan } from '../../actions/plans/plan.js';
+import type { MaintenancePlan, PlanPreview } from '../../actions/plans/plan.js';
 import { listPlanSections, nameCluster, type PlanSection } from '../../actions/plans/plan-sections.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
 import { message, type Text } from '../../messages/message.js';
@@ -85,6 +85,14 @@ const formatPlan = (plan: MaintenancePlan, sections: readonly PlanSection[], vie
     ...formatSections(sections, view),
   ]);
 
+function formatPreview(preview: PlanPreview, showsSecrets: boolean): readonly string[] {
+  if (showsSecrets) {
+    return preview.flatMap(({ lines, revealed = lines }) => revealed);
+  }
+  const isMasked = preview.some(({ revealed }) => revealed !== undefined);
+  return [...preview.flatMap(({ lines }) => lines), ...(isMasked ? ['masked; --show-secrets shows it'] : [])];
+}
+
 function formatSections(
   sections: readonly PlanSection[],
   { showsSecrets, columns, flags }: PlanView,
@@ -103,9 +111,7 @@ function formatSections(
       case 'checks':
         return section.checks.map(({ text }) => wrapped(text));
       case 'preview':
-        return section.preview.isSecret && !showsSecrets
-          ? [verbatim('masked; --show-secrets shows it')]
-          : section.preview.lines.map(verbatim);
+        return formatPreview(section.preview, showsSecrets).map(verbatim);
     }
   };
   return sections.flatMap((section) => [`  ${section.label}`, ...formatBody(section)]);

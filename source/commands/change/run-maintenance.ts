@@ -58,6 +58,13 @@ export const hostGateFlags: readonly FlagSpec[] = [
   ...gateFlags,
 ];
 
+/** For every command whose plan shows values. */
+export const showSecretsFlag: FlagSpec = {
+  name: 'show-secrets',
+  type: 'boolean',
+  description: 'show the Secrets and credentials in the plan instead of masking them',
+};
+
 /** The flags of every command that changes a key. */
 export const changeFlags: readonly FlagSpec[] = [
   {
@@ -73,11 +80,7 @@ export const changeFlags: readonly FlagSpec[] = [
     description:
       'allow changing a key that belongs to Kubernetes; this bypasses the API server and its checks',
   },
-  {
-    name: 'show-secrets',
-    type: 'boolean',
-    description: 'show what changes in a Secret instead of masking it',
-  },
+  showSecretsFlag,
   { name: 'hex', type: 'boolean', description: 'KEY is hexadecimal' },
   ...gateFlags,
 ];

@@ -6,7 +6,7 @@ import { withClient } from '../shared/connection.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { explainWrongPath } from '../shared/no-keys.js';
 import { bypassFlag, withKeysPorts } from './many-keys.js';
-import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
+import { confirmAndRunPlan, gateFlags, showSecretsFlag } from './run-maintenance.js';
 
 const shared = {
   operands: 'KEY NEW_KEY',
@@ -19,6 +19,7 @@ const shared = {
     { name: 'overwrite', type: 'boolean', description: 'replace existing keys that have a different value' },
     bypassFlag,
     { name: 'hex', type: 'boolean', description: 'KEY and NEW_KEY are hexadecimal' },
+    showSecretsFlag,
     ...gateFlags,
   ],
 } satisfies Partial<Command>;

@@ -29,7 +29,7 @@ import { CommandPast, pastBackupsFlag } from '../shared/past.js';
 import { parseSelection } from './del.js';
 import { readKeyFile } from './import.js';
 import { bypassFlag, withKeysPorts } from './many-keys.js';
-import { confirmAndRunPlan, gateFlags } from './run-maintenance.js';
+import { confirmAndRunPlan, gateFlags, showSecretsFlag } from './run-maintenance.js';
 import { parseTransfer } from './transfer.js';
 
 export const undoCommand: Command = {
@@ -57,6 +57,7 @@ export const undoCommand: Command = {
       type: 'boolean',
       description: 'undo on this cluster even if --if-cluster or the audit log names another cluster',
     },
+    showSecretsFlag,
     ...gateFlags,
   ],
   examples: {

@@ -18,7 +18,7 @@ import { nextRows } from './command-rows.js';
 import { detailsView } from './details.js';
 import { loadView, memberView, reportFileView, snapshotView, targetView } from './fields.js';
 import { keysFormView } from './keys-form.js';
-import { detailRows, hasCredentials, planRows, problemRows } from './plan.js';
+import { detailRows, hasMasks, planRows, problemRows } from './plan.js';
 import { recoveryView } from './recovery.js';
 import { repairedView, repairingView } from './repair.js';
 import { endedView, runningView } from './run.js';
@@ -128,7 +128,7 @@ function listConfirmBindings(
   hasDetails: boolean,
   { forbidsWrites }: ActionsState,
 ) {
-  const isMasked = plan.preview?.isSecret === true || hasCredentials(plan);
+  const isMasked = hasMasks(plan);
   const views = [...(isMasked ? [reveal] : []), ...(hasDetails ? [openDetails] : [])];
   if (canRun(plan) && !isOnlyShown) {
     const start = createEnterBinding('start', 'start the plan; a change needs its confirmation first');

@@ -59,33 +59,24 @@ function editRows(edit: FileEdit, width: number): readonly Row[] {
 
 const repeatedKeysMax = 3;
 
-export const hasCredentials = ({ preview }: MaintenancePlan): boolean =>
-  preview?.parts?.some(({ masked }) => masked !== undefined) === true;
+export const hasMasks = ({ preview = [] }: MaintenancePlan): boolean =>
+  preview.some(({ revealed }) => revealed !== undefined);
 
 const markValues = (rows: readonly Row[]): readonly Row[] => rows.map((row) => row.map(markValue));
 
 function previewRows(
-  { action, preview }: MaintenancePlan,
+  { action, preview = [] }: MaintenancePlan,
   showsSecrets: boolean,
   width: number,
 ): readonly Row[] {
-  if (preview === undefined) {
-    return [];
-  }
-  if (preview.isSecret && !showsSecrets) {
-    return paragraph('This may be a secret, so its changes are masked.', width, 'warning');
-  }
-  if (preview.parts !== undefined) {
-    return preview.parts.flatMap(({ lines, isValue, masked = lines }) => {
-      const rows = diffRows(showsSecrets ? lines : masked, width);
-      return isValue ? markValues(rows) : rows;
-    });
-  }
-  const { lines } = preview;
-  // The Undelete dialog has just listed the keys, so the operator need not page through them again.
-  return action === 'undelete' && lines.length > repeatedKeysMax + 1
-    ? diffRows([...lines.slice(0, repeatedKeysMax), '… and the other keys that were found'], width)
-    : diffRows(lines, width);
+  return preview.flatMap(({ lines, isValue, revealed = lines }) => {
+    // The Undelete dialog has just listed the keys, so the operator need not page through them again.
+    if (action === 'undelete' && lines.length > repeatedKeysMax + 1) {
+      return diffRows([...lines.slice(0, repeatedKeysMax), '… and the other keys that were found'], width);
+    }
+    const rows = diffRows(showsSecrets ? revealed : lines, width);
+    return isValue ? markValues(rows) : rows;
+  });
 }
 
 const commandsHint = (count: number): string => `${detailsKey} shows the command${count === 1 ? '' : 's'}.`;
@@ -146,18 +137,8 @@ const shellRows = (commands: readonly string[], width: number): readonly Row[] =
 export const undoCommandRows = (plan: MaintenancePlan, flags: CommandFlags, width: number): readonly Row[] =>
   headRows('Undo in a shell', shellRows(listUndoCommands(plan, flags), width));
 
-/** The command of a put contains the value. */
-function putRows(command: readonly Row[], isMasked: boolean, width: number): readonly Row[] {
-  const note = 'The command may hold a credential. Press tab in the plan to show it.';
-  return markValues(isMasked && command.length > 0 ? paragraph(note, width, 'warning') : command);
-}
-
 /** Draws all that `planRows` leaves out. */
-export function detailRows(
-  { plan, showsSecrets }: RequestedPlan & { readonly showsSecrets: boolean },
-  flags: CommandFlags,
-  width: number,
-): readonly Row[] {
+export function detailRows({ plan }: RequestedPlan, flags: CommandFlags, width: number): readonly Row[] {
   const { background = [], backup, sameAs } = plan;
   const toRows = (commands: typeof sameAs) =>
     shellRows(
@@ -172,11 +153,7 @@ export function detailRows(
     headRows('Checked now', checkRows(selectChecks(plan, 'passed'), flags, width)),
     undoCommandRows(plan, flags, width),
     headRows('Save a backup first', toRows(backup === undefined ? [] : [backup.command])),
-    headRows(
-      'Same as',
-      plan.action === 'put'
-        ? putRows(toRows(sameAs), hasCredentials(plan) && !showsSecrets, width)
-        : toRows(sameAs),
-    ),
+    // The command of a put contains the value.
+    headRows('Same as', plan.action === 'put' ? markValues(toRows(sameAs)) : toRows(sameAs)),
   ]);
 }

@@ -113,7 +113,7 @@ async function openPlan(screen: Screen, keys: readonly string[]): Promise<void> 
   });
 }
 
-test('the plan of an undo and its command mask a credential until tab, and ctrl+x hides their values', async () => {
+test('the plan of an undo masks a credential until tab, has no command with it, and ctrl+x hides its values', async () => {
   const client = createClient();
   await withScreen({ client, columns: 120, rows: 30 }, async (screen) => {
     for (const keys of [['ctrl+x'], ['right', 'down'], ['return'], ['h']]) {
@@ -125,11 +125,10 @@ test('the plan of an undo and its command mask a credential until tab, and ctrl+
     const note = /Values are hidden\. Press ctrl\+x/u;
     await visit(screen, [], note, /db[12]/u);
     await visit(screen, ['tab'], note, /db[12]/u);
-    await visit(screen, ['ctrl+o'], note, /db[12]/u);
-    await visit(screen, ['ctrl+x'], /put .*pwd=QZJ-a7/u, note);
+    await visit(screen, ['ctrl+x'], /-host=db2 pwd=JZQ-b7/u, note);
     // Value is open behind the dialog, and shows the older password.
-    await visit(screen, ['ctrl+o', 'tab'], /-host=db2 pwd=••••.*\+host=db1 pwd=••changed••/su, /JZQ/u);
-    await visit(screen, ['ctrl+o'], /may hold a credential/u, /put .*QZJ/u);
+    await visit(screen, ['tab'], /-host=db2 pwd=••••.*\+host=db1 pwd=••changed••/su, /JZQ/u);
+    await visit(screen, ['ctrl+o'], /Checked now/u, /put .*QZJ/u);
   });
 });
 
