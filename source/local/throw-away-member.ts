@@ -1,9 +1,10 @@
 import { join } from 'node:path';
 import { spawnNode } from './node-process.js';
 
-/** A member that runs on restored data for a moment. Only this user can connect to it, by a Unix socket. */
+/** A member that runs on restored data for a moment. Only this user can connect to it, by Unix sockets. */
 export interface ThrowAwayMember {
   readonly socketPath: string;
+  readonly peerUrl: string;
   /** Starts the member. Its data must be there. Ask it for its status to see when it is ready. */
   start(): void;
   /** A clause with the last line of its log, once it has ended. */
@@ -18,22 +19,23 @@ export interface ThrowAwayOptions {
   readonly name: string;
   /** A directory in `directory`. */
   readonly dataDirectory: string;
-  readonly peerUrl: string;
   /** The `etcd` to run. Undefined: the bundled server. */
   readonly etcd: string | undefined;
 }
 
 /** etcd names the socket after host and port, in its working directory. etcd 3.4 refuses URLs with a path. */
-const socketName = 'drill:1';
+const socketNames = { client: 'drill:1', peer: 'drill:2' };
 
 /**
  * Prepares a member, before its data is made. A process of its own waits for the start from now on. However this
  * program ends, that process ends the member and removes the directory.
  */
 export function prepareThrowAwayMember(options: ThrowAwayOptions): ThrowAwayMember {
-  const { directory, name, dataDirectory, peerUrl, etcd } = options;
-  const socketPath = join(directory, socketName);
-  const clientUrl = etcd === undefined ? `unix://${socketPath}` : `unix://${socketName}`;
+  const { directory, name, dataDirectory, etcd } = options;
+  const toUrl = (socket: string) => `unix://${etcd === undefined ? join(directory, socket) : socket}`;
+  const clientUrl = toUrl(socketNames.client);
+  // etcd 3.4 and 3.5 also serve keys at their peer port.
+  const peerUrl = toUrl(socketNames.peer);
   const node = spawnNode(
     { name, dataDirectory, clientUrl, peerUrl, cluster: [`${name}=${peerUrl}`] },
     {
@@ -47,7 +49,8 @@ export function prepareThrowAwayMember(options: ThrowAwayOptions): ThrowAwayMemb
     end = `it ${how}`;
   });
   return {
-    socketPath,
+    socketPath: join(directory, socketNames.client),
+    peerUrl,
     start: () => {
       node.stdin.write('start\n');
     },

@@ -14,7 +14,6 @@ import { checkFileWrite, describeTemporary } from '../etcd/files/write-guard.js'
 import { ArchiveError } from '../etcd/snapshots/errors.js';
 import { restoreSnapshot, type Task } from '../etcd/snapshots/restore-snapshot.js';
 import type { SnapshotFile } from '../etcd/snapshots/snapshot-file.js';
-import { findFreePorts } from './free-port.js';
 import { connectToSocket, type Digest, readDigest } from './served-data.js';
 import { ServerFailureError } from './server-failure.js';
 import { makeTemporaryData, removeTemporaryData } from './temporary-data.js';
@@ -115,14 +114,12 @@ async function runMember(file: SnapshotFile | undefined, options: TrialOptions):
   const directory = await makeTemporaryData();
   let member: ThrowAwayMember | undefined;
   try {
-    const [port] = await findFreePorts(1);
     const name = 'drill';
-    const peerUrl = `http://127.0.0.1:${port}`;
     const dataDirectory = join(directory, 'data');
-    member = prepareThrowAwayMember({ directory, name, dataDirectory, peerUrl, etcd: options.etcd });
+    member = prepareThrowAwayMember({ directory, name, dataDirectory, etcd: options.etcd });
     const target = {
       // The token makes the cluster's id unique, so that no member can join it.
-      member: { name, peerUrls: new Map([[name, [peerUrl]]]), clusterToken: randomUUID() },
+      member: { name, peerUrls: new Map([[name, [member.peerUrl]]]), clusterToken: randomUUID() },
       bumpRevision: 0,
       dataDirectory,
       walDirectory: undefined,
