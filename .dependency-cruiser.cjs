@@ -128,6 +128,20 @@ module.exports = {
       },
     ),
     forbid(
+      'credentials have one recognizer, and nothing else uses a part of it',
+      { path: '^source/', pathNot: '^source/base/credentials/' },
+      { path: '^source/base/credentials/(forms|fields)\\.ts$' },
+    ),
+    forbid(
+      'stripUrls is only for addresses: any other text needs maskQuote',
+      {
+        path: '^source/',
+        pathNot:
+          '^source/base/credentials/|/(command-flags|mount-cause|shown-settings|proxy-variables|diff-lines)\\.ts$',
+      },
+      { path: '^source/base/credentials/urls\\.ts$' },
+    ),
+    forbid(
       'pure folders do no I/O',
       {
         path: [

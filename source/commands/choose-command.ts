@@ -1,8 +1,8 @@
 /** Finds the command in a command line, and parses its arguments. */
 
 import { existsSync } from 'node:fs';
+import { maskArgument } from '../base/credentials/arguments.js';
 import { readEnvironment } from '../base/current-run.js';
-import { maskArgument } from '../base/text/mask-password.js';
 import { findNearestWord } from '../base/text/nearest-word.js';
 import { safeText } from '../base/text/safe-text.js';
 import { formatForRoot } from '../messages/command-text.js';

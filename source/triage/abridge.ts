@@ -1,6 +1,7 @@
 /** Abridges findings for the default view. */
 
 import { posix } from 'node:path';
+import { maskText } from '../base/credentials/mask-text.js';
 import { formatList } from '../base/text/format-list.js';
 import { clockTime } from '../base/text/quantities.js';
 import { dropPeriod } from '../base/text/sentence.js';
@@ -29,7 +30,7 @@ function abridgeFact(fact: Fact, shownText: string): string {
   if (!isLogLine(fact)) {
     return formatFact(fact);
   }
-  const line = cutError(fact.line, shownText);
+  const line = maskText(cutError(fact.line, shownText));
   const isOfPod = fact.source?.startsWith('/var/log/pods/');
   return formatLogLine({ ...fact, line, ...(isOfPod && { source: 'the log of its pod' }) }, clockTime);
 }

@@ -1,5 +1,6 @@
 /** The facts in the evidence of a finding. All text is safe for a terminal. */
 
+import { type MaskedText, maskText } from '../base/credentials/mask-text.js';
 import { formatList } from '../base/text/format-list.js';
 import { calendarDay, clockTime } from '../base/text/quantities.js';
 import { safeText } from '../base/text/safe-text.js';
@@ -19,7 +20,7 @@ export interface LogLine {
   /** The words before the line, with their colon and space. */
   readonly intro: string;
   /** The program's message, without secrets. The default view abridges it. */
-  readonly line: string;
+  readonly line: MaskedText;
   /** The file or journal. With a source, the line is in quotes, and the source and the time follow it. */
   readonly source?: string;
   readonly atMs?: number | undefined;
@@ -36,7 +37,7 @@ interface FileLines {
 export const quoteLog = (log: string, line: string): LogLine => ({
   kind: 'log-line',
   intro: `${log}: `,
-  line,
+  line: maskText(line),
 });
 
 /** `its log: LINE`, or with a detail, `its log at 10:42:07: LINE` */
@@ -49,7 +50,7 @@ export const quoteOwnLog = (line: string, detail = ''): LogLine => ({
 export const citeLine = (source: string, entry: Entry): LogLine => ({
   kind: 'log-line',
   intro: '',
-  line: quoteLine(entry),
+  line: maskText(quoteLine(entry)),
   source: safeText(source),
   atMs: entry.atMs,
 });

@@ -1,4 +1,4 @@
-import { maskPassword } from '../../base/text/mask-password.js';
+import { maskPassword } from '../../base/credentials/arguments.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';

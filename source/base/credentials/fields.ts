@@ -29,10 +29,16 @@ const restOfLine = /[^\r\n]*/uy;
 /** A password can contain blanks and punctuation, so only the next field ends it. */
 const untilNextField =
   /[^\r\n]*?(?=[ &,] ?[\w.-]{2,40}(?:=[^=\s]|: )|; ?(?:[A-Z]?[a-z]{1,15} ){0,3}\w{2,40}=| --?\w|<\/|[\r\n]|$)/uy;
+const queryValue = /[^\s"]*?(?=&[\w.-]{1,40}=[^=\s]|[\s"]|$)/uy;
 const elementText = /(?:<!\[CDATA\[.*?(?:\]\]>|$)|[^<]*)/suy;
 const blockHeader = /(?:[|>][\d+-]{0,2})?\r?\n/uy;
 const nestedField = /\s*(?:- )?["']?[\w./-]+["']?(?::\s| ?= )/uy;
 const listOfObjects = /\[\s*\{/uy;
+
+/** The first words of the errors that Go's programs wrap, as in `failed to get token: context deadline exceeded`. */
+const commonError =
+  /(?:(?:failed|unable|cannot|could|error|invalid|unexpected|unknown|missing|context|open|read|dial|rpc|no|not|permission|Get|Post) |(?:x509|tls|etcdserver): |(?:EOF|[Uu]nauthorized|[Ff]orbidden|timeout|YES\)|NO\))(?![^\s"]))/uy;
+const plainWords = /[a-z]{2,15}:? (?:\\?"|[a-z]{1,15}(?![^\s:,]))/uy;
 
 /** Returns the end of a sticky pattern's match. */
 function skip(pattern: RegExp, text: string, at: number): number | undefined {
@@ -84,8 +90,24 @@ function readAssigned(
   return /[[{]/u.test(text.charAt(at)) ? readBrackets(text, at) : readScalar(text, at, unquoted);
 }
 
+/**
+ * True if the colon after a name continues a sentence: `open /etc/client.key: no such file`. Plain words are no token,
+ * but they can be a password.
+ */
+function continuesSentence(text: string, lead: string, field: string, at: number): boolean {
+  const isInSentence = /[a-z:=] $|\/$/u.test(lead) || field === 'auth: ';
+  if (!isInSentence || !field.endsWith(': ')) {
+    return false;
+  }
+  const isPassword = /pass|pw/iu.test(field) && !field.endsWith('" : ');
+  return (skip(commonError, text, at) ?? (isPassword ? undefined : skip(plainWords, text, at))) !== undefined;
+}
+
 /** Says where a value without quotes ends. `field` is its name with the separator. */
-function chooseUnquoted(field: string, beginsLine: boolean): RegExp {
+function chooseUnquoted(field: string, lead: string, beginsLine: boolean): RegExp {
+  if (/[?&]$/u.test(lead) && /:\/\/\S*$/u.test(lead)) {
+    return queryValue;
+  }
   if (field.startsWith('"')) {
     return jsonScalar;
   }
@@ -114,13 +136,10 @@ export function findFieldValue(text: string, [start, end]: Extent, kind: NameKin
   }
   const assigned = skip(valueField, text, end) ?? skip(assignment, text, end);
   if (assigned !== undefined) {
-    return readAssigned(
-      text,
-      assigned,
-      indent,
-      kind,
-      chooseUnquoted(text.slice(start, assigned), beginsLine),
-    );
+    const field = text.slice(start, assigned);
+    return continuesSentence(text, lead, field, assigned)
+      ? undefined
+      : readAssigned(text, assigned, indent, kind, chooseUnquoted(field, lead, beginsLine));
   }
   const name = text.slice(start, end);
   const isFlag = /^"?-/u.test(name);

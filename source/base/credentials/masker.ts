@@ -4,7 +4,7 @@ import { credentialForms, formHint } from './forms.js';
 import { classifyField, isHarmless, type NameKind, nameHint } from './names.js';
 
 /** It has one length, so that it does not tell the credential's length. */
-const mask = '••••';
+export const mask = '••••';
 const changedMask = '••changed••';
 
 /** Strings that are nested deeper are masked whole, which keeps the time linear. */
@@ -96,7 +96,9 @@ export class CredentialMasker {
     let masked = text;
     for (const [form, pattern] of Object.entries(credentialForms)) {
       masked = masked.replace(pattern, (all, kept: string, credential: string) =>
-        /••|:\/\//u.test(credential) ? all : kept + this.#hide(credential, `${place} ${form}`),
+        form !== 'privateKey' && /••|:\/\//u.test(credential)
+          ? all
+          : kept + this.#hide(credential, `${place} ${form}`),
       );
     }
     return masked;

@@ -30,7 +30,7 @@ const qualifiers =
   /(?: (?:v|b|base|hex|hash|data|value|string|plain|txt|old|new|current|previous|primary|secondary|dev|test|staging|prod|production))+$/u;
 
 const lookalike =
-  / (?:(?:max|min|num|total|page|next|continue|continuation|fencing) tokens?|(?:proxy|fastcgi|uwsgi|grpc) pass|(?:existing|pull|tls) secrets?)$/u;
+  / (?:(?:max|min|num|total|page|next|continue|continuation|fencing) tokens?|(?:proxy|fastcgi|uwsgi|grpc) pass|(?:existing|pull|tls) secrets?|(?:cert|anonymous) auth)$/u;
 
 /** `PASSWORD_REPLICA` is a password, but `password_min_length` is a setting. */
 const passwordWithOwner =
@@ -50,6 +50,11 @@ export function classifyName(name: string): NameKind | undefined {
   return kind ?? (passwordWithOwner.test(words) ? 'single' : undefined);
 }
 
+/** True also for a misspelled or unusual name, and for a path with such a part: `--oidc-secretx`, `auth.host`. */
+export const mayNameCredential = (name: string): boolean =>
+  /passw|secret|token|credential/iu.test(name) ||
+  name.split(/[\s./]/u).some((part) => classifyName(part) !== undefined);
+
 /** `key` alone usually names a label or an entry. In a section such as APISIX's `key-auth`, it is a credential. */
 export const classifyField = (name: string, readSection: () => string): NameKind | undefined =>
   classifyName(name === 'key' && /(?:auth|api|csrf|jwt)$/iu.test(readSection()) ? 'auth.key' : name);
@@ -68,7 +73,7 @@ export function classifyKey(key: string): NameKind | undefined {
 
 const switchOrReference =
   /^(?:|true|false|yes|no|on|off|null|none|~|enabled|disabled|required|optional|\[\]|\{\}|\$\{\w+\}|\$\(\w+\))$/iu;
-const filePath = /^\/(?:etc|home|mnt|opt|root|run|srv|usr|var)\/[\w./-]+$/u;
+const filePath = /^(?:\/(?:etc|home|mnt|opt|root|run|srv|usr|var)\/[\w./-]+|[\w./-]+\.(?:key|pem))$/u;
 const methodOrCount =
   /^(?:basic|bearer|digest|jwt|ldap|m?tls|oauth2?|oidc|rbac|saml|simple|token|password|\d{1,5})$/iu;
 

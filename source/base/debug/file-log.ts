@@ -1,6 +1,6 @@
 /** Writes the debug log: one event a line, as `TIME etcdscope[PID] EVENT name=value …`. */
 
-import { maskUrls } from '../text/mask-secrets.js';
+import { maskQuote } from '../credentials/mask-text.js';
 import { safeText } from '../text/safe-text.js';
 import { programVersion } from '../version.js';
 import { BoundedFile, type BoundedFileOptions } from './bounded-file.js';
@@ -76,4 +76,4 @@ function formatValue(value: string): string {
   return /^[^ "=]+$/u.test(text) ? text : JSON.stringify(text);
 }
 
-const clean = (text: string): string => safeText(maskUrls(text).slice(0, fieldCharactersMax));
+const clean = (text: string): string => safeText(maskQuote(text).slice(0, fieldCharactersMax));

@@ -1,6 +1,6 @@
 import { isDefect } from '../../../node-core/shared/expected-error.js';
+import { maskQuote } from '../credentials/mask-text.js';
 import { debugLog } from '../debug/debug-log.js';
-import { maskUrls } from '../text/mask-secrets.js';
 import { safeText } from '../text/safe-text.js';
 
 const shownCharactersMax = 200;
@@ -31,7 +31,7 @@ function summarize(error: unknown): string {
   const isObject = typeof error === 'object' && error !== null;
   const what =
     error instanceof Error ? `${error.name}: ${error.message}` : isObject ? 'an object' : String(error);
-  const [line = ''] = maskUrls(what).split('\n', 1);
+  const [line = ''] = maskQuote(what).split('\n', 1);
   const shown = line.length > shownCharactersMax ? `${line.slice(0, shownCharactersMax)}…` : line;
   return error instanceof Error ? shown + locate(error) : `thrown: ${shown}`;
 }

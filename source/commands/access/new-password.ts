@@ -1,6 +1,6 @@
 import { addAbortSignal } from 'node:stream';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
-import { maskPassword } from '../../base/text/mask-password.js';
+import { maskPassword } from '../../base/credentials/arguments.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { askPassword } from '../shared/ask-password.js';
 import { type CommandIo, type Invocation, UsageError } from '../shared/command.js';

@@ -1,7 +1,7 @@
 /** Runs a command of the etcdctl drop-in with etcdscope's connection and error messages. */
 
+import { maskPassword } from '../../base/credentials/arguments.js';
 import { InvariantError } from '../../base/errors/invariant-error.js';
-import { maskPassword } from '../../base/text/mask-password.js';
 import type { CommandTable } from '../etcdctl/command-line/command-table.js';
 import { Flags } from '../etcdctl/command-line/flags.js';
 import { listFlags } from '../etcdctl/command-line/parse.js';

@@ -1,8 +1,8 @@
 /** Adds the connection to the commands that findings and plans suggest. */
 
 import { shellWord } from '../../../node-core/shared/shell-word.js';
+import { stripUrls } from '../../base/credentials/urls.js';
 import { userHome } from '../../base/files/user-home.js';
-import { maskUrls } from '../../base/text/mask-secrets.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { contextsPath } from '../../etcd/connect/contexts/contexts-file.js';
 import {
@@ -141,7 +141,7 @@ export function givenCommandFlags(command: string, flags: FlagValues, shell: Env
     ...given,
     etcdscope: isOfFile
       ? [`--file=${flags.get(fileFlag.name)}`, ...formatFileFlags([identityFlag], flags)]
-      : [...given.etcdscope, ...discovery].map((word) => maskUrls(word)),
+      : [...given.etcdscope, ...discovery].map((word) => stripUrls(word)),
   };
 }
 

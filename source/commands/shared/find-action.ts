@@ -1,4 +1,4 @@
-import { maskArgument } from '../../base/text/mask-password.js';
+import { maskArgument } from '../../base/credentials/arguments.js';
 import { type Command, type Invocation, UsageError } from './command.js';
 
 /**

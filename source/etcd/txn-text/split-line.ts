@@ -1,5 +1,5 @@
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
-import { hasPrivateKey } from '../../base/text/private-key.js';
+import { hasPrivateKey } from '../../base/credentials/private-key.js';
 import { RequestTextError } from './text-error.js';
 
 const shortEscapes: Readonly<Record<string, string>> = {

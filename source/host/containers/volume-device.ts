@@ -4,6 +4,7 @@
  */
 
 import { posix } from 'node:path';
+import { mayBeCredential } from '../../base/credentials/mask-text.js';
 import { type HostFiles, oncePerHost } from '../host-files.js';
 import type { PlannedMount } from '../mount-tables.js';
 import { readPodmanVolume } from './podman.js';
@@ -36,10 +37,16 @@ const readDevice = oncePerHost(async (host, point: string): Promise<PlannedMount
     unit: undefined,
     volume: {
       type: options.split(',').some((option) => /^r?bind$/u.test(option)) ? 'bind' : type,
-      options: /pass|secret|key|%/iu.test(options) ? '' : options,
+      options: options.split(',').some(mayHoldCredential) ? '' : options,
     },
   };
 });
+
+/** An escape can hide a name, and Ceph's option `key` is a credential. */
+function mayHoldCredential(option: string): boolean {
+  const [name = '', ...value] = option.split('=');
+  return option.includes('%') || name === 'key' || mayBeCredential(name, value.join('='));
+}
 
 /** Returns the path at which the host has a file of a volume without the runtime's mount. Undefined if there is none. */
 export const locateOnDevice = ({ point, device, volume }: PlannedMount, path: string): string | undefined =>

@@ -1,6 +1,7 @@
 /** Names the fields in which a manifest differs from a mirror pod. */
 
-import { maskUrls } from '../../base/text/mask-secrets.js';
+import { maskQuote, mayBeCredential } from '../../base/credentials/mask-text.js';
+import { mask } from '../../base/credentials/masker.js';
 import { listDifferences, nameItem, type YamlDifference } from '../yaml/differences.js';
 import { itemsOf, type YamlValue } from '../yaml/yaml-value.js';
 import { podSchema, toManifest } from './mirror-pod.js';
@@ -14,7 +15,6 @@ export interface Difference {
 }
 
 export const hiddenValue = '(not shown)';
-export const mayBeSecret = /passw|secret|token|credential/iu;
 
 export const comparePod = (manifest: YamlValue, mirror: YamlValue): readonly Difference[] =>
   listDifferences(manifest, toManifest(mirror, manifest), podSchema)
@@ -40,14 +40,15 @@ function describe({ names: [, ...names], own, wanted }: YamlDifference): Differe
   const last = names.at(-1) ?? '';
   const isFlag = last.startsWith('--');
   // Any other argument may be a script with a secret.
-  const isHidden = isFlag
-    ? mayBeSecret.test(last)
-    : last === 'value' || /^(?:command|args)$/u.test(names.at(-2) ?? '');
+  const isHidden = !isFlag && (last === 'value' || /^(?:command|args)$/u.test(names.at(-2) ?? ''));
   const show = (value: YamlValue | undefined): string | undefined => {
     if (typeof value !== 'string') {
       return value ? 'set' : undefined;
     }
-    return isHidden ? hiddenValue : maskUrls(isFlag ? value.slice(last.length + 1) || 'set' : value);
+    const shown = isFlag ? maskQuote(value).slice(last.length + 1) || 'set' : maskQuote(value);
+    return isHidden || (isFlag && (shown.includes(mask) || mayBeCredential(last, shown)))
+      ? hiddenValue
+      : shown;
   };
   // The only container of a control plane's pod needs no name.
   const path = names[0] === 'containers' && names.length > 2 ? names.slice(2) : names;

@@ -1,4 +1,6 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import { maskText } from '../../base/credentials/mask-text.js';
+import { mayNameCredential } from '../../base/credentials/names.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { describeValue } from '../../kubernetes/codec/describe.js';
 import { type Change, diffObjects, pathText } from '../../kubernetes/codec/diff.js';
@@ -25,7 +27,6 @@ export const flipsMin = 6;
 const textMax = 100;
 
 /** Nobody asked for these values, and the output of triage goes into tickets. So only plain words and numbers are shown. */
-const secretName = /passw|pwd|secret|token|credential|auth|private|cert|key\b/iu;
 const plainValue = /^"?(?!.*[\w+/=]{20})[\w .:/-]{0,60}"?$/u;
 
 interface Step extends Change {
@@ -56,9 +57,10 @@ export function findFlippedField(key: ByteString, values: readonly Uint8Array[])
     }
     const [one, other, third] = Map.groupBy(changes, ({ after }) => printValue(after));
     if (one !== undefined && other !== undefined && third === undefined) {
-      const isSecret = secretName.test(`${key} ${path}`) || values.some((value) => isSecretValue(key, value));
+      const isSecret =
+        mayNameCredential(`${key} ${path}`) || values.some((value) => isSecretValue(key, value));
       const describeSide = ([value, writes]: typeof one): FlipSide => ({
-        value: isSecret || !plainValue.test(value) ? undefined : safeText(value),
+        value: isSecret || !plainValue.test(value) || maskText(value) !== value ? undefined : safeText(value),
         writer: findSideWriter(writes),
       });
       return { path: safeText(path.slice(0, textMax)), sides: [describeSide(one), describeSide(other)] };

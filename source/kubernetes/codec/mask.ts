@@ -1,4 +1,4 @@
-import { hasPrivateKey } from '../../base/text/private-key.js';
+import { hasPrivateKey } from '../../base/credentials/private-key.js';
 import type { KubeObject } from './describe.js';
 import { unknownFieldName } from './numbered-fields.js';
 import { isList, isMap, type KubeMap, type KubeTree } from './tree.js';

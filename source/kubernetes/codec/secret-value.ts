@@ -1,4 +1,4 @@
-import { hasPrivateKey } from '../../base/text/private-key.js';
+import { hasPrivateKey } from '../../base/credentials/private-key.js';
 import { isCbor } from './cbor.js';
 import { describeValue } from './describe.js';
 import { isKubernetesProtobuf } from './envelope.js';

@@ -1,4 +1,4 @@
-import { hasPrivateKey } from '../../base/text/private-key.js';
+import { hasPrivateKey } from '../../base/credentials/private-key.js';
 import type { KubeObject } from '../codec/describe.js';
 import type { FieldSelection } from '../codec/field-selection.js';
 import { isSecretKind, maskPrivateKeys, maskText } from '../codec/mask.js';

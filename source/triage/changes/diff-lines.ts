@@ -1,8 +1,9 @@
 /** The lines in which two versions of a file differ, without secrets. */
 
-import { maskUrls } from '../../base/text/mask-secrets.js';
+import { maskText, mayBeCredential } from '../../base/credentials/mask-text.js';
+import { stripUrls } from '../../base/credentials/urls.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { hiddenValue, mayBeSecret } from '../../host/last-run/compare-pod.js';
+import { hiddenValue } from '../../host/last-run/compare-pod.js';
 import { findLineEdits } from '../../keyspace/history/line-edits.js';
 import type { DiffLine } from '../finding.js';
 
@@ -55,14 +56,13 @@ function maskLines(versions: readonly (readonly string[])[]): readonly (readonly
     lines.map(([shown, secret]) => {
       const index = Math.min(...secrets.map((each) => shown.indexOf(each)).filter((at) => at >= 0));
       const text = secret === '' && index === Infinity ? shown : shown.slice(0, index) + hiddenValue;
-      return safeText(maskUrls(text).slice(0, lengthMax));
+      return safeText(stripUrls(text).slice(0, lengthMax));
     }),
   );
 }
 
 /** `- name: value`, `- --flag=value`, `name = "value"`, `Name=value`, or one word. */
 const usualLine = /^(?<head>\s*(?:- +)*(?:["']?(?<name>[\w./-]+)["']?(?:: *|:$| *= *))?)(?<value>.*)$/su;
-const harmless = /^["']?(?:true|false|\/[\w./-]*)["']?$/u;
 
 /** Removes a trailing comment. A line that is only a comment stays as it is. */
 export const omitComment = (line: string): string => line.replace(/(?<=\S)\s+#.*/su, '');
@@ -70,6 +70,9 @@ export const omitComment = (line: string): string => line.replace(/(?<=\S)\s+#.*
 /** Splits each line into the part that may be shown, and the rest. */
 function splitSecrets(lines: readonly string[]): readonly (readonly [shown: string, secret: string])[] {
   let environmentIndent = Infinity;
+  // A credential can have its name in an earlier line, as a private key has.
+  const stripped = lines.map((line) => stripUrls(omitComment(line)));
+  const masked = maskText(stripped.join('\n')).split('\n');
   return lines.map(omitComment).map((line, index) => {
     const { head = '', name = '', value = '' } = usualLine.exec(line)?.groups ?? {};
     const indent = line.search(/[^ -]/u);
@@ -77,17 +80,19 @@ function splitSecrets(lines: readonly string[]): readonly (readonly [shown: stri
     if (name === 'env' || (indent >= 0 && !isInEnvironment && !line.trimStart().startsWith('#'))) {
       environmentIndent = name === 'env' ? indent : Infinity;
     }
-    const followsSecretFlag =
-      name === '' &&
-      /--[\w-]*["']?$/u.test(lines[index - 1] ?? '') &&
-      mayBeSecret.test(lines[index - 1] ?? '');
+    const flagBefore = /(?<![\w-])--[\w-]*(?=["']?$)/u.exec(lines[index - 1] ?? '')?.[0] ?? '';
+    const unquoted = stripUrls(value).replace(/^["']|["']$/gu, '');
     const mayHaveSecret =
       (isInEnvironment && name !== 'name') ||
       ['value', 'env', 'auth'].includes(name) ||
       // A script, or a comment
       (name === '' && /\s/u.test(value.trim())) ||
-      ((followsSecretFlag || mayBeSecret.test(line)) && !harmless.test(value));
-    return mayHaveSecret ? [head, value] : [line, ''];
+      mayBeCredential(name || flagBefore, unquoted);
+    // The last line of a private key in base64 looks like `name=`.
+    if (masked[index] !== stripped[index] && !masked[index]?.startsWith(head)) {
+      return ['', line];
+    }
+    return mayHaveSecret || masked[index] !== stripped[index] ? [head, value] : [line, ''];
   });
 }
 

@@ -1,5 +1,5 @@
+import { maskQuote } from '../../base/credentials/mask-text.js';
 import { type Json, jsonText } from '../../base/text/json-output.js';
-import { maskUrls } from '../../base/text/mask-secrets.js';
 import { hexId } from '../../base/text/quantities.js';
 import { programVersion } from '../../base/version.js';
 import type { ClusterEvidence, MemberEvidence } from '../etcd/evidence.js';
@@ -69,10 +69,10 @@ function describeStart({ causes, unchecked, lastRun }: StartEvidence): Json {
   };
 }
 
-/** Masks URLs in every text, because members may advertise any, and errors quote them. */
+/** Masks every text, because members may advertise any URL, and errors quote what they get. */
 function maskAll(value: Json | undefined): Json {
   if (typeof value === 'string') {
-    return maskUrls(value);
+    return maskQuote(value);
   }
   if (typeof value !== 'object' || value === null) {
     return value ?? null;

@@ -1,5 +1,5 @@
+import { maskQuote } from '../../base/credentials/mask-text.js';
 import { markdownBlock, markdownCode, markdownTable, markdownText } from '../../base/text/markdown.js';
-import { maskUrls } from '../../base/text/mask-secrets.js';
 import { byteSize, formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { severitySign } from '../../base/text/severity-sign.js';
@@ -47,8 +47,8 @@ export function reportPage(report: Report): string {
     .replace(/\n+$/u, '\n');
 }
 
-const formatCode = (text: string): string => markdownCode(maskUrls(text));
-const formatSentence = (text: string): string => markdownText(maskUrls(text));
+const formatCode = (text: string): string => markdownCode(maskQuote(text));
+const formatSentence = (text: string): string => markdownText(maskQuote(text));
 
 function describeOrigin({ atMs, evidence, connection }: Report): string {
   const cluster = evidence.clusterId === undefined ? 'unknown' : hexId(evidence.clusterId);
@@ -70,7 +70,7 @@ function describeFinding(finding: Finding, flags: CommandFlags): string {
   const list = details.map(([name, sentence = '']) => `- ${name}: ${formatSentence(sentence)}`).join('\n');
   const steps = groupSteps(finding).map(({ next, commands }, index) => {
     const text = nextText({ next }, flags);
-    const block = markdownBlock(commands.map((command) => maskUrls(commandText(command, flags))));
+    const block = markdownBlock(commands.map((command) => maskQuote(commandText(command, flags))));
     return `${text === '' ? '' : `\n- ${index === 0 ? 'Next' : 'Then'}: ${formatSentence(text)}`}${commands.length === 0 ? '' : `\n\n${block}\n`}`;
   });
   return `### ${findSign(finding).text} ${severity}: ${formatSentence(title)}\n\n${list}${steps.join('')}`.trimEnd();
@@ -123,7 +123,7 @@ function describeStart(start: StartEvidence | undefined): readonly string[] {
     items.map((item) => `- ${formatSentence(item)}`).join('\n') || 'No cause was found.',
     ...(lastRun?.fatal === undefined
       ? []
-      : ['The last run ended with:', markdownBlock([maskUrls(lastRun.fatal.text)])]),
+      : ['The last run ended with:', markdownBlock([maskQuote(lastRun.fatal.text)])]),
   ];
 }
 

@@ -1,6 +1,6 @@
 import { arch, cpus, release, totalmem, type } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
-import { isPlainName } from '../../base/text/mask-secrets.js';
+import { isPlainName } from '../../base/text/plain-name.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { measureKinds } from '../../keyspace/largest-kinds.js';

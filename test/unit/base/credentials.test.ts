@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { maskQuote } from '../../../source/base/credentials/mask-text.js';
 import { CredentialMasker, dropCutCredential } from '../../../source/base/credentials/masker.js';
 import { classifyKey } from '../../../source/base/credentials/names.js';
 import { credentialNames, formats, plantCredential, plantedPart } from '../../support/planted-credentials.js';
@@ -108,11 +109,21 @@ test('hostile text takes linear time', () => {
     'mysql',
     'Bearer ',
     '@',
+    '://',
+    '://a?',
+    '://a?pwd=&',
+    'a pwd: ',
+    'K10',
+    'UFJJ',
+    '-----BEGIN PRIVATE KEY',
+    ' for ',
   ];
   for (const piece of pieces) {
-    for (const lead of ['@key ', '@ pwd=', 'a_pwd']) {
+    for (const lead of ['@key ', '@ pwd=', 'a_pwd', 'invalid value "']) {
       const started = process.cpuUsage();
-      mask(dropCutCredential(`${lead}${piece.repeat(100_000 / piece.length)} .`));
+      const text = `${lead}${piece.repeat(100_000 / piece.length)} .`;
+      mask(dropCutCredential(text));
+      maskQuote(text);
       // A quadratic pattern needs 5 billion steps.
       assert.ok(process.cpuUsage(started).user < 1_000_000, JSON.stringify(lead + piece));
     }

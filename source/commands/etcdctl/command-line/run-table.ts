@@ -1,5 +1,5 @@
+import { maskArgument } from '../../../base/credentials/arguments.js';
 import { explainError } from '../../../base/errors/explain-error.js';
-import { maskArgument } from '../../../base/text/mask-password.js';
 import { findNearestWord } from '../../../base/text/nearest-word.js';
 import { restoreBytes } from '../../shared/argument-bytes.js';
 import type { CommandIo } from '../../shared/command.js';

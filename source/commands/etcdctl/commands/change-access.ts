@@ -1,6 +1,6 @@
 import type { AuditEntry } from '../../../actions/plans/audit.js';
 import type { ByteString } from '../../../base/bytes/byte-string.js';
-import { maskPassword } from '../../../base/text/mask-password.js';
+import { maskPassword } from '../../../base/credentials/arguments.js';
 import type { Send } from '../cluster/cluster.js';
 import type { Context } from '../context.js';
 import type { Acknowledgement } from '../printers/printer.js';

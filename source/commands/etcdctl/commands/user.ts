@@ -1,4 +1,4 @@
-import { maskPassword } from '../../../base/text/mask-password.js';
+import { maskPassword } from '../../../base/credentials/arguments.js';
 import { type Context, requireOperands } from '../context.js';
 import { badArguments } from '../exit-error.js';
 import { askPassword, readInput } from '../input.js';

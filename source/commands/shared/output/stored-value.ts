@@ -1,4 +1,4 @@
-import { hasPrivateKey } from '../../../base/text/private-key.js';
+import { hasPrivateKey } from '../../../base/credentials/private-key.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { KubeObject, KubeValue } from '../../../kubernetes/codec/describe.js';
 import { explainUnreadable } from '../../../kubernetes/codec/explain-unreadable.js';

@@ -1,4 +1,4 @@
-import { maskUrls } from '../../../base/text/mask-secrets.js';
+import { stripUrls } from '../../../base/credentials/urls.js';
 import type { Settings } from '../../../host/settings.js';
 import { hiddenSetting } from '../../distributions/installation.js';
 
@@ -42,5 +42,5 @@ function showValue(name: string, value: string): string {
     // `jwt,priv-key=…`: only the kind of token.
     return /^(?:simple|jwt)\b/u.exec(value)?.[0] ?? hiddenSetting;
   }
-  return harmless.has(name.replace(/^experimental-/u, '')) ? maskUrls(value) : hiddenSetting;
+  return harmless.has(name.replace(/^experimental-/u, '')) ? stripUrls(value) : hiddenSetting;
 }

@@ -3,7 +3,7 @@
  * text.
  */
 
-import { maskUrls } from '../../../base/text/mask-secrets.js';
+import { stripUrls } from '../../../base/credentials/urls.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { PlannedMount } from '../../../host/mount-tables.js';
 import type { Text } from '../../../messages/message.js';
@@ -21,8 +21,8 @@ export const describeAbsentMounts = (absent: readonly PlannedMount[]): readonly 
   absent.map(({ place, device, point, volume }) =>
     safeText(
       volume === undefined
-        ? `${place} plans ${maskUrls(device)} on ${point}, but it is not mounted`
-        : `${place} has ${maskUrls(device)} mounted on ${point} only while a container uses it`,
+        ? `${place} plans ${stripUrls(device)} on ${point}, but it is not mounted`
+        : `${place} has ${stripUrls(device)} mounted on ${point} only while a container uses it`,
     ),
   );
 
@@ -47,7 +47,7 @@ function buildMountCommand({ point, unit, device, volume }: PlannedMount): Typed
   const source =
     volume === undefined
       ? []
-      : ['-t', type || 'auto', '-o', options || 'defaults', server + maskUrls(device)];
+      : ['-t', type || 'auto', '-o', options || 'defaults', server + stripUrls(device)];
   return commandUnless(['mountpoint', '-q', point], ['mount', ...source, point]);
 }
 

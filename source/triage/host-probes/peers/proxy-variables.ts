@@ -1,4 +1,4 @@
-import { maskUrls } from '../../../base/text/mask-secrets.js';
+import { stripUrls } from '../../../base/credentials/urls.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { readKernelFile } from '../../../host/kernel-files.js';
 import { locateWord } from '../../../host/setting-sources.js';
@@ -18,7 +18,7 @@ export async function findPeerProxy(member: Member, url: string): Promise<PeerPr
     return undefined;
   }
   // Go also takes a value without a scheme.
-  const address = maskUrls(variables.get(name)?.replace(/^(\w+:\/\/)?.*@/su, '$1') ?? '');
+  const address = stripUrls(variables.get(name)?.replace(/^(\w+:\/\/)?.*@/su, '$1') ?? '');
   return {
     name,
     address: safeText(address.slice(0, 100)),

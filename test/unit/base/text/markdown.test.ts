@@ -6,7 +6,7 @@ import {
   markdownTable,
   markdownText,
 } from '../../../../source/base/text/markdown.js';
-import { isPlainName, maskUrls } from '../../../../source/base/text/mask-secrets.js';
+import { isPlainName } from '../../../../source/base/text/plain-name.js';
 
 test('sentences stay readable, and everything else is code', () => {
   assert.equal(
@@ -32,19 +32,6 @@ test('no text ends its own code', () => {
   assert.equal(markdownCode('`a'), '`` `a ``');
   assert.equal(markdownBlock(['```', 'x']), '````\n```\nx\n````');
   assert.equal(markdownTable(['A'], [[markdownCode('a|b')]]), '| A |\n| --- |\n| `a\\x7cb` |');
-});
-
-test('URLs lose users, passwords and queries', () => {
-  const cases = [
-    ['http://root:pw@m1:2379 refused', 'http://m1:2379 refused'],
-    ['http://root:p@/w@m1:2379', 'http://m1:2379'],
-    ['m1=https://a:2380,m2=https://u:pw@b:2380', 'm1=https://a:2380,m2=https://b:2380'],
-    ['https://a/path?token=abc, then', 'https://a/path?…, then'],
-    ['mail ann@example.org', 'mail ann@example.org'],
-  ];
-  for (const [given = '', expected] of cases) {
-    assert.equal(maskUrls(given), expected);
-  }
 });
 
 test('names of directories are told from tokens', () => {

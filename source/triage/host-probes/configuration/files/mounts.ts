@@ -1,7 +1,7 @@
 /** Finds data that is not mounted, or mounted read-only: on the host, or into the pod. */
 
 import { shellWord } from '../../../../../node-core/shared/shell-word.js';
-import { maskUrls } from '../../../../base/text/mask-secrets.js';
+import { maskQuote } from '../../../../base/credentials/mask-text.js';
 import { findAbsentMounts } from '../../../../host/absent-mounts.js';
 import { findMountOf, listMounts, type Mount, type PlannedMount } from '../../../../host/mount-tables.js';
 import { describeSetting, locateWord } from '../../../../host/setting-sources.js';
@@ -50,7 +50,7 @@ function findReadOnly(directories: readonly string[], mounts: readonly Mount[]):
     mount?.isReadOnly
       ? hostCause('read-only-directory', {
           title: 'the file system of its data is read-only',
-          evidence: `${maskUrls(mount.device)} is mounted read-only on ${mount.point}`,
+          evidence: `${maskQuote(mount.device)} is mounted read-only on ${mount.point}`,
           next: [
             'the kernel remounts a file system read-only after disk errors: read dmesg, and check the file system if it shows any',
             `make it writable with "mount -o remount,rw ${shellWord(mount.point)}"`,

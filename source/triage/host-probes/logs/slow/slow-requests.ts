@@ -1,6 +1,6 @@
 /** Joins the lines of each slow request, decides where its time went, and sums the requests up. */
 
-import { isPlainName } from '../../../../base/text/mask-secrets.js';
+import { isPlainName } from '../../../../base/text/plain-name.js';
 import { minuteMs } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { Entry } from '../../../../host/logs/entry.js';

@@ -1,15 +1,3 @@
-/** Removes secrets from text that leaves this host, such as a report for somebody else. */
-
-/** From `://` up to the last `@` of the same URL. A comma before another URL ends it. */
-const userInfo = /(?<=:\/\/)(?:(?!,[^,\s]*:\/\/)\S)*@/gu;
-/** A query or a fragment may hold a token. */
-const query = /(?<=:\/\/[^\s?#]*)[?#][^\s,;)"']+/gu;
-
-/** Removes users and passwords from all URLs in the text, and everything after `?` or `#`. */
-export function maskUrls(text: string): string {
-  return text.includes('://') ? text.replace(userInfo, '').replace(query, '?…') : text;
-}
-
 const namedByPeople = /^(?:\p{L}{1,40}|\p{L}{0,12}\d{1,4}\p{L}{0,4}|v\d+(?:alpha|beta)\d+)$/u;
 
 /**

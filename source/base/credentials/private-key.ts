@@ -8,7 +8,7 @@ const mark = 'PRIVATE KEY';
 const pemKey = /-----BEGIN [A-Z\d ]{0,20}PRIVATE KEY(?: BLOCK)?-----.{0,300}?[A-Za-z\d+/]{24}/su;
 
 /** `PRIVATE KEY-----` in base64, at each of the three offsets. */
-const base64Marks = ['UFJJVkFURSBLRVktLS0t', 'BSSVZBVEUgS0VZLS0tLS', 'QUklWQVRFIEtFWS0tLS0t'];
+export const base64Marks = ['UFJJVkFURSBLRVktLS0t', 'BSSVZBVEUgS0VZLS0tLS', 'QUklWQVRFIEtFWS0tLS0t'];
 
 export function hasPrivateKey(value: string | Uint8Array): boolean {
   const content = typeof value === 'string' ? value : bufferOf(value);

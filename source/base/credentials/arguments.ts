@@ -1,3 +1,5 @@
+import { maskText } from './mask-text.js';
+
 /** Hides the password of an argument that may be `NAME:PASSWORD`. The colons of a URL or a port do not count. */
 export const maskPassword = (argument: string): string =>
   /^\w+:\/\/[^@]*$|^[\d.]+:\d+$/u.test(argument) ? argument : argument.replace(/:.+/su, ':***');
@@ -9,5 +11,5 @@ export function maskArgument(argument: string, argv: readonly string[]): string 
     /^--[\w-]*(?:user=[^:]*$|password=)/u.test(argv[at - 1] ?? '') ||
     /^--[\w-]*(?:user [^:]*$|password )/u.test(`${argv[at - 2]} ${argv[at - 1]}`);
   // A shell makes operands of `$(cat key.txt)`.
-  return isAfterLogin ? '***' : maskPassword(argument).replace(/(?<=AGE-SECRET-KEY-).*/su, '...');
+  return isAfterLogin ? '***' : maskText(maskPassword(argument));
 }
