@@ -11,8 +11,6 @@ export type PaneSize = ScreenRoom;
 export interface ViewContext {
   /** Wall time in milliseconds, to show an age. */
   readonly nowMs: number;
-  /** True if the pane is drawn next to the pane that the user has opened. */
-  readonly isPreview?: boolean;
 }
 
 export interface PaneLine {

@@ -356,6 +356,13 @@ function reportMembersFocus({ ui, members }: AppState): readonly AppEvent[] {
   return hasFocus === members.hasFocus ? [] : [{ to: 'members', event: { type: 'focus-changed', hasFocus } }];
 }
 
+function reportValueOpening({ ui, value }: AppState): readonly AppEvent[] {
+  const isPreview = !ui.isValueOpened;
+  return isPreview === value.isPreview
+    ? []
+    : [{ to: 'value', event: { type: 'preview-changed', isPreview } }];
+}
+
 /** Keys reads values, and a directory for the preview, only while they are on the screen. */
 function reportKeysVisibility({ ui, keys }: AppState): readonly AppEvent[] {
   const shown = { isVisible: ui.focus === 'keys', isPreviewVisible: isPreviewVisible(ui) };
@@ -473,6 +480,7 @@ export const reduceApp: Reduce<AppState, AppEvent, AppEffect> = (state, event) =
       ...reportLog(next, current),
       ...followFocus(next, before),
       ...reportMembersFocus(current),
+      ...reportValueOpening(current),
       ...reportKeysVisibility(current),
       ...(waiting.length === 0 ? reportSpace(current) : []),
     );

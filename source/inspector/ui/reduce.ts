@@ -50,6 +50,8 @@ export interface UiState extends CommandState, CopyState, LeavingState, Settings
   /** Wall time in milliseconds, updated every second. */
   readonly nowMs: number;
   readonly focus: PaneId;
+  /** True while Value has the focus because a value was opened, and not because the user changed the tab. */
+  readonly isValueOpened: boolean;
   readonly places: Places;
   /** The panes that escape returns to, from the first pane to the nearest. */
   readonly openers: readonly PaneId[];
@@ -125,6 +127,7 @@ export const initialUi: UiState = {
   moment: undefined,
   nowMs: 0,
   focus: 'keys',
+  isValueOpened: false,
   places: noPlaces,
   openers: [],
   returns: [],
@@ -179,6 +182,7 @@ function focusPane(state: UiState, pane: PaneId, isOpened = false): UiState {
   return {
     ...state,
     focus: pane,
+    isValueOpened: pane === 'value' && isOpened,
     returns: listReturns(state, pane, isOpened),
     openers: index < 0 ? trail : trail.slice(0, index),
   };

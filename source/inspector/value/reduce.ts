@@ -224,6 +224,8 @@ const reduceParts: Reduce<ValueState, ValueEvent, ValueEffect> = (state, event) 
       return finishChange(state, event);
     case 'show-key':
       return showKey(state, event);
+    case 'preview-changed':
+      return step({ ...state, isPreview: event.isPreview });
     case 'value-scrolled':
     case 'value-start':
     case 'value-end':

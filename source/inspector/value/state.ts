@@ -80,6 +80,8 @@ export interface ValueState {
   readonly live: LiveValue;
   /** The history of the key while it is shown in place of the live value. */
   readonly past: PastState | undefined;
+  /** True unless the user has opened the value. A preview masks credentials, even while it has the focus. */
+  readonly isPreview: boolean;
   /** True if another pane has opened the history. */
   readonly isOpenedOnHistory: boolean;
   /** The action that another pane requested for the value that is being read. */
@@ -138,6 +140,7 @@ export type ValueEvent =
   | { readonly type: 'format-cycled' }
   | { readonly type: 'hex-toggled' }
   | { readonly type: 'mask-toggled' }
+  | { readonly type: 'preview-changed'; readonly isPreview: boolean }
   | { readonly type: 'kubectl-copied' }
   | { readonly type: 'save-wanted' }
   /** Offers to bring back the key, which is gone. */
@@ -206,6 +209,7 @@ export const initialValue: ValueState = {
   moment: undefined,
   live: initialLive,
   past: undefined,
+  isPreview: true,
   isOpenedOnHistory: false,
   view: initialView,
   search: undefined,

@@ -24,8 +24,7 @@ function DomainPane<Id extends PaneId>({ id, ...slot }: PaneSlotProps & { readon
   const state = useAppState((app) => app[id]);
   const nowMs = useAppState(({ ui }) => (timelessPanes.includes(id) ? 0 : ui.nowMs));
   const ages = useAppState((app) => selectPaneAges(app, id), areShallowEqual);
-  const isPreview = useAppState(({ ui }) => ui.focus !== id);
-  const content = markStalePane(pane.view(state, paneRoom(slot), { nowMs, isPreview }), ages);
+  const content = markStalePane(pane.view(state, paneRoom(slot), { nowMs }), ages);
   return <Pane name={pane.name} {...slot} {...content} />;
 }
 

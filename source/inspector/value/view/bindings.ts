@@ -19,6 +19,7 @@ import {
   type ValueEvent,
   type ValueState,
 } from '../state.js';
+import { hidesCredential } from './preview.js';
 
 type ValueBinding = Binding<ValueState, ValueEvent>;
 
@@ -57,7 +58,8 @@ function explainNoSecret(state: ValueState): ShortcutRefusal | undefined {
   if (isListing(state)) {
     return listed;
   }
-  return content.kind === 'present' && content.nature.isSecret ? undefined : 'The value is not masked.';
+  const canMask = content.kind === 'present' && (content.nature.isSecret || state.view.isUnmasked);
+  return canMask || hidesCredential(state) ? undefined : 'The value is not masked.';
 }
 
 /** True after the shown key was deleted. The plan promised that `u` restores it. */
@@ -191,16 +193,23 @@ const searchBindings: readonly ValueBinding[] = [
   },
 ];
 
+function chooseEnter(state: ValueState): { hint: 'diff' | 'open' | 'fold'; event: ValueEvent } {
+  if (isListing(state)) {
+    return { hint: 'diff', event: { type: 'history-compared', compare: 'older' } };
+  }
+  return hidesCredential(state)
+    ? { hint: 'open', event: { type: 'mask-toggled' } }
+    : { hint: 'fold', event: { type: 'fold-toggled' } };
+}
+
 const foldBindings: readonly ValueBinding[] = [
   {
     keys: ['return'],
     action: 'value.fold',
     description: 'fold or unfold the block at the cursor; in a list of changes, show the diff',
-    hint: (state) => (isListing(state) ? 'diff' : 'fold'),
-    disabled: (state) => (isListing(state) ? undefined : explainNoFold(state)),
-    run: (state) => [
-      isListing(state) ? { type: 'history-compared', compare: 'older' } : { type: 'fold-toggled' },
-    ],
+    hint: (state) => chooseEnter(state).hint,
+    disabled: (state) => (chooseEnter(state).hint === 'fold' ? explainNoFold(state) : undefined),
+    run: (state) => [chooseEnter(state).event],
   },
   {
     keys: ['-'],
@@ -337,7 +346,7 @@ export const valueBindings: readonly ValueBinding[] = [
     keys: ['x'],
     action: 'value.mask',
     description: 'show a masked value and decode a Secret, or hide it again',
-    hint: (state) => (isMasked(state) ? 'show' : 'mask'),
+    hint: (state) => (state.view.isUnmasked ? 'mask' : 'show'),
     disabled: explainNoSecret,
     run: () => [{ type: 'mask-toggled' }],
   },

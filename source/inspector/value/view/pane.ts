@@ -146,12 +146,7 @@ function maskedText({ stored, nature }: PresentContent): string {
   return `${release}This may be a secret: ${safeText(kind)}${byteSize(storedBytesOf(stored.value).length)}, masked. Press x to show it on this screen.${encryption}`;
 }
 
-function presentLines(
-  state: ValueState,
-  content: PresentContent,
-  viewport: Viewport,
-  context: ViewContext,
-): readonly PaneLine[] {
+function presentLines(state: ValueState, content: PresentContent, viewport: Viewport): readonly PaneLine[] {
   const document = shownDocument(state);
   if (document === undefined) {
     // A list without revisions has the live value as its content.
@@ -162,11 +157,7 @@ function presentLines(
   }
   const { place: top, cursor } = state.view;
   const rows = documentRows(document, top, cursor, viewport, hitsOf(state));
-  const isOpened = !context.isPreview || state.view.isUnmasked;
-  const masked =
-    isOpened || isMasked(state)
-      ? undefined
-      : maskPreview(state.key ?? '', content, rows.at(-1)?.place ?? top);
+  const masked = maskPreview(state, rows.at(-1)?.place ?? top);
   // A mask keeps the lines of a text, but moves the characters and the hits in them.
   const start = { line: masked?.format === document.format ? top.line : 0, offset: 0 };
   const shown = masked === undefined ? rows : documentRows(masked, start, cursor, viewport);
@@ -182,7 +173,7 @@ function hitsOf({ search }: ValueState): Hits | undefined {
   return found === undefined ? undefined : { ...found, at };
 }
 
-function bodyLines(state: ValueState, viewport: Viewport, context: ViewContext): readonly PaneLine[] {
+function bodyLines(state: ValueState, viewport: Viewport): readonly PaneLine[] {
   const { columns } = viewport;
   const content = shownContent(state);
   if (state.key === undefined) {
@@ -208,7 +199,7 @@ function bodyLines(state: ValueState, viewport: Viewport, context: ViewContext):
         columns,
       );
     case 'present':
-      return presentLines(state, content, viewport, context);
+      return presentLines(state, content, viewport);
   }
 }
 
@@ -232,7 +223,7 @@ function view(state: ValueState, size: PaneSize, context: ViewContext): PaneCont
   const viewport = { ...state.view.viewport, columns: size.columns, rows: Math.max(1, size.rows - facts) };
   const { past } = state;
   const hasRows = past !== undefined && isListing(state) && past.steps.length > 0;
-  const body = hasRows ? historyLines(past, viewport, context.nowMs) : bodyLines(state, viewport, context);
+  const body = hasRows ? historyLines(past, viewport, context.nowMs) : bodyLines(state, viewport);
   const factRowsShown = facts === 0 ? [] : factRowsFor(state, size, context);
   if (factRowsShown.length === 0) {
     return { title: titleRow(state, size.columns), note: noteRow(state), lines: body, ...promptOf(state) };

@@ -1,4 +1,4 @@
-// Next to Keys, Value shows a key that the user has not opened. Its credentials are masked there.
+// Next to Keys, and after a change of the tab, Value shows a key that the user has not opened. It masks the credentials.
 
 import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
 import { CredentialMasker, dropCutCredential } from '../../../base/credentials/masker.js';
@@ -7,6 +7,7 @@ import type { PresentContent } from '../../../keyspace/values/content.js';
 import { textDocument, type ValueDocument } from '../../../keyspace/values/document.js';
 import { maskValue } from '../../../keyspace/watch/mask-value.js';
 import { storedType } from '../../../kubernetes/codec/stored-type.js';
+import { isListing, isMasked, shownContent, type ValueState } from '../state.js';
 import type { ViewportPosition } from '../viewport.js';
 
 /** A value is searched up to the last visible row, and at least this many characters further. */
@@ -44,12 +45,12 @@ const previews = new WeakMap<
   { readonly length: number; readonly masked: ValueDocument | undefined }
 >();
 
-/** Returns the document with its credentials masked. Undefined if it has none up to the row `last`. */
-export function maskPreview(
-  key: ByteString,
-  content: PresentContent,
-  last: ViewportPosition,
-): ValueDocument | undefined {
+/** Returns the document with its credentials masked. Undefined if it is open, or has none up to the row `last`. */
+export function maskPreview(state: ValueState, last: ViewportPosition): ValueDocument | undefined {
+  const content = shownContent(state);
+  if (!state.isPreview || state.view.isUnmasked || content.kind !== 'present' || isMasked(state)) {
+    return undefined;
+  }
   const { document } = content;
   const end =
     document.kind === 'text' ? (document.starts[last.line] ?? 0) + last.offset : last.line * lineBytesMax;
@@ -58,7 +59,10 @@ export function maskPreview(
     return known.masked;
   }
   const length = 2 * end + stepLength;
-  const masked = maskBeginning(key, content, length);
+  const masked = maskBeginning(state.key ?? '', content, length);
   previews.set(content, { length, masked });
   return masked;
 }
+
+export const hidesCredential = (state: ValueState): boolean =>
+  !isListing(state) && maskPreview(state, state.view.cursor) !== undefined;

@@ -93,6 +93,20 @@ test('only an opened value shows its credential', async () => {
   });
 });
 
+test('tab and a digit do not open a value, and x or Enter there does', async () => {
+  for (const columns of [80, 160]) {
+    await withScreen({ client: createClient(), columns, rows: 30 }, async (screen) => {
+      await visit(screen, ['right', 'down', 'tab'], /pwd=••••.*x show/su);
+      await visit(screen, ['1', 'return'], /pwd=QZJ-a7/u, /••/u);
+      await visit(screen, ['tab', 'shift+tab'], /pwd=••••/u);
+      await visit(screen, ['1', '2'], /pwd=••••/u);
+      await visit(screen, ['x'], /pwd=QZJ-a7/u, /••/u);
+      await visit(screen, ['x'], /pwd=••••/u);
+      await visit(screen, ['return'], /pwd=QZJ-a7/u, /••/u);
+    });
+  }
+});
+
 test('ctrl+x hides the values in every pane and dialog, and shows them again', async () => {
   const client = createClient();
   await withScreen({ client, columns: 120, rows: 30 }, async (screen) => {
