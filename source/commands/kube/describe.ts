@@ -2,6 +2,7 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { removeManagedFields } from '../../kubernetes/codec/managed-fields.js';
 import { maskSecrets } from '../../kubernetes/codec/mask.js';
+import { unmaskedMessageAt } from '../../kubernetes/codec/message.js';
 import { type KubeMap, textAt } from '../../kubernetes/codec/tree.js';
 import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
 import { KindCatalog } from '../../kubernetes/objects/catalog.js';
@@ -167,7 +168,7 @@ async function describeEvents(
     .map(({ event, times: { first, last, count } }) => {
       const age = ageSince(last, now());
       const since = count > 1 ? ` (${count} times since ${ageSince(first, now())})` : '';
-      const message = textAt(event, 'message')
+      const message = unmaskedMessageAt(event)
         .trim()
         .replace(/\s*\n\s*/gu, ' ');
       return [

@@ -31,7 +31,10 @@ export function findValue(tree: KubeTree | undefined, path: readonly string[]): 
   return current;
 }
 
+/** A message may hold a credential, so this returns no string. Use `messageAt`. */
+export function textAt(tree: KubeTree | undefined, ...path: readonly [...string[], 'message']): unknown;
 /** Returns the string at the end of a path. Empty when there is none. */
+export function textAt(tree: KubeTree | undefined, ...path: readonly string[]): string;
 export function textAt(tree: KubeTree | undefined, ...path: readonly string[]): string {
   const found = findValue(tree, path);
   return typeof found === 'string' ? found : '';

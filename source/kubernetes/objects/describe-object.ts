@@ -1,4 +1,5 @@
 import { capitalize } from '../../base/text/sentence.js';
+import { unmaskedMessageAt } from '../codec/message.js';
 import { yamlText } from '../codec/print-yaml.js';
 import { isList, isMap, type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../codec/tree.js';
 import { explainAwaitedScheduler, findAwaitedScheduler } from './awaited-scheduler.js';
@@ -132,7 +133,7 @@ function describeState(status: KubeTree | undefined, nowMs: number): string {
   if (isSet(ended)) {
     return `ended with ${describeEnd(ended, nowMs)}`;
   }
-  const reason = [textAt(waiting, 'reason'), textAt(waiting, 'message')].filter((text) => text !== '');
+  const reason = [textAt(waiting, 'reason'), unmaskedMessageAt(waiting)].filter((text) => text !== '');
   return reason.length === 0 ? 'has not started' : `waits: ${reason.join(': ')}`;
 }
 
@@ -150,7 +151,7 @@ function describeConditions(object: KubeMap, nowMs: number): DescribedPart['rows
   const statusTexts: Readonly<Record<string, string>> = { True: 'yes', False: 'no' };
   return listAt(object, 'status', 'conditions').map((condition) => {
     const changed = textAt(condition, 'lastTransitionTime');
-    const [message, reason] = [textAt(condition, 'message'), textAt(condition, 'reason')];
+    const [message, reason] = [unmaskedMessageAt(condition), textAt(condition, 'reason')];
     const statusText = statusTexts[textAt(condition, 'status')] ?? 'not known';
     const since = changed === '' ? '' : `, since ${ageSince(changed, nowMs)}`;
     const why = message === '' ? reason : reason === '' ? message : `${message} (${reason})`;

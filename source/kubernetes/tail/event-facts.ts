@@ -1,6 +1,6 @@
 import { type KubeMap, textAt } from '../codec/tree.js';
 import { readEventTimes } from '../objects/tables/events.js';
-import { messageAt } from './object-facts.js';
+import { briefMessageAt } from './object-facts.js';
 import type { Explanation } from './pod-facts.js';
 
 /** An event that can explain why a pod waits or died, or why a workload lacks pods. */
@@ -33,7 +33,7 @@ export const objectId = (kind: string, namespace: string, name: string): string 
 
 /** Returns undefined for an event that explains nothing. */
 export function readEvent(key: string, namespace: string, event: KubeMap): EventFacts | undefined {
-  const [reason, message] = [textAt(event, 'reason'), messageAt(event)];
+  const [reason, message] = [textAt(event, 'reason'), briefMessageAt(event)];
   const kind = textAt(event, 'involvedObject', 'kind');
   // The kubelet reports a kill for a failed probe as a normal event. BackOff repeats the pod's status.
   const explains =

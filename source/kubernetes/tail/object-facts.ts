@@ -1,3 +1,4 @@
+import { messageAt } from '../codec/message.js';
 import { type KubeMap, type KubeTree, listAt, textAt, valueAt } from '../codec/tree.js';
 
 export interface ObjectName {
@@ -68,9 +69,9 @@ const boilerplate = new RegExp(
   'gu',
 );
 
-/** Returns a message on one line, and bounded: a termination message can be 4 kB of log. */
-export function messageAt(tree: KubeTree | undefined, ...path: readonly string[]): string {
-  const text = textAt(tree, ...path, 'message')
+/** Returns a masked message on one line, and bounded: a termination message can be 4 kB of log. */
+export function briefMessageAt(tree: KubeTree | undefined, ...path: readonly string[]): string {
+  const text = messageAt(tree, ...path)
     .slice(0, 4 * messageLengthMax)
     .replaceAll(boilerplate, '');
   const line = text.slice(0, messageLengthMax).replaceAll(/\s+/gu, ' ').trim();

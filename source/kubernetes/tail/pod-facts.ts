@@ -1,10 +1,11 @@
 import { secondMs } from '../../base/text/quantities.js';
+import { messageAt } from '../codec/message.js';
 import { type KubeMap, type KubeTree, listAt, textAt, textsAt, valueAt } from '../codec/tree.js';
 import { findAwaitedScheduler } from '../objects/awaited-scheduler.js';
 import { explainEnd, isLostByRuntime } from '../objects/lost-container.js';
 import { findEndPhase, judgePod, type PodHealth, summarizePod } from '../objects/tables/pods.js';
 import { findCondition, isConditionTrue, isSet, numberAt } from '../objects/tables/read-fields.js';
-import { messageAt, type ObjectFacts, type ObjectName, readOwner, timeAt } from './object-facts.js';
+import { briefMessageAt, type ObjectFacts, type ObjectName, readOwner, timeAt } from './object-facts.js';
 
 /** `starting` has a node, and containers that do not run yet. `running` is not ready. */
 export type PodStage = 'pending' | 'starting' | 'running' | 'ready' | 'terminating' | 'succeeded' | 'failed';
@@ -241,11 +242,10 @@ const areReady = (containers: readonly KubeTree[]): boolean =>
 /** The kubelet's message quotes the types of the gates. Their own conditions say why. */
 function readClosedGate(pod: KubeMap, ready: KubeTree | undefined): string {
   const gate = listAt(pod, 'status', 'conditions').find(
-    (each) =>
-      textAt(each, 'status') !== 'True' && textAt(ready, 'message').includes(`"${textAt(each, 'type')}"`),
+    (each) => textAt(each, 'status') !== 'True' && messageAt(ready).includes(`"${textAt(each, 'type')}"`),
   );
-  const why = messageAt(gate) || textAt(gate, 'reason');
-  return why === '' ? messageAt(ready) : `${why} (${textAt(gate, 'type')})`;
+  const why = briefMessageAt(gate) || textAt(gate, 'reason');
+  return why === '' ? briefMessageAt(ready) : `${why} (${textAt(gate, 'type')})`;
 }
 
 function readPartlyDone(containers: readonly KubeTree[]): PodFacts['partlyDone'] {
@@ -268,7 +268,7 @@ const readTransition = (condition: KubeTree | undefined, status: string): number
 
 const explainFalse = (condition: KubeTree | undefined): Explanation | undefined =>
   textAt(condition, 'status') === 'False'
-    ? { reason: textAt(condition, 'reason'), message: messageAt(condition) }
+    ? { reason: textAt(condition, 'reason'), message: briefMessageAt(condition) }
     : undefined;
 
 /** Returns when the last container started. After a restart, the first start is not recorded any more. */
@@ -315,7 +315,7 @@ function readContainer(
       livenessKillMs: readKillMs(pod, valueAt(spec, 'livenessProbe')),
       waiting: usualWaits.has(reason)
         ? undefined
-        : { reason, message: messageAt(status, 'state', 'waiting') },
+        : { reason, message: briefMessageAt(status, 'state', 'waiting') },
       exit: isSet(exit) ? readExit(exit) : undefined,
     },
   ];
@@ -336,7 +336,7 @@ function readKillMs(pod: KubeMap, probe: KubeTree | undefined): number {
 const readExit = (exit: KubeTree): ContainerExit => ({
   reason: explainEnd(exit),
   isLost: isLostByRuntime(exit),
-  message: messageAt(exit),
+  message: briefMessageAt(exit),
   code: numberAt(exit, 'exitCode'),
   startedMs: timeAt(exit, 'startedAt'),
   finishedMs: timeAt(exit, 'finishedAt'),
@@ -355,10 +355,10 @@ function readDisruption(pod: KubeMap): PodFacts['disruption'] {
   const atMs = readTransition(condition, 'True');
   const reason = textAt(pod, 'status', 'reason');
   if (reason !== '') {
-    return { reason, message: messageAt(pod, 'status'), atMs };
+    return { reason, message: briefMessageAt(pod, 'status'), atMs };
   }
   const cause = textAt(condition, 'reason');
   return textAt(condition, 'status') === 'True'
-    ? { reason: disruptions.get(cause) ?? cause, message: messageAt(condition), atMs }
+    ? { reason: disruptions.get(cause) ?? cause, message: briefMessageAt(condition), atMs }
     : undefined;
 }

@@ -1,6 +1,6 @@
 import { type KubeMap, listAt, textAt, valueAt } from '../codec/tree.js';
 import { findCondition, isConditionTrue, isSet, numberAt } from '../objects/tables/read-fields.js';
-import { type Images, messageAt, type ObjectFacts, readImages, timeAt } from './object-facts.js';
+import { briefMessageAt, type Images, type ObjectFacts, readImages, timeAt } from './object-facts.js';
 import type { Explanation } from './pod-facts.js';
 import { readScaler, type Scaler } from './scaling.js';
 
@@ -161,7 +161,7 @@ function readFailure(object: KubeMap): WorkloadFacts['failure'] {
     ? undefined
     : {
         reason: textAt(condition, 'reason'),
-        message: messageAt(condition),
+        message: briefMessageAt(condition),
         atMs: timeAt(condition, 'lastTransitionTime'),
       };
 }

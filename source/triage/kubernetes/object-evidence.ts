@@ -3,6 +3,7 @@
 import { validityOf } from '../../host/credentials/certificates.js';
 import { listBlocks, parseChain } from '../../host/credentials/go-pem.js';
 import { isBeingDeleted } from '../../kubernetes/codec/deletion.js';
+import { messageAt } from '../../kubernetes/codec/message.js';
 import {
   type KubeMap,
   type KubeTree,
@@ -60,7 +61,7 @@ export const readConditions = (object: KubeMap): readonly ConditionEvidence[] =>
     type: textAt(condition, 'type'),
     status: textAt(condition, 'status'),
     reason: textAt(condition, 'reason'),
-    message: textAt(condition, 'message'),
+    message: messageAt(condition),
     sinceMs: timeAt(condition, 'lastTransitionTime'),
   }));
 
@@ -126,9 +127,9 @@ export function readPod(object: KubeMap, { namespace, name }: StoredObject): Pod
     container: textAt(container, 'name'),
     message:
       (scheduler && explainAwaitedScheduler(scheduler)) ||
-      textAt(container, 'state', 'waiting', 'message') ||
-      textAt(container, 'state', 'terminated', 'message') ||
-      textAt(object, 'status', 'message') ||
+      messageAt(container, 'state', 'waiting') ||
+      messageAt(container, 'state', 'terminated') ||
+      messageAt(object, 'status') ||
       (unmet?.message ?? ''),
     lastEnd: describeEnd(container),
     oomKill: readOomKill(object, container),

@@ -1,5 +1,6 @@
 /** Reads the events that say why a pod waits. Events are many, so they are read in a few namespaces only. */
 
+import { messageAt } from '../../kubernetes/codec/message.js';
 import { type KubeMap, textAt } from '../../kubernetes/codec/tree.js';
 import { readEventTimes } from '../../kubernetes/objects/tables/events.js';
 import type { ObjectName } from './evidence.js';
@@ -48,7 +49,7 @@ function readPodEvent(event: KubeMap, { namespace }: ObjectName): readonly PodEv
     return [];
   }
   const { last, count } = readEventTimes(event);
-  const [name, message] = [textAt(event, 'involvedObject', 'name'), textAt(event, 'message')];
+  const [name, message] = [textAt(event, 'involvedObject', 'name'), messageAt(event)];
   const createdAtMs = timeAt(event, 'metadata', 'creationTimestamp');
   const lastAtMs = Date.parse(last) || createdAtMs || 0;
   return [{ namespace, name, meaning, message, count, createdAtMs, lastAtMs }];

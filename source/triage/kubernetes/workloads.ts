@@ -1,6 +1,7 @@
 /** Finds Deployments, StatefulSets and DaemonSets with fewer ready pods than they want. */
 
 import { isBeingDeleted } from '../../kubernetes/codec/deletion.js';
+import { messageAt } from '../../kubernetes/codec/message.js';
 import { type KubeMap, listAt, textAt } from '../../kubernetes/codec/tree.js';
 import type { StoredObject } from '../../kubernetes/objects/object-source.js';
 import { readEventTimes } from '../../kubernetes/objects/tables/events.js';
@@ -77,7 +78,7 @@ interface FailedCreate extends CreateFailure {
 export function readFailedCreate(event: KubeMap): readonly FailedCreate[] {
   const reason = textAt(event, 'reason');
   const [kind, name] = [textAt(event, 'involvedObject', 'kind'), textAt(event, 'involvedObject', 'name')];
-  const message = textAt(event, 'message').replace(
+  const message = messageAt(event).replace(
     /^(?:\(combined from similar events\): )?(?:Error creating: )?/u,
     '',
   );

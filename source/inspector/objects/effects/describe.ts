@@ -6,6 +6,7 @@ import { describeValue } from '../../../kubernetes/codec/describe.js';
 import { decodeRelease } from '../../../kubernetes/codec/helm-release.js';
 import { removeManagedFields } from '../../../kubernetes/codec/managed-fields.js';
 import { maskSecrets } from '../../../kubernetes/codec/mask.js';
+import { unmaskedMessageAt } from '../../../kubernetes/codec/message.js';
 import { type KubeMap, textAt } from '../../../kubernetes/codec/tree.js';
 import { UnreadableTally } from '../../../kubernetes/codec/unreadable-tally.js';
 import { KindCatalog } from '../../../kubernetes/objects/catalog.js';
@@ -198,7 +199,7 @@ function describeEvents({ about, gaps }: FoundEvents, nowMs: number): DescribedP
     .toSorted((one, other) => Date.parse(other.times.last) - Date.parse(one.times.last))
     .map(({ event, times: { first, last, count } }) => {
       const often = count > 1 ? ` (${formatCount(count, 'time')} since ${ageSince(first, nowMs)})` : '';
-      const message = textAt(event, 'message').trim().replace(/\s+/gu, ' ');
+      const message = unmaskedMessageAt(event).trim().replace(/\s+/gu, ' ');
       const type = textAt(event, 'type') === 'Warning' ? '▲ ' : '';
       return [
         `${ageSince(last, nowMs)} ago`,

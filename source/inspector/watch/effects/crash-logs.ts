@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { CredentialMasker } from '../../../base/credentials/masker.js';
+import { maskText } from '../../../base/credentials/mask-text.js';
 import { filterInSteps, type Steps, visitInSteps } from '../../../base/steps.js';
 import { type HostFiles, openHost } from '../../../host/host-files.js';
 import { PodFollower, safeLogText } from '../../../host/logs/follow/pod-follower.js';
@@ -103,11 +103,13 @@ async function readLastLine(
       return undefined;
     }
     const lines = [...(await follower.readLast(linesMax)), ...follower.flush()];
-    const last = lines.findLast(({ text }) => text.trim() !== '')?.text;
+    // The name of a credential, or the beginning of a private key, can be in an earlier line.
+    const masked = maskText(lines.map(({ text }) => text).join('\n'));
+    const last = masked.split('\n').findLast((text) => text.trim() !== '');
     const none = follower.containers.length === 0 ? '(the run that crashed has no log file)' : '(empty)';
     return last === undefined
       ? none
-      : safeLogText(new CredentialMasker().mask(last.trim()).slice(0, lineLengthMax)).replaceAll('\t', '  ');
+      : safeLogText(last.trim().slice(0, lineLengthMax)).replaceAll('\t', '  ');
   } catch (error) {
     return safeLogText(`(${describeFailure(root, error)})`);
   } finally {

@@ -1,3 +1,4 @@
+import { maskText } from '../../../base/credentials/mask-text.js';
 import { goJson } from '../../codec/print-json.js';
 import { isList, isMap, type KubeMap, type KubeTree, listAt, mapAt, textAt } from '../../codec/tree.js';
 import { needsConversion } from '../conversion.js';
@@ -105,7 +106,8 @@ function toCell(type: TableColumn['type'], value: KubeTree | undefined, nowMs: n
   }
   switch (type) {
     case 'string':
-      return formatValue(value);
+      // A definition can show any field, such as a message or a URL.
+      return maskText(formatValue(value));
     case 'date':
       return typeof value === 'string' ? ageSince(value, nowMs) : null;
     case 'boolean':

@@ -1,3 +1,4 @@
+import { messageAt } from '../../codec/message.js';
 import { type KubeMap, textAt } from '../../codec/tree.js';
 import { ageSince } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';
@@ -71,7 +72,7 @@ export const eventTable: ObjectTable = defineTable({
       name === '' ? kind.toLowerCase() : `${kind.toLowerCase()}/${name}`,
       textAt(event, 'involvedObject', 'fieldPath'),
       eventSource(event),
-      textAt(event, 'message').trim(),
+      messageAt(event).trim(),
       ageSince(first, nowMs),
       count,
       nameOf(event),

@@ -257,6 +257,22 @@ describe('the view by workload', () => {
     });
   });
 
+  test('masks the last log line before it cuts it', async (t) => {
+    const tree = await createHostTree();
+    t.after(tree.remove);
+    // Only the `@`, which is beyond the cut, makes this a password.
+    const line = `fatal: postgres://app:${'QZJ'.repeat(200)}@db/app`;
+    await tree.write({
+      '/var/log/pods/shop_web-7d9f-p8qq_uid-web-7d9f-p8qq/app/3.log': `2026-11-21T09:00:10Z stderr F ${line}\n`,
+    });
+    const keys = Object.fromEntries(stuckRollout(startMs).map(({ key, value }) => [key, value]));
+    const client = new FakeClient({ ...demoCluster, keys }).up();
+    await withScreen({ client, environment: { ETCDSCOPE_ROOT: tree.root } }, async (screen) => {
+      await screen.press('3', 'w', 'i');
+      await see(screen, /log fatal: postgres:\/\/app:••••@db\/app/u);
+    });
+  });
+
   test('says so where there is no Kubernetes', async () => {
     const client = new FakeClient({ ...demoCluster, keys: { '/config/a': '1' } }).up();
     await withScreen({ client }, async (screen) => {
