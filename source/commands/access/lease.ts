@@ -19,6 +19,7 @@ import { renderForCaller } from '../../messages/caller.js';
 import { writeOutput } from '../etcdctl/printers/output.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
+import { withConsistency } from '../shared/consistency.js';
 import { parseLeaseId } from '../shared/lease-id.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { writeHint } from '../shared/output/hint.js';
@@ -36,7 +37,7 @@ import {
 
 const listedByDefault = 200;
 
-export const leaseCommand = createActionCommand(
+const command = createActionCommand(
   {
     name: 'lease',
     summary: 'list, grant, renew or revoke leases',
@@ -110,6 +111,8 @@ export const leaseCommand = createActionCommand(
     },
   },
 );
+
+export const leaseCommand = withConsistency(command, { actions: ['list', 'timetolive'] });
 
 function parseLease({ operands: [text = ''] }: Invocation): bigint {
   return parseLeaseId(text, 'LEASE');

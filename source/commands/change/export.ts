@@ -5,6 +5,7 @@ import { renderForCaller } from '../../messages/caller.js';
 import { onExamined } from '../../messages/typed-command.js';
 import { type Command, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
+import { withConsistency } from '../shared/consistency.js';
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { explainWrongPath } from '../shared/no-keys.js';
@@ -14,7 +15,7 @@ import { createPrinter } from '../shared/output/printer.js';
 import { CommandPast, incompletePast, pastBackupsFlag } from '../shared/past.js';
 import { withKeysPorts } from './many-keys.js';
 
-export const exportCommand: Command = {
+export const exportCommand: Command = withConsistency({
   name: 'export',
   summary: 'write the keys below a prefix to a file',
   description: 'The file has the exact bytes of all keys at one revision. Only you can read the file.',
@@ -73,4 +74,4 @@ export const exportCommand: Command = {
       });
     });
   },
-};
+});

@@ -1,4 +1,5 @@
 import type { Command, FlagSpec, Invocation } from '../shared/command.js';
+import { withConsistency } from '../shared/consistency.js';
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
 import { findAction } from '../shared/find-action.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
@@ -206,7 +207,7 @@ const serveFlags: readonly FlagSpec[] = [
   },
 ];
 
-export const kubeCommand: Command = {
+const command: Command = {
   name: 'kube',
   summary: 'Kubernetes objects and their history, without an API server',
   operands:
@@ -344,6 +345,12 @@ export const kubeCommand: Command = {
   },
   run: runKube,
 };
+
+export const kubeCommand = withConsistency(command, {
+  actions: ['get', 'describe', 'watch', 'history', 'diff', 'rollback', 'storage'],
+  isStream: ({ operands: [action], flags }) =>
+    action === 'watch' ? !flags.has('once') : action === 'get' && flags.has('watch'),
+});
 
 type RunAction = (invocation: Invocation, operands: readonly string[]) => Promise<number>;
 

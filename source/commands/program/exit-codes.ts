@@ -14,14 +14,16 @@ export function listExitCodes({
 }: Pick<Command, 'exitCodes' | 'raw'>): readonly ExitCodeRow[] {
   const isReplaced = ({ code }: ExitCode): boolean =>
     exitCodes.some((own) => own.code === code && own.action === undefined);
-  const rows = [...defaultCodes.filter((each) => !isReplaced(each)), ...exitCodes]
-    .toSorted((one, other) => one.code - other.code)
-    .map(
-      ({ code, action, meaning }): ExitCodeRow => [
-        String(code),
-        action === undefined ? meaning : `${action}: ${meaning}`,
-      ],
-    );
+  const all = [...defaultCodes.filter((each) => !isReplaced(each)), ...exitCodes].toSorted(
+    (one, other) => one.code - other.code,
+  );
+  const rows = [...Map.groupBy(all, ({ code, action }) => `${code} ${action}`).values()].map(
+    (same): ExitCodeRow => {
+      const { code, action } = same[0] ?? {};
+      const meaning = same.map((each) => each.meaning).join('; or ');
+      return [String(code), action === undefined ? meaning : `${action}: ${meaning}`];
+    },
+  );
   return raw === true
     ? rows
     : [

@@ -27,6 +27,7 @@ import { onExamined } from '../../messages/typed-command.js';
 import { nextText } from '../../triage/finding.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
+import { withConsistency } from '../shared/consistency.js';
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
@@ -45,7 +46,7 @@ const limitDefault = 100;
 
 const damagedExitCode = 1;
 
-export const damagedCommand: Command = {
+export const damagedCommand: Command = withConsistency({
   name: 'damaged',
   summary: 'find values that the Kubernetes API server cannot read',
   description: 'A single damaged value makes kubectl fail for all objects of its kind.',
@@ -81,7 +82,7 @@ export const damagedCommand: Command = {
     withClient({ ...invocation, canReadFile: true }, (client, target) =>
       findDamaged(client, target, invocation),
     ).catch((error: unknown) => reportSearchFailure(error, invocation.io)),
-};
+});
 
 type DamagedValue = KeyMatch & {
   readonly soundRevision: number | undefined;

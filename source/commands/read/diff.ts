@@ -24,6 +24,7 @@ import { renderText } from '../../messages/render.js';
 import { createKeysCommand, onExamined } from '../../messages/typed-command.js';
 import { type Command, type CommandIo, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionRequest, type ConnectionTarget, withClient } from '../shared/connection.js';
+import { withConsistency } from '../shared/consistency.js';
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
@@ -48,7 +49,7 @@ const same = 0;
 const different = 1;
 const failed = 2;
 
-export const diffCommand: Command = {
+export const diffCommand: Command = withConsistency({
   name: 'diff',
   summary: 'show what changed in a key or below a prefix',
   description:
@@ -112,7 +113,7 @@ export const diffCommand: Command = {
       'list the keys whose values differ between a backup and the cluster',
   },
   run: runDiff,
-};
+});
 
 async function runDiff(invocation: Invocation): Promise<number> {
   const { operands, flags, io } = invocation;

@@ -17,6 +17,7 @@ import { KeyScan, type ScannedKey, type ScanStart } from '../../keyspace/search/
 import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
 import { type Command, type CommandIo, type Invocation, UsageError } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
+import { withConsistency } from '../shared/consistency.js';
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
 import { parseKeyRange } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
@@ -39,7 +40,7 @@ const revisionFilters = [
   { name: 'max-mod-rev', field: 'maxModRevision', words: 'last changed at or before' },
 ] as const;
 
-export const getCommand: Command = {
+export const getCommand: Command = withConsistency({
   name: 'get',
   summary: 'read a key, or the keys of a prefix or range',
   operands: 'KEY [RANGE_END]',
@@ -75,12 +76,6 @@ export const getCommand: Command = {
       placeholder: 'REVISION',
       description: `only keys ${words} this revision; as in etcd, counts still include the other keys`,
     })),
-    {
-      name: 'consistency',
-      type: 'string',
-      choices: ['s', 'l'],
-      description: 's: serializable, works without quorum (default); l: linearizable',
-    },
     {
       name: 'hex',
       type: 'boolean',
@@ -120,7 +115,7 @@ export const getCommand: Command = {
       { withUnplaced: true },
     );
   },
-};
+});
 
 /** `limit` is NaN when it was not given. */
 async function printKeys(
@@ -168,7 +163,7 @@ function parseRangeRequest({ operands, flags }: Invocation): Partial<RangeReques
   const order = flags.get('order');
   return {
     ...parseKeyRange('get', operands, flags),
-    serializable: flags.get('consistency') !== 'l',
+    serializable: true,
     keysOnly: flags.has('keys-only'),
     ...Object.fromEntries(revisionFilters.map(({ name, field }) => [field, parseCountFlag(flags, name, 0)])),
     sortTarget: parseSortTarget(sortBy),
@@ -228,7 +223,7 @@ async function printSorted(
   return count;
 }
 
-/** The first request has the chosen consistency and fixes the revision. @returns the number of keys in the range */
+/** The first request fixes the revision. @returns the number of keys in the range */
 async function printPages(
   client: EtcdClient,
   request: Partial<RangeRequest>,

@@ -22,6 +22,7 @@ import { describeRevision } from '../../keyspace/values/describe-revision.js';
 import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { type Command, type CommandIo, type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
+import { withConsistency } from '../shared/consistency.js';
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
@@ -42,7 +43,7 @@ const pageSteps = 25;
  */
 const searchRequests = 300;
 
-export const historyCommand: Command = {
+export const historyCommand: Command = withConsistency({
   name: 'history',
   summary: 'list the earlier revisions of a key, newest first',
   description:
@@ -86,7 +87,7 @@ export const historyCommand: Command = {
       });
       return 0;
     }),
-};
+});
 
 interface HistoryView {
   /** Scripts read the columns of `pipe` by position, so its time comes last. `object` leaves out etcd's own columns. */

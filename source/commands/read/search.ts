@@ -23,6 +23,7 @@ import {
   type Invocation,
   UsageError,
 } from '../shared/command.js';
+import { withConsistency } from '../shared/consistency.js';
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
@@ -40,7 +41,7 @@ import { confirmExtent, reportSearchFailure, searchToEnd, unfinishedExitCode } f
 const limitDefault = 100;
 const notFoundExitCode = 1;
 
-export const searchCommand: Command = {
+export const searchCommand: Command = withConsistency({
   name: 'search',
   summary: 'find keys by a pattern, or by text in their values',
   operands: 'PATTERN [PREFIX]',
@@ -101,7 +102,7 @@ export const searchCommand: Command = {
       return searchKeys(past, { ...options, revision: revision === 0 ? undefined : revision }, invocation);
     }).catch((error: unknown) => reportSearchFailure(error, invocation.io));
   },
-};
+});
 
 function parseMatchMode(flags: FlagValues): MatchMode {
   if (flags.has('exact') && flags.has('regex')) {

@@ -21,6 +21,7 @@ import { defaultSeparator, guessSeparator } from '../../keyspace/tree/separator.
 import { registryLayout } from '../../kubernetes/codec/registry-children.js';
 import type { Command, CommandIo, Invocation } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
+import { withConsistency } from '../shared/consistency.js';
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
 import { parseKeyOperand } from '../shared/key-range.js';
 import { momentFlags, withMoment } from '../shared/moment-flags.js';
@@ -32,7 +33,7 @@ import { write } from '../shared/output/write.js';
 import { type CommandPast, incompletePast, pastBackupsFlag } from '../shared/past.js';
 import { createSeparatorFlag, parseSeparatorFlag } from '../shared/separator-flag.js';
 
-export const treeCommand: Command = {
+export const treeCommand: Command = withConsistency({
   name: 'tree',
   summary: 'list the keys below a prefix as directories, with counts',
   description: 'It does not need to read every key.',
@@ -67,7 +68,7 @@ export const treeCommand: Command = {
       showTree(past, target, { ...options, revision }, invocation),
     );
   },
-};
+});
 
 const entriesMaxDefault = 1_000;
 

@@ -3,6 +3,8 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { PlanResult } from '../../actions/plans/plan.js';
 import type { MaintenancePorts } from '../../actions/plans/run.js';
 import type { RepairScreen } from '../../actions/repair/screen.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import type { CommandFlags } from '../../messages/command-flags.js';
 import type { FlagName } from './flag-name.js';
 
 /** A flag as data: parsing, `--help` and shell completion are made from it. */
@@ -75,6 +77,8 @@ export interface Invocation {
   readonly plannedAtMs?: number | undefined;
   /** Aborted when that repair ends. */
   readonly repairEnd?: AbortSignal;
+  /** Set by `withConsistency`. `withClient` applies it to each client of a live cluster. */
+  readonly wrapClient?: (client: EtcdClient, commandFlags: CommandFlags) => EtcdClient;
 }
 
 /** Command lines, each with what it does. */

@@ -24,8 +24,6 @@ import type { OwnMembers } from '../../local/cluster/own-members.js';
 import { findMissingSudo, findSudo, formatOwnProgram } from '../../local/find-sudo.js';
 import { setResolvedFlags } from '../../messages/caller.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
-import { renderText } from '../../messages/render.js';
-import { onExamined } from '../../messages/typed-command.js';
 import type { ReadHost } from '../../triage/collect/host-report.js';
 import { createPasswordPrompt } from './ask-password.js';
 import { clusterName } from './cluster-name.js';
@@ -126,11 +124,8 @@ export async function withClient<T>(
         warnOfForeignCluster(client, invocation.io);
         await checkToken(client, target.openKeyring, invocation);
       }
-      const result = await use(client, target);
-      if (invocation.canReadFile === true && target.file === undefined) {
-        await warnOfStaleReads(client, target, invocation);
-      }
-      return result;
+      const wrap = target.file === undefined ? invocation.wrapClient : undefined;
+      return await use(wrap?.(client, target.commandFlags) ?? client, target);
     } catch (error) {
       showsOrigin ||= error instanceof EtcdError && connectionFaults.includes(error.kind);
       throw error;
@@ -148,19 +143,6 @@ export async function withClient<T>(
       : error;
   } finally {
     await target.close?.();
-  }
-}
-
-/** Reads are serializable, so they also work on a member that the others have left behind. */
-async function warnOfStaleReads(
-  client: EtcdClient,
-  { commandFlags }: ConnectionTarget,
-  { io }: Invocation,
-): Promise<void> {
-  const endpoint = client.findCutOffEndpoint?.();
-  if (endpoint !== undefined) {
-    const text = `warning: the member at ${endpoint} sees no leader, so the cluster may have newer data: run ${renderText(onExamined('triage'), commandFlags)}`;
-    await writeHint(io, `${safeText(text)}\n`);
   }
 }
 

@@ -45,7 +45,7 @@ async function saveVerified(invocation: Invocation, path: string): Promise<numbe
     return withClient(
       { ...invocation, checksWholeLog: true, canReadFile: true },
       async (client, { file: served }) => {
-        const { header, dbSize } = await client.maintenance.status({ signal: io.signal });
+        const { header, dbSize } = await readSourceStatus(client, io);
         await target.destination.requireRoom(dbSize);
         if (isS3Url(path)) {
           await protectOlderObject(path, target, header?.revision ?? 0);
@@ -67,6 +67,15 @@ async function saveVerified(invocation: Invocation, path: string): Promise<numbe
     json: { path, bytes, version: source.version || undefined, checked },
     text: `Snapshot saved at ${safeText(path)}: ${byteSize(bytes)}, ${checked ? 'SHA-256 checked' : 'not checked'}\n`,
   });
+}
+
+/** The snapshot of a member without a leader is the first step of a recovery, so it is no failure. */
+async function readSourceStatus(client: EtcdClient, io: Invocation['io']) {
+  const status = await client.maintenance.status({ signal: io.signal });
+  if (status.leader === 0n && status.header?.memberId !== 0n && client.isPrivate !== true) {
+    await write(io.stderr, 'warning: the member sees no leader, so the cluster may have newer data\n');
+  }
+  return status;
 }
 
 /** An object cannot get a second name, and only its label shows its revision. */
@@ -94,7 +103,7 @@ async function saveToFile(
   { io, flags }: Invocation,
   isLive: boolean,
 ): Promise<number> {
-  const { header, dbSize } = await client.maintenance.status({ signal: io.signal });
+  const { header, dbSize } = await readSourceStatus(client, io);
   (await guardPath(path)).requireRoom(dbSize);
   await write(io.stderr, await protectOlderFile(path, header?.revision ?? 0));
   const progress = new ProgressLine(io);

@@ -34,6 +34,7 @@ import {
   UsageError,
 } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
+import { withConsistency } from '../shared/consistency.js';
 import { withDecryptingClient } from '../shared/decrypting-connection.js';
 import { fileFlag, identityFlag } from '../shared/file-flag.js';
 import { parseKeyOperand, prefixRange } from '../shared/key-range.js';
@@ -62,7 +63,7 @@ import { showTopSince } from './top-since.js';
 
 const dimensions = [...changeDimensions, ...loadDimensions];
 
-export const topCommand: Command = {
+const command: Command = {
   name: 'top',
   summary: 'show what changes most, and which requests and clients load etcd',
   description:
@@ -150,6 +151,8 @@ export const topCommand: Command = {
     });
   },
 };
+
+export const topCommand = withConsistency(command, { isStream: ({ flags }) => !flags.has('since') });
 
 const createSampler = (
   client: EtcdClient,

@@ -28,9 +28,22 @@ export interface CallOptions {
    * close its gaps.
    */
   readonly isProbe?: boolean;
+  /** Lets a serializable range come from the cache of a gRPC proxy. Otherwise it is linearizable there. */
+  readonly allowsCache?: boolean;
   /** Runs before a change is sent, if the client's last discontinuity is `unknown`. Its EtcdError fails the call. */
   readonly checkUnknownHistory?: (found: Discontinuity) => Promise<void>;
 }
+
+export interface ConfirmOptions {
+  /** True to wait for a quorum as every other call does, and to fail without one. */
+  readonly isRequired: boolean;
+  readonly signal: AbortSignal;
+}
+
+export type Confirmation =
+  /** `revision` is undefined on a store without Raft, and if the user may not read the key. */
+  | { readonly kind: 'confirmed'; readonly revision: number | undefined }
+  | { readonly kind: 'unconfirmed'; readonly endpoint: Endpoint; readonly error: EtcdError };
 
 export type ConnectionState = { readonly foreign?: ForeignCluster } & (
   | { readonly kind: 'connecting' }
@@ -287,8 +300,8 @@ export interface EtcdClient {
    * is needed before, and none waits for it.
    */
   metricsPage(url: string, options?: MetricsCallOptions): Promise<string>;
-  /** Returns the endpoint in use if its member had no leader when the client connected. Sends no request. */
-  findCutOffEndpoint?(): Endpoint | undefined;
+  /** Counts this key linearizably, so that later serializable reads have all writes that came before. */
+  confirmRead(key: Uint8Array, options: ConfirmOptions): Promise<Confirmation>;
   /** Wall time since when the connection to this endpoint has lasted. undefined without one. */
   connectedSinceMs(endpoint: Endpoint): number | undefined;
   /** True while etcd 3.4 is slow even to read one key, as it is after a mass deletion. */

@@ -33,6 +33,7 @@ import { channelCredentials } from './channel-credentials.js';
 import { checkOptions } from './check-options.js';
 import { openChunks, streamChunks } from './chunk-stream.js';
 import type { ClusterChoice } from './cluster-choice.js';
+import { confirmRead } from './confirm-read.js';
 import { connectError } from './connect-failure.js';
 import { Continuity } from './continuity/continuity.js';
 import { channelTarget, type EndpointAddress, parseEndpoint, socketAddress } from './endpoint-address.js';
@@ -187,7 +188,8 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
     },
     metricsPage: (url, { timeoutMs = commandTimeoutMs, ...options } = {}) =>
       dialer.metricsPage(url, timeoutMs, options),
-    findCutOffEndpoint: () => pool.findCutOffEndpoint(),
+    confirmRead: (key, confirmOptions) =>
+      confirmRead({ caller, pool, kv, environment, commandTimeoutMs }, key, confirmOptions),
     connectedSinceMs: (endpoint) => pool.connectedSinceMs(endpoint),
     areReadsCostly: () => reads.areReadsCostly,
     close: () => {

@@ -10,8 +10,6 @@ export interface Identity {
   readonly revision: number;
   /** False when it was a learner or had no leader then. */
   readonly isServing: boolean;
-  /** True for a member of Raft that had no leader then. */
-  readonly isCutOff?: boolean;
 }
 
 /** Asks a member for its identity. undefined when it does not respond in time, or refuses. */

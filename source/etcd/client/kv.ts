@@ -34,7 +34,8 @@ export function kvApi(caller: Caller, queue: ReadQueue, identities: Identities):
     const policy = request.serializable === true ? localReadPolicy('get') : quorumReadPolicy('get');
     return caller.call({ ...policy, inEveryEtcd: true, needsNoRaft: true }, options, async (attempt) => {
       const capabilities = await caller.readCapabilities(attempt);
-      const adapted = adaptRange(request, capabilities, attempt.endpoint);
+      const servesLocalReads = capabilities.servesLocalReads || options.allowsCache === true;
+      const adapted = adaptRange(request, { ...capabilities, servesLocalReads }, attempt.endpoint);
       const isWhole = capabilities.ranges !== 'directories';
       const note = caller.continuity.observe(attempt, options, isWhole ? adapted : undefined);
       const send = (each: Partial<RangeRequest>) => attemptUnaryCall(KVService.range, each, attempt);

@@ -116,6 +116,10 @@ class LazyClient implements EtcdClient {
     return (await this.#ready()).readCapabilities(...parameters);
   }
 
+  async confirmRead(...parameters: Parameters<EtcdClient['confirmRead']>) {
+    return (await this.#ready()).confirmRead(...parameters);
+  }
+
   async servedCertificate(endpoint: Endpoint, signal?: AbortSignal) {
     return (await this.#ready()).servedCertificate(endpoint, signal);
   }

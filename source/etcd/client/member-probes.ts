@@ -51,7 +51,6 @@ export class MemberProbes {
       version,
       revision,
       isServing: leader !== 0n && !isLearner,
-      isCutOff: leader === 0n && memberId !== 0n,
     };
   }
 

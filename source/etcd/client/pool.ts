@@ -153,11 +153,15 @@ export class Pool {
     return link?.connectedSinceMs;
   }
 
-  findCutOffEndpoint(): Endpoint | undefined {
-    const state = this.#current?.state;
-    const identity =
-      state?.kind === 'ready' ? this.#parts.identities.findKnownIdentity(state.client) : undefined;
-    return identity?.isCutOff === true ? this.#current?.endpoint : undefined;
+  listConnected(): readonly Endpoint[] {
+    return this.#links.filter(({ state }) => state.kind === 'ready').map(({ endpoint }) => endpoint);
+  }
+
+  /** Moves calls that may go anywhere to this endpoint, if it belongs to the chosen cluster. */
+  prefer(endpoint: Endpoint): void {
+    this.#current =
+      this.#links.find((link) => link.endpoint === endpoint && this.#isUsable(link)) ?? this.#current;
+    this.#announce();
   }
 
   /** True when there is no other member to try. */

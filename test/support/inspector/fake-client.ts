@@ -143,6 +143,10 @@ export class FakeClient implements EtcdClient {
     return { cancel: () => void this.#watchers.delete(watcher) };
   }
 
+  async confirmRead() {
+    return { kind: 'confirmed', revision: undefined } as const;
+  }
+
   readCapabilities(): Promise<Capabilities> {
     return Promise.resolve(etcdCapabilities);
   }

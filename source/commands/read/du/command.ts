@@ -8,6 +8,7 @@ import type { UsageQuery } from '../../../keyspace/search/usage-survey.js';
 import { defaultSeparator } from '../../../keyspace/tree/separator.js';
 import { type Command, type FlagValues, type Invocation, UsageError } from '../../shared/command.js';
 import { withClient } from '../../shared/connection.js';
+import { withConsistency } from '../../shared/consistency.js';
 import { fileFlag, identityFlag } from '../../shared/file-flag.js';
 import { parseKeyOperand } from '../../shared/key-range.js';
 import { momentFlags, withMoment } from '../../shared/moment-flags.js';
@@ -19,7 +20,7 @@ import { parseTextFlag } from '../../shared/text-flag.js';
 import { showUsage } from './by-group.js';
 import { showLargestKeys } from './by-key.js';
 
-export const duCommand: Command = {
+export const duCommand: Command = withConsistency({
   name: 'du',
   summary: 'show what takes the space, by prefix, kind, namespace or key',
   operands: '[PREFIX]',
@@ -94,7 +95,7 @@ export const duCommand: Command = {
       return showUsage(past, { ...query, ...moment }, target, invocation).catch(suggestPrefix);
     });
   },
-};
+});
 
 /** etcd refuses a range as a whole if it reaches beyond the user's permissions. */
 function suggestPrefix(error: unknown): never {

@@ -3,6 +3,7 @@ import { runRule } from '../../../triage/finding.js';
 import { bypassRule } from '../../../triage/kubernetes/rules/bypass.js';
 import type { Command } from '../../shared/command.js';
 import { withClient } from '../../shared/connection.js';
+import { withConsistency } from '../../shared/consistency.js';
 import { fileFlag, identityFlag } from '../../shared/file-flag.js';
 import { keyringFlags } from '../../shared/keyring-flags.js';
 import { parseTimeFlag } from '../../shared/moment-flags.js';
@@ -16,7 +17,7 @@ import { formatStory, listStoryRows } from './story.js';
 
 const marksMaxDefault = 40;
 
-export const timelineCommand: Command = {
+export const timelineCommand: Command = withConsistency({
   name: 'timeline',
   summary: 'show what happened in the cluster, and when',
   description:
@@ -67,4 +68,4 @@ export const timelineCommand: Command = {
       return 0;
     });
   },
-};
+});
