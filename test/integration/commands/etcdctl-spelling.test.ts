@@ -168,6 +168,12 @@ test("etcdctl's lines work as our own commands", async (t) => {
     assert.ok(!existsSync(auditLog));
   });
 
+  await t.test('a downgrade to 3.4 is refused, with the way that etcd documents', async () => {
+    for (const line of ['downgrade enable 3.4 --yes', 'downgrade enable 3.4.32 --yes', 'downgrade validate 3.4']) {
+      await assert.rejects(ours(line), /--next-cluster-version-compatible/u, line);
+    }
+  });
+
   await t.test("put takes its value from stdin, and keeps the key's value or lease", async () => {
     const { id } = await lease.grant({ ttl: 600 });
     const read = async () =>

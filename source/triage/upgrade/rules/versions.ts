@@ -80,7 +80,7 @@ function judgeVersionStep(evidence: UpgradeEvidence): readonly Verdict<Code>[] {
         code: 'upgrade-target-older',
         title: `${text} is older than the cluster`,
         why: 'an older etcd does not start on the data of a newer version',
-        next: message`name a newer version. A downgrade begins with ${{ program: 'etcdctl', words: ['downgrade', 'validate', 'VERSION'] }}, and is not checked here`,
+        next: message`name a newer version. A downgrade begins with ${onExamined('downgrade', 'validate', 'VERSION')}, and is not checked here`,
       },
     ];
   }
