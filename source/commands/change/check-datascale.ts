@@ -1,13 +1,13 @@
 import {
   datascaleKeys,
+  datascaleMaxMs,
   describeLoadEffects,
   type LoadName,
   measureLoad,
 } from '../../actions/plans/load/load-size.js';
-import { byteSize, formatCount } from '../../base/text/quantities.js';
+import { keysLastMs } from '../../actions/plans/load/test-leases.js';
+import { byteSize, formatAge, formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { renderForCaller } from '../../messages/caller.js';
-import { onExamined } from '../../messages/typed-command.js';
 import { runWithPlan } from '../aliases/run-with-plan.js';
 import type { Invocation } from '../shared/command.js';
 import { parseTextFlag } from '../shared/text-flag.js';
@@ -27,9 +27,10 @@ export function runDatascale(load: LoadName, invocation: Invocation): Promise<nu
       title: `Memory test ${load}`,
       happens: [
         `Writes ${formatCount(datascaleKeys[load], 'key')} of 1 kB below ${safeText(prefix)}, reads the memory of the first endpoint, then removes them.`,
+        'The keys have leases, which take memory too. So the result is higher than that of etcdctl.',
         `Other clients wait longer meanwhile. Each database keeps about ${byteSize(bytes)} of history until the next compaction.`,
       ],
-      undo: `These keys are removed, and no others. If etcdscope is killed, remove them with ${renderForCaller(onExamined('del', '--prefix', prefix))}`,
+      undo: `These keys are removed, and no others. If etcdscope is killed, they expire within ${formatAge(keysLastMs(datascaleMaxMs(load)))}.`,
       effects: describeLoadEffects(datascaleKeys[load]),
     }),
     { ...invocation, flags },

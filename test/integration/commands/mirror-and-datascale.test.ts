@@ -78,10 +78,13 @@ test('commands that write until they are interrupted', async (t) => {
         'it writes',
         async () => (await source.kv.range({ ...range, countOnly: true })).count > 0,
       );
+      const [first] = (await source.kv.range({ ...range, limit: 1 })).kvs;
+      assert.equal(first?.lease === 0n, line.startsWith('ctl'), 'only the drop-in writes without a lease');
       await put('/scale/0', 'of another client');
       check.signal('SIGINT');
       assert.notEqual((await check.finished).code, 0);
       assert.equal(await read(source, '/scale/'), '0=of another client');
+      assert.equal((await source.lease.timeToLive({ id: first?.lease ?? 0n })).ttl, -1);
     });
   }
 });

@@ -87,12 +87,6 @@ export class Cell {
       for (const { ID } of leases.filter((lease) => this.before[`lease ${lease.ID}`] === undefined)) {
         await client.accepts('lease/revoke', { ID }, /lease not found/u);
       }
-      // The keys of `check datascale` have no lease, so its plan prints the command that removes them.
-      const last = this.runs.at(-1);
-      const removal = /is killed, remove them with etcdscope (.+)/u.exec(last?.output ?? '')?.[1];
-      if (removal !== undefined && last?.code === 137) {
-        await this.type(removal);
-      }
     }
   }
 

@@ -44,3 +44,6 @@ export const describeLoadEffects = (writes: number): Effects => [
   { ...createKeys(measureLoad(writes)), isTestLoad: true },
   { kind: 'involves-all-members' },
 ];
+
+/** The time that `check datascale` has for its writes before their leases end: 500 writes a second, or ten minutes. */
+export const datascaleMaxMs = (load: LoadName): number => Math.max(600_000, 2 * datascaleKeys[load]);

@@ -2,10 +2,12 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   datascaleKeys,
+  datascaleMaxMs,
   type LoadName,
   loadSizes,
   passCriteria,
 } from '../../../actions/plans/load/load-size.js';
+import { TestLeases } from '../../../actions/plans/load/test-leases.js';
 import { writeLoad } from '../../../actions/plans/load/write-load.js';
 import { createSeriesParser } from '../../../etcd/metrics/parse-series.js';
 import { renderForCaller } from '../../../messages/caller.js';
@@ -139,10 +141,15 @@ export async function datascale(context: Context): Promise<number> {
   );
   // Another client may write below the prefix meanwhile, but not below this longer prefix.
   const prefix = test.prefix + randomBytes(runIdBytes / 2).toString('hex');
-  const failure = await writeKeys({ ...test, prefix }, context);
+  const durationMs = datascaleMaxMs(load);
+  const perSecond = (1_000 * datascaleKeys[load]) / durationMs;
+  // The drop-in writes keys without leases, as etcdctl does.
+  const leases = context.connection && (await TestLeases.grant(cluster.client, { perSecond, durationMs }));
+  const failure = await writeKeys({ ...test, prefix }, leases, context);
   const after = await readMemory(cluster);
   // The keys are also removed after a signal.
   await cluster.client.kv.deleteRange(prefixRange(Buffer.from(prefix)));
+  await leases?.revoke({ client: cluster.client, pause: sleep });
   context.io.signal.throwIfAborted();
   await reclaimSpace(test, context);
   if (failure !== undefined || after === undefined) {
@@ -160,9 +167,11 @@ export async function datascale(context: Context): Promise<number> {
 /** Stops at the first write that fails. @returns its error */
 function writeKeys(
   { cluster: { client }, load, prefix }: Test,
+  leases: TestLeases | undefined,
   { io }: Context,
 ): Promise<string | undefined> {
   const value = Buffer.alloc(datascaleBytes);
+  const deadlineMs = performance.now() + datascaleMaxMs(load);
   let sent = 0;
   let failure: string | undefined;
   return withProgress(io, async ({ onProgress }) => {
@@ -171,9 +180,14 @@ function writeKeys(
         sent += 1;
         onProgress(`${sent} / ${datascaleKeys[load]}`);
         const key = Buffer.from(prefix + randomBytes((datascaleBytes - runIdBytes) / 2).toString('hex'));
-        await client.kv.put({ key, value }).catch((error: unknown) => {
-          failure ??= describeError(error);
-        });
+        await client.kv
+          .put({ key, value, lease: leases?.leaseOf(sent - 1) ?? 0n })
+          .catch((error: unknown) => {
+            failure ??= describeError(error);
+          });
+        if (leases !== undefined && performance.now() > deadlineMs) {
+          failure ??= 'the writes are so slow that the first keys would expire';
+        }
       }
     };
     await Promise.all(Array.from({ length: loadSizes[load].writers }, write));
