@@ -124,7 +124,7 @@ export async function confirmAndRunPlan(
     return reportNoPlan(planned, printer, render);
   }
   const isAsked = !flags.has('yes') && !flags.has('confirm');
-  let isWaiting = isAsked && !flags.has('dry-run');
+  let isWaiting = !flags.has('dry-run');
   const dropped = dropAtBreak(client, planned.plan, () => isWaiting);
   const plan = await check(planned.plan);
   const { prose } = printer;
@@ -228,7 +228,7 @@ async function reportNoPlan(
 /**
  * Returns a signal that aborts if the history breaks, unless the plan itself replaces etcd's data. The client is closed
  * then, because a step that is stopped still finishes its batch and cleans up.
- * @param isWaiting true until the first step of a plan with a prompt. An unknown history then drops the plan too
+ * @param isWaiting true until the first step. An unknown history then drops the plan too
  */
 function dropAtBreak(client: EtcdClient, { action }: MaintenancePlan, isWaiting: () => boolean): AbortSignal {
   const dropped = new AbortController();
