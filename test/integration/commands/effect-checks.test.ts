@@ -208,32 +208,22 @@ for (const version of chooseVersions(etcdVersions)) {
   for (const size of [700_000, 1_000_000, 1_400_000]) {
     testOn(
       { version, flags: withQuota },
-      `single values of ${size} B never fill the quota without a warning`,
+      `single values of ${size} B never fill the quota`,
       async (stage) => {
-        const warning = /values this large may fill it/u;
-        let round = 0;
-        const importNext = async (flag: string) => {
-          round += 1;
+        let said = 'exit 0';
+        for (let round = 0; said.startsWith('exit 0'); round += 1) {
           await stage.writeKeys(`/${round}/`, [size]);
-          return stage.run(`import ~/keys.json ${flag}`);
-        };
-        while (!warning.test(await importNext('--dry-run'))) {
-          await stage.succeed('import ~/keys.json --yes');
-          assert.ok((await commitAndMeasure(stage)) < quotaBytes);
+          said = await stage.run('import ~/keys.json --yes');
+          assert.ok((await commitAndMeasure(stage)) < quotaBytes, said);
         }
         await assertWritable(stage);
-        let said = await importNext('--yes');
-        while (said.startsWith('exit 0')) {
-          assert.ok((await commitAndMeasure(stage)) < quotaBytes || warning.test(said), said);
-          said = await importNext('--yes');
-        }
         assert.match(said, /^refused: .*of its quota/u);
       },
     );
   }
 
   testOn({ version, flags: withQuota }, 'a large value fits after small values', async (stage) => {
-    await stage.writeKeys('/a/', repeat(700, 10_000));
+    await stage.writeKeys('/a/', repeat(150, 10_000));
     await stage.succeed('import ~/keys.json --yes');
     await stage.writeKeys('/b/', [1e6]);
     await stage.succeed('import ~/keys.json --yes');

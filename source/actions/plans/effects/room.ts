@@ -116,11 +116,13 @@ function checkQuota(
   if (share > 1 - scaleReserve(quotaReserveShare * use.bytes, effect.volume) / use.bytes) {
     return failCheck(message`${text}: ${adviseOnQuota(evidence)}`);
   }
-  // The leaf may also hold earlier values of this size, and larger pages may waste more. Neither is certain, so neither refuses.
-  if (
-    predictFileBytes(responding, effect, scaleToPages(next, findPageBytes(evidence)), Infinity) >= use.bytes
-  ) {
-    return cautionCheck(
+  // The leaf may also hold earlier values of this size, and larger pages may waste more. The sizes that are measured
+  // between two batches include these copies already.
+  const { dbSize, dbSizeInUse = dbSize } = responding.status;
+  const scaled = scaleToPages(next, findPageBytes(evidence));
+  const worstBytes = predictFileBytes(responding, effect, scaled, 2 * (dbSizeInUse + scaled.storedBytes));
+  if (next === effect.volume && worstBytes >= use.bytes) {
+    return failCheck(
       message`${text}, but etcd's copies of values this large may fill it: ${adviseOnQuota(evidence)}`,
     );
   }

@@ -73,12 +73,13 @@ test('large values need room for copies of the last leaf: 8 values, but no more 
   ]);
 });
 
-test('a large value warns if copies of earlier values may fill the quota, and is refused only above 95 %', async () => {
+test('a large value is refused if copies of earlier values may fill the quota', async () => {
   const value = writeOf({ storedBytes: 1e6, largestBytes: 1e6 });
   const check = (dbSize: number) => checkQuota(value, dbSize, { quota: { kind: 'reported', bytes: 12e6 } });
   assertChecks(await check(3e6 - 1), ['passed', /42 % of its quota$/u]);
-  assertChecks(await check(3e6), ['caution', /42 % .* may fill it: raise .*etcdscope reclaim/u]);
-  assertChecks(await check(9.4e6), ['caution', /95 % .* may fill it/u]);
+  assertChecks(await check(3e6), ['failed', /42 % .* may fill it: raise .*etcdscope reclaim/u]);
+  assertChecks(await check(9.4e6), ['failed', /95 % .* may fill it/u]);
+  assertChecks(await checkQuota(value, 0, { quota: { kind: 'reported', bytes: 4e6 } }), ['passed', /50 %/u]);
   assertChecks(await check(9.4e6 + 1), ['failed', /95 % of its quota: raise/u]);
 });
 
