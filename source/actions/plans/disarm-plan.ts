@@ -113,7 +113,7 @@ export function checkDisarm(
  */
 function checkCorruptFirst(evidence: ClusterEvidence): PlanCheck {
   const check = checkCorruptAlarm(evidence);
-  return check.result === 'passed'
+  return check.result !== 'failed'
     ? check
     : failCheck(message`${check.text}; once NOSPACE is disarmed, etcd 3.4 and 3.5 accept writes anyway`);
 }

@@ -6,6 +6,7 @@ import { isLoopbackUrl } from '../../host/network/address-syntax.js';
 import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
+import { mayRun } from '../../triage/etcd/margin.js';
 import { findMembersInContact } from '../../triage/etcd/measured-members.js';
 import { findFailure } from '../../triage/etcd/probe-result.js';
 import {
@@ -30,7 +31,14 @@ import {
 } from '../../triage/etcd/rules/left-over-members.js';
 import { findNewMember } from './new-member.js';
 import type { NewMember, PlanCheck, PlanMember, PlanStep } from './plan.js';
-import { cautionCheck, checkInReach, checkQuorum, failCheck, passCheck } from './plan-checks.js';
+import {
+  cautionCheck,
+  checkInReach,
+  checkMemberList,
+  checkQuorum,
+  failCheck,
+  passCheck,
+} from './plan-checks.js';
 
 /** A step that changes the member list. */
 export type MembershipStep = Extract<
@@ -39,7 +47,10 @@ export type MembershipStep = Extract<
 >;
 
 export function checkMembership(evidence: ClusterEvidence, step: MembershipStep): readonly PlanCheck[] {
-  const common = checkQuorum(evidence);
+  const common = [...checkQuorum(evidence), ...checkMemberList(evidence)];
+  if (!evidence.membership.known) {
+    return common;
+  }
   switch (step.kind) {
     case 'remove-member':
       return [...common, ...checkRemoval(evidence, step.member)];
@@ -245,22 +256,32 @@ export function findSilentVoter(evidence: ClusterEvidence): MemberEvidence | und
 
 /**
  * A member is restarted to use its new URL, and is lost if the URL is wrong. The others have to do without it
- * then, unless it is lost already.
+ * then, unless it is proven to be lost already.
  */
 function checkUpdate(evidence: ClusterEvidence, { id, name }: PlanMember): PlanCheck {
-  const member = evidence.members.find((each) => each.id === id);
   const voters = findVoters(evidence);
-  const needed = quorumSize(voters.length);
-  const others = countSupporters(
-    evidence,
-    voters.filter((each) => each !== member),
-  );
-  if (member?.isLearner === true || member === undefined || !isRunning(member) || voters.length === 1) {
-    return passCheck(`no quorum depends on ${name}`);
+  const member = voters.find((each) => each.id === id);
+  if (member === undefined) {
+    return passCheck(`${name} has no vote`);
   }
+  if (voters.length === 1) {
+    return cautionCheck(`${name} is the only voting member: the cluster stops while it restarts`);
+  }
+  const staying = voters.filter((each) => each !== member);
+  const [others, needed] = [countSupporters(evidence, staying), quorumSize(voters.length)];
   const text = `${others} of ${voters.length} voters respond without ${name}, ${needed} ${needed === 1 ? 'is' : 'are'} needed while it restarts`;
-  const [unreached] = checkInReach(voters.filter((each) => each !== member));
-  return unreached ?? (others >= needed ? passCheck(text) : failCheck(text));
+  if (isRunning(member)) {
+    return checkInReach(staying)[0] ?? (others >= needed ? passCheck(text) : failCheck(text));
+  }
+  if (others >= needed) {
+    return passCheck(text);
+  }
+  const isDown = member.contact?.isConnected === false || !mayRun(evidence, member);
+  return isDown && evidence.quorumRead.known
+    ? passCheck(`the quorum works without ${name}, which has no peer connection`)
+    : failCheck(
+        `${name} does not respond here, but may be running, and ${text}: start the other voters, or run this on a host that reaches them`,
+      );
 }
 
 /** Checks for handing the leadership to a member. */
@@ -276,10 +297,10 @@ export function checkLeaderMove(evidence: ClusterEvidence, to: PlanMember): read
   if (findCutOffVoters(evidence).includes(member)) {
     return [...common, failCheck(`${to.name} has no contact with the leader`)];
   }
-  if (!member.status.known) {
+  const entries = member.status.known ? raftLag(evidence, member.status.value) : undefined;
+  if (entries === undefined) {
     return [...common, cautionCheck(`${to.name} is connected, but its lag cannot be read from this host`)];
   }
-  const entries = raftLag(evidence, member.status.value) ?? 0;
   return [
     ...common,
     entries < raftLagWarning

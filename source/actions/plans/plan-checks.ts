@@ -60,8 +60,7 @@ export function checkDefragment(evidence: ClusterEvidence): readonly PlanCheck[]
     ...checkRunning(evidence),
     checkLeader(evidence),
     checkQuorumRead(evidence),
-    checkQuorumMargin(evidence),
-    checkLag(evidence),
+    ...(evidence.membership.known ? [checkQuorumMargin(evidence), ...checkLag(evidence)] : []),
     checkCorruptAlarm(evidence),
     ...checkDefects(evidence),
   ];
@@ -110,13 +109,22 @@ export function checkCorruptAlarm(evidence: ClusterEvidence): PlanCheck {
   }
   return judgeData(evidence).some(({ severity }) => severity === 'critical')
     ? failCheck('members hold different data')
-    : passCheck('no corruption alarm');
+    : passUnlessSilent(evidence, 'no corruption alarm');
 }
 
 function checkSpace(evidence: ClusterEvidence): PlanCheck {
   return hasAlarm(evidence, 'NOSPACE')
     ? failCheck('a NOSPACE alarm: the cluster accepts no writes')
-    : passCheck('no NOSPACE alarm');
+    : passUnlessSilent(evidence, 'no NOSPACE alarm');
+}
+
+/** Alarms are replicated, so one status shows them all. Without a status, the check of the leader fails. */
+const passUnlessSilent = (evidence: ClusterEvidence, text: string): PlanCheck =>
+  findRespondingMembers(evidence).length === 0 ? cautionCheck('the alarms are not known') : passCheck(text);
+
+/** Without the list, `members` has only the endpoints, or the members of an earlier time. */
+export function checkMemberList({ membership }: ClusterEvidence): readonly PlanCheck[] {
+  return membership.known ? [] : [failCheck(`the members are not known: ${findFailure(membership)}`)];
 }
 
 /** Fails for members behind a tunnel: a peer connection does not show that a member keeps up. */
@@ -126,8 +134,9 @@ export function checkInReach(members: readonly MemberEvidence[]): readonly PlanC
 }
 
 export function checkResponding(evidence: ClusterEvidence): PlanCheck {
-  if (!evidence.membership.known) {
-    return failCheck(`the members are not known: ${findFailure(evidence.membership)}`);
+  const [unlisted] = checkMemberList(evidence);
+  if (unlisted !== undefined) {
+    return unlisted;
   }
   const stray = evidence.members.find(({ status }) => !status.known && status.why.reason === 'other-cluster');
   if (stray !== undefined) {
@@ -170,16 +179,19 @@ function checkQuorumMargin(evidence: ClusterEvidence): PlanCheck {
     : passCheck('the other members keep the quorum');
 }
 
-function checkLag(evidence: ClusterEvidence): PlanCheck {
+function checkLag(evidence: ClusterEvidence): readonly PlanCheck[] {
   const voting = { ...evidence, members: findVoters(evidence) };
   const leader = findLeader(findRespondingMembers(voting).map(({ status }) => status));
-  // `checkRunning` has a caution for a leader that cannot be reached from this host.
+  // `checkRunning` names each voter whose lag cannot be read from this host.
   const isLeaderUnprobed = voting.members.some(
     ({ id, contact }) => id === leader?.id && contact?.isConnected,
   );
   const verdicts = [...(isLeaderUnprobed ? [] : judgeRaftLag(voting)), ...judgeApplyLag(voting)];
   const bad = verdicts.find(({ severity }) => severity !== 'ok');
-  return bad === undefined ? passCheck('no lag') : failCheck(bad.title);
+  if (bad !== undefined) {
+    return [failCheck(bad.title)];
+  }
+  return voting.members.every(({ status }) => status.known) ? [passCheck('no lag')] : [];
 }
 
 /**

@@ -6,9 +6,12 @@
 
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { message } from '../../messages/message.js';
+import { onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
+import { findMeasuredMembers } from '../../triage/etcd/measured-members.js';
 import { findFailure } from '../../triage/etcd/probe-result.js';
-import { isRunning, isUnstarted, memberLabel } from '../../triage/etcd/responding-members.js';
+import { isRunning, isUnstarted, mayBeHealthy, memberLabel } from '../../triage/etcd/responding-members.js';
 import { findNewPod, planJoining } from './joining.js';
 import {
   checkMembership,
@@ -207,7 +210,7 @@ function checkOthers(
   const silent = findSilentVoter(others);
   const contact = describeContact(evidence, lost);
   return [
-    ...(contact === undefined ? [] : [failCheck(contact)]),
+    ...(contact === undefined ? checkProbed(evidence, lost) : [failCheck(contact)]),
     // The promotion needs the progress of the leader and of the new member.
     ...checkInReach(others.members),
     checkOtherNewMembers(others, member),
@@ -219,4 +222,17 @@ function checkOthers(
           ),
         ]),
   ];
+}
+
+/** A member that was not probed counts as lost only if the metrics of the others could show that it runs. */
+function checkProbed(evidence: ClusterEvidence, lost: MemberEvidence): readonly PlanCheck[] {
+  const { id = 0n, status, contact } = lost;
+  const isObserved = contact !== undefined || findMeasuredMembers(evidence).length > 0;
+  return status.known || isObserved || !mayBeHealthy(status.why)
+    ? []
+    : [
+        failCheck(
+          message`nothing shows that ${memberLabel(lost)} is lost: if it is, run "${onExamined('member', 'remove', hexId(id))}", and then add the new member`,
+        ),
+      ];
 }

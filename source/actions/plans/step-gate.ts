@@ -5,7 +5,7 @@ import { MetricsReader } from '../../triage/collect/metrics-reader.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
 import { BatchChecks } from './effects/batch-checks.js';
-import { addQuotas, type CheckPorts, deriveChecks, needsCluster } from './effects/derive-checks.js';
+import { addNeededMetrics, type CheckPorts, deriveChecks, needsCluster } from './effects/derive-checks.js';
 import type { CheckBatch } from './effects/effect.js';
 import { isBack } from './membership-checks.js';
 import { failedChecks, type MaintenancePlan, type PlanStep } from './plan.js';
@@ -76,7 +76,7 @@ export class StepGate {
     const lost = action !== 'remove-member' && step.kind === 'remove-member' ? step.member : undefined;
     reportObstacle();
     for (;;) {
-      const evidence = await addQuotas(await ports.collect(), effects, this.#metrics);
+      const evidence = await addNeededMetrics(await ports.collect(), effects, this.#metrics);
       this.#evidence = evidence;
       if (lost !== undefined && isBack(evidence, lost)) {
         return { kind: 'obsolete', text: `${lost.name} runs again, so it is not lost and stays a member` };

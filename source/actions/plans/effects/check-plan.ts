@@ -4,7 +4,7 @@ import { MetricsReader } from '../../../triage/collect/metrics-reader.js';
 import { findHostEtcd } from '../../../triage/etcd/host.js';
 import { canRun, failedChecks, type MaintenancePlan, type PlanCheck } from '../plan.js';
 import { listEffects, type StepEffect } from '../step-kinds.js';
-import { addQuotas, type CheckPorts, deriveChecks, deriveHostChecks } from './derive-checks.js';
+import { addNeededMetrics, type CheckPorts, deriveChecks, deriveHostChecks } from './derive-checks.js';
 import type { KeysEffect } from './effect.js';
 import { sumVolumes } from './write-volume.js';
 
@@ -17,7 +17,7 @@ export async function checkPlan(given: MaintenancePlan, ports: CheckPorts): Prom
   }
   const effects = joinWrites(plan.steps.flatMap((step) => listEffects(step, plan)));
   const withHost = await addHostReport(plan.evidence, plan.evidence, ports.readHost);
-  const evidence = await addQuotas(withHost, effects, new MetricsReader(ports));
+  const evidence = await addNeededMetrics(withHost, effects, new MetricsReader(ports));
   const derived = await deriveChecks(
     { ...ports, evidence, moment: 'plan' },
     listEffects(first, plan),

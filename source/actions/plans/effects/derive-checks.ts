@@ -189,16 +189,22 @@ export async function deriveHostChecks(context: HostContext): Promise<Checks> {
   return checks.flat();
 }
 
-/** Before 3.6, only its metrics show the quota of a member. */
-export async function addQuotas(
+/** Only metrics show the quota of a member before 3.6, and whether a silent voter is connected to the others. */
+export async function addNeededMetrics(
   evidence: ClusterEvidence,
   effects: readonly StepEffect[],
   metrics: MetricsReader,
 ): Promise<ClusterEvidence> {
-  const isMissing = findRespondingMembers(evidence).some(({ status }) =>
+  const lacksQuota = findRespondingMembers(evidence).some(({ status }) =>
     ['not-reported', 'configured'].includes(status.quota.kind),
   );
-  return isMissing && effects.some((effect) => 'volume' in effect) ? metrics.addMetrics(evidence) : evidence;
+  const hasSilentVoter = findVoters(evidence).some(({ status }) => !status.known);
+  const isNeeded = effects.some(
+    (effect) =>
+      (lacksQuota && 'volume' in effect) ||
+      (hasSilentVoter && effect.kind === 'changes-members' && effect.step.kind === 'update-member'),
+  );
+  return isNeeded ? metrics.addMetrics(evidence) : evidence;
 }
 
 /**

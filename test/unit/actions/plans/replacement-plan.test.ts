@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { planReplacement } from '../../../../source/actions/plans/replacement-plan.js';
 import { readMetricsPage } from '../../../../source/etcd/metrics/reading.js';
 import { summarizeReadings } from '../../../../source/etcd/metrics/summarize-readings.js';
+import type { MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { writeExamplePage } from '../../../support/etcd/example-page.js';
 import {
   clusterOf,
@@ -12,6 +13,7 @@ import {
   observed,
   probedAtMs,
   silentMember,
+  withMetrics,
 } from '../../../support/triage/cluster-evidence.js';
 import { assertRefusals } from './assert-refusals.js';
 
@@ -36,4 +38,16 @@ function check(newBytes: number) {
 test('a silent member is not replaced while another member receives its Raft messages', () => {
   assertRefusals(check(1), /m3 runs: m1 hears from it/u);
   assertRefusals(check(0));
+});
+
+test('a member that was not probed is replaced only if metrics could show that it runs', () => {
+  const checkUnprobed = (first: MemberEvidence) => {
+    const lost = silentMember(3, 'not-asked');
+    const evidence = clusterOf([first, memberOf(2), lost]);
+    const planned = planReplacement({ evidence, contextName: 'prod', remembered: [] }, lost, undefined);
+    assert.ok(planned.kind === 'plan', planned.kind);
+    return planned.plan.checks;
+  };
+  assertRefusals(checkUnprobed(memberOf(1)), /nothing shows that m3 is lost: .*etcdscope member remove/u);
+  assertRefusals(checkUnprobed(withMetrics(1, {}, { ms: 2_000 })));
 });

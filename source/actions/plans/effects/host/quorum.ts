@@ -8,7 +8,13 @@ export function checkRestart({ cluster, hasChoice, effects }: HostContext): read
   const cost = cluster === undefined || hasChoice ? undefined : findRestartCost(cluster);
   switch (cost?.kind) {
     case 'spared':
-      return [passCheck(`the quorum survives a restart of ${cost.name}`)];
+      return cluster?.membership.known === true
+        ? [passCheck(`the quorum survives a restart of ${cost.name}`)]
+        : [
+            cautionCheck(
+              `the member list was not read, but the known voters have a quorum without ${cost.name}`,
+            ),
+          ];
     case 'outage':
       return [failCheck(cost.reason)];
     case 'pause':

@@ -1,7 +1,9 @@
 import type { PlanStep } from '../../../../../source/actions/plans/plan.js';
 import type { LeftOverMembers, MemberEvidence } from '../../../../../source/triage/etcd/evidence.js';
+import { writeExamplePage } from '../../../../support/etcd/example-page.js';
 import {
   clusterOf,
+  healthyPage,
   hostOf,
   memberId,
   memberOf,
@@ -18,6 +20,11 @@ import { checkAsPlan, checkAsStep, connectedMember, learnerOf, planMember } from
 const check = (step: PlanStep, ...members: readonly MemberEvidence[]) =>
   checkAsPlan(step, { evidence: clusterOf(members) });
 const remove = (ordinal: number): PlanStep => ({ kind: 'remove-member', member: planMember(ordinal) });
+const update = (ordinal: number): PlanStep => ({
+  kind: 'update-member',
+  member: planMember(ordinal),
+  peerUrls: [],
+});
 const two = membersOf(2);
 
 test('a voter is removed only if the remaining voters have a quorum', async () => {
@@ -111,11 +118,6 @@ test('a member is added only while no other member is being added', async () => 
 });
 
 test("a voter's URL changes only if the other voters keep the quorum while it restarts", async () => {
-  const update = (ordinal: number): PlanStep => ({
-    kind: 'update-member',
-    member: planMember(ordinal),
-    peerUrls: [],
-  });
   assertObjections(await check(update(2), ...membersOf(3)));
   assertObjections(await check(update(2), ...two, silentMember(3)), [
     'failed',
@@ -126,7 +128,26 @@ test("a voter's URL changes only if the other voters keep the quorum while it re
     /cannot reach m3/u,
   ]);
   assertObjections(await check(update(3), ...two, silentMember(3)));
-  assertObjections(await check(update(1), memberOf(1)));
+  assertObjections(await check(update(1), memberOf(1)), [
+    'caution',
+    /only voting member: the cluster stops/u,
+  ]);
+});
+
+test('a silent voter counts as down only if a peer has no connection to it', async () => {
+  const refusal = ['failed', /m2 does not respond here, but may be running, and 1 of 3 voters/u] as const;
+  for (const reason of ['not-asked', 'tls', 'timeout', 'unreachable', 'out-of-reach'] as const) {
+    assertObjections(await check(update(2), memberOf(1), silentMember(2, reason), silentMember(3)), refusal);
+  }
+  const unprobed = silentMember(3, 'tls');
+  assertObjections(await check(update(2), memberOf(1), connectedMember(2, 'unreachable', false), unprobed));
+  const checkWithPeers = (lost: number) =>
+    checkAsPlan(update(2), {
+      evidence: clusterOf([memberOf(1), silentMember(2), unprobed]),
+      metricsPage: async () => writeExamplePage({ ...healthyPage(1), cutOff: [memberId(lost).toString(16)] }),
+    });
+  assertObjections(await checkWithPeers(2));
+  assertObjections(await checkWithPeers(3), refusal);
 });
 
 test('a learner is not promoted if its unapplied entries cannot explain its revision', async () => {

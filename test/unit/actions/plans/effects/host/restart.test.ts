@@ -27,6 +27,8 @@ test('a restart passes if the quorum survives, and is refused if a missing voter
     'passed',
     /survives a restart of m1/u,
   ]);
+  const unlisted = { ...onM1(membersOf(3)), membership: notRead('no list') };
+  assertChecks(await checkOnHost(restart, { cluster: unlisted }), ['caution', /member list was not read/u]);
   assertChecks(await checkOnHost(restart, { cluster: degraded }), [
     'failed',
     /the quorum needs m1.*repair m3 first/u,
