@@ -67,5 +67,7 @@ export const harmlessLines: readonly string[] = [
   "couldn't find key password in Secret shop/db",
   'exceeded quota: objects, requested: secrets=1, used: secrets=10, limited: secrets=10',
   "Access denied for user 'app'@'10.0.0.7' (using password: YES)",
+  'failed to list *core.Secret: unable to transform key "/registry/secrets/a/b": no matching prefix found',
+  'storage/cacher.go:/secrets: Failed to list *core.Secret: Internal error occurred',
   'dial tcp: lookup auth: no such host',
 ];

@@ -35,10 +35,10 @@ const blockHeader = /(?:[|>][\d+-]{0,2})?\r?\n/uy;
 const nestedField = /\s*(?:- )?["']?[\w./-]+["']?(?::\s| ?= )/uy;
 const listOfObjects = /\[\s*\{/uy;
 
-/** The first words of the errors that Go's programs wrap, as in `failed to get token: context deadline exceeded`. */
+/** The first words of our commands, and of the errors that Go wraps: `failed to get token: context deadline exceeded`. */
 const commonError =
-  /(?:(?:failed|unable|cannot|could|error|invalid|unexpected|unknown|missing|context|open|read|dial|rpc|no|not|permission|Get|Post) |(?:x509|tls|etcdserver): |(?:EOF|[Uu]nauthorized|[Ff]orbidden|timeout|YES\)|NO\))(?![^\s"]))/uy;
-const plainWords = /[a-z]{2,15}:? (?:\\?"|[a-z]{1,15}(?![^\s:,]))/uy;
+  /(?:(?:failed|unable|cannot|could|error|invalid|unexpected|unknown|missing|context|open|read|dial|rpc|no|not|permission|get|post|sudo|etcdscope) |(?:x509|tls|etcdserver): |(?:EOF|unauthorized|forbidden|timeout|YES\)|NO\))(?![^\s"]))/iuy;
+const plainWords = /[A-Za-z][a-z]{1,14}:? (?:\\?"|[a-z]{1,15}(?![^\s:,]))/uy;
 
 /** Returns the end of a sticky pattern's match. */
 function skip(pattern: RegExp, text: string, at: number): number | undefined {
@@ -95,7 +95,7 @@ function readAssigned(
  * but they can be a password.
  */
 function continuesSentence(text: string, lead: string, field: string, at: number): boolean {
-  const isInSentence = /[a-z:=] $|\/$/u.test(lead) || field === 'auth: ';
+  const isInSentence = /[a-z:=] \*?$|\/$/u.test(lead) || field === 'auth: ';
   if (!isInSentence || !field.endsWith(': ')) {
     return false;
   }
