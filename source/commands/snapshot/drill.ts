@@ -12,7 +12,8 @@ import { findEtcdProgram, findLackOfSpace, type Trial, tryRestore } from '../../
 import { checkKeys } from '../../triage/kubernetes/backup-keys.js';
 import { fetcherOf } from '../shared/backup-fetcher.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
-import { createKeyringOpener } from '../shared/keyring.js';
+import { createKeyringOpener, readKeyringFlags } from '../shared/keyring.js';
+import { tokenFlag } from '../shared/keyring-flags.js';
 import { writeHint } from '../shared/output/hint.js';
 import { createPrinter, type Result } from '../shared/output/printer.js';
 import { linesText } from '../shared/output/write.js';
@@ -21,6 +22,7 @@ import { withSnapshot } from './open-snapshot.js';
 import { verifySnapshot } from './verify.js';
 
 const failed = 1;
+const unreadable = 2;
 /** Says nothing about the backup. */
 const notTried = 3;
 
@@ -40,6 +42,7 @@ export async function runDrill(invocation: Invocation, path: string): Promise<nu
   let hasBegun = false;
   let outcome: Outcome;
   try {
+    await readKeyringFlags(invocation);
     const etcd = flags.has('etcd') ? await findEtcdProgram(io.env['PATH']) : undefined;
     outcome = await withSnapshot(path, invocation, async (file) => {
       const lack = await findLackOfSpace(file.database.size);
@@ -62,7 +65,10 @@ export async function runDrill(invocation: Invocation, path: string): Promise<nu
       : reportFailure(error, `the drill could not ${hasBegun ? 'finish' : 'start'}`, notTried, io);
   }
   await createPrinter(invocation).print(describeDrill(path, outcome));
-  return isSameDigest(outcome.expected, outcome.restored) ? 0 : failed;
+  if (!isSameDigest(outcome.expected, outcome.restored)) {
+    return failed;
+  }
+  return outcome.keyCheck.result === 'unreadable' ? unreadable : 0;
 }
 
 /** A restore fails with these if the disk does, or if the snapshot is of a newer etcd than this program knows. */
@@ -96,9 +102,12 @@ async function readFile(
       async (client, { revision }) => {
         task.onProgress('hashing the keys of the file');
         const digest = await readDigest(client, revision, task.signal);
+        const check = await checkKeys(client, () => openKeyring(client), { ...task, now: invocation.io.now });
+        // A token that does not open the stored configuration is a wrong key, not a missing one.
+        const isWrongToken = invocation.flags.has(tokenFlag.name) && check.lacksConfiguration === true;
         return {
           expected: { ...digest, keys: totalKey },
-          keyCheck: await checkKeys(client, () => openKeyring(client), { ...task, now: invocation.io.now }),
+          keyCheck: isWrongToken ? { ...check, result: 'unreadable' } : check,
         };
       },
     ),
@@ -132,7 +141,7 @@ function describeDrill(path: string, { server, tookMs, expected, restored, keyCh
   return {
     json: () => ({
       path,
-      good: isGood,
+      good: isGood && keyCheck.result !== 'unreadable',
       server,
       tookMs,
       file: { ...expected },
