@@ -102,9 +102,21 @@ export function listV2Content(root: unknown): {
   };
 }
 
+/** The directory of the clients' keys. `/0` has the members and the version, and `/2` the users. */
+export const v2KeyRoot = '/1';
+
+/** Lists the paths of all keys of clients, including hidden keys. An empty directory is no key. */
+export function listV2Keys(root: unknown): readonly string[] {
+  const list = (node: unknown): readonly string[] => {
+    const { Path: path, Children: children } = toFields(node);
+    return children === null ? [String(path)] : Object.values(toFields(children)).flatMap(list);
+  };
+  return list(findNode(root, [v2KeyRoot.slice(1)]));
+}
+
 /** Returns the method of a v2 request on which etcd 3.6 panics (etcd: v2ToV3Request). Undefined for any other entry. */
-export function findRefusedV2Method({ type, data }: Entry): string | undefined {
-  const request = type === EntryType.EntryNormal ? decodeV2Request(data) : undefined;
+export function findRefusedV2Method(entry: Entry): string | undefined {
+  const request = decodeV2Request(entry);
   const isOwn =
     request?.method === 'PUT' &&
     /\/0\/members\/[\da-f]{1,16}\/attributes|^\/0\/version$/iu.test(request.path);
@@ -114,10 +126,10 @@ export function findRefusedV2Method({ type, data }: Entry): string | undefined {
 /** The tag of field 2 with a length. It is the method of a bare request, and the v2 request of a wrapped one. */
 const secondFieldTag = 0x12;
 
-function decodeV2Request(data: Uint8Array): Request | undefined {
+export function decodeV2Request({ type, data }: Entry): Request | undefined {
   // etcd writes fields in the order of their numbers, so most entries need no decoding. Field 1 is a varint.
   const afterId = data[0] === 0x08 ? data.subarray(1, 11).findIndex((byte) => byte < 0x80) + 2 : 0;
-  if (data[afterId] !== secondFieldTag) {
+  if (type !== EntryType.EntryNormal || data[afterId] !== secondFieldTag) {
     return undefined;
   }
   const bare = Request.decode(data);

@@ -36,6 +36,8 @@ export interface FileContents {
    * the members, started on their data, can decide which of them count.
    */
   readonly uncertain: number;
+  /** True if a member that starts on the data requires a login. */
+  readonly isAuthEnabled?: boolean;
   /** True for a snapshot that matches its SHA-256. That is checked only with `LogOptions.salvage`. */
   readonly isVerified?: boolean | undefined;
   /** Set if the files are damaged, and `LogOptions.salvage` was given. */

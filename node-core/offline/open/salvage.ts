@@ -44,6 +44,8 @@ export interface Salvage {
   readonly lastEntry: number;
   /** Sentences about losses that no key names: unknown keys of a lost page, writes after the WAL's end, users, leases. */
   readonly doubts: readonly string[];
+  /** True if the result has authentication off, because root is lost, or the record of it is lost and root exists. */
+  readonly hasLostAuth?: true;
   readonly counts: KeyCounts;
   /** The counts by the key up to its last `/`. Beyond 10,000 directories, the rest is counted under ''. */
   readonly directories: readonly (KeyCounts & { readonly directory: string })[];

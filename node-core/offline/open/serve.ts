@@ -112,6 +112,7 @@ export async function serveOffline(
       members: state.cluster.members().map(({ name, peerUrls }) => ({ name, peerUrls })),
       replayed: log?.replayed ?? 0,
       uncertain: log?.uncertain ?? 0,
+      ...(state.auth.isEnabled && { isAuthEnabled: true }),
       ...(isVerified && { isVerified }),
       ...(salvage && { salvage }),
     };

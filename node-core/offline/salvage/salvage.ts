@@ -195,7 +195,9 @@ async function build(
     undefined,
     await options.loadGrowthCheck?.(),
   );
-  const { state, tally, sources, doubts } = await (choice.isComplete ? buildReplayed : buildReconstructed)({
+  const { state, tally, sources, doubts, hasLostAuth } = await (choice.isComplete
+    ? buildReplayed
+    : buildReconstructed)({
     examination,
     choice,
     backend,
@@ -220,6 +222,7 @@ async function build(
       isRenumbered: !choice.isComplete,
       lastEntry: backend.consistent.index,
       doubts: [...endDoubts, ...doubts],
+      ...(hasLostAuth && { hasLostAuth }),
       ...tally.finish(),
     },
     close: closeAll(state, backend, files),

@@ -149,7 +149,12 @@ export interface PlanCheck {
   readonly isFinal?: boolean;
   /** True if it only asks to stop this host's etcd, which a repair does by itself. */
   readonly asksForStop?: boolean;
+  /** For a failure that is only a loss: the flag with which the operator accepts it. */
+  readonly acceptedBy?: string;
 }
+
+export const listAcceptingFlags = (checks: readonly PlanCheck[]): readonly string[] =>
+  checks.flatMap(({ acceptedBy }) => acceptedBy ?? []);
 
 export type PlanStep =
   /** Saves a snapshot of the member in a file on this host, and checks it. */

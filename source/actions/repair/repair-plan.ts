@@ -13,13 +13,14 @@ import { formatFacts } from '../../triage/facts.js';
 import type { PlanHost } from '../plans/effects/host/context.js';
 import {
   type HostStep,
+  listAcceptingFlags,
   listNewDoubts,
   type MaintenancePlan,
   type PlanCheck,
   type PlanResult,
 } from '../plans/plan.js';
 import { cautionCheck, failCheck, passCheck } from '../plans/plan-checks.js';
-import { hasChoice } from './choices.js';
+import { formatChoices, hasChoice } from './choices.js';
 import { clusterLockName, needsClusterLock } from './cluster-lock.js';
 import type { Journal } from './journal.js';
 import type { RemedyContext, RemedyStep } from './remedy.js';
@@ -149,6 +150,7 @@ export function planRepair(
         ...commands,
       ]),
     }),
+    ...describeAcceptance(journal, nested),
     checks: [...checks, ...checkPreview(repair), ...(remedy.cautions ?? []).map(cautionCheck)],
     ...describeUndo(journal, nested),
     confirmation: safeText(etcd.host?.etcd?.name?.replace(/^default$/u, '') || hostname()),
@@ -157,6 +159,15 @@ export function planRepair(
     host: describeDiagnosedHost({ ...context, choices: journal.choices }),
     steps: planSteps,
   };
+}
+
+function describeAcceptance(
+  { choices }: Journal,
+  nested: MaintenancePlan | undefined,
+): Pick<MaintenancePlan, 'next'> | undefined {
+  const flags = listAcceptingFlags(nested?.checks ?? []);
+  const command = onExamined('repair', ...formatChoices(choices), ...flags);
+  return flags.length === 0 ? undefined : { next: [comment('Only if you accept that loss:'), command] };
 }
 
 function describeFindings(

@@ -37,13 +37,15 @@ export async function readOwnIdentity(
 
 /** Reads this member's data that was moved aside: by a rescue, a rejoin, or the operator before a restore. */
 export async function readKeptIdentities(
-  { directories: { data }, name, peerUrls }: LocalMember,
-  against: ClusterIdentity,
-): Promise<readonly ClusterIdentity[]> {
+  { directories: { data }, name, peerUrls }: Pick<LocalMember, 'directories' | 'name' | 'peerUrls'>,
+  against?: ClusterIdentity,
+): Promise<readonly (ClusterIdentity & { readonly directory: string })[]> {
   const places = [`${data}*`, `${data}/before-*`].map((place) => expandPlace(machineHostFiles('/'), place));
   const found = (await Promise.all(places))
     .flat()
-    .map((directory) => readDatabaseIdentity(directory, against));
+    .map((directory) =>
+      readDatabaseIdentity(directory, against).then((read) => read && { ...read, directory }),
+    );
   return (await Promise.all(found))
     .filter((each) => each !== undefined)
     .filter(

@@ -23,7 +23,7 @@ export interface RescueFacts extends PlanFacts {
   readonly snapshot: string | undefined;
   /** Undefined unless the operator has named a snapshot, or a salvage rests on a backup of another cluster. */
   readonly origin: BackupOrigin | undefined;
-  readonly sourceCautions?: readonly PlanCheck[];
+  readonly sourceChecks?: readonly PlanCheck[];
   /** True if the operator goes back to a snapshot or a moment. */
   readonly goesBack: boolean;
   /** Set if `snapshot` was rebuilt for a past moment. */

@@ -2,7 +2,6 @@
 
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { openDatabase } from '../../../node-core/formats/bbolt/reader.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { InvariantError } from '../../base/errors/invariant-error.js';
 import { formatProgress, hexId } from '../../base/text/quantities.js';
@@ -18,7 +17,6 @@ import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import { chooseBump } from '../../etcd/snapshots/revision-bump.js';
 import { findAbsentMounts } from '../../host/absent-mounts.js';
 import { openHost } from '../../host/host-files.js';
-import { readAuthEnabled } from '../../host/member-data/membership.js';
 import { serveData, withServedData } from '../../local/served-data.js';
 import { findLackOfSpace } from '../../local/trial-restore.js';
 import { joinTexts, message, type Text } from '../../messages/message.js';
@@ -56,12 +54,12 @@ import {
   probeSituation,
   type RescuePorts,
 } from './situation.js';
-import { listSourceCautions } from './source-cautions.js';
+import { type AcceptedLosses, checkSourceLosses } from './source-checks.js';
 import { type DataFacts, describeData, describeServed } from './source-data.js';
 import { isSwapInterrupted } from './swap.js';
 import { describeUploadedBackup } from './uploaded-backup.js';
 
-export interface RescueRequest extends MemberOptions {
+export interface RescueRequest extends MemberOptions, AcceptedLosses {
   /** Undefined for the member's own data. */
   readonly snapshot?: string | undefined;
   /** Set to go back to a past moment. `snapshot` is then the first base to try for the WAL. */
@@ -178,7 +176,7 @@ async function collectAndPlan(
     goesBack,
     rebuilt,
     source,
-    sourceCautions: await listSourceCautions(member.directories, snapshot),
+    sourceChecks: await checkSourceLosses({ ...request, member, own, source, goesBack }, ports.signal),
     ownData: own,
     includesGuesses: request.includesGuesses === true,
     listsKeys: request.listsKeys === true,
@@ -336,10 +334,7 @@ async function readSnapshot(
       facts: await describeServed(client, contents, task.signal),
       keys: await checkHostKeys(client, task),
     }));
-    const isAuthEnabled = await openDatabase(file.database)
-      .then(readAuthEnabled)
-      .catch(() => undefined);
-    return { path, facts, keys, isAuthEnabled, identity: await readBackupIdentity(file) };
+    return { path, facts, keys, identity: await readBackupIdentity(file) };
   } finally {
     await file.close();
   }

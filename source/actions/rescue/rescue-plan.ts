@@ -7,7 +7,13 @@ import { warnOfEarlierRevision } from '../../etcd/snapshots/revision-bump.js';
 import { message } from '../../messages/message.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import { quorumSize } from '../../triage/etcd/responding-members.js';
-import { type DataStep, failedChecks, type MaintenancePlan, type PlanCheck } from '../plans/plan.js';
+import {
+  type DataStep,
+  failedChecks,
+  listAcceptingFlags,
+  type MaintenancePlan,
+  type PlanCheck,
+} from '../plans/plan.js';
 import { cautionCheck, failCheck } from '../plans/plan-checks.js';
 import { describeRejoining, formatSteps, runWhileStopped, startLines } from '../recovery/steps.js';
 import { checkStopped, forcesNewCluster } from './host-checks.js';
@@ -49,7 +55,7 @@ export function planRescue(facts: RescueFacts, step: DataStep): MaintenancePlan 
           ...origin,
           ...checkOthers(situation),
           ...checkSource(facts),
-          ...(facts.sourceCautions ?? []),
+          ...(facts.sourceChecks ?? []),
           ...checkSalvage(facts),
           ...checkRevision(facts),
           ...facts.diskChecks,
@@ -69,7 +75,11 @@ export function planRescue(facts: RescueFacts, step: DataStep): MaintenancePlan 
     clusterId: member.stored?.clusterId ?? 0n,
     evidence: undefined,
     steps: [step],
-    next: formatSteps(failedChecks(checks).length === 0 ? describeAfterwards(facts) : describeInstead(facts)),
+    next: formatSteps(
+      failedChecks(checks).length === 0
+        ? describeAfterwards(facts)
+        : describeInstead(facts, listAcceptingFlags(checks)),
+    ),
   };
 }
 
@@ -209,16 +219,9 @@ function checkSource({
     ...(!goesBack && others.length === 0 && !isDamaged(ownData)
       ? [cautionCheck('a single member needs no quorum: unless etcd fails on this data, just start it')]
       : []),
-    ...(member.etcd?.settings?.get('enable-v2') === 'true'
-      ? [
-          cautionCheck(
-            'this etcd serves the v2 API, whose keys are not carried over: they stay only in the old data',
-          ),
-        ]
-      : []),
     ...(forcesNewCluster(member)
       ? [
-          cautionCheck(
+          (others.length === 0 ? cautionCheck : failCheck)(
             'force-new-cluster is set for this member: remove it, or each restart removes the other members',
           ),
         ]
@@ -244,7 +247,10 @@ function describeAfterwards({
   ];
 }
 
-function describeInstead({ situation, obstacle, origin, again }: RescueFacts): readonly ProcedureStep[] {
+function describeInstead(
+  { situation, obstacle, origin, again }: RescueFacts,
+  accepting: readonly string[],
+): readonly ProcedureStep[] {
   if (origin?.check.result === 'failed') {
     return [];
   }
@@ -264,13 +270,11 @@ function describeInstead({ situation, obstacle, origin, again }: RescueFacts): r
       },
     ];
   }
-  const command = onExamined(...again);
-  return situation.isInUse
-    ? [
-        {
-          text: 'Here: stop etcd, rescue, and start it',
-          lines: runWhileStopped(situation.member.etcd, { command, isGuarded: true }),
-        },
-      ]
-    : [];
+  const command = onExamined(...again, ...accepting);
+  const here = accepting.length === 0 ? 'Here' : 'Here, only if you accept that loss';
+  if (situation.isInUse) {
+    const lines = runWhileStopped(situation.member.etcd, { command, isGuarded: true });
+    return [{ text: `${here}: stop etcd, rescue, and start it`, lines }];
+  }
+  return accepting.length === 0 ? [] : [{ text: `${here}: rescue`, lines: [command] }];
 }

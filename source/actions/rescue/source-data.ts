@@ -14,6 +14,7 @@ export interface DataFacts {
   /** Wall time in milliseconds. A copy may have the time of the copying. */
   readonly writtenMs: number;
   readonly members: readonly KnownMember[];
+  readonly isAuthEnabled?: boolean | undefined;
   /** Undefined for sound data. */
   readonly salvage: Salvage | undefined;
 }
@@ -26,7 +27,7 @@ export const wholeLogOf = ({ wal }: DataDirectories): LogOptions => ({
 
 export async function describeServed(
   client: EtcdClient,
-  { revision, writtenMs, members, salvage }: FileContents,
+  { revision, writtenMs, members, salvage, isAuthEnabled }: FileContents,
   signal: AbortSignal,
 ): Promise<DataFacts> {
   return {
@@ -35,6 +36,7 @@ export async function describeServed(
     bytes: (await client.maintenance.status({ signal })).dbSize,
     writtenMs,
     salvage,
+    isAuthEnabled,
     members: members.map((member) => ({ ...member, id: undefined, clientUrls: [], isLearner: false })),
   };
 }

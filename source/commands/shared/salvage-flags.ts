@@ -36,3 +36,15 @@ export const skipHashFlag: FlagSpec = {
   type: 'boolean',
   description: 'accept a snapshot without a SHA-256, such as a database copied from a data directory',
 };
+
+export const dropAuthFlag: FlagSpec = {
+  name: 'drop-auth',
+  type: 'boolean',
+  description: "continue although authentication is on in this host's data, and off in the restored data",
+};
+
+export const dropV2Flag: FlagSpec = {
+  name: 'drop-v2-keys',
+  type: 'boolean',
+  description: "continue although this host's data has keys of etcd's v2 API, which are not restored",
+};

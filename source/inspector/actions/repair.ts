@@ -1,9 +1,12 @@
 /** The dialogs of a repair. The command `repair` plans, checks and runs it. */
 
+import { failedChecks, listAcceptingFlags, type MaintenancePlan } from '../../actions/plans/plan.js';
+import { capitalize } from '../../base/text/sentence.js';
+import { editProse } from '../../messages/message.js';
 import { canRepairHost, listRepairChoices } from '../../triage/etcd/repairable-host.js';
 import { replacedText } from '../state/session.js';
 import { step } from '../state/step.js';
-import { type ActionsDialog, createConfirmation } from './dialog.js';
+import { type ActionsDialog, createConfirmation, type WaysDialog } from './dialog.js';
 import type { ActionsState, ActionsStep, RepairEvent } from './state.js';
 
 const otherHostText =
@@ -31,19 +34,46 @@ export function planRepair(state: ActionsState, repairChoice?: ActionsState['rep
   ]);
 }
 
+/** A plan that fails only for losses that flags accept becomes a choice, whose way has these flags. */
+function offerAcceptance(state: ActionsState, { checks }: MaintenancePlan): WaysDialog | undefined {
+  const failed = failedChecks(checks);
+  const accepting = listAcceptingFlags(failed);
+  if (failed.length === 0 || accepting.length < failed.length) {
+    return undefined;
+  }
+  const chosen = state.repairChoice?.flags ?? (state.evidence && listRepairChoices(state.evidence)) ?? [];
+  const way = {
+    title: `Accept this loss: ${accepting.join(' ')}`,
+    loss: 'The old data is kept.',
+    flags: [...chosen, ...accepting],
+  };
+  return {
+    kind: 'ways',
+    reason: 'this way loses more than writes',
+    advice: failed.map(({ text }) => ({ text: editProse(text, 0, capitalize), commands: [] })),
+    ways: [way, ...(state.repairChoice?.list?.ways ?? [])],
+    cursor: undefined,
+  };
+}
+
 export function reduceRepair(state: ActionsState, event: RepairEvent): ActionsStep {
   const { dialog } = state;
   if (!isOfRepair(dialog)) {
     return step(state);
   }
   switch (event.type) {
-    case 'repair-planned':
+    case 'repair-planned': {
+      const list = offerAcceptance(state, event.plan);
+      if (list !== undefined) {
+        return step({ ...state, dialog: list });
+      }
       // The command also leaves these commands out when it asks.
       return step(
         { ...state, dialog: createConfirmation({ ...event.plan, sameAs: [] }) },
         [],
         [{ type: 'repair-proposed' }],
       );
+    }
     case 'ways-listed':
       return step({ ...state, dialog: event.list });
     case 'repair-noted':

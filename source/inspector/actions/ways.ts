@@ -46,7 +46,7 @@ export function returnToWays(state: ActionsState): ActionsStep | undefined {
 
 /** Other flags could skip the confirmation, or name another cluster. */
 const choiceFlag =
-  /^--(?:new-cluster|from|join|revert|finish-change|identity|allow-other-cluster|backups|bump-revision|skip-hash-check|include-guessed)(?:=|$)/u;
+  /^--(?:new-cluster|from|join|revert|finish-change|identity|allow-other-cluster|backups|bump-revision|skip-hash-check|include-guessed|drop-auth|drop-v2-keys)(?:=|$)/u;
 
 /** Plans a repair with the arguments of `:repair`. Quotes keep a path with spaces together. */
 export function planTypedRepair(state: ActionsState, text: string): ActionsStep {

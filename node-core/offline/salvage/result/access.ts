@@ -8,13 +8,13 @@ import { hasRole, nameOf, rootName } from '../../../storage/auth/directory.js';
 import type { Backend } from '../../../storage/backend/types.js';
 import type { Evidence, Reconstruction } from '../reconstruction/reconstruct.js';
 import { Rules, ruleBuckets } from '../reconstruction/rules.js';
+import type { Result } from './result.js';
 
-/** @returns doubts */
 export function carryOverAccess(
   { state, rules }: Reconstruction,
   evidence: Evidence,
   target: Backend,
-): string[] {
+): Pick<Result, 'doubts' | 'hasLostAuth'> {
   const lost = ruleBuckets.filter((name) => state.buckets.get(name)?.isWhole !== true);
   const logged = lost.length === 0 ? undefined : replayAlone(evidence);
   for (const name of ruleBuckets) {
@@ -34,16 +34,15 @@ export function carryOverAccess(
   if (lost.includes('authUsers') || lost.includes('authRoles')) {
     doubts.push('Users or roles were on damaged pages, so some may be missing or outdated: check them.');
   }
-  if (
-    records.readEnabled() &&
-    !records.readUsers().some((user) => nameOf(user) === rootName && hasRole(user, rootName))
-  ) {
+  const hasRoot = records.readUsers().some((user) => nameOf(user) === rootName && hasRole(user, rootName));
+  const hasLostAuth = records.readEnabled() ? !hasRoot : hasRoot && lost.includes('auth');
+  if (records.readEnabled() && !hasRoot) {
     records.writeEnabled(false);
     doubts.push(
       'The user root is lost, so authentication is turned off: add root, and enable it before clients connect.',
     );
   }
-  return doubts;
+  return { doubts, hasLostAuth };
 }
 
 /** Applies all changes that the WAL has to a cluster without users. Their callers cannot be checked there. */

@@ -43,6 +43,7 @@ export function buildReconstructed(building: Building): Result {
   );
   const revision = findHighestRevision(building, reconstruction, revisions) + 1;
   markCompacted(building, revision);
+  const access = carryOverAccess(reconstruction, examination.evidence, backend);
   const doubts = [
     ...describeHoles(reconstruction),
     ...(doubtfulDeletions > 0 && !isEndLost
@@ -51,7 +52,7 @@ export function buildReconstructed(building: Building): Result {
         ]
       : []),
     ...carryOverLeases(building, reconstruction, leases),
-    ...carryOverAccess(reconstruction, examination.evidence, backend),
+    ...access.doubts,
   ];
   const { state } = reconstruction;
   const last = examination.evidence.log?.entries;
@@ -73,7 +74,7 @@ export function buildReconstructed(building: Building): Result {
     },
     examination.evidence.progress.begin(),
   );
-  return { state: building.openStores(packed), tally, sources, doubts };
+  return { state: building.openStores(packed), tally, sources, ...access, doubts };
 }
 
 /** Counts the keys by their state, and lists the keys to serve by ascending revision. */

@@ -24,4 +24,5 @@ export interface Result {
   /** Besides the base and the WAL. */
   readonly sources: readonly SalvageSource[];
   readonly doubts: readonly string[];
+  readonly hasLostAuth?: boolean;
 }

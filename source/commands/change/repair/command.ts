@@ -9,6 +9,8 @@ import { otherClusterFlag } from '../../shared/other-cluster-flag.js';
 import {
   backupsFlag,
   bumpFlag,
+  dropAuthFlag,
+  dropV2Flag,
   guessesFlag,
   listKeysFlag,
   skipHashFlag,
@@ -18,7 +20,15 @@ import { readPeerUrl } from '../member.js';
 import { hostGateFlags } from '../run-maintenance.js';
 
 /** The plan of `rescue` recommends these flags, and is part of the plan of a repair. */
-const rescueFlags = [bumpFlag, backupsFlag, guessesFlag, listKeysFlag, skipHashFlag];
+const rescueFlags = [
+  bumpFlag,
+  backupsFlag,
+  guessesFlag,
+  listKeysFlag,
+  skipHashFlag,
+  dropAuthFlag,
+  dropV2Flag,
+];
 
 export const createRepairCommand = (commands: ProgramCommands): Command => ({
   name: 'repair',
@@ -114,6 +124,8 @@ function parseRescueArguments(flags: Invocation['flags']): readonly string[] {
   return [
     ...(flags.has(bumpFlag.name) ? ['--bump-revision', `${parseCountFlag(flags, bumpFlag.name, 0)}`] : []),
     ...(backups === undefined ? [] : ['--backups', resolveBackup(backups)]),
-    ...[guessesFlag, skipHashFlag].flatMap(({ name }) => (flags.has(name) ? `--${name}` : [])),
+    ...[guessesFlag, skipHashFlag, dropAuthFlag, dropV2Flag].flatMap(({ name }) =>
+      flags.has(name) ? `--${name}` : [],
+    ),
   ];
 }

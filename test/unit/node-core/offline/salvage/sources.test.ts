@@ -186,6 +186,7 @@ for (const isInLog of [true, false]) {
       withFiles(files, { [databasePath]: zeroPagesWith(files.get(databasePath), 'hashhash') }),
     );
     assert.equal(state.auth.isEnabled, isInLog);
+    assert.equal(salvage?.hasLostAuth === true, !isInLog);
     assert.deepEqual(state.auth.userNames(), isInLog ? ['root'] : []);
     assert.match(salvage?.doubts.join() ?? '', isInLog ? /Users or roles/ : /authentication is turned off/);
   });
