@@ -1,28 +1,61 @@
+/** Compares a snapshot with the data directories of this host, which the restored data may replace. */
+
 import { dirname, resolve } from 'node:path';
+import { openDatabase } from '../../../node-core/formats/bbolt/reader.js';
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { describeV2Keys, readAuthentication } from '../../actions/rescue/source-checks.js';
 import { formatAge, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { type RestoreTarget, requireFreeTarget } from '../../etcd/snapshots/restore-snapshot.js';
-import { chooseBump, warnOfEarlierRevision } from '../../etcd/snapshots/revision-bump.js';
-import { machineHostFiles, openHost } from '../../host/host-files.js';
-import type { OlderData } from '../../triage/etcd/evidence.js';
+import { suggestCommonBump, warnOfEarlierRevision } from '../../etcd/snapshots/revision-bump.js';
+import { readSnapshotFacts } from '../../etcd/snapshots/snapshot-facts.js';
+import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
+import { machineHostFiles } from '../../host/host-files.js';
+import type { DataPaths } from '../../host/last-run/stored-values.js';
+import { readAuthEnabled } from '../../host/member-data/membership.js';
+import { readV2Keys } from '../../host/member-data/v2-keys.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { onExamined } from '../../messages/typed-command.js';
+import { sharesUrl } from '../../triage/etcd/host.js';
+import {
+  type DataDirectory,
+  listPlacesNextTo,
+  locateMemberDirectory,
+  readDataDirectories,
+} from '../../triage/host-probes/data-directories/older-data.js';
 import { requireYes } from '../shared/ask-line.js';
 import type { Invocation } from '../shared/command.js';
 import { writeHint } from '../shared/output/hint.js';
 import { linesText } from '../shared/output/write.js';
+import { dropAuthFlag, dropV2Flag } from '../shared/salvage-flags.js';
+import type { RestoreHost } from './host-settings.js';
+
+interface Restore {
+  readonly file: SnapshotFile;
+  readonly target: RestoreTarget;
+  readonly host: RestoreHost;
+  /** The arguments that run the same command again. */
+  readonly again: readonly string[];
+}
+
+type FoundData = DataDirectory & DataPaths;
+
+/** A reason against the restore, as safe text, and the flags with which it continues. */
+interface Objection {
+  readonly text: string;
+  readonly flags: readonly string[];
+}
+
+const shownMax = 3;
 
 /**
- * Says so when this host has data with later revisions than the snapshot, because the new cluster will lack
- * them. On a terminal, it asks whether to continue. Scripts continue. Also warns if the revision may go back.
- * @param revision the snapshot's revision
+ * Names the data with later revisions than the snapshot, because the new cluster will lack them. On a terminal, it asks
+ * whether to continue.
  * @returns true if it has asked
- * @throws Error when the response is no
+ * @throws ExpectedError if the restore has an effect that no flag accepts, or when the response is no
  */
-export async function confirmOverLaterData(
-  revision: number,
-  target: RestoreTarget,
-  { io, flags }: Invocation,
-): Promise<boolean> {
-  const path = resolve(target.dataDirectory);
+export async function confirmOverLaterData(restore: Restore, { io, flags }: Invocation): Promise<boolean> {
+  const { file, target, again } = restore;
   // A restore refuses a directory that is not empty, so there is nothing to ask.
   const isFree = await requireFreeTarget(target).then(
     () => true,
@@ -31,18 +64,32 @@ export async function confirmOverLaterData(
   if (!isFree) {
     return false;
   }
-  const later = await findLaterData(path, revision, io.env);
+  const { revision, peerUrls } = await readSnapshotFacts(file);
+  const found = await findData(restore);
+  const later = found.filter((data) => data.revision > revision).slice(0, shownMax);
+  const ownUrls = [...peerUrls, ...target.member.peerUrls.values()].flat();
+  const own = found.filter((data) => sharesUrl(data.peerUrls, ownUrls));
+  const objections = [
+    flags.has('bump-revision') ? undefined : objectToRevision(later[0], revision),
+    flags.has(dropAuthFlag.name) ? undefined : await objectToAuth(own, file, revision),
+    flags.has(dropV2Flag.name) ? undefined : await objectToV2Keys(own, io.signal),
+  ].filter((each) => each !== undefined);
+  if (objections.length > 0) {
+    const command = onExamined(...again, ...objections.flatMap((each) => each.flags));
+    const reasons = objections.map(({ text }) => text).join('; ');
+    throw new ExpectedError(`nothing was restored: ${reasons}. To continue: ${renderForCaller(command)}`);
+  }
   const warnings = describeRevision(revision, later[0]?.revision ?? 0, target.bumpRevision);
   if (later.length === 0) {
     await writeHint(io, linesText(warnings));
     return false;
   }
   const lines = [
-    `This makes a new cluster with the data up to revision ${formatNumber(revision)}, in ${safeText(path)}.`,
+    `This makes a new cluster with the data up to revision ${formatNumber(revision)}, in ${safeText(resolve(target.dataDirectory))}.`,
     'This host has later data, which the new cluster will lack:',
     ...later.map(
-      ({ path: found, revision: latest, writtenAtMs }) =>
-        `  ${safeText(found)}: up to revision ${formatNumber(latest)}, written ${formatAge(io.now() - writtenAtMs)} ago`,
+      ({ path, revision: latest, writtenAtMs }) =>
+        `  ${safeText(path)}: up to revision ${formatNumber(latest)}, written ${formatAge(io.now() - writtenAtMs)} ago`,
     ),
     'It stays as it is.',
     ...warnings,
@@ -58,25 +105,75 @@ export async function confirmOverLaterData(
   return true;
 }
 
+/** The restore chooses no bump: each host finds other data, and members with different revisions are corrupt. */
+function objectToRevision(later: FoundData | undefined, revision: number): Objection | undefined {
+  return (
+    later && {
+      text: `${safeText(later.path)} has later data, so the revision would go back from ${formatNumber(later.revision)} to ${formatNumber(revision)}, and watchers would miss writes without an error (give every member the same --bump-revision, or 0 if you restart all clients)`,
+      flags: ['--bump-revision', `${suggestCommonBump(revision, later.revision)}`, '--mark-compacted'],
+    }
+  );
+}
+
+/** Enabling authentication makes no revision, so data at the snapshot's revision may be later, too. */
+async function objectToAuth(
+  found: readonly FoundData[],
+  file: SnapshotFile,
+  revision: number,
+): Promise<Objection | undefined> {
+  if (await openDatabase(file.database).then(readAuthEnabled)) {
+    return undefined;
+  }
+  for (const { path, snap } of found.filter((data) => data.revision >= revision)) {
+    if ((await readAuthentication(snap)) === 'on') {
+      return {
+        text: `authentication is on in ${safeText(path)} and off in the snapshot, so every client would get full access`,
+        flags: [`--${dropAuthFlag.name}`],
+      };
+    }
+  }
+  return undefined;
+}
+
+async function objectToV2Keys(
+  found: readonly FoundData[],
+  signal: AbortSignal,
+): Promise<Objection | undefined> {
+  for (const data of found) {
+    const [key] = (await readV2Keys(data, signal)).keys;
+    if (key !== undefined) {
+      return {
+        text: `${describeV2Keys(key, data.path)}, which no snapshot has (to keep them, copy them while etcd runs on that data)`,
+        flags: [`--${dropV2Flag.name}`],
+      };
+    }
+  }
+  return undefined;
+}
+
 function describeRevision(source: number, seen: number, bump: number): readonly string[] {
-  const revisions = { source, seen, mayLackWrites: true };
-  const warning = warnOfEarlierRevision(revisions, bump);
-  const advice = `To make watchers reload by themselves, restore with --bump-revision ${chooseBump(revisions)} --mark-compacted`;
+  const warning = warnOfEarlierRevision({ source, seen, mayLackWrites: true }, bump);
+  const advice = `To make watchers reload by themselves, restore every member with --bump-revision ${suggestCommonBump(source, seen)} --mark-compacted`;
   return warning === undefined ? [] : [`warning: ${warning}. ${advice}`];
 }
 
-/** Looks next to the new directory, and where tools put the data of an earlier cluster. */
-async function findLaterData(
-  path: string,
-  revision: number,
-  environment: Readonly<Record<string, string | undefined>>,
-): Promise<readonly OlderData[]> {
-  const { findOlderData } = await import('../../triage/host-probes/data-directories/older-data.js');
-  const found = [
-    ...(await findOlderData(machineHostFiles('/'), revision, { places: [`${dirname(path)}/*`] })),
-    ...(await findOlderData(openHost(environment), revision)),
-  ];
-  return [...new Map(found.map((data) => [data.path, data])).values()].toSorted(
-    (one, other) => other.revision - one.revision,
-  );
+/**
+ * Looks next to the new directory, next to the directory of this host's member, and where tools put the data of an
+ * earlier cluster. The highest revision comes first.
+ */
+async function findData({ target, host: { host, hostEtcd } }: Restore): Promise<readonly FoundData[]> {
+  const searches = [
+    [machineHostFiles('/'), [`${dirname(resolve(target.dataDirectory))}/*`]],
+    [host, listPlacesNextTo(hostEtcd?.dataDirectory ?? '/var/lib/etcd')],
+  ] as const;
+  const found = new Map<string, FoundData>();
+  for (const [files, places] of searches) {
+    for (const data of await readDataDirectories(files, places)) {
+      const member = await files.actualPath(locateMemberDirectory(data.path));
+      const ownWal = data.path === hostEtcd?.dataDirectory ? hostEtcd.walDirectory : undefined;
+      const wal = ownWal === undefined ? `${member}/wal` : await files.actualPath(ownWal);
+      found.set(data.fileId, { ...data, snap: `${member}/snap`, wal });
+    }
+  }
+  return [...found.values()].toSorted((one, other) => other.revision - one.revision);
 }

@@ -13,7 +13,7 @@ import {
 } from '../../etcd/snapshots/restore-snapshot.js';
 import { readSnapshotFacts } from '../../etcd/snapshots/snapshot-facts.js';
 import { renderForCaller } from '../../messages/caller.js';
-import { onOtherHost } from '../../messages/typed-command.js';
+import { onOtherHost, withoutCluster } from '../../messages/typed-command.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { writeHint } from '../shared/output/hint.js';
@@ -27,8 +27,15 @@ import { confirmOverLaterData } from './later-data.js';
 import { toReadableError, withSnapshot } from './open-snapshot.js';
 import { checkRestoreBesideMember, checkRestoreOnHost } from './restore-checks.js';
 
-/** `snapshot restore FILE`: creates a data directory that etcd starts with. The flags are etcdutl's. */
-export async function runRestore(invocation: Invocation, path: string): Promise<number> {
+/**
+ * `snapshot restore FILE`: creates a data directory that etcd starts with. The flags are etcdutl's.
+ * @param again the arguments that run the same command again
+ */
+export async function runRestore(
+  invocation: Invocation,
+  path: string,
+  again: readonly string[],
+): Promise<number> {
   const { io, flags } = invocation;
   const host = await findRestoreHost(invocation);
   const member = parseRestoredMember(flags, host.configured?.etcd);
@@ -46,14 +53,14 @@ export async function runRestore(invocation: Invocation, path: string): Promise<
     await requireFreeTarget(given).catch((error: unknown) => Promise.reject(toReadableError(error, path)));
   }
   const { restored, target } = await withSnapshot(path, invocation, async (file) => {
-    const { revision, peerUrls } = await readSnapshotFacts(file);
+    const { peerUrls } = await readSnapshotFacts(file);
     const check = async () =>
       host.configured === undefined ? [] : checkRestoreOnHost(file, given, invocation);
     const isBesideMember = host.configured === undefined && host.hostEtcd?.dataDirectory !== undefined;
     const warnings = await (isBesideMember ? checkRestoreBesideMember(file, invocation) : check());
     const fitted = await fitToHost(given, host, peerUrls, invocation);
     await writeHint(io, linesText([...fitted.notes, ...warnings]));
-    if (await confirmOverLaterData(revision, given, invocation)) {
+    if (await confirmOverLaterData({ file, target: given, host, again }, invocation)) {
       await check();
     }
     const result = await withProgress(io, (task) => restoreSnapshot(file, fitted.target, task));
@@ -101,8 +108,11 @@ function describeRestored(restored: Restored, { member, walDirectory }: RestoreT
       : [
           `restore the same snapshot for ${safeText(others.join(', '))}, too, each with its own --name and the same --initial-cluster; then start all`,
         ]),
-    `start etcd on it, with the listen URLs and certificates it had: etcd ${flags}`,
-    `or try it out without etcd: etcdscope node ${others.length === 0 ? '' : '--experimental-cluster '}${flags}`,
+    // A complete command would start etcd without TLS, and serve the data to every user of this host.
+    `start etcd on it with the listen URLs and certificates that it had, and with ${flags}`,
+    ...(walDirectory === undefined
+      ? [`or look at it without etcd: ${renderForCaller(withoutCluster('open', restored.dataDirectory))}`]
+      : []),
   ];
 }
 

@@ -4,7 +4,8 @@ import { findAction } from '../shared/find-action.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
 import { otherClusterFlag } from '../shared/other-cluster-flag.js';
 import { formatFlag } from '../shared/output/format.js';
-import { backupsFlag } from '../shared/salvage-flags.js';
+import { repeatArguments } from '../shared/repeat-arguments.js';
+import { backupsFlag, dropAuthFlag, dropV2Flag } from '../shared/salvage-flags.js';
 
 export const snapshotCommand: Command = {
   name: 'snapshot',
@@ -129,13 +130,14 @@ export const snapshotCommand: Command = {
       placeholder: 'N',
       actions: ['restore'],
       description:
-        'raise the revision by N, so that it is above every revision that clients have seen; needs --mark-compacted',
+        'raise the revision by N, above every revision that clients have seen; needs --mark-compacted unless N is 0. Required if this host has later data; give every member the same N',
     },
     {
       ...otherClusterFlag,
       actions: ['restore'],
       description: "restore a backup of another cluster into the data directory of this host's member",
     },
+    ...[dropAuthFlag, dropV2Flag].map((flag) => ({ ...flag, actions: ['restore'] })),
     {
       name: 'mark-compacted',
       type: 'boolean',
@@ -169,6 +171,7 @@ export const snapshotCommand: Command = {
   exitCodes: [
     { code: 1, action: 'drill', meaning: 'the cluster cannot be restored from this backup' },
     { code: 2, action: 'save', meaning: 'with --dir or S3: the snapshot is saved, but there is a warning' },
+    { code: 2, action: 'drill', meaning: 'etcd can be restored, but the keys do not decrypt its values' },
     {
       code: 3,
       action: 'drill',
@@ -199,7 +202,7 @@ export const snapshotCommand: Command = {
   run: runSnapshot,
 };
 
-type RunAction = (invocation: Invocation, path: string) => Promise<number>;
+type RunAction = (invocation: Invocation, path: string, again: readonly string[]) => Promise<number>;
 
 const actions: ReadonlyMap<string, () => Promise<RunAction>> = new Map([
   ['save', async () => (await import('./save.js')).runSave],
@@ -221,7 +224,7 @@ async function runSnapshot(invocation: Invocation): Promise<number> {
     throw new UsageError(`an operand is missing; usage: etcdscope snapshot ${action} ${operand}`);
   }
   const run = await load();
-  return run(invocation, path);
+  return run(invocation, path, repeatArguments('snapshot', snapshotCommand.flags, invocation));
 }
 
 async function saveBackup(invocation: Invocation): Promise<number> {

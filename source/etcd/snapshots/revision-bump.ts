@@ -24,6 +24,10 @@ export function chooseBump({ source, seen, mayLackWrites, isRenumbered }: Revisi
   return mayLackWrites || isRenumbered || behind > 0 ? usualBump + behind : 0;
 }
 
+/** Returns a bump for all members of a restore by hand. It is rounded, so that their hosts suggest the same number. */
+export const suggestCommonBump = (source: number, seen: number): number =>
+  usualBump * (1 + Math.round(Math.max(0, seen - source) / usualBump));
+
 /**
  * Returns the warning for a restore whose revision goes back, or may. Undefined if it does not.
  * @param bump by how much the restore raises the revision

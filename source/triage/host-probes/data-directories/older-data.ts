@@ -114,10 +114,13 @@ export async function readDataDirectories(
   return found;
 }
 
+/** A widespread recipe renames `member` to `member.bak`. */
+export const locateMemberDirectory = (path: string): string =>
+  /\/member[._-][^/]*$/u.test(path) ? path : `${path}/member`;
+
 /** @throws CorruptDatabaseError, ArchiveError and the errors of the file system */
 export async function readDataDirectory(host: HostFiles, path: string): Promise<DataDirectory> {
-  // A widespread recipe renames `member` to `member.bak`.
-  const member = /\/member[._-][^/]*$/u.test(path) ? path : `${path}/member`;
+  const member = locateMemberDirectory(path);
   const database = await host.actualPath(`${member}/snap/db`);
   // Unlike `openSnapshotFile`, this keeps the code of an error.
   const handle = await open(database, readFlags);
