@@ -1,4 +1,3 @@
-import { byteSize } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { UserCredentials } from '../../etcd/connect/options.js';
 import { message, setting } from '../../messages/message.js';
@@ -6,12 +5,11 @@ import { onExamined } from '../../messages/typed-command.js';
 import { createAccessStep } from '../plans/access-step.js';
 import type { PlanCheck } from '../plans/plan.js';
 import { cautionCheck, failCheck, passCheck } from '../plans/plan-checks.js';
-import { checkApiServerLogin } from './api-server-login.js';
 import type { AuthChange } from './change.js';
 import { type AccountContext, type Drafted, skipPlan } from './draft.js';
 import { rootName } from './rights.js';
 import { createRoleAddition } from './role-plans.js';
-import { snapshotBytesMax, verifyPassword } from './stored-password.js';
+import { verifyPassword } from './stored-password.js';
 import { createRoleGrant } from './user-plans.js';
 
 export async function draftAuthChange(change: AuthChange, context: AccountContext): Promise<Drafted> {
@@ -46,12 +44,10 @@ async function draftEnabling(proof: UserCredentials | undefined, context: Accoun
       ...(lacksRole ? ['The user root gets the role root, which allows everything.'] : []),
       'From then on etcd refuses every client without a login, and each user has only the keys of its roles.',
     ],
-    checks: [
-      ...(root === undefined
+    checks:
+      root === undefined
         ? [failCheck('there is no user root, and etcd needs one')]
-        : await checkOperator(proof, context)),
-      ...(await checkApiServerLogin(context)),
-    ],
+        : await checkOperator(proof, context),
     ...(root === undefined ? { next: [onExamined('user', 'add', rootName)] } : {}),
     undo: 'Only a user with the role root can turn it off again: auth disable --user root',
     words: ['auth', 'enable'],
@@ -83,6 +79,10 @@ async function checkOperator(
     const why = name === undefined ? 'you gave no login' : `${safeText(name)} is no user with the role root`;
     return [failCheck(`you would be locked out, because ${why}: give --user root and its password`)];
   }
+  if (proof === undefined && (await context.readCertificateLogins()).ignoresCertificates) {
+    const text = message`you would be locked out, because etcd runs without ${setting('client-cert-auth')}: give --user root and its password`;
+    return [failCheck(text)];
+  }
   if (proof === undefined) {
     const text = message`your certificate names ${safeText(name)}, who has the role root; you are locked out unless etcd runs with ${setting('client-cert-auth')}`;
     return [cautionCheck(text)];
@@ -110,10 +110,6 @@ async function checkPassword(proof: UserCredentials, { client, signal }: Account
     case 'not-stored':
       return failCheck(
         `the member has not stored ${name} yet, so the password cannot be verified: try again`,
-      );
-    case 'too-large':
-      return cautionCheck(
-        `the password of ${name} is not verified, because the database is larger than ${byteSize(snapshotBytesMax)}; a wrong password locks you out, so set it again with user passwd if in doubt`,
       );
   }
 }

@@ -31,5 +31,7 @@ export type AuthChange =
   | { readonly kind: 'enable-auth'; readonly proof: UserCredentials | undefined }
   | { readonly kind: 'disable-auth' };
 
+export type AccountChange = UserChange | RoleChange | AuthChange;
+
 /** A wanted change of leases, users, roles or authentication. It may hold a password: never log it. */
-export type AccessChange = LeaseChange | UserChange | RoleChange | AuthChange;
+export type AccessChange = LeaseChange | AccountChange;

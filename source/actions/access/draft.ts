@@ -7,6 +7,7 @@ import { onExamined } from '../../messages/typed-command.js';
 import type { AccessStep, LeasesStep } from '../plans/access-step.js';
 import { type MaintenancePlan, type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js';
 import type { AccountReader, AuthState } from './accounts.js';
+import type { CertificateLogins } from './certificate-logins.js';
 
 /** The part of a plan that differs between the changes. */
 export interface Draft extends Pick<MaintenancePlan, 'title' | 'happens' | 'undo' | 'undoCommands'> {
@@ -33,6 +34,11 @@ export interface DraftContext {
 
 export interface AccountContext extends DraftContext, AuthState {
   readonly accounts: AccountReader;
+  /** True if the change may lock out Kubernetes' API server. */
+  readonly bypasses?: boolean;
+  /** The way to set `bypasses`, where that is not the flag. */
+  readonly bypassAdvice?: string;
+  readCertificateLogins(): Promise<CertificateLogins>;
 }
 
 export const skipPlan = (reason: string): Drafted => ({ kind: 'needless', reason });

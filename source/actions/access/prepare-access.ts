@@ -7,16 +7,19 @@ import { confirmationFor } from '../plans/confirmation.js';
 import { describeOtherCluster, formatIfCluster } from '../plans/if-cluster.js';
 import { type PlanResult, refusePlan } from '../plans/plan.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
-import { AccountReader } from './accounts.js';
+import { AccountReader, type AuthState } from './accounts.js';
+import { protectApiServer } from './api-server-login.js';
 import { draftAuthChange } from './auth-plans.js';
-import type { AccessChange, LeaseChange } from './change.js';
-import type { DraftContext, Drafted } from './draft.js';
+import { readCertificateLogins } from './certificate-logins.js';
+import type { AccessChange, AccountChange, LeaseChange } from './change.js';
+import type { AccountContext, Drafted } from './draft.js';
 import { requireRights } from './expected-rights.js';
 import { draftLeaseChange } from './lease-plans.js';
 import { draftRoleChange } from './role-plans.js';
 import { draftUserChange } from './user-plans.js';
 
-type AccessPorts = ObservePorts & Pick<DraftContext, 'registryRoots' | 'onProgress'>;
+type AccessPorts = ObservePorts &
+  Pick<AccountContext, 'registryRoots' | 'onProgress' | 'bypasses' | 'bypassAdvice'>;
 
 /** Probes the cluster, reads what the change touches, and plans it. */
 export async function prepareAccessChange(
@@ -34,7 +37,11 @@ export async function prepareAccessChange(
   if (other !== undefined) {
     return refusePlan(`${other}: check the context, or leave out --if-cluster`);
   }
-  const context = { ...ports, signal: ports.signal };
+  const context = {
+    ...ports,
+    signal: ports.signal,
+    readCertificateLogins: () => readCertificateLogins(evidence, ports.readHost),
+  };
   const drafted = await draftChange(change, context)
     .then((draft) =>
       draft.kind === 'draft' && expected.rights !== undefined
@@ -71,7 +78,10 @@ export async function prepareAccessChange(
 
 const isLeaseChange = (change: AccessChange): change is LeaseChange => change.kind.includes('-lease');
 
-async function draftChange(change: AccessChange, ports: DraftContext): Promise<Drafted> {
+async function draftChange(
+  change: AccessChange,
+  ports: Omit<AccountContext, 'accounts' | keyof AuthState>,
+): Promise<Drafted> {
   if (isLeaseChange(change)) {
     return draftLeaseChange(change, ports);
   }
@@ -86,6 +96,11 @@ async function draftChange(change: AccessChange, ports: DraftContext): Promise<D
   if (!isAdmin) {
     return refusePlan('only a user with the role root may change users, roles and authentication');
   }
+  const drafted = await draftAccountChange(change, context);
+  return drafted.kind === 'draft' ? protectApiServer(drafted, change, context) : drafted;
+}
+
+function draftAccountChange(change: AccountChange, context: AccountContext): Promise<Drafted> {
   if ('user' in change) {
     return draftUserChange(change, context);
   }

@@ -6,7 +6,6 @@ import { describeSpan, spanOf, toGrant } from '../../etcd/client/granted-keys.js
 import { createAccessStep } from '../plans/access-step.js';
 import { type PlanCheck, refusePlan } from '../plans/plan.js';
 import { cautionCheck, failCheck } from '../plans/plan-checks.js';
-import { checkApiServerUsers } from './api-server-login.js';
 import type { RoleChange } from './change.js';
 import {
   type AccountContext,
@@ -74,12 +73,10 @@ async function draftDeletion(role: Role, context: AccountContext): Promise<Draft
     kind: 'draft',
     title: `Delete role ${name}`,
     happens: [`Its users lose it at once${permissions && `, and with it: ${permissions}`}.`, holders.text],
-    checks: [
-      ...(role.name === rootName && context.isEnabled
+    checks:
+      role.name === rootName && context.isEnabled
         ? [failCheck('authentication needs the role root, and it is on')]
-        : []),
-      ...checkApiServerUsers(holders.names, context),
-    ],
+        : [],
     undo: 'Add the role again with these permissions, and grant it to these users.',
     words: ['role', 'delete', role.name],
     steps: [
@@ -107,7 +104,6 @@ async function draftGrant(role: Role, permission: Permission, context: AccountCo
     return skipPlan(`role ${details.role} has ${details.permission} already`);
   }
   const holders = await context.accounts.findHolders(role.name);
-  const isNarrowed = replaced !== undefined && !(grant.mayRead && grant.mayWrite);
   const send = () => context.client.auth.roleGrantPermission(role.name, permission);
   return {
     kind: 'draft',
@@ -118,7 +114,7 @@ async function draftGrant(role: Role, permission: Permission, context: AccountCo
         : `This replaces ${describeGrant(replaced)}.`,
       holders.text,
     ],
-    checks: [...(isNarrowed ? checkApiServerUsers(holders.names, context) : []), ...checkReach(grant)],
+    checks: checkReach(grant),
     ...describeUndo(
       "Restore the role's permissions",
       replaced === undefined ? revocationWords(role, grant) : grantWords(role, replaced),
@@ -163,7 +159,6 @@ async function draftRevocation(role: Role, range: Range, context: AccountContext
     kind: 'draft',
     title: `Revoke ${details.permission} from role ${name}`,
     happens: ['Its users lose these keys at once, unless another permission covers them.', holders.text],
-    checks: checkApiServerUsers(holders.names, context),
     ...describeUndo("Restore the role's permissions", grantWords(role, grant), 'none'),
     words: revocationWords(role, grant),
     steps: [

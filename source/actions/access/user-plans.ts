@@ -5,7 +5,6 @@ import { onExamined } from '../../messages/typed-command.js';
 import { createAccessStep } from '../plans/access-step.js';
 import { type PlanCheck, refusePlan } from '../plans/plan.js';
 import { cautionCheck, failCheck, passCheck } from '../plans/plan-checks.js';
-import { checkApiServerUsers } from './api-server-login.js';
 import type { UserChange } from './change.js';
 import {
   type AccountContext,
@@ -100,7 +99,7 @@ function draftDeletion(user: User, context: AccountContext): Draft {
     kind: 'draft',
     title: `Delete user ${name}`,
     happens: ['Clients of this user lose access at once. Its keys and leases stay.'],
-    checks: [...checkLockOut(user.name, context), ...checkApiServerUsers([user.name], context)],
+    checks: checkLockOut(user.name, context),
     undo: `Add the user again with its password, which you must know${roles}.`,
     words: ['user', 'delete', user.name],
     steps: [createAccessStep('delete-user', { etcd_user: name }, `user ${name} is deleted`, send)],
@@ -116,8 +115,13 @@ function checkLockOut(user: string, { isEnabled, login }: AccountContext): reado
   if (!isEnabled) {
     return [];
   }
+  if (login === undefined) {
+    return [
+      cautionCheck(`your own user is not known: if it is ${safeText(user)}, log in as root afterwards`),
+    ];
+  }
   return [
-    login?.name === user
+    login.name === user
       ? failCheck('you would lock yourself out: log in as root to do this')
       : passCheck('you keep your own access'),
   ];
@@ -167,10 +171,7 @@ async function draftRevocation(user: User, role: string, context: AccountContext
     kind: 'draft',
     title: `Revoke role ${details.role} from ${details.etcd_user}`,
     happens: await describeOutcome(user.name, left, context),
-    checks: [
-      ...(role === rootName ? checkLockOut(user.name, context) : []),
-      ...checkApiServerUsers([user.name], context),
-    ],
+    checks: role === rootName ? checkLockOut(user.name, context) : [],
     ...describeUndo('Grant the role again', ['user', 'grant-role', user.name, role]),
     words: ['user', 'revoke-role', user.name, role],
     steps: [

@@ -7,18 +7,25 @@ import type { UserCredentials } from '../../etcd/connect/options.js';
 import { askPassword } from '../shared/ask-password.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
-import { createActionCommand, planAndRunChange, runChange, showResult } from './run-action.js';
+import {
+  createActionCommand,
+  createBypassFlag,
+  planAndRunChange,
+  runChange,
+  showResult,
+} from './run-action.js';
 
 export const authCommand = createActionCommand(
   {
     name: 'auth',
     summary: 'show, enable or disable authentication',
-    description: 'Before it enables authentication, etcdscope checks that you can still log in.',
-    flags: [],
+    description:
+      'Before it enables authentication, etcdscope checks that you and the API server of Kubernetes can still log in.',
+    flags: [createBypassFlag('enable')],
     examples: {
       'etcdscope auth status': 'show whether etcd requires a login',
       'etcdscope auth enable --user root --dry-run':
-        "check root's password, and show who would be locked out",
+        "check root's password, and the user of Kubernetes' API server",
       'etcdscope auth disable --user root': 'let every client use every key again',
     },
   },

@@ -14,6 +14,7 @@ import { linesText } from '../shared/output/write.js';
 import { roleJson } from './rights-json.js';
 import {
   createActionCommand,
+  createBypassFlag,
   describeAuthOff,
   describeLimit,
   parseName,
@@ -47,6 +48,7 @@ export const roleCommand = createActionCommand(
         actions: ['list'],
         description: `read at most N roles (default ${accountsMax})`,
       },
+      createBypassFlag('delete', ...permissionActions),
       { ...ifClusterFlag, actions: ['delete', ...permissionActions] },
       {
         name: 'if-rights',

@@ -28,6 +28,13 @@ export interface Action {
   readonly run: (invocation: Invocation) => Promise<number>;
 }
 
+export const createBypassFlag = (...actions: readonly string[]): FlagSpec => ({
+  name: 'bypass-kubernetes',
+  type: 'boolean',
+  actions,
+  description: "allow a change that may lock out Kubernetes' API server",
+});
+
 /** Creates a command whose first operand names one of these actions. */
 export function createActionCommand(
   own: Pick<Command, 'name' | 'summary' | 'description' | 'flags' | 'examples'>,
@@ -103,11 +110,13 @@ export async function planAndRunChange(
   showResponse?: (response: AccessResponse) => Promise<void>,
 ): Promise<number> {
   const { io, flags } = invocation;
-  const { commandFlags, contextName, registryRoot } = target;
+  const { commandFlags, contextName, registryRoot, readHost } = target;
   const ports = {
     client,
     nowMs: io.now,
     commandFlags,
+    readHost,
+    bypasses: flags.has('bypass-kubernetes'),
     registryRoots: likelyRoots(registryRoot),
   };
   const planned = await withProgress(io, (task) =>

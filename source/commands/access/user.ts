@@ -13,6 +13,7 @@ import { readNewPassword } from './new-password.js';
 import { userJson } from './rights-json.js';
 import {
   createActionCommand,
+  createBypassFlag,
   describeAuthOff,
   describeLimit,
   parseName,
@@ -59,6 +60,7 @@ export const userCommand = createActionCommand(
         description:
           "create a user who can log in only with a client certificate whose common name is the user's name",
       },
+      createBypassFlag('delete', 'revoke-role'),
       { ...ifClusterFlag, actions: ['delete', 'grant-role', 'revoke-role'] },
       {
         name: 'if-rights',

@@ -40,7 +40,13 @@ export const reduceAccess: Reduce<AccessState, AccessEvent, AccessEffect> = (sta
     case 'list-opened':
       return read({
         ...close(state),
-        list: { kind: event.kind, content: undefined, cursor: 0, isReading: false },
+        list: {
+          kind: event.kind,
+          content: undefined,
+          cursor: 0,
+          isReading: false,
+          bypasses: event.bypasses === true,
+        },
       });
     case 'reload-wanted':
       return read(state);
@@ -183,7 +189,7 @@ function plan(state: AccessState, change: AccessChange): AccessStep {
   const { contextName } = state;
   return step(
     { ...state, field: undefined, remark: { kind: 'planning', text: 'checking what is safe now …' } },
-    [{ type: 'plan-change', change, contextName }],
+    [{ type: 'plan-change', change, contextName, bypasses: state.list?.bypasses === true }],
   );
 }
 

@@ -32,7 +32,12 @@ export type AccountRow =
   | { readonly kind: 'permission'; readonly role: Role; readonly grant: Grant };
 
 /** `content` is undefined until the first response. `gone` is the selected row, if `content` no longer has it. */
-export type AccessList = { readonly cursor: number; readonly isReading: boolean } & (
+export type AccessList = {
+  readonly cursor: number;
+  readonly isReading: boolean;
+  /** True if its changes may lock out Kubernetes' API server. */
+  readonly bypasses?: boolean;
+} & (
   | { readonly kind: 'leases'; readonly content: LeasePage | undefined; readonly gone?: bigint | undefined }
   | { readonly kind: 'users'; readonly content: Accounts | undefined; readonly gone?: AccountRow | undefined }
 );
@@ -65,7 +70,7 @@ export interface AccessState {
 
 export type AccessEvent =
   | SessionEvent
-  | { readonly type: 'list-opened'; readonly kind: AccessList['kind'] }
+  | { readonly type: 'list-opened'; readonly kind: AccessList['kind']; readonly bypasses?: boolean }
   /** Also sent at the end of every action, which may have changed the list. */
   | { readonly type: 'reload-wanted' }
   | { readonly type: 'leases-read'; readonly page: LeasePage }
@@ -84,7 +89,10 @@ export type AccessEffect =
   /** Reads the leases around this id, or the first leases. */
   | { readonly type: 'read-leases'; readonly around: bigint | undefined }
   | { readonly type: 'read-accounts' }
-  | ({ readonly type: 'plan-change'; readonly change: AccessChange } & Pick<AccessState, 'contextName'>);
+  | ({ readonly type: 'plan-change'; readonly change: AccessChange; readonly bypasses: boolean } & Pick<
+      AccessState,
+      'contextName'
+    >);
 
 export type AccessStep = Step<AccessState, AccessEffect>;
 

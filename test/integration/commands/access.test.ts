@@ -138,16 +138,28 @@ async function testEnabling(t: TestContext, { etcd, run, json }: Shell): Promise
     await run('user passwd root --yes', 'hunter1');
   });
 
-  await t.test('turning it on warns of an API server, and gives root its role', async () => {
-    const namespace = JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'default' } });
-    await etcd.etcdctl('put', '/registry/namespaces/default', namespace);
-    assert.match(
-      await run('auth enable --yes --user root:hunter1'),
-      /▲ Kubernetes' API server is locked out/u,
-    );
-    await assert.rejects(etcd.etcdctl('get', 'a'), /user name is empty/u);
-    assert.match(await etcd.etcdctl('user', 'get', 'root', '--user=root:hunter1'), /Roles: root/u);
-  });
+  await t.test(
+    'turning it on spares an API server unless it is bypassed, and gives root its role',
+    async () => {
+      const namespace = JSON.stringify({
+        apiVersion: 'v1',
+        kind: 'Namespace',
+        metadata: { name: 'default' },
+      });
+      await etcd.etcdctl('put', '/registry/namespaces/default', namespace);
+      await assert.rejects(
+        run('auth enable --yes --user root:hunter1'),
+        /no user that may read and write every key.*only with TLS and --client-cert-auth/u,
+      );
+      await etcd.etcdctl('get', '/registry/namespaces/default');
+      assert.match(
+        await run('auth enable --yes --user root:hunter1 --bypass-kubernetes'),
+        /▲ Kubernetes' API server would be locked out/u,
+      );
+      await assert.rejects(etcd.etcdctl('get', 'a'), /user name is empty/u);
+      assert.match(await etcd.etcdctl('user', 'get', 'root', '--user=root:hunter1'), /Roles: root/u);
+    },
+  );
 }
 
 async function testRoles(t: TestContext, { etcd, run, json }: Shell): Promise<void> {

@@ -42,11 +42,14 @@ async function perform(effect: AccessEffect, services: Services): Promise<Access
       return { type: 'accounts-read', accounts: await readAccounts(services) };
     case 'plan-change': {
       const { prepareAccessChange } = await import('../../../actions/access/prepare-access.js');
-      const { change, contextName } = effect;
-      const { client, signal, registryRoot } = services;
+      const { change, contextName, bypasses } = effect;
+      const { client, signal, registryRoot, readHost } = services;
       const ports = {
         client,
         signal,
+        readHost,
+        bypasses,
+        bypassAdvice: 'open the list with :bypass-users',
         nowMs: () => services.nowMs(),
         registryRoots: likelyRoots(registryRoot),
       };

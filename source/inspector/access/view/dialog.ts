@@ -63,7 +63,11 @@ export function accessDialog(
     remark && paragraph(capitalize(safeText(remark.text)), size.columns, remarkTones[remark.kind]);
   const listBindings = list.kind === 'leases' ? leaseBindings : userBindings;
   return {
-    title: [span(list.kind === 'leases' ? 'Leases of etcd' : 'Users and roles'), ...(content?.title ?? [])],
+    title: [
+      span(list.kind === 'leases' ? 'Leases of etcd' : 'Users and roles'),
+      ...(content?.title ?? []),
+      ...(list.bypasses === true ? [span(' ─ '), span('bypasses Kubernetes', 'warning')] : []),
+    ],
     tone: 'plain',
     lines:
       content === undefined

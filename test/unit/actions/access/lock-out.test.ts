@@ -19,6 +19,7 @@ interface Cluster extends Partial<AuthState> {
   readonly users?: Readonly<Record<string, readonly string[]>>;
   /** The record of the user root in the member's database, or none. */
   readonly stored?: readonly Partial<User>[];
+  readonly ignoresCertificates?: boolean;
 }
 
 const usualUsers = { root: ['root'], ann: ['root', 'reader'], bob: ['reader'] };
@@ -29,6 +30,7 @@ function contextOf({
   stored = [storedRoot],
   isEnabled = false,
   login,
+  ignoresCertificates = false,
 }: Cluster): AccountContext {
   const missing = new EtcdError('unimplemented', 'There is no such user.', 'etcdserver: user name not found');
   const auth = {
@@ -52,6 +54,7 @@ function contextOf({
     login,
     signal: undefined,
     registryRoots: [],
+    readCertificateLogins: async () => ({ apiServerName: undefined, ignoresCertificates }),
     nowMs: () => 0,
   };
 }
@@ -111,6 +114,10 @@ test('authentication is turned on only by a login that can turn it off again', a
   assertRefusals(await withCertificate('bob'), /bob is no user with the role root/u);
   assertRefusals(await withCertificate('eve'), /eve is no user with the role root/u);
   assertRefusals(await withCertificate('ann'));
+  assertRefusals(
+    await enable(undefined, { login: { name: 'ann', by: 'certificate' }, ignoresCertificates: true }),
+    /without --client-cert-auth/u,
+  );
 });
 
 test('authentication is turned on only with a password that matches the stored hash', async () => {

@@ -124,6 +124,16 @@ const certsCommand: Command = {
   run: () => [{ to: 'ui', event: { type: 'reader-opened', page: 'certificates' } }],
 };
 
+const bypassUsersCommands: readonly Command[] = globalCommands
+  .filter(({ name }) => dropPrefix(name) === 'users')
+  .map((command) => ({
+    ...command,
+    name: 'bypass-users',
+    description: "list users and roles, and allow changes that lock out Kubernetes' API server",
+    keys: '',
+    run: () => [domainEvent('access', { type: 'list-opened', kind: 'users', bypasses: true })],
+  }));
+
 const metricsCommand: Command = {
   name: 'metrics',
   description: 'show the metrics of each member',
@@ -199,6 +209,7 @@ const namedCommands: readonly Command[] = [
   noDrillCommand,
   ...marksCommands,
   ...[...globalCommands, ...paneIds.flatMap(paneCommands), ...subjectCommands].filter(isOffered),
+  ...bypassUsersCommands,
   certsCommand,
   metricsCommand,
   ...kindCommands,
