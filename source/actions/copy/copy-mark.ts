@@ -27,6 +27,8 @@ export interface CopyMark {
   readonly processId?: string | undefined;
   /** The target's newest mod revision of a kept key. Later evidence is about a history that may never have had these keys. */
   readonly keptUpTo?: number | undefined;
+  /** False if the copy has met no key with a lease. Marks of earlier releases have none, and their keys no leases. */
+  readonly hasLeases?: boolean | undefined;
   /** The prefix on the source. */
   readonly prefix: ByteString;
   /** The source's revision that the target has. */
@@ -54,6 +56,7 @@ export function formatMark(
     creations,
     processId,
     keptUpTo,
+    hasLeases,
   }: CopyMark,
   write: string,
 ): Uint8Array {
@@ -72,6 +75,7 @@ export function formatMark(
       creations: creations?.format(),
       processId,
       keptUpTo,
+      hasLeases,
       write,
     }),
   );
@@ -87,7 +91,7 @@ export function parseMark(value: Uint8Array): CopyMark | undefined {
   }
   const { cluster, prefixHex, revision, nextHex, begun, sample, newest, raftIndex, raftIndexRevision } =
     fields;
-  const { creations, processId, keptUpTo } = fields;
+  const { creations, processId, keptUpTo, hasLeases } = fields;
   if (
     typeof cluster !== 'string' ||
     !/^[0-9a-f]{1,16}$/u.test(cluster) ||
@@ -109,6 +113,7 @@ export function parseMark(value: Uint8Array): CopyMark | undefined {
     ...(creations !== undefined && { creations: Creations.parse(creations) }),
     ...(typeof processId === 'string' && { processId }),
     ...(typeof keptUpTo === 'number' && { keptUpTo }),
+    ...(typeof hasLeases === 'boolean' && { hasLeases }),
     ...(typeof raftIndex === 'number' &&
       typeof raftIndexRevision === 'number' && {
         position: { revision: raftIndexRevision, index: raftIndex },

@@ -33,6 +33,7 @@ export interface CopyFacts extends LostSource {
   readonly writeLimit: string | undefined;
   readonly isOnce: boolean;
   readonly replaces: boolean;
+  readonly dropsLeases: boolean;
   readonly operationsMax: number;
 }
 
@@ -109,7 +110,7 @@ function describeTarget({ target, targetPrefix }: CopyFacts, name: string): stri
   if (isEmpty(target)) {
     return `There are no keys on ${where}.`;
   }
-  const counts = `${formatCount(countKeys(target), 'key')} on ${where}: ${formatNumber(equal)} equal, ${formatNumber(otherValue)} with another value, ${formatNumber(onlyOnTarget)} that the source does not have.`;
+  const counts = `${formatCount(countKeys(target), 'key')} on ${where}: ${formatNumber(equal)} equal, ${formatNumber(otherValue)} with another value or lease, ${formatNumber(onlyOnTarget)} that the source does not have.`;
   if (earlier === undefined) {
     return counts;
   }
@@ -124,13 +125,21 @@ function describeUndo({ target, targetPrefix }: CopyFacts, name: string): string
     : `Replaced and deleted keys stay in the history of ${name} until it is compacted; save a snapshot of it first.`;
 }
 
-function describeEffects({ isOnce, target, targetPrefix, operationsMax }: CopyFacts): readonly string[] {
+export const describeLeases = ({ dropsLeases }: Pick<CopyFacts, 'dropsLeases'>): string =>
+  dropsLeases
+    ? 'A key with a lease becomes permanent on the target.'
+    : 'A key with a lease gets a new lease on the target, which is renewed only while this command runs.';
+
+function describeEffects(facts: CopyFacts): readonly string[] {
+  const { isOnce, target, targetPrefix, operationsMax } = facts;
   const { equal, otherValue, onlyOnTarget } = target;
   const kept = target.earlier?.kept ?? 0;
   return [
     `Missing keys are written as of one revision, up to ${operationsMax - 1} in a transaction.`,
     ...(otherValue > 0
-      ? [`REPLACES ${formatCount(otherValue, 'key')} of the target with the value of the source.`]
+      ? [
+          `REPLACES ${formatCount(otherValue, 'key')} of the target with the value and the lease of the source.`,
+        ]
       : []),
     ...(onlyOnTarget > kept
       ? [`DELETES ${formatCount(onlyOnTarget - kept, 'key')} of the target that the source does not have.`]
@@ -139,8 +148,8 @@ function describeEffects({ isOnce, target, targetPrefix, operationsMax }: CopyFa
     ...(equal > 0 ? ['Keys that are equal stay as they are.'] : []),
     ...(isOnce ? [] : ['Later changes and deletions of the source follow, until you press control-C.']),
     'At the end both sides are compared, key by key.',
-    'Not copied: history, revisions, users, roles and leases.',
-    'A key with a lease stays on the target until it is deleted.',
+    describeLeases(facts),
+    'Not copied: history, revisions, users and roles.',
     `${keyText(toBytes(targetPrefix + markName))} on the target holds the progress of the copy, until both are equal.`,
   ];
 }

@@ -3,6 +3,7 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { hasSameValue, KeysAt, type KeyVersion, type SortedKeys } from '../../keyspace/history/keys-diff.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import { markName } from './copy-mark.js';
+import { isLeaseCopy } from './lease-id.js';
 
 /** The source or the target of a copy. */
 export interface CopySide {
@@ -18,9 +19,28 @@ export function rangeOf({ prefix }: Pick<CopySide, 'prefix'>): {
   return { key: rangeStart(prefix), rangeEnd: rangeEnd(prefixEnd(prefix)) };
 }
 
-/** A key that expires on the target is no copy of a permanent key. */
+/** True if a copy with any handling of leases can have written the target's key. A permanent key never gets a lease. */
 export const isCopied = (onSource: KeyVersion, onTarget: KeyVersion): boolean =>
   hasSameValue(onSource, onTarget) && (Boolean(onSource.lease) || !onTarget.lease);
+
+/** Decides which lease a key gets on the target. */
+export interface LeaseRule {
+  readonly target: Pick<CopySide, 'prefix'>;
+  /** True to make all keys permanent. */
+  readonly dropsLeases: boolean;
+}
+
+export const hasCopiedLease = (onSource: KeyVersion, onTarget: KeyVersion, { target }: LeaseRule): boolean =>
+  Boolean(onSource.lease) && isLeaseCopy(onTarget.lease ?? 0n, onSource.lease ?? 0n, target.prefix);
+
+/** True if the target's key has the value and the lease that this copy would give it. */
+export function isInSync(onSource: KeyVersion, onTarget: KeyVersion, rule: LeaseRule): boolean {
+  const isPermanent = rule.dropsLeases || !onSource.lease;
+  return (
+    hasSameValue(onSource, onTarget) &&
+    (isPermanent ? !onTarget.lease : hasCopiedLease(onSource, onTarget, rule))
+  );
+}
 
 /** Reads the cluster's newest revision, with a quorum. */
 export async function readRevision(side: Omit<CopySide, 'reads'>): Promise<number> {

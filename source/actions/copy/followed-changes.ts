@@ -7,7 +7,7 @@ import { type CopySide, rangeOf } from './copy-side.js';
 /** Changes of one or more whole revisions, or a part of a revision that is too large for one transaction. */
 export interface ChangeGroup {
   /** The last change of each name. Undefined values are deletions. */
-  readonly changes: ReadonlyMap<ByteString, Uint8Array | undefined>;
+  readonly changes: ReadonlyMap<ByteString, Pick<KeyValue, 'value' | 'lease'> | undefined>;
   /** All puts, in order. */
   readonly puts: readonly KeyValue[];
   /** The last revision that is complete with this group. Undefined for a part that others follow. */
@@ -88,11 +88,11 @@ export class FollowedChanges {
       return undefined;
     }
     const taken = this.#events.splice(0, count);
-    const changes = new Map<ByteString, Uint8Array | undefined>();
+    const changes = new Map<ByteString, KeyValue | undefined>();
     for (const { type, kv } of taken) {
       if (kv !== undefined) {
         const name = fromBytes(kv.key).slice(this.#side.prefix.length);
-        changes.set(name, type === EventType.DELETE ? undefined : kv.value);
+        changes.set(name, type === EventType.DELETE ? undefined : kv);
       }
     }
     this.#bytes -= taken.reduce((sum, event) => sum + sizeOf(event), 0);

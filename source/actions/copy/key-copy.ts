@@ -4,20 +4,22 @@ import { formatCount, formatNumber, perSecond } from '../../base/text/quantities
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { isCompacted, isRevisionGone } from '../../etcd/client/read-failure.js';
-import { type KeyChange, KeysDiff, type KeyVersion } from '../../keyspace/history/keys-diff.js';
+import { hasSameValue, type KeyChange, KeysDiff, type KeyVersion } from '../../keyspace/history/keys-diff.js';
 import { parseLockKey } from '../../keyspace/leases/locks.js';
 import type { CheckBatch } from '../plans/effects/effect.js';
 import { measureWrite, sumVolumes } from '../plans/effects/write-volume.js';
 import { findDropReason } from '../plans/same-cluster.js';
 import { type CopyMark, markName, parseMark } from './copy-mark.js';
-import { type CopySide, isCopied, NamesAt, rangeOf, readRevision } from './copy-side.js';
+import { type CopySide, hasCopiedLease, isInSync, NamesAt, rangeOf, readRevision } from './copy-side.js';
 import { Creations } from './creations.js';
+import { describeExpiry } from './describe-result.js';
 import { type ChangeGroup, FollowedChanges } from './followed-changes.js';
 import { describeKeptKeys, findKeptKeys, type KeptKeys } from './kept-keys.js';
 import { Retrier } from './retrier.js';
 import { createLostSourceFailure, type SourceHistory } from './source-history.js';
 import { keepNewest } from './source-identity.js';
 import { canFollow, readPosition, readProcessId, type SourcePosition } from './source-position.js';
+import { type ExpiringKey, TargetLeases } from './target-leases.js';
 import { CopyFailure, type KeyWrite, TargetWriter } from './target-writer.js';
 
 export interface KeyCopyOptions {
@@ -33,6 +35,7 @@ export interface KeyCopyOptions {
   readonly operationsMax: number;
   /** True to end as soon as all is copied, in place of following the source. */
   readonly isOnce: boolean;
+  readonly dropsLeases: boolean;
   /** Keys that the target had up to this revision may be replaced and deleted. 0: none. */
   readonly replaceUpTo: number;
 }
@@ -51,16 +54,18 @@ export interface CopyPorts {
 
 /** The comparison at the end, and what was written. */
 export interface CopyResult {
-  /** Keys that have the same value on both sides. */
+  /** Keys that have the same value on both sides, and the right lease. */
   readonly equal: number;
   readonly different: number;
   /** The different keys that stay on the target, because the source may have lost them. */
   readonly kept: number;
   /** The first keys that differ, with the source's key. */
   readonly examples: readonly CopyDifference[];
-  /** Keys of the target that are locks or candidates on the source. Without their lease, nothing releases them. */
+  /** The keys with a lease, in the order in which they expire. */
+  readonly expiring: readonly ExpiringKey[];
+  /** Keys that are locks or candidates on the source, and whose lease was dropped. Nothing releases them. */
   readonly locks: readonly ByteString[];
-  /** The other keys of the target that have a lease only on the source. */
+  /** The other keys whose lease was dropped. */
   readonly unleased: readonly ByteString[];
   readonly sourceRevision: number;
   readonly targetRevision: number;
@@ -72,8 +77,14 @@ export interface CopyResult {
 
 export interface CopyDifference {
   readonly key: ByteString;
-  readonly kind: 'missing' | 'other-value' | 'only-on-target';
+  readonly kind: 'missing' | 'other-value' | 'other-lease' | 'only-on-target';
 }
+
+/** A write with the key's name and lease on the source. */
+type NameWrite = Omit<KeyWrite, 'key' | 'lease'> & {
+  readonly name: ByteString;
+  readonly sourceLease: bigint;
+};
 
 const transactionBytesMax = 1_000_000;
 /** Keys that are compared between two checks of the signal. */
@@ -93,6 +104,7 @@ export class KeyCopy {
   readonly #ports: CopyPorts;
   readonly #stop: AbortSignal;
   readonly #retrier: Retrier;
+  readonly #leases: TargetLeases;
   #writer: TargetWriter;
   #position: SourcePosition;
   /** The source's revision that the target has. */
@@ -103,6 +115,7 @@ export class KeyCopy {
   #creations = new Creations();
   #processId: string | undefined;
   #keptUpTo = 0;
+  #hasLeases = false;
   #kept: KeptKeys = new Map();
   /** The mark that the target has. Before the first write, it can belong to another source. */
   #mark: CopyMark | undefined;
@@ -118,17 +131,35 @@ export class KeyCopy {
     this.#position = options.position;
     const onWait = (reason: string): Promise<void> => ports.onPhase(`waiting for a response: ${reason}`);
     this.#retrier = new Retrier({ ...ports, onWait, stop });
+    this.#leases = new TargetLeases(options, ports, this.#retrier);
     this.#writer = this.#createWriter(0);
   }
 
   /** Copies until `stop` is aborted. @throws CopyFailure, EtcdError */
   async run(): Promise<CopyResult> {
+    try {
+      const result = await this.#copy();
+      return { ...result, expiring: await this.#leases.close() };
+    } catch (error) {
+      const expiring = await this.#leases.close();
+      if (expiring.length > 0) {
+        await this.#ports.onPhase(
+          `${describeExpiry(expiring, this.#ports.nowMs())}, unless the copy continues`,
+        );
+      }
+      throw error;
+    }
+  }
+
+  async #copy(): Promise<Omit<CopyResult, 'expiring'>> {
     const { source, target, isOnce, replaceUpTo } = this.#options;
     await this.#requireSameHistory();
     const mark = await this.#readMark();
     this.#begun = mark?.begun ?? (await this.#retrier.call(() => readRevision(target)));
     this.#creations = mark?.creations ?? new Creations(mark?.revision);
-    if (mark === undefined || replaceUpTo > 0) {
+    this.#hasLeases = mark !== undefined && mark.hasLeases !== false;
+    // Only a pass over all keys finds the leases again, and the keys that have expired on the target meanwhile.
+    if (mark === undefined || replaceUpTo > 0 || this.#hasLeases) {
       await this.#copyAll();
     } else if (mark.next !== undefined) {
       await this.#copyAll(mark);
@@ -212,16 +243,30 @@ export class KeyCopy {
     return mark?.clusterId === sourceClusterId && mark.prefix === source.prefix ? mark : undefined;
   }
 
-  async #write(writes: readonly KeyWrite[], revision: number, next?: ByteString): Promise<void> {
-    const { source, target, sourceClusterId: clusterId, sample } = this.#options;
+  async #write(writes: readonly NameWrite[], revision: number, next?: ByteString): Promise<void> {
+    const { target, dropsLeases } = this.#options;
     await this.#ports.checkBatch(
-      sumVolumes(writes.map(({ key, value }) => measureWrite(key, value?.length))),
+      sumVolumes(writes.map(({ name, value }) => measureWrite(target.prefix + name, value?.length))),
     );
-    const { index } = this.#position;
     const deletions = writes.filter(({ value }) => value === undefined);
-    for (const { key } of deletions) {
-      this.#creations.forget(key.slice(target.prefix.length));
+    for (const { name } of deletions) {
+      this.#creations.forget(name);
     }
+    this.#hasLeases ||= writes.some(({ sourceLease }) => sourceLease !== 0n);
+    const mark = this.#moveMark(revision, next);
+    await this.#leases.write(dropsLeases ? [] : writes, (ids) =>
+      this.#writer.write(
+        writes.map((write, index) => ({ ...write, key: target.prefix + write.name, lease: ids[index] })),
+        mark,
+      ),
+    );
+    this.#puts += writes.length - deletions.length;
+    this.#deletions += deletions.length;
+  }
+
+  #moveMark(revision: number, next?: ByteString): CopyMark {
+    const { source, sourceClusterId: clusterId, sample } = this.#options;
+    const { index } = this.#position;
     this.#mark = {
       clusterId,
       sample,
@@ -229,15 +274,14 @@ export class KeyCopy {
       creations: this.#creations,
       processId: this.#processId,
       keptUpTo: this.#keptUpTo,
+      hasLeases: this.#hasLeases,
       position: index && { revision: this.#position.revision, index: index.before },
       prefix: source.prefix,
       revision,
       next,
       begun: this.#begun,
     };
-    await this.#writer.write(writes, this.#mark);
-    this.#puts += writes.length - deletions.length;
-    this.#deletions += deletions.length;
+    return this.#mark;
   }
 
   /** Makes the target equal to one revision of the source, except for kept keys. Writes only what differs. */
@@ -287,7 +331,10 @@ export class KeyCopy {
     const isOwn = ({ modRevision }: KeyVersion): boolean =>
       modRevision <= replaceUpTo || (modRevision > this.#begun && this.#writer.mayReplace(modRevision));
     await this.#write([], revision, position.next);
-    let batch: KeyWrite[] = [];
+    if (position.next === '') {
+      this.#leases.takeExpired();
+    }
+    let batch: NameWrite[] = [];
     let bytes = 0;
     // While a transaction is under way, the next keys are read.
     let writing = Promise.resolve();
@@ -307,17 +354,28 @@ export class KeyCopy {
     const creations = position.next === '' ? new Creations() : undefined;
     let kept = 0;
     const diff = await this.#openDiff(revision, position.next, (onSource, onTarget) => {
-      const isSame = isCopied(onSource, onTarget);
+      const isSame = isInSync(onSource, onTarget, this.#options) && this.#adoptLease(onSource, onTarget);
       this.#notePut(isSame ? onSource : undefined, creations);
       return isSame;
     });
-    const visit = async ({ key, before, after }: KeyChange): Promise<void> => {
-      if (after !== undefined && !isOwn(after)) {
+    const visit = async (change: KeyChange): Promise<void> => {
+      const { key, before, after } = change;
+      const isLeaseOnly = before !== undefined && after !== undefined && hasSameValue(before, after);
+      if (
+        after !== undefined &&
+        !isOwn(after) &&
+        !(isLeaseOnly && hasCopiedLease(before, after, this.#options))
+      ) {
         throw new CopyFailure(
           `${keyText(toBytes(target.prefix + key))} on the target is not from this copy, and differs from the source; nothing of it was overwritten. --replace allows that`,
         );
       }
-      if (before !== undefined && after !== undefined && before.modRevision <= this.#revision) {
+      if (
+        before !== undefined &&
+        after !== undefined &&
+        !isLeaseOnly &&
+        before.modRevision <= this.#revision
+      ) {
         throw createLostSourceFailure();
       }
       // After a new doubt, the keys may come from another history than the decision did.
@@ -332,7 +390,7 @@ export class KeyCopy {
       if (batch.length === operationsMax - 1 || (batch.length > 0 && bytes + size > transactionBytesMax)) {
         await flush(key);
       }
-      batch.push({ key: target.prefix + key, value: before?.value, found: after?.modRevision ?? 0 });
+      batch.push(toWrite(change));
       bytes += size;
       if (this.#stop.aborted) {
         await flush(keyAfter(key));
@@ -354,6 +412,12 @@ export class KeyCopy {
     await this.#ports.onPhase(
       `${formatCount(keys, 'key')} as of revision ${formatNumber(revision)}: ${formatNumber(diff.changed - kept)} written, ${formatNumber(diff.unchanged)} already equal (${perSecond(keys / seconds)})`,
     );
+  }
+
+  /** Returns false if the key must move to another lease of the copy. */
+  #adoptLease({ key: name, lease: sourceLease = 0n }: KeyVersion, { lease = 0n }: KeyVersion): boolean {
+    this.#hasLeases ||= sourceLease !== 0n;
+    return lease === 0n || this.#leases.adopt({ name, sourceLease }, lease);
   }
 
   /** Runs before the mark moves, because the mark has the evidence. */
@@ -409,7 +473,7 @@ export class KeyCopy {
   async #openDiff(
     revision: number,
     from: ByteString,
-    isSame: typeof isCopied,
+    isSame: typeof hasSameValue,
   ): Promise<KeysDiff & { targetRevision: number }> {
     const { source, target } = this.#options;
     const targetRevision = await this.#retrier.call(() => readRevision(target));
@@ -455,7 +519,7 @@ export class KeyCopy {
     let checkedConnections = 0;
     let processId = this.#processId;
     try {
-      while (!this.#stop.aborted && !followed.isBroken) {
+      while (!this.#stop.aborted && !followed.isBroken && !this.#leases.hasExpiredKeys) {
         while (checkedConnections < followed.connections) {
           checkedConnections = followed.connections;
           processId = await this.#readProcessId();
@@ -483,24 +547,29 @@ export class KeyCopy {
     }
     history.broken.throwIfAborted();
     if (!this.#stop.aborted) {
-      await this.#ports.onPhase(
-        history.doubted.aborted
-          ? 'the source may have another history now; comparing all keys'
-          : 'the source has compacted changes that were not read yet; comparing all keys',
-      );
+      await this.#ports.onPhase(`${this.#explainInterruption()}; comparing all keys`);
       await this.#copyAll();
     }
   }
 
+  #explainInterruption(): string {
+    if (this.#options.history.doubted.aborted) {
+      return 'the source may have another history now';
+    }
+    return this.#leases.hasExpiredKeys
+      ? 'a lease has ended on the target before it ended on the source'
+      : 'the source has compacted changes that were not read yet';
+  }
+
   async #writeGroup(group: ChangeGroup): Promise<void> {
-    const { source, target } = this.#options;
+    const { source } = this.#options;
     this.#refuseLoop(group);
     this.#newest = keepNewest(this.#newest, group.puts.at(-1));
     for (const { key, createRevision } of group.puts) {
       this.#creations.note(fromBytes(key).slice(source.prefix.length), createRevision);
     }
-    const writes = [...group.changes].flatMap(([name, value]) =>
-      name === markName ? [] : [{ key: target.prefix + name, value }],
+    const writes = [...group.changes].flatMap(([name, put]) =>
+      name === markName ? [] : [{ name, value: put?.value, sourceLease: put?.lease ?? 0n }],
     );
     await this.#write(writes, group.revision ?? this.#revision);
     this.#revision = group.revision ?? this.#revision;
@@ -509,8 +578,8 @@ export class KeyCopy {
   /** A copy in the opposite direction writes its checkpoint on our source, and names our target in it. */
   #refuseLoop({ changes }: ChangeGroup): void {
     const { target, targetClusterId } = this.#options;
-    for (const [name, value] of changes) {
-      const mark = value !== undefined && name.endsWith(markName) ? parseMark(value) : undefined;
+    for (const [name, put] of changes) {
+      const mark = put !== undefined && name.endsWith(markName) ? parseMark(put.value) : undefined;
       if (
         mark !== undefined &&
         mark.clusterId === targetClusterId &&
@@ -534,7 +603,7 @@ export class KeyCopy {
    * Compares both sides at fixed revisions. Changes that the watch had not delivered are written first, and nothing
    * else: the target may be in use by now.
    */
-  async #finish(): Promise<CopyResult> {
+  async #finish(): Promise<Omit<CopyResult, 'expiring'>> {
     const { source } = this.#options;
     this.#isEnding = this.#stop.aborted;
     for (let round = 0; round < roundsMax; round += 1) {
@@ -545,6 +614,9 @@ export class KeyCopy {
         if (compared.late > 0) {
           this.#revision = revision;
           compared = await this.#compare(revision);
+        }
+        if (!(await this.#leases.settle((names, lease) => this.#moveToLease(names, lease)))) {
+          continue;
         }
         if (compared.different === 0) {
           await this.#writer.removeMark();
@@ -562,12 +634,22 @@ export class KeyCopy {
     throw new CopyFailure('one of the clusters compacts its history faster than both can be compared');
   }
 
+  async #moveToLease(names: readonly ByteString[], lease: bigint): Promise<readonly ByteString[]> {
+    const { target, operationsMax } = this.#options;
+    const moved: ByteString[] = [];
+    for (let at = 0; at < names.length; at += operationsMax - 1) {
+      const keys = names.slice(at, at + operationsMax - 1).map((name) => target.prefix + name);
+      moved.push(...(await this.#writer.moveToLease(keys, lease, this.#moveMark(this.#revision))));
+    }
+    return moved.map((key) => key.slice(target.prefix.length));
+  }
+
   async #compare(revision: number) {
-    const { source, target, operationsMax } = this.#options;
+    const { source, target, operationsMax, dropsLeases } = this.#options;
     const locks: ByteString[] = [];
     const unleased: ByteString[] = [];
     const diff = await this.#openDiff(revision, '', (onSource, onTarget) => {
-      if (onSource.lease && !onTarget.lease) {
+      if (dropsLeases && onSource.lease && !onTarget.lease) {
         const key = target.prefix + onTarget.key;
         if (parseLockKey(source.prefix + onSource.key) === onSource.lease) {
           locks.push(key);
@@ -575,11 +657,11 @@ export class KeyCopy {
           unleased.push(key);
         }
       }
-      return isCopied(onSource, onTarget);
+      return isInSync(onSource, onTarget, this.#options);
     });
     const examples: CopyDifference[] = [];
     let [late, different, kept] = [0, 0, 0];
-    let batch: KeyWrite[] = [];
+    let batch: NameWrite[] = [];
     let bytes = 0;
     const flush = async (): Promise<void> => {
       if (batch.length > 0) {
@@ -601,16 +683,14 @@ export class KeyCopy {
           }
           late += 1;
           this.#notePut(before);
-          batch.push({ key: target.prefix + key, value: before?.value, found: after?.modRevision ?? 0 });
+          batch.push(toWrite(change));
           bytes += size;
           return;
         }
         different += 1;
         kept += Number(this.#kept.has(key));
         if (examples.length < examplesMax) {
-          const kind =
-            before === undefined ? 'only-on-target' : after === undefined ? 'missing' : 'other-value';
-          examples.push({ key: source.prefix + key, kind });
+          examples.push({ key: source.prefix + key, kind: classifyDifference(change) });
         }
       },
       true,
@@ -629,10 +709,10 @@ export class KeyCopy {
     };
   }
 
-  /** True when the source has changed the key after the last revision that was written to the target. */
-  async #isLate({ key, before }: KeyChange): Promise<boolean> {
+  /** True when the source has changed the key after the last revision that was written to the target, or it has expired only there. */
+  async #isLate({ key, before, after }: KeyChange): Promise<boolean> {
     if (before !== undefined) {
-      return before.modRevision > this.#revision;
+      return before.modRevision > this.#revision || (after === undefined && this.#leases.hasExpired(key));
     }
     const { source } = this.#options;
     const request = { key: toBytes(source.prefix + key), revision: this.#revision, keysOnly: true };
@@ -645,4 +725,22 @@ export class KeyCopy {
       throw error;
     }
   }
+}
+
+const toWrite = ({ key, before, after }: KeyChange): NameWrite => ({
+  name: key,
+  value: before?.value,
+  sourceLease: before?.lease ?? 0n,
+  found: after?.modRevision ?? 0,
+  mayExpire: Boolean(after?.lease),
+});
+
+function classifyDifference({ before, after }: KeyChange): CopyDifference['kind'] {
+  if (before === undefined) {
+    return 'only-on-target';
+  }
+  if (after === undefined) {
+    return 'missing';
+  }
+  return hasSameValue(before, after) ? 'other-lease' : 'other-value';
 }

@@ -1,11 +1,13 @@
 /** Plans `make-mirror --rev`, which repeats changes from a revision on, and copies no older key. */
 
-import { toBytes } from '../../base/bytes/byte-string.js';
+import type { KeyValue } from '../../../proto/generated/mvccpb.js';
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
 import { isCompacted } from '../../etcd/client/read-failure.js';
+import { KeysDiff } from '../../keyspace/history/keys-diff.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import { CheckFailure } from '../plans/effects/batch-checks.js';
@@ -14,13 +16,15 @@ import { measureWrite, noWrites, sumVolumes } from '../plans/effects/write-volum
 import { type CopyStep, type PlanResult, refusePlan } from '../plans/plan.js';
 import { cautionCheck, failCheck } from '../plans/plan-checks.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
-import { describeTitle, kubernetesCautions } from './copy-plan.js';
-import { type CopySide, rangeOf } from './copy-side.js';
+import { describeLeases, describeTitle, kubernetesCautions } from './copy-plan.js';
+import { type CopySide, hasCopiedLease, NamesAt, rangeOf, readRevision } from './copy-side.js';
+import { describeExpiry } from './describe-result.js';
 import { mirrorChanges } from './mirror.js';
 import { type CopyPlanningPorts, type CopyRequest, findWriteLimit, hasObjects } from './prepare-copy.js';
 import { Retrier } from './retrier.js';
 import { SourceHistory } from './source-history.js';
 import { isOneCluster } from './source-identity.js';
+import { ignoreEtcdError, TargetLeases } from './target-leases.js';
 
 type MirrorRequest = CopyRequest & { readonly startRevision: number };
 
@@ -73,7 +77,8 @@ export async function prepareMirror(request: MirrorRequest, ports: CopyPlanningP
       happens: [
         `Repeats each change and deletion of the source from ${rev} on, until you press control-C.`,
         'Keys that were last written before are not copied, and the two sides are not compared.',
-        'Not copied: revisions, users, roles and leases.',
+        describeLeases(request),
+        'Not copied: revisions, users and roles.',
       ],
       sameAs: [],
       checks: [
@@ -100,20 +105,57 @@ function hasCompacted(side: CopySide, revision: number, signal: AbortSignal): Pr
   );
 }
 
+/** Finds the leases that an earlier run has granted, so that a mirror that continues renews them. */
+async function adoptLeases(request: MirrorRequest, leases: TargetLeases, signal: AbortSignal): Promise<void> {
+  const { source, target } = request;
+  const onTarget = new NamesAt(target, await readRevision(target), '');
+  const diff = new KeysDiff(new NamesAt(source, await readRevision(source), ''), onTarget, () => false);
+  while (!signal.aborted && (await onTarget.peek(undefined)) !== undefined) {
+    const { before, after } = (await diff.next()) ?? {};
+    if (before?.lease && after?.lease && hasCopiedLease(before, after, request)) {
+      leases.adopt({ name: before.key, sourceLease: before.lease }, after.lease);
+    }
+  }
+}
+
+async function readKeys({ client, prefix }: CopySide, names: readonly ByteString[]) {
+  const found = new Map<ByteString, KeyValue>();
+  for (const name of names) {
+    const [kv] = (await client.kv.range({ key: toBytes(prefix + name) })).kvs;
+    if (kv !== undefined) {
+      found.set(name, kv);
+    }
+  }
+  return found;
+}
+
+async function moveKeys({ client, prefix }: CopySide, names: readonly ByteString[], lease: bigint) {
+  for (const name of names) {
+    await client.kv.put({ key: toBytes(prefix + name), lease, ignoreValue: true });
+  }
+  return names;
+}
+
 function createRun(request: MirrorRequest, ports: CopyPlanningPorts): CopyStep['perform'] {
-  const { target, startRevision } = request;
-  const { broken } = new SourceHistory(request.source);
+  const { source, target, startRevision, dropsLeases } = request;
+  const { broken } = new SourceHistory(source);
   return async (stop, onProgress, checkBatch) => {
     const onWait = (reason: string) => ports.onPhase(`waiting for a response: ${reason}`);
     const retrier = new Retrier({ ...ports, onWait, stop });
     let [changes, next] = [0, startRevision];
     const describe = () => `${formatCount(changes, 'change')} written`;
-    await ports.onPhase(`following from revision ${formatNumber(startRevision)}; control-C ends this`);
+    const leases = new TargetLeases(request, ports, retrier);
+    const read = (names: readonly ByteString[]) => retrier.call(() => readKeys(source, names));
     try {
+      if (!dropsLeases) {
+        await retrier.call(() => adoptLeases(request, leases, stop));
+      }
+      await ports.onPhase(`following from revision ${formatNumber(startRevision)}; control-C ends this`);
       const end = await mirrorChanges(
         {
           ...request,
           broken,
+          leases: dropsLeases ? undefined : { onTarget: leases, read },
           targetPrefix: target.prefix,
           commit: async (success, following) => {
             const writes = success.map(({ requestPut: put, requestDeleteRange: deletion }) =>
@@ -127,6 +169,8 @@ function createRun(request: MirrorRequest, ports: CopyPlanningPorts): CopyStep['
         },
         stop,
       );
+      // If a cluster does not respond, the leases keep the time that they have.
+      await leases.settle((names, lease) => moveKeys(target, names, lease)).catch(ignoreEtcdError);
       return end === 'stopped'
         ? { outcome: 'done', message: `${describe()}; --rev ${next} continues from there` }
         : {
@@ -142,6 +186,13 @@ function createRun(request: MirrorRequest, ports: CopyPlanningPorts): CopyStep['
         mayBeApplied: error instanceof UnknownOutcomeError,
         message: `${dropPeriod(safeText(error.message))}; after that, --rev ${next} continues from there`,
       };
+    } finally {
+      const expiring = await leases.close();
+      if (expiring.length > 0) {
+        await ports.onPhase(
+          `${describeExpiry(expiring, ports.nowMs())}; a run without --rev restores expired keys`,
+        );
+      }
     }
   };
 }

@@ -33,6 +33,8 @@ export interface CopyRequest {
   readonly isOnce: boolean;
   /** True to replace and delete keys that the target has below its prefix. */
   readonly replaces: boolean;
+  /** True to make the keys permanent on the target. */
+  readonly dropsLeases: boolean;
   readonly operationsMax: number;
   /** Roots at which Kubernetes may keep its objects. */
   readonly registryRoots: readonly ByteString[];
@@ -48,7 +50,7 @@ export interface CopyPlanningPorts
 
 /** Probes both clusters, and plans the copy. Writes nothing. @throws EtcdError */
 export async function prepareCopy(request: CopyRequest, ports: CopyPlanningPorts): Promise<PlanResult> {
-  const { source, target, replaces, isOnce, operationsMax } = request;
+  const { source, target, replaces, isOnce, dropsLeases, operationsMax } = request;
   const { signal, nowMs, readHost } = ports;
   const evidence = await collectHostEvidence({ client: target.client, signal, nowMs, readHost });
   const options = { signal };
@@ -67,7 +69,7 @@ export async function prepareCopy(request: CopyRequest, ports: CopyPlanningPorts
   }
   const targetRevision = await readRevision(target);
   const position = await readPosition(source);
-  const state = await readTargetState({ ...source, clusterId: sourceClusterId }, target, signal);
+  const state = await readTargetState({ ...source, clusterId: sourceClusterId }, request, signal);
   const replaceUpTo = replaces ? targetRevision : 0;
   const facts = {
     evidence,
@@ -88,6 +90,7 @@ export async function prepareCopy(request: CopyRequest, ports: CopyPlanningPorts
     writeLimit: await findWriteLimit(target),
     isOnce,
     replaces,
+    dropsLeases,
     operationsMax,
   };
   const sample = await sampleSource(source, signal);
@@ -101,6 +104,7 @@ export async function prepareCopy(request: CopyRequest, ports: CopyPlanningPorts
     history,
     operationsMax,
     isOnce,
+    dropsLeases,
     replaceUpTo,
   };
   return planCopy(facts, async (stop, onProgress, checkBatch) => {

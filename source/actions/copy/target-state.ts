@@ -1,16 +1,25 @@
 /** Counts the keys that a copy would replace or delete on its target, and looks for the proof that it may. */
 
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
-import { KeysDiff } from '../../keyspace/history/keys-diff.js';
+import { hasSameValue, KeysDiff, type KeyVersion } from '../../keyspace/history/keys-diff.js';
 import { markName, parseMark } from './copy-mark.js';
-import { type CopySide, isCopied, NamesAt, readRevision } from './copy-side.js';
+import {
+  type CopySide,
+  hasCopiedLease,
+  isInSync,
+  type LeaseRule,
+  NamesAt,
+  readRevision,
+} from './copy-side.js';
 import { findKeptKeys } from './kept-keys.js';
 import { SourceAtMark } from './source-at-mark.js';
 import { hasLeftMark, isMarkOfTwin } from './source-identity.js';
 
 /** The keys that the target has below its prefix, compared with the source as it is now. */
 export interface TargetState {
+  /** Includes the copy's own keys that need only another lease. */
   readonly equal: number;
+  /** Keys with another value or another lease. */
   readonly otherValue: number;
   readonly onlyOnTarget: number;
   /** Keys that differ, without a proof that the source changed or deleted them after an earlier copy. */
@@ -39,9 +48,10 @@ export interface EarlierCopy {
 /** @throws EtcdError */
 export async function readTargetState(
   source: CopySide & { readonly clusterId: bigint },
-  target: CopySide,
+  rule: LeaseRule & { readonly target: CopySide },
   signal: AbortSignal,
 ): Promise<TargetState> {
+  const { target } = rule;
   const [kv] = (await target.client.kv.range({ key: toBytes(target.prefix + markName) }, { signal })).kvs;
   const mark = kv && parseMark(kv.value);
   const hasSameId = mark?.clusterId === source.clusterId && mark.prefix === source.prefix;
@@ -51,7 +61,11 @@ export async function readTargetState(
     ((await readRevision(source)) < mark.revision || !(await isMarkOfTwin(mark, source, signal)));
   const history = isOfSource ? new SourceAtMark(source, mark, signal) : undefined;
   const revision = await readRevision(target);
-  const counts = await compareSides(source, target, revision, history, signal);
+  const isEqual: IsEqual = (onSource, onTarget) =>
+    isInSync(onSource, onTarget, rule) ||
+    (hasSameValue(onSource, onTarget) &&
+      (hasCopiedLease(onSource, onTarget, rule) || (isOfSource && onTarget.modRevision > mark.begun)));
+  const counts = await compareSides({ source, target, isEqual }, revision, history, signal);
   const kept =
     kv && mark && counts.lost > 0
       ? await findKeptKeys({
@@ -75,15 +89,20 @@ export async function readTargetState(
   return { ...counts, earlier };
 }
 
+type IsEqual = (onSource: KeyVersion, onTarget: KeyVersion) => boolean;
+
 async function compareSides(
-  source: CopySide,
-  target: CopySide,
+  {
+    source,
+    target,
+    isEqual,
+  }: { readonly source: CopySide; readonly target: CopySide; readonly isEqual: IsEqual },
   targetRevision: number,
   history: SourceAtMark | undefined,
   signal: AbortSignal,
 ): Promise<Omit<TargetState, 'earlier'>> {
   const onTarget = new NamesAt(target, targetRevision, '');
-  const diff = new KeysDiff(new NamesAt(source, await readRevision(source), ''), onTarget, isCopied);
+  const diff = new KeysDiff(new NamesAt(source, await readRevision(source), ''), onTarget, isEqual);
   let [otherValue, onlyOnTarget, lost] = [0, 0, 0];
   let example: ByteString | undefined;
   // The source's keys after the target's last one are not read: they replace nothing.

@@ -21,11 +21,17 @@ export interface KeyWrite {
   readonly key: ByteString;
   /** Undefined deletes the key. */
   readonly value: Uint8Array | undefined;
+  /** The lease on the target. 0 or undefined for none. */
+  readonly lease?: bigint | undefined;
+  /** True to change only the lease. */
+  readonly keepsValue?: boolean;
   /**
    * The revision at which the key was last changed on the target, 0 if it does not exist. Undefined when it was not
    * read: then its last write must be the copy's own.
    */
   readonly found?: number | undefined;
+  /** True if the key that was found has a lease. */
+  readonly mayExpire?: boolean;
 }
 
 /** The copy cannot continue. `message` is one sentence of safe text that says why, and what to do. */
@@ -94,6 +100,27 @@ export class TargetWriter {
     }
   }
 
+  /** Attaches keys to a lease, except those that are gone or belong to another client by now. Returns the moved keys. */
+  async moveToLease(
+    keys: readonly ByteString[],
+    lease: bigint,
+    mark: CopyMark,
+  ): Promise<readonly ByteString[]> {
+    const revisions = await this.#readRevisions(keys);
+    const writes = keys
+      .map((key, index) => ({
+        key,
+        value: new Uint8Array(),
+        lease,
+        keepsValue: true,
+        mayExpire: true,
+        found: revisions[index] ?? 0,
+      }))
+      .filter(({ found }) => found > 0 && this.mayReplace(found));
+    await this.write(writes, mark);
+    return writes.map(({ key }) => key);
+  }
+
   /** Removes the mark. */
   async removeMark(): Promise<void> {
     await this.#retrier.call(() => this.#kv.deleteRange({ key: this.#markKey }));
@@ -105,15 +132,35 @@ export class TargetWriter {
     if (this.#ownRevisions.size === 0 || writes.every(({ found }) => found !== undefined)) {
       return writes;
     }
-    const success = writes.map(({ key }) => rangeOf(toBytes(key), true));
-    const { responses } = await this.#retrier.call(() => this.#kv.txn({ success }));
+    const revisions = await this.#readRevisions(writes.map(({ key }) => key));
     return writes.map((write, index) => {
-      const found = responses[index]?.responseRange?.kvs[0]?.modRevision ?? 0;
+      const found = revisions[index] ?? 0;
       if (!this.mayReplace(found)) {
         throw new CopyFailure(this.#describeConflict(this.#markRevision, [write]));
       }
-      return { ...write, found };
+      return { ...write, found, mayExpire: true };
     });
+  }
+
+  /** 0 for a key that does not exist. */
+  async #readRevisions(keys: readonly ByteString[]): Promise<readonly number[]> {
+    const success = keys.map((key) => rangeOf(toBytes(key), true));
+    const { responses } = await this.#retrier.call(() => this.#kv.txn({ success }));
+    return responses.map(({ responseRange }) => responseRange?.kvs[0]?.modRevision ?? 0);
+  }
+
+  /** Returns the writes again if keys have vanished since they were read, which is how a key with a lease expires. */
+  async #allowForExpiry(writes: readonly KeyWrite[]): Promise<readonly KeyWrite[] | undefined> {
+    const revisions = await this.#readRevisions(writes.map(({ key }) => key));
+    const gone = new Set(
+      writes.filter(({ found, mayExpire }, index) => mayExpire && found && revisions[index] === 0),
+    );
+    if (gone.size === 0) {
+      return undefined;
+    }
+    return writes
+      .filter((write) => !(gone.has(write) && write.keepsValue))
+      .map((write) => (gone.has(write) ? { ...write, found: 0 } : write));
   }
 
   #addOwnRevision(revision: number): void {
@@ -130,7 +177,7 @@ export class TargetWriter {
 
   async #writeLarge(write: KeyWrite, value: Uint8Array): Promise<void> {
     const key = toBytes(write.key);
-    const request = { compare: [this.#guard(write)], success: [putOf(key, value)], failure: [rangeOf(key)] };
+    const request = { compare: [this.#guard(write)], success: [toOperation(write)], failure: [rangeOf(key)] };
     const { succeeded, header, responses } = await this.#retrier.call(() => this.#kv.txn(request));
     const found = responses[0]?.responseRange?.kvs[0];
     if (!succeeded && (found === undefined || Buffer.compare(found.value, value) !== 0)) {
@@ -153,10 +200,8 @@ export class TargetWriter {
         ...writes.map((write) => this.#guard(write)),
       ],
       success: [
-        ...writes.map(({ key, value }) =>
-          value === undefined ? deletionOf(toBytes(key)) : putOf(toBytes(key), value),
-        ),
-        putOf(this.#markKey, mark),
+        ...writes.map(toOperation),
+        RequestOp.create({ requestPut: PutRequest.create({ key: this.#markKey, value: mark }) }),
       ],
       failure: [rangeOf(this.#markKey)],
     };
@@ -168,7 +213,12 @@ export class TargetWriter {
       // An earlier attempt was carried out, and only its response was lost.
       this.#markRevision = found.modRevision;
     } else {
-      throw new CopyFailure(this.#describeConflict(found?.modRevision ?? 0, writes));
+      const again =
+        found?.modRevision === this.#markRevision ? await this.#allowForExpiry(writes) : undefined;
+      if (again === undefined) {
+        throw new CopyFailure(this.#describeConflict(found?.modRevision ?? 0, writes));
+      }
+      return this.#commit(again, mark);
     }
     this.#addOwnRevision(this.#markRevision);
   }
@@ -197,9 +247,14 @@ export class TargetWriter {
 const compareRevision = (key: Uint8Array, result: CompareResult, modRevision: number): Compare =>
   Compare.create({ key, result, target: CompareTarget.MOD, modRevision });
 
-const putOf = (key: Uint8Array, value: Uint8Array): RequestOp =>
-  RequestOp.create({ requestPut: PutRequest.create({ key, value }) });
-const deletionOf = (key: Uint8Array): RequestOp =>
-  RequestOp.create({ requestDeleteRange: DeleteRangeRequest.create({ key }) });
+export function toOperation({ key: name, value, lease = 0n, keepsValue = false }: KeyWrite): RequestOp {
+  const key = toBytes(name);
+  return RequestOp.create(
+    value === undefined
+      ? { requestDeleteRange: DeleteRangeRequest.create({ key }) }
+      : { requestPut: PutRequest.create({ key, value, lease, ignoreValue: keepsValue }) },
+  );
+}
+
 const rangeOf = (key: Uint8Array, keysOnly = false): RequestOp =>
   RequestOp.create({ requestRange: RangeRequest.create({ key, keysOnly }) });

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { markName } from '../../actions/copy/copy-mark.js';
-import { describeCopyResult, describeLostLeases } from '../../actions/copy/describe-result.js';
+import { describeCopyResult, describeLostLeases, listExpiring } from '../../actions/copy/describe-result.js';
 import { describeKeptKeys } from '../../actions/copy/kept-keys.js';
 import type { CopyDifference, CopyResult } from '../../actions/copy/key-copy.js';
 import { prepareMirror } from '../../actions/copy/mirror-plan.js';
@@ -77,7 +77,7 @@ export const copyCommand: Command = {
   name: 'copy',
   summary: 'copy keys to another cluster, and keep them in sync',
   description:
-    'Replicates changes until you switch over, and then verifies that both clusters have the same keys. To copy keys inside one cluster, use cp.',
+    'Replicates changes until you switch over, and then verifies that both clusters have the same keys. A key with a lease expires on the target too, but not before the copy ends or the source deletes it. To copy keys inside one cluster, use cp.',
   operands: 'PREFIX',
   flags: [
     {
@@ -103,6 +103,11 @@ export const copyCommand: Command = {
       type: 'boolean',
       description:
         'make the target equal to the source even if it already has keys: replace different values, and delete keys that the source lacks',
+    },
+    {
+      name: 'drop-leases',
+      type: 'boolean',
+      description: 'make keys with a lease permanent on the target; a copied lock then blocks its clients',
     },
     {
       name: 'max-txn-ops',
@@ -212,6 +217,7 @@ async function copy(
     operationsMax,
     isOnce: flags.has('once'),
     replaces: flags.has('replace'),
+    dropsLeases: flags.has('drop-leases'),
     registryRoots: likelyRoots(source.registryRoot),
   };
   // A break ends the copy, with a message of its own.
@@ -241,7 +247,7 @@ async function copy(
       }
       await printer.print({
         json: () => resultJson(compared, auditPath),
-        text: () => resultText(compared, sides.target.prefix, auditPath),
+        text: () => resultText(compared, sides.target.prefix, auditPath, io.now()),
       });
       await writeHint(invocation.io, linesText(describeLostLeases(compared)));
       return compared.different === 0 ? allEqual : different;
@@ -286,10 +292,11 @@ function connectToTarget(invocation: Invocation): Invocation {
 const differenceTexts: Readonly<Record<CopyDifference['kind'], string>> = {
   missing: 'is missing on the target',
   'other-value': 'has another value on the target',
+  'other-lease': 'has another lease on the target',
   'only-on-target': 'is only on the target',
 };
 
-function resultText(result: CopyResult, targetPrefix: ByteString, auditPath: string): string {
+function resultText(result: CopyResult, targetPrefix: ByteString, auditPath: string, nowMs: number): string {
   const { examples, puts, deletions, sourceRevision, newestRevision } = result;
   const more = result.different - examples.length;
   const lines = [
@@ -308,6 +315,7 @@ function resultText(result: CopyResult, targetPrefix: ByteString, auditPath: str
           `  The source cluster has ${formatCount(newestRevision - sourceRevision, 'later revision')}. Changes of these keys among them are not on the target: stop what writes them before you end the copy`,
         ]
       : []),
+    ...listExpiring(result.expiring, nowMs),
     `  ${formatNumber(puts)} written, ${formatNumber(deletions)} deleted; audit log: ${auditPath}`,
   ];
   return linesText(lines);
@@ -326,6 +334,10 @@ function resultJson(result: CopyResult, auditPath: string): Json {
     newestSourceRevision: result.newestRevision,
     writtenKeys: puts,
     deletedKeys: deletions,
+    expiringKeys: result.expiring.map(({ key, expiresAtMs }) => ({
+      ...bytesField('key', toBytes(key)),
+      expiresAt: new Date(expiresAtMs).toISOString(),
+    })),
     keysWithoutLease: [...result.unleased, ...result.locks].map((key) => bytesField('key', toBytes(key))),
     auditLog: auditPath,
   };

@@ -321,7 +321,7 @@ test('two copies in opposite directions stop each other', async (t) => {
   assert.match(stderr, /another copy runs from the target to the source/u);
 });
 
-test('a closed terminal is no switch: the same command continues, and names the keys that lost their lease', async (t) => {
+test('a closed terminal is no switch: the same command continues, and says when the keys with a lease expire', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
@@ -337,9 +337,9 @@ test('a closed terminal is no switch: the same command continues, and names the 
   const second = await follow();
   await arrive('/app/a', '3');
   second.signal('SIGTERM');
-  const { code, stderr } = await second.finished;
+  const { code, stdout, stderr } = await second.finished;
   assert.equal(code, 0, stderr);
-  assert.match(stderr, /2 keys expire on the source, but never .*\n +\/app\/leader\n +\/app\/member\n/u);
+  assert.match(stdout, /2 keys with a lease expire .*\n +\/app\/leader in .*\n +\/app\/member in /u);
 });
 
 test('a phase has its own line on a terminal, and JSON lists the keys that lost their lease', async (t) => {
@@ -354,6 +354,8 @@ test('a phase has its own line on a terminal, and JSON lists the keys that lost 
   const terminal = openTerminal(args, { env, columns: 200, rows: 80 });
   assert.equal(await terminal.exited, 0);
   await terminal.see(/^2 keys as of revision 3:/mu);
-  const { stdout } = await runProgram([...args, '--to-prefix', '/new/', '-w', 'json'], { env });
+  const { stdout } = await runProgram([...args, '--to-prefix', '/new/', '--drop-leases', '-w', 'json'], {
+    env,
+  });
   assert.deepEqual(JSON.parse(stdout).keysWithoutLease, [{ key: '/new/leader' }]);
 });

@@ -285,7 +285,7 @@ async function readPast({ run, members }: Stage): Promise<void> {
   await run('top of the past', `top --since 9 ${file}`);
 }
 
-async function copyKeys({ start, finish, client }: Stage, target: Stage): Promise<void> {
+async function copyKeys({ run, start, finish, client }: Stage, target: Stage): Promise<void> {
   const { id } = await client.lease.grant({ ttl: 3_600 });
   await client.kv.put({ key: bytes('/config/0'), value: bytes('1'), lease: id });
   const copy = start(`copy /config/ --to http://${firstOf(target.members).address} --yes`);
@@ -294,6 +294,10 @@ async function copyKeys({ start, finish, client }: Stage, target: Stage): Promis
   await target.client.kv.put({ key, value: bytes('another') });
   copy.signal('SIGINT');
   await finish('copy', copy);
+  await run(
+    'copy',
+    `copy /config/ --to http://${firstOf(target.members).address} --to-prefix /kept/ --drop-leases --once --yes`,
+  );
   await client.lease.revoke(id);
 }
 

@@ -40,6 +40,7 @@ const facts: CopyFacts = {
   writeLimit: undefined,
   isOnce: false,
   replaces: false,
+  dropsLeases: false,
   operationsMax: 128,
 };
 

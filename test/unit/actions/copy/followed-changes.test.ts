@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Event, Event_EventType as EventType, KeyValue } from '../../../../proto/generated/mvccpb.js';
-import { FollowedChanges } from '../../../../source/actions/copy/followed-changes.js';
+import { type ChangeGroup, FollowedChanges } from '../../../../source/actions/copy/followed-changes.js';
 import type { WatchMessage, WatchOptions } from '../../../../source/etcd/client/api.js';
 
 /** A watch whose messages the test sends. */
@@ -37,8 +37,8 @@ const eventsOf = (...events: Event[]): WatchMessage => ({
   receivedMs: 0,
 });
 
-const textsOf = (changes: ReadonlyMap<string, Uint8Array | undefined> | undefined) =>
-  [...(changes ?? [])].map(([name, value]) => [name, value && Buffer.from(value).toString()]);
+const textsOf = (changes: ChangeGroup['changes'] | undefined) =>
+  [...(changes ?? [])].map(([name, put]) => [name, put && Buffer.from(put.value).toString()]);
 
 test('whole revisions go together as far as they fit, and the last change of a key counts', () => {
   const { followed, watches, receive } = startWatch(10);

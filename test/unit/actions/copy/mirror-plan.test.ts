@@ -26,6 +26,7 @@ async function check(mayWrite: boolean) {
       commands: { source: noCommandFlags, again: [] },
       isOnce: false,
       replaces: false,
+      dropsLeases: false,
       operationsMax: 128,
       registryRoots: [],
       startRevision: demoCluster.revision + 1,
