@@ -80,9 +80,9 @@ export async function hasStartFault(
   return last.value;
 }
 
-/** Without TLS, a guessed address could be any server, which must not get a password. */
-const canGuessMembers = ({ user, endpoints }: ConnectOptions): boolean =>
-  user === undefined || endpoints.every((url) => url.startsWith('https:'));
+/** Without verified TLS, a guessed address could be any server, which must not get a password. */
+const canGuessMembers = ({ user, endpoints, tls }: ConnectOptions): boolean =>
+  user === undefined || (tls?.skipVerify !== true && endpoints.every((url) => url.startsWith('https:')));
 
 /** Sets the user of options that `addHostKnowledge` has returned. */
 export function withUser(options: ConnectOptions, user: UserCredentials): ConnectOptions {

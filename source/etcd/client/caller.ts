@@ -26,6 +26,7 @@ import { describeGrants } from './granted-keys.js';
 import { grantsPolicy, isLimited, readGrants } from './grants.js';
 import type { Identities } from './identities.js';
 import { isLost, type ReadyEndpoint } from './link.js';
+import type { LoginGate } from './login-gate.js';
 import type { Pool } from './pool.js';
 import { sanitizeText } from './sanitize-text.js';
 import { LoginFailed, TokenSource } from './token-source.js';
@@ -33,6 +34,7 @@ import { unlessAborted } from './unless-aborted.js';
 
 export interface CallerParts {
   readonly pool: Pool;
+  readonly gate: LoginGate;
   readonly identities: Identities;
   readonly continuity: Continuity;
   /** Undefined if the server does not respond in time. */
@@ -136,6 +138,9 @@ export class Caller {
   /** Sends a call until it succeeds, fails permanently, or times out. */
   async call<Response>(policy: CallPolicy, options: CallOptions, send: Send<Response>): Promise<Response> {
     try {
+      if (options.endpoint !== undefined && this.#parts.gate.guards(options.endpoint)) {
+        await this.#passGate(options.endpoint, options.signal ?? this.closed);
+      }
       return await this.#callInTime(policy, options, send);
     } catch (error) {
       if (error instanceof EtcdError) {
@@ -212,6 +217,16 @@ export class Caller {
     }
     const grants = await this.#grants.reading;
     return grants && { grants, inWords: describeGrants(user.name, grants) };
+  }
+
+  /** The link asks the gate too. Asking before the call's timeout begins keeps a slow decision from looking like a silent member. */
+  async #passGate(endpoint: Endpoint, signal: AbortSignal): Promise<void> {
+    const refusal = await unlessAborted(this.#parts.gate.findRefusal(endpoint), signal).catch(
+      () => undefined,
+    );
+    if (refusal !== undefined) {
+      throw refusal;
+    }
   }
 
   async #callInTime<Response>(

@@ -42,6 +42,7 @@ import { EtcdError } from './errors.js';
 import { Identities } from './identities.js';
 import { kvApi } from './kv.js';
 import { Link } from './link.js';
+import { LoginGate } from './login-gate.js';
 import { MemberProbes, type MemberProbesParts } from './member-probes.js';
 import { readMetricsPage } from './metrics-page.js';
 import { Pool } from './pool.js';
@@ -106,6 +107,13 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
   const probeCapabilities: CallerParts['probeCapabilities'] = (at) =>
     isPrivate || options.isVerbatim === true ? Promise.resolve(etcdCapabilities) : capabilities.read(at);
   const identities = new Identities((at) => probes.identify(at));
+  const gate: LoginGate = new LoginGate({
+    options,
+    environment,
+    isConnected: (endpoint) => pool.connectedSinceMs(endpoint) !== undefined,
+    listMembers: async (endpoint, signal) => probes.listMembers(await pool.pick({ endpoint, signal })),
+    readMetricsPage: (url, timeoutMs) => dialer.metricsPage(url, timeoutMs, { signal: closed }),
+  });
   const pool = new Pool({
     endpoints,
     otherMembers,
@@ -114,7 +122,7 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
     environment,
     identities,
     dialTimeoutMs,
-    openLink: (endpoint, onChange) => dialer.createLink(endpoint, onChange),
+    openLink: (endpoint, onChange) => dialer.createLink(endpoint, gate, onChange),
     listMembers: (at) => probes.listMembers(at),
   });
   const continuity: Continuity = new Continuity({
@@ -131,6 +139,7 @@ export function createEtcdClient(options: ConnectOptions, environment: ClientEnv
   });
   const caller = new Caller({
     pool,
+    gate,
     continuity,
     identities,
     probeCapabilities,
@@ -225,12 +234,13 @@ class Dialer {
   }
 
   /** @throws EtcdError `invalid-argument` */
-  createLink(endpoint: Endpoint, onChange: () => void): Link {
+  createLink(endpoint: Endpoint, gate: LoginGate, onChange: () => void): Link {
     const address = this.#addressOf(endpoint);
     const createCredentials = () =>
       channelCredentials(address, this.#secure, (shown) => this.#handshakes.add(endpoint, shown));
     return new Link({
       address,
+      gate,
       dialTimeoutMs: this.#options.dialTimeoutMs,
       environment: this.#environment,
       open: () =>
@@ -241,7 +251,10 @@ class Dialer {
           ...(debugLog && { callInvocationTransformer: logCalls(debugLog, endpoint) }),
         }),
       diagnose: () => this.#diagnose(address),
-      onChange,
+      onChange: () => {
+        gate.noteConnections();
+        onChange();
+      },
     });
   }
 

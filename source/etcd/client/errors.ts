@@ -24,6 +24,8 @@ export type EtcdErrorKind =
   | 'other-cluster'
   /** The endpoints belong to several clusters, and it is not known which one is meant. */
   | 'two-clusters'
+  /** No connection was made, because the password must not go there. */
+  | 'withheld'
   | 'internal';
 
 /** A range of keys that a role of the user allows. */

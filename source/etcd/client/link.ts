@@ -4,6 +4,7 @@ import type { Endpoint } from './api.js';
 import type { EndpointAddress } from './endpoint-address.js';
 import type { ClientEnvironment } from './environment.js';
 import type { EtcdError } from './errors.js';
+import type { LoginGate } from './login-gate.js';
 
 /** An endpoint that can take requests now. */
 export interface ReadyEndpoint {
@@ -25,6 +26,7 @@ export interface LinkParts {
   readonly address: EndpointAddress;
   readonly dialTimeoutMs: number;
   readonly environment: ClientEnvironment;
+  readonly gate: Pick<LoginGate, 'guards' | 'findRefusal'>;
   /** Creates a channel that is not connected yet. */
   open(): GrpcClient;
   /** Finds out why no channel can connect. undefined when a connection is possible now. */
@@ -77,6 +79,25 @@ export class Link {
   }
 
   #connect(): void {
+    const { gate } = this.#parts;
+    if (!gate.guards(this.endpoint)) {
+      this.#dial();
+      return;
+    }
+    void gate.findRefusal(this.endpoint).then((error) => {
+      if (this.#closed) {
+        return;
+      }
+      if (error === undefined) {
+        this.#dial();
+        return;
+      }
+      this.#become({ kind: 'failed', error });
+      this.#connectAfterPause();
+    });
+  }
+
+  #dial(): void {
     debugLog?.event('dial', { endpoint: this.endpoint });
     const client = this.#parts.open();
     this.#client = client;

@@ -204,7 +204,8 @@ async function probeMember(
   const direct = advertised.find((result) => isMember(result, listed, clusterId));
   const indirect =
     direct ?? (await Promise.all(pending)).find((result) => isMember(result, listed, clusterId));
-  const found = indirect ?? advertised[0];
+  const withheld = advertised.find(({ status }) => !status.known && status.why.reason === 'out-of-reach');
+  const found = indirect ?? withheld ?? advertised[0];
   const route: MemberEvidence['route'] =
     indirect === undefined ? 'none' : direct ? 'advertised' : 'configured';
   const isLost = found === undefined || (hasLoopbackOnly && route === 'none');
@@ -223,6 +224,7 @@ async function probeMember(
     endpoint,
     route,
     ...(route === 'configured' && advertised.some(isUnanswered) && { isAdvertisedSilent: true as const }),
+    ...(route !== 'advertised' && withheld !== undefined && !isLost && { isWithheld: true as const }),
     status,
     ...(await readCertificate(context, endpoint, hadHandshake(status), before)),
     metrics: buildProbeFailure('not-asked', 'its metrics were not read'),

@@ -60,7 +60,7 @@ export async function addPeerContact(
   };
   return Promise.all(
     members.map(async (member) => {
-      if (member.route === 'none' && advertisesLoopback(member, members)) {
+      if (member.route === 'none' && (member.isWithheld === true || advertisesLoopback(member, members))) {
         return applyContact(member, await findContact(member));
       }
       if (isUnpublished(member) && !isUnstarted(member)) {

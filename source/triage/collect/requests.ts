@@ -53,6 +53,7 @@ const reasons: Readonly<Record<EtcdErrorKind, ProbeFailureReason>> = {
   learner: 'not-supported',
   'other-cluster': 'other-cluster',
   'two-clusters': 'other-cluster',
+  withheld: 'out-of-reach',
   internal: 'failed',
 };
 

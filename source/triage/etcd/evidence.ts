@@ -385,6 +385,8 @@ export interface MemberEvidence {
   readonly route: 'advertised' | 'configured' | 'none';
   /** Set with the route `configured` if an advertised URL has timed out, or could not be reached. */
   readonly isAdvertisedSilent?: true;
+  /** Set if its advertised URL was not probed, because the password must not go there. */
+  readonly isWithheld?: true;
   readonly status: ProbeResult<MemberStatus>;
   /** For a member that cannot be reached from this host: whether a member that responds is connected to it. */
   readonly contact?: PeerContact | undefined;

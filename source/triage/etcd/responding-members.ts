@@ -169,6 +169,21 @@ export const formatAddresses = (members: readonly MemberEvidence[]): string =>
     ),
   );
 
+const withheldReason = 'the login may leave a tunnel only over verified TLS';
+
+/** Says why this host has no status of these members. Safe text without a full stop. */
+export function describeOutOfReach(members: readonly MemberEvidence[]): string {
+  return members.some(({ isWithheld }) => isWithheld)
+    ? `${formatAddresses(members)} ${members.length === 1 ? 'is' : 'are'} not probed, because ${withheldReason}`
+    : `this host cannot reach ${formatAddresses(members)}`;
+}
+
+/** Says why a member responds only at another URL than it advertises. */
+export const describeDetour = ({ isWithheld }: MemberEvidence): string =>
+  isWithheld === true
+    ? `its advertised URL is not probed, because ${withheldReason}`
+    : 'its advertised URL cannot be reached from here';
+
 /**
  * The reason why one of these members does not serve this client although it may run: the network, TLS, or the user.
  * Safe text without a full stop.
@@ -176,7 +191,8 @@ export const formatAddresses = (members: readonly MemberEvidence[]): string =>
 export function describeRefusal(members: readonly MemberEvidence[]): string | undefined {
   const hidden = members.filter(isOutOfReach);
   if (hidden.length > 0) {
-    return `this host cannot reach ${formatAddresses(hidden)}: run etcdscope on a host that can, or forward a port to each member and name them all with --endpoints`;
+    const host = hidden.some(({ isWithheld }) => isWithheld) ? "a member's host" : 'a host that can';
+    return `${describeOutOfReach(hidden)}: run etcdscope on ${host}, or forward a port to each member and name them all with --endpoints`;
   }
   const refused = members.find(
     ({ status }) => !status.known && ['not-permitted', 'tls'].includes(status.why.reason),

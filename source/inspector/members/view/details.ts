@@ -20,6 +20,7 @@ import type {
   QuotaEvidence,
 } from '../../../triage/etcd/evidence.js';
 import { findFailure } from '../../../triage/etcd/probe-result.js';
+import { describeDetour } from '../../../triage/etcd/responding-members.js';
 import { isAboutMember } from '../../../triage/etcd/rules/alarms.js';
 
 const labelWidth = 13;
@@ -59,11 +60,12 @@ function metricsDetails(evidence: ClusterEvidence, { metrics }: MemberEvidence):
   return describeMetrics(evidence, metrics.value).map(({ label, text }) => [label, text]);
 }
 
-function endpointText({ endpoint, route, status }: MemberEvidence): string {
+function endpointText(member: MemberEvidence): string {
+  const { endpoint, route, status } = member;
   if (endpoint === undefined) {
     return 'it advertises no client URL';
   }
-  const note = route === 'configured' ? ' (its advertised URL cannot be reached from here)' : '';
+  const note = route === 'configured' ? ` (${describeDetour(member)})` : '';
   const latency = status.known ? `, responded in ${duration(status.value.latencyMs)}` : '';
   return safeText(endpoint) + note + latency;
 }

@@ -19,6 +19,7 @@ import { measureMargin } from '../margin.js';
 import { explainMissedListener } from '../missed-listener.js';
 import {
   advertisesLoopback,
+  describeDetour,
   findRespondingMembers,
   isInconclusive,
   memberLabel,
@@ -280,10 +281,7 @@ function judgeDeadEndpoint({ endpoint: url, message }: DeadEndpoint): EndpointVe
 
 function reportOtherAddress(member: MemberEvidence): EndpointVerdict {
   const name = memberLabel(member);
-  const why =
-    member.clientUrls.length === 0
-      ? 'it advertises no client URL'
-      : 'its advertised URL cannot be reached from here';
+  const why = member.clientUrls.length === 0 ? 'it advertises no client URL' : describeDetour(member);
   return reportOk(`${name} is reached at ${safeText(member.endpoint ?? '')}: ${why}`, name);
 }
 

@@ -23,6 +23,7 @@ import { mayRun, measureMargin } from '../margin.js';
 import { findMembersInContact } from '../measured-members.js';
 import { findFailure, findValue } from '../probe-result.js';
 import {
+  describeOutOfReach,
   findVoters,
   formatAddresses,
   isInconclusive,
@@ -60,7 +61,7 @@ export function judgeSilentMembers(
   const unstarted = silent.filter(isUnstarted);
   // The host of a member needs no tunnel. So on such a host it is a fault if another member runs but cannot be reached.
   const connected = silent.filter((each) => isOutOfReach(each) && isRunning(each));
-  const blocked = findHostEtcd(evidence) === undefined ? [] : connected;
+  const blocked = findHostEtcd(evidence) === undefined ? [] : connected.filter((each) => !each.isWithheld);
   const unprobed = silent.filter(
     (member) => !member.status.known && isInconclusive(member.status.why) && !connected.includes(member),
   );
@@ -159,7 +160,7 @@ function reportConnected(members: readonly MemberEvidence[]): Verdict<Code> {
     ...buildSubject(members.map(memberLabel)),
     title: `${namesOf(members)} ${verb}: connected to ${witnesses}`,
     why: `${their} size, lag and disk are not judged, which is normal behind a tunnel or a load balancer`,
-    evidence: `this host cannot reach ${formatAddresses(members)}`,
+    evidence: describeOutOfReach(members),
     next: '',
   };
 }

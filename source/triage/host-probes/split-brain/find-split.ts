@@ -136,8 +136,10 @@ async function openClient(
   if (!isSecure(endpoint) && options.endpoints.some(isSecure)) {
     return buildProbeFailure('not-asked', `${endpoint} is not asked, because this connection uses TLS`);
   }
+  // The new client counts its endpoint as named, so only a URL that has passed the first client's gate gets the password.
   // Anybody may have the address of a former member by now.
-  const trusted = [...options.endpoints, ...members.flatMap(({ clientUrls }) => clientUrls)];
+  const asked = members.filter((each) => each.isWithheld !== true && hasResponded(each));
+  const trusted = [...options.endpoints, ...asked.flatMap((each) => each.endpoint ?? [])];
   const isVerified = isSecure(endpoint) && options.tls?.skipVerify !== true;
   const alone = { ...options, endpoints: [endpoint], otherMembers: undefined, readKnownMembers: undefined };
   if (options.user === undefined || isVerified || sharesUrl([endpoint], trusted)) {
