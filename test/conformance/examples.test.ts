@@ -177,6 +177,7 @@ function adaptExample(
   const here = line
     .replaceAll(/\b(?:29253440|28900112|29253000|120)\b/gu, String(newest - 2))
     .replaceAll(/\b340\b/gu, String(newest))
+    .replaceAll('--proof=2.512.341', '--proof=0.0.')
     .replaceAll(/--if-revision 41\b/gu, `--if-revision ${ofLimits}`)
     .replaceAll('--at 10m', '--at now')
     .replaceAll(/--at (?:02:58|10:30)/gu, `--rev ${newest - 1}`)

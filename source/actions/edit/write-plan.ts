@@ -114,9 +114,6 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
   const part = previewChange(fromBytes(key), current?.value, value);
   // The command of a put contains the value.
   const isTypable = value === undefined || part.revealed === undefined;
-  const cluster = formatIfCluster(evidence.clusterId);
-  const createUndo = (...guards: readonly string[]) =>
-    onExamined('undo', String(facts.revision), ...words, ...guards, cluster);
   return {
     kind: 'plan',
     plan: {
@@ -132,8 +129,9 @@ export function planWrite(request: WriteRequest, facts: WriteFacts): WritePlanRe
         ...checkLaterWrites(request, current),
       ],
       undo: undoText(facts),
-      undoCommands: [createUndo()],
-      ...(value !== undefined && { createUndoCommand: (written) => createUndo(`--if-revision=${written}`) }),
+      undoCommands: [
+        onExamined('undo', String(facts.revision), ...words, formatIfCluster(evidence.clusterId)),
+      ],
       undoable:
         value === undefined
           ? { revision: facts.revision, change: 'delete', selection: selectKey(fromBytes(key)) }

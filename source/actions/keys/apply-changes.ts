@@ -19,6 +19,7 @@ import type { CheckBatch, KeysEffect } from '../plans/effects/effect.js';
 import { sumVolumes } from '../plans/effects/write-volume.js';
 import type { KeysOutcome, KeysStep } from '../plans/plan.js';
 import type { StepReport } from '../plans/step-report.js';
+import { createSeal, sealBatch, sealedChangesMin } from './batch-seal.js';
 import type { ChangeIdentity } from './earlier-runs.js';
 import { buildBatch, isApplied, type KeyChange, measureChange } from './key-change.js';
 import type { KeysPorts } from './read-keys.js';
@@ -52,7 +53,6 @@ const batchKeysMax = 100;
 const batchBytesMax = 500_000;
 /** A batch that takes longer makes the next one smaller: etcd reads each value that it compares. */
 const slowBatchMs = 250;
-const slowBatchKeysMin = 10;
 
 const pastTenses = {
   delete: 'deleted',
@@ -70,9 +70,13 @@ export function describeBatches(count: number): string {
 
 export function createKeysStep(work: ChangeWork, ports: KeysPorts): KeysStep {
   const { identity, revision, count, undoneRevision, volume, leases, wayBack } = work;
+  // An undo has no undo, so nothing has to recognize its transactions.
+  const seal = undoneRevision === undefined ? createSeal() : undefined;
   return {
     kind: 'change-keys',
     change: identity.change,
+    seal,
+    isBatched: count > batchKeysMax || (count > 1 && volume.requestBytes > batchBytesMax),
     details: {
       ...identity,
       planned: count,
@@ -81,12 +85,15 @@ export function createKeysStep(work: ChangeWork, ports: KeysPorts): KeysStep {
       ...(work.shortfall !== undefined && { left_out: work.shortfall }),
     },
     effect: { kind: identity.change === 'delete' ? 'deletes-keys' : 'writes-keys', volume, leases, wayBack },
-    perform: (stop, onProgress, checkBatch) => new ChangeRun(work, ports, stop, onProgress, checkBatch).run(),
+    perform: (stop, onProgress, checkBatch) =>
+      new ChangeRun({ ...work, seal }, ports, stop, onProgress, checkBatch).run(),
   };
 }
 
+type SealedWork = ChangeWork & Pick<KeysStep, 'seal'>;
+
 class ChangeRun {
-  readonly #work: ChangeWork;
+  readonly #work: SealedWork;
   readonly #ports: KeysPorts;
   readonly #stop: AbortSignal;
   readonly #onProgress: (progress: StepReport) => void;
@@ -94,7 +101,7 @@ class ChangeRun {
   readonly #retrier: Retrier;
   readonly #witnesses: RunWitnesses;
   readonly #deleted: KeyValue[] = [];
-  readonly #revisions: number[] = [];
+  readonly #writes: KeysOutcome['keys']['writes'][number][] = [];
   #watch: DeletionWatch | undefined;
   /** The most keys that this server has not refused in one request. */
   #keysAccepted = batchKeysMax;
@@ -108,7 +115,7 @@ class ChangeRun {
   #firstSkipped: ByteString | undefined;
 
   constructor(
-    work: ChangeWork,
+    work: SealedWork,
     ports: KeysPorts,
     stop: AbortSignal,
     onProgress: (progress: StepReport) => void,
@@ -169,7 +176,7 @@ class ChangeRun {
     let waiting: readonly KeyChange[] = [];
     for await (const page of this.#work.list(this.#ports)) {
       waiting = [...waiting, ...page];
-      while (this.#countNext(waiting) < waiting.length) {
+      while (this.#countFitting(waiting) + sealedChangesMin <= waiting.length) {
         waiting = await this.#applyNext(waiting);
       }
     }
@@ -178,7 +185,14 @@ class ChangeRun {
     }
   }
 
+  /** Leaves the last transaction enough changes for a seal. */
   #countNext(waiting: readonly KeyChange[]): number {
+    const fitting = this.#countFitting(waiting);
+    const canShare = fitting < waiting.length && waiting.length >= 2 * sealedChangesMin;
+    return canShare ? Math.min(fitting, waiting.length - sealedChangesMin) : fitting;
+  }
+
+  #countFitting(waiting: readonly KeyChange[]): number {
     let bytes = 0;
     const beyond = waiting.findIndex((change, index) => {
       bytes += measureChange(change).requestBytes;
@@ -206,7 +220,7 @@ class ChangeRun {
     }
     const tookMs = this.#ports.nowMs() - startMs;
     const wanted =
-      tookMs > slowBatchMs ? Math.max(slowBatchKeysMin, this.#keysNext >> 1) : this.#keysNext * 2;
+      tookMs > slowBatchMs ? Math.max(sealedChangesMin, this.#keysNext >> 1) : this.#keysNext * 2;
     this.#keysNext = Math.min(this.#keysAccepted, wanted);
     const { count } = this.#work;
     this.#onProgress({
@@ -219,8 +233,12 @@ class ChangeRun {
   }
 
   async #commit(changes: readonly KeyChange[]): Promise<void> {
-    const { revision, keepsDeleted = false } = this.#work;
-    const batch = changes.filter((change) => !this.#wasDeleted(change));
+    const { revision, seal, keepsDeleted = false } = this.#work;
+    this.#watch?.assertComplete();
+    const batch = sealBatch(
+      seal,
+      changes.filter((change) => !this.#wasDeleted(change)),
+    );
     const request = buildBatch(batch, revision, keepsDeleted);
     const options: CallOptions = { checkUnknownHistory: (found) => this.#witnesses.check(found, batch) };
     const { responses, header } = await this.#retrier.call(() =>
@@ -246,7 +264,8 @@ class ChangeRun {
       }
     }
     if (this.#applied > appliedBefore) {
-      this.#revisions.push(this.#lastRevision);
+      const isSealed = this.#applied - appliedBefore >= sealedChangesMin;
+      this.#writes.push({ revision: this.#lastRevision, isSealed });
     }
   }
 
@@ -273,19 +292,15 @@ class ChangeRun {
   }
 
   #end(outcome: KeysOutcome['outcome'], remark: string): KeysOutcome {
-    const end = { applied: this.#applied, revision: this.#lastRevision, revisions: this.#revisions };
+    const end = { applied: this.#applied, revision: this.#lastRevision };
     const keys = {
       changed: this.#changed,
       skipped: this.#skipped,
       isComplete: this.#changed >= this.#work.count,
       end: this.#unanswered > 0 ? undefined : end,
+      writes: this.#writes,
       deleted: this.#deleted,
     };
-    const lack = this.#watch?.lack;
-    const warning =
-      lack === undefined
-        ? ''
-        : `; warning: the undo may have overlooked a key that was created and deleted since its plan, because ${lack}`;
-    return { outcome, message: `${this.#describeCount()}${remark}${warning}`, keys };
+    return { outcome, message: `${this.#describeCount()}${remark}`, keys };
   }
 }

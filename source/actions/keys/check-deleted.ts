@@ -1,13 +1,12 @@
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { replayKeys } from '../../keyspace/history/replay-keys.js';
 import { message } from '../../messages/message.js';
 import { createKeysCommand } from '../../messages/typed-command.js';
 import { selectKey } from '../edit/selection.js';
 import { refuseWrite, type WritePlanResult } from '../edit/write-plan.js';
-import { cautionCheck } from '../plans/plan-checks.js';
 import { listLoggedRuns } from './earlier-runs.js';
 import { EndedLeases } from './former-leases.js';
-import { describeContentCheck } from './later-changes.js';
 import { findLastChange } from './own-undos.js';
 import { countSelected, type KeysPorts } from './read-keys.js';
 
@@ -16,7 +15,7 @@ import { countSelected, type KeysPorts } from './read-keys.js';
  * @param deletedAt the deletion that the plan takes back. Without it, only changes after the plan count
  */
 export async function checkStillDeleted(
-  ports: Pick<KeysPorts, 'client' | 'signal' | 'readAuditLog'>,
+  ports: Parameters<typeof replayKeys>[0] & Pick<KeysPorts, 'readAuditLog'>,
   planned: WritePlanResult,
   key: ByteString,
   deletedAt: number | undefined,
@@ -32,7 +31,7 @@ export async function checkStillDeleted(
   const { revision } = plan.undoable;
   const replay = async (after: number, newest: number) => {
     const { events, lack } = await replayKeys(ports, { prefixes: [], keys: [key] }, { after, newest });
-    return { start: { revision: after, state: undefined }, events: events?.get(key) ?? [], lack };
+    return { start: { revision: after, state: undefined }, events: events.get(key) ?? [], lack };
   };
   const trail = await replay(deletedAt ?? revision, revision);
   const ended = await new EndedLeases(ports).select(trail.events.map(({ state }) => state?.lease ?? 0n));
@@ -41,14 +40,21 @@ export async function checkStillDeleted(
       message`the key was created and deleted again since that deletion, so it is left as it is; see ${createKeysCommand('history', [key])}`,
     );
   }
+  const explainDoubt = (lack: string) =>
+    `another client may have created and deleted the key again, because ${lack}`;
+  if (trail.lack !== undefined) {
+    return refuseWrite(
+      message`${explainDoubt(trail.lack)}; ${createKeysCommand('undelete', [key])} restores it regardless`,
+    );
+  }
   const findDeletion = async () => {
     const newest = (await countSelected(ports.client, selectKey(key), ports.signal)).revision;
-    const last = (await replay(revision, newest)).events.at(-1);
+    const { events, lack } = await replay(revision, newest);
+    if (lack !== undefined) {
+      throw new ExpectedError(`${explainDoubt(lack)}; nothing was written, so plan again`);
+    }
+    const last = events.at(-1);
     return last?.state === undefined ? last?.revision : undefined;
   };
-  const warnings = trail.lack === undefined ? [] : [cautionCheck(describeContentCheck(trail.lack))];
-  return {
-    ...planned,
-    plan: { ...plan, checks: [...plan.checks, ...warnings], steps: [{ ...step, findDeletion }] },
-  };
+  return { ...planned, plan: { ...plan, steps: [{ ...step, findDeletion }] } };
 }

@@ -32,10 +32,15 @@ export async function describeUndo(
     earlier.length === 0
       ? ''
       : ` This resumes ${formatCount(earlier.length, 'unfinished run')}: type each undo, in this order.`;
+  const createUndo = (planned: number, ...proof: readonly string[]) =>
+    onExamined('undo', String(planned), ...words, formatIfCluster(clusterId), ...proof);
   return {
     undo: `Can be undone until rev ${formatNumber(Math.min(...revisions))} is compacted. The undo skips and lists keys that were changed again.${resumed}${compacted}`,
-    undoCommands: revisions.map((each) =>
-      onExamined('undo', String(each), ...words, formatIfCluster(clusterId)),
-    ),
+    undoCommands: [
+      createUndo(revision),
+      ...earlier.map(({ revision: each, printedProof }) =>
+        createUndo(each, ...(printedProof === undefined ? [] : [`--proof=${printedProof}`])),
+      ),
+    ],
   };
 }

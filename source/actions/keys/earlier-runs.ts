@@ -3,7 +3,8 @@
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { KeysStep } from '../plans/plan.js';
-import { parseRevisions, type RevisionRange } from '../plans/revision-ranges.js';
+import { hasRevision, parseRevisions, type RevisionRange } from '../plans/revision-ranges.js';
+import { parseProof, type UndoProof } from '../plans/undo-proof.js';
 
 /** The audit details that all runs of one change share. */
 export type ChangeIdentity<Change = KeysStep['change']> = { readonly change: Change } & Partial<
@@ -21,23 +22,18 @@ export interface LoggedRun {
   readonly applied: number | undefined;
   /** False if it ran to its end, or was undone. */
   readonly isOpen: boolean;
-  /** The revisions that its transactions have made. Undefined if the audit log lacks them. */
-  readonly writes: readonly RevisionRange[] | undefined;
+  /** Has all revisions that the audit log knows, which can be more than a command holds. */
+  readonly proof: UndoProof;
+  /** The proof that its undo command has. Undefined for a run of an earlier release. */
+  readonly printedProof: string | undefined;
   /** For an undo, the revision of the plan that it takes back. */
   readonly undoneRevision: number | undefined;
   /** For the write of a key's earlier state, a revision of that state. */
   readonly restoredRevision: number | undefined;
 }
 
-/** If the revisions of a run are not known, every revision between its plan and its end may be its own. */
-export function hasWritten(
-  { revision, lastRevision = Infinity, writes }: LoggedRun,
-  written: number,
-): boolean {
-  return (writes ?? [[revision + 1, lastRevision]]).some(
-    ([first, last]) => written >= first && written <= last,
-  );
-}
+export const hasWritten = ({ proof }: LoggedRun, revision: number): boolean =>
+  hasRevision(proof.writes, revision);
 
 type Entry = Readonly<Record<string, unknown>>;
 
@@ -101,12 +97,27 @@ function listRunEntries(log: string, clusterId: bigint): readonly Entry[] {
 const readNumber = (entry: Entry | undefined, name: string): number | undefined =>
   typeof entry?.[name] === 'number' ? entry[name] : undefined;
 
+/** The most changes that a transaction of any release has. */
+const batchKeysMax = 100;
+
+/** Returns undefined unless the line proves all revisions of its run. */
 function readWrites(end: Entry): readonly RevisionRange[] | undefined {
-  if (end['applied'] === 0) {
-    return [];
+  const [applied, revision] = [readNumber(end, 'applied'), readNumber(end, 'revision')];
+  if (applied === undefined || applied === 0) {
+    return applied === 0 ? [] : undefined;
   }
-  const revision = readNumber(end, 'revision');
-  return revision === undefined ? parseRevisions(end['revisions']) : [[revision, revision]];
+  return revision === undefined
+    ? (parseRevisions(end['revisions']) ?? inferWrites(end, applied))
+    : [[revision, revision]];
+}
+
+/** Before 0.5.0 a line had only the last revision. That is enough if the run has needed each revision since its plan. */
+function inferWrites(end: Entry, applied: number): readonly RevisionRange[] | undefined {
+  const [planned = 0, last = 0] = [readNumber(end, 'planned_revision'), readNumber(end, 'last_revision')];
+  if (last - planned === Math.ceil(applied / batchKeysMax)) {
+    return [[planned + 1, last]];
+  }
+  return applied === 1 && end['planned'] === 1 ? [[last, last]] : undefined;
 }
 
 /** Two operators may plan the same change at one revision. Their runs then share an undo. */
@@ -116,12 +127,17 @@ function joinRuns(revision: number, lines: readonly Entry[]): LoggedRun {
     ends.map((entry) => entry[name]).filter((value) => typeof value === 'number');
   const isKnown = list('applied').length >= Math.max(ends.length, lines.length - ends.length);
   const writes = ends.map(readWrites);
+  const isComplete = isKnown && writes.every((each) => each !== undefined);
+  const printedProof = lines.map((entry) => entry['proof']).findLast((text) => typeof text === 'string');
+  const printed = parseProof(printedProof ?? '');
+  const known = writes.flatMap((each) => each ?? []).sort(([one], [other]) => one - other);
   return {
     revision,
     lastRevision: isKnown ? Math.max(revision, ...list('last_revision')) : undefined,
     applied: isKnown ? list('applied').reduce((sum, count) => sum + count, 0) : undefined,
     isOpen: !ends.some(isFinished),
-    writes: isKnown && writes.every((each) => each !== undefined) ? writes.flat() : undefined,
+    proof: isComplete || printed === undefined ? { raft: printed?.raft, writes: known, isComplete } : printed,
+    printedProof,
     undoneRevision: readNumber(lines[0], 'undone_revision'),
     restoredRevision: readNumber(lines[0], 'restored_revision'),
   };

@@ -15,12 +15,10 @@ type State = KeyValue | undefined;
 export interface Inversion {
   readonly source: KeyChange['source'];
   readonly courses: readonly KeyCourse[];
-  /** True if the keys were as the change wanted them after the run, and otherwise before it. */
-  readonly wasApplied: boolean;
   /** The keys to set back. For a move, the source comes first. */
   readonly reverted: readonly KeyCourse[];
-  /** A key that another client has changed. Both keys of a move then stay, so that its value is not lost. */
-  readonly foreign: ByteString | undefined;
+  /** A key that must stay as it is. Both keys of a move then stay, so that its value is not lost. */
+  readonly kept?: { readonly key: ByteString; readonly verdict: Exclude<KeyVerdict, 'untouched'> };
 }
 
 const hasValue = (state: State, value: Uint8Array | undefined): boolean =>
@@ -43,15 +41,19 @@ async function invert(
     courses.some(({ before, after }) => !isSameContent(before, after));
   const written = courses.filter(({ before, after }) => before?.modRevision !== after?.modRevision);
   const differing = written.filter(({ before, now }) => !isSameContent(before, now));
-  const inversion = { source, courses, wasApplied: looksApplied, reverted: [], foreign: undefined };
-  if (differing.length === 0 || !looksApplied) {
-    return { ...inversion, foreign: differing[0]?.key };
+  const inversion = { source, courses, reverted: [] };
+  const [first] = differing;
+  if (first === undefined) {
+    return inversion;
+  }
+  if (!looksApplied) {
+    return { ...inversion, kept: { key: first.key, verdict: 'foreign' } };
   }
   // The target of a move counts even if it is as before: another client may have deleted it to finish a job.
   for (const course of written) {
     const verdict = await judgeKey(course, run);
     if (verdict !== 'untouched') {
-      return { ...inversion, wasApplied: verdict !== 'not-by-run', foreign: course.key };
+      return { ...inversion, kept: { key: course.key, verdict } };
     }
   }
   // Such a target is written again. That tells the undo of an earlier change that this key's move was taken back.
@@ -63,7 +65,7 @@ async function judgeKey(course: KeyCourse, { later, endedLeases }: UndoneRun): P
   // A key that has expired with the lease that the run gave it was not deleted by another client.
   const isAsLeft =
     isSameContent(after, now) || (now === undefined && (await endedLeases.has(after?.lease ?? 0n)));
-  return isAsLeft ? later.judge(course, endedLeases) : 'changed-again';
+  return isAsLeft ? later.judge(course, endedLeases) : 'foreign';
 }
 
 const listKeys = ({ put, remove }: KeyChange): readonly ByteString[] =>

@@ -1,15 +1,16 @@
-/** Decides by revisions whether a key was changed again after a run, although it has the content that the run gave it. */
+/** Decides by revisions whether a run has made a key's change, and whether the key was changed again. */
 
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { type ReplayedKeys, replayKeys } from '../../keyspace/history/replay-keys.js';
-import { unaskedChangesMax } from '../../keyspace/history/replay-limit.js';
 import type { KeyRanges } from '../../keyspace/history/replay-revisions.js';
-import { hasWritten, type LoggedRun } from './earlier-runs.js';
+import { hasRevision } from '../plans/revision-ranges.js';
+import type { UndoProof } from '../plans/undo-proof.js';
+import { hasSeal, sealedChangesMin } from './batch-seal.js';
+import type { LoggedRun } from './earlier-runs.js';
 import type { EndedLeases } from './former-leases.js';
 import { isSameContent } from './key-change.js';
 import { findLastChange, getState, type KeyTrail } from './own-undos.js';
-import type { KeysPorts } from './read-keys.js';
 
 /** Revisions, or the states of one key at them: before a run, after it, and now. */
 export interface Moments<T> {
@@ -22,46 +23,42 @@ export interface KeyCourse extends Moments<KeyValue | undefined> {
   readonly key: ByteString;
 }
 
-/** `not-by-run` means that another client made the change that the run had planned. */
-export type KeyVerdict = 'untouched' | 'changed-again' | 'not-by-run';
+/** A key is `foreign` if another client has changed it, and `unproven` if that cannot be ruled out. */
+export type KeyVerdict = 'untouched' | 'foreign' | 'unproven';
 
 interface Subject {
   readonly ranges: KeyRanges;
   readonly revisions: Moments<number>;
-  /** Undefined if the audit log lacks the run. */
-  readonly run: LoggedRun | undefined;
+  readonly proof: UndoProof;
   /** All runs of the audit log. */
   readonly runs: readonly LoggedRun[];
+  /** True to count an unproven key as untouched. */
+  readonly allowsUnproven: boolean;
 }
 
-export const isNextVersion = (before: KeyValue | undefined, after: KeyValue): boolean =>
+/** Says of each revision that is large enough for a seal whether it has the run's seal. */
+type Seals = ReadonlyMap<number, boolean>;
+
+type Replay = ReplayedKeys & { readonly seals: Seals };
+
+const isNextVersion = (before: KeyValue | undefined, after: KeyValue): boolean =>
   before === undefined
     ? after.version === 1
     : after.createRevision === before.createRevision && after.version === before.version + 1;
 
-export const missingRun = 'your audit log on this host lacks that run';
-
-/** The warning of a plan that cannot judge by revisions. */
-export const describeContentCheck = (lack: string): string =>
-  `only contents are compared, because ${lack}: the undo overlooks a write of the same value, and a key that was created and deleted`;
-
 export class LaterChanges {
-  /** Says why a key was judged by its content alone. Safe text that can follow "because". */
-  lack: string | undefined;
-  readonly #ports: Pick<KeysPorts, 'client' | 'signal'>;
+  /** Says why the first unproven key is unproven. Safe text that can follow "because". */
+  doubt: string | undefined;
+  readonly #ports: Parameters<typeof replayKeys>[0];
   readonly #subject: Subject;
-  #replay: Promise<ReplayedKeys & { readonly start: 'before' | 'after' }> | undefined;
+  /** True if no other client has written between the run's first and last revision, so that this part needs no replay. */
+  readonly #isUninterrupted: boolean;
+  #replay: Promise<Replay> | undefined;
 
-  /** @param ports has a client that does not read the WAL */
-  constructor(ports: Pick<KeysPorts, 'client' | 'signal'>, subject: Subject) {
+  constructor(ports: Parameters<typeof replayKeys>[0], subject: Subject) {
     this.#ports = ports;
     this.#subject = subject;
-  }
-
-  /** Returns the revision of the key's first change after the plan, if the history shows it. */
-  async findFirstRevision(key: ByteString): Promise<number | undefined> {
-    const { start, events } = await this.#replayOnce();
-    return start === 'before' ? events?.get(key)?.[0]?.revision : undefined;
+    this.#isUninterrupted = subject.proof.isComplete && subject.proof.writes.length === 1;
   }
 
   /**
@@ -69,82 +66,87 @@ export class LaterChanges {
    * @param course a key that has the content that the run gave it, or has expired with the run's lease
    */
   async judge(course: KeyCourse, leases: EndedLeases): Promise<KeyVerdict> {
-    const { run, runs, revisions } = this.#subject;
-    if (run !== undefined && course.after !== undefined && !hasWritten(run, course.after.modRevision)) {
-      return 'not-by-run';
+    const { proof, revisions } = this.#subject;
+    if (proof.isComplete && course.after && !hasRevision(proof.writes, course.after.modRevision)) {
+      return 'foreign';
     }
-    if (this.#hasOnlyOneChange(course) || (run === undefined && course.now === undefined)) {
+    if (this.#hasOnlyOwnChange(course)) {
       return 'untouched';
     }
-    const { start, events: all, lack } = await this.#replayOnce();
-    this.lack ??= lack;
-    const events = all?.get(course.key) ?? [];
-    if (events.length === 0) {
-      return 'untouched';
+    this.#replay ??= this.#readReplay();
+    const { events: all, seals, lack } = await this.#replay;
+    const start = this.#isUninterrupted ? 'after' : 'before';
+    const trail = {
+      start: { revision: revisions[start], state: course[start] },
+      events: all.get(course.key) ?? [],
+    };
+    const last = await this.#findLastChange(trail, course, leases);
+    const verdict = this.#judgeTrail(trail, last, seals);
+    if (lack !== undefined && (verdict !== 'foreign' || trail.events.length === 0)) {
+      return this.#doubt(lack);
     }
-    const trail = { start: { revision: revisions[start], state: course[start] }, events };
-    const { after, now } = course;
-    const ofLaterRuns = events.map(({ state }) => state?.lease ?? 0n).filter((id) => id !== after?.lease);
+    return verdict === 'unproven' ? this.#doubt("nothing tells the change from another client's") : verdict;
+  }
+
+  #judgeTrail(trail: KeyTrail, last: number, seals: Seals): KeyVerdict {
+    if (this.#isUninterrupted) {
+      return last < 0 ? 'untouched' : 'foreign';
+    }
+    const { writes, isComplete } = this.#subject.proof;
+    const own = trail.events.findIndex(
+      ({ revision }) => seals.get(revision) === true || hasRevision(writes, revision),
+    );
+    if (own < 0) {
+      const lacksSeal = seals.get(trail.events[0]?.revision ?? 0) === false;
+      return isComplete || lacksSeal || last > 0 ? 'foreign' : 'unproven';
+    }
+    // The undo restores the state before the run, which is outdated if the key was changed before the run reached it.
+    return own === last && isSameContent(getState(trail, own - 1), trail.start.state)
+      ? 'untouched'
+      : 'foreign';
+  }
+
+  /** Returns the index of the last event that this user has not taken back. The expiry of the run's lease is no change. */
+  async #findLastChange(trail: KeyTrail, { after, now }: KeyCourse, leases: EndedLeases): Promise<number> {
+    const { runs } = this.#subject;
+    const ofLaterRuns = trail.events
+      .map(({ state }) => state?.lease ?? 0n)
+      .filter((id) => id !== after?.lease);
     const ended = await leases.select(ofLaterRuns);
     const newest = findLastChange(trail, runs, ended);
-    const hasExpired = after !== undefined && now === undefined;
-    const last = hasExpired
-      ? findLastChange({ ...trail, events: events.slice(0, newest) }, runs, ended)
+    return after !== undefined && now === undefined
+      ? findLastChange({ ...trail, events: trail.events.slice(0, newest) }, runs, ended)
       : newest;
-    if (start === 'after') {
-      return last < 0 ? 'untouched' : 'changed-again';
-    }
-    return run === undefined ? this.#judgeUnlogged(trail, last) : judgeLogged(trail, last, run);
   }
 
-  /** Later changes may be this operator's own changes and undos from another host. But a repeated content counts as a change. */
-  #judgeUnlogged(trail: KeyTrail, last: number): KeyVerdict {
-    if (last < 0 || isSameContent(getState(trail, last - 1), getState(trail, last))) {
-      return last === 0 ? 'untouched' : 'changed-again';
-    }
-    if (last > 0) {
-      this.lack ??= missingRun;
-    }
-    return 'untouched';
+  #doubt(reason: string): KeyVerdict {
+    this.doubt ??= reason;
+    return this.#subject.allowsUnproven ? 'untouched' : 'unproven';
   }
 
-  #hasOnlyOneChange({ before, after, now }: KeyCourse): boolean {
-    const { run, revisions } = this.#subject;
-    const [first, last] = run?.writes?.[0] ?? [];
-    if (first === revisions.before + 1 && last === revisions.now) {
+  #hasOnlyOwnChange({ before, now }: KeyCourse): boolean {
+    const { proof, revisions } = this.#subject;
+    if (this.#isUninterrupted && revisions.after === revisions.now) {
       return true;
     }
-    // A first version may also follow the deletion of the run's own key.
-    const isAnchored = before !== undefined || run?.lastRevision !== undefined;
     return (
-      isAnchored && now !== undefined && now.modRevision === after?.modRevision && isNextVersion(before, now)
+      now !== undefined &&
+      hasRevision(proof.writes, now.modRevision) &&
+      (this.#isUninterrupted || isNextVersion(before, now))
     );
   }
 
-  /** A run can be too large to replay, or partly compacted. The history after its end then has to do. */
-  #replayOnce() {
-    const { ranges, revisions, run } = this.#subject;
-    const replayFrom = async (start: 'before' | 'after') => ({
-      ...(await replayKeys(this.#ports, ranges, { after: revisions[start], newest: revisions.now })),
-      start,
-    });
-    const replay = async () => {
-      const whole = (run?.applied ?? 0) > unaskedChangesMax ? undefined : await replayFrom('before');
-      const isFinal = whole?.events !== undefined || run?.lastRevision === undefined;
-      return whole !== undefined && isFinal ? whole : replayFrom('after');
-    };
-    this.#replay ??= replay();
-    return this.#replay;
+  async #readReplay(): Promise<Replay> {
+    const { ranges, revisions, proof } = this.#subject;
+    const after = this.#isUninterrupted ? revisions.after : revisions.before;
+    const replayed = await replayKeys(this.#ports, ranges, { after, newest: revisions.now });
+    const seals = new Map<number, boolean>();
+    for (const { revision, keys } of replayed.batches) {
+      // Only the deletions of a move have the seal's order.
+      if (proof.seal !== undefined && keys.length >= sealedChangesMin && seals.get(revision) !== true) {
+        seals.set(revision, hasSeal(proof.seal, keys));
+      }
+    }
+    return { ...replayed, seals };
   }
-}
-
-function judgeLogged(trail: KeyTrail, last: number, run: LoggedRun): KeyVerdict {
-  const own = trail.events.findIndex(({ revision }) => hasWritten(run, revision));
-  if (own < 0) {
-    return 'not-by-run';
-  }
-  // The undo restores the state of the plan, which is outdated if the key was changed before the run reached it.
-  return own === last && isSameContent(getState(trail, own - 1), trail.start.state)
-    ? 'untouched'
-    : 'changed-again';
 }

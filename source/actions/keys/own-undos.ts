@@ -53,7 +53,7 @@ function findFirstUndone({ start, events }: KeyTrail, run: LoggedRun, runs: read
     return -1;
   }
   // Other clients may have changed the key between the plan of the undone run and its write.
-  const undone = runs.filter(({ revision }) => revision === run.undoneRevision);
+  const undone = runs.filter(({ revision, proof }) => revision === run.undoneRevision && proof.isComplete);
   return events.findIndex(
     ({ revision }) =>
       revision > target && (undone.length === 0 || undone.some((each) => hasWritten(each, revision))),
@@ -73,6 +73,6 @@ function findBeforeExpiry(
     endedLeases.has(creation.state.lease) &&
     getState(trail, index) === undefined &&
     getState(trail, index - 2) === undefined &&
-    runs.some((run) => run.lastRevision !== undefined && hasWritten(run, creation.revision));
+    runs.some((run) => hasWritten(run, creation.revision));
   return hasExpired ? index - 2 : undefined;
 }

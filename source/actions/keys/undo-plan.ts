@@ -1,17 +1,21 @@
-import { type ByteString, sharedLength } from '../../base/bytes/byte-string.js';
+import { type ByteString, sharedLength, toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import type { GapTally } from '../../keyspace/history/log/gap-tally.js';
 import type { Past } from '../../keyspace/history/log/past.js';
 import { BeyondReachError, UnknownPastError } from '../../keyspace/history/log/past-errors.js';
 import type { KeyRanges } from '../../keyspace/history/replay-revisions.js';
-import { message, type Text } from '../../messages/message.js';
-import { createKeysCommand, onExamined } from '../../messages/typed-command.js';
-import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
+import { renderForCaller } from '../../messages/caller.js';
+import { joinTexts, message, type Text } from '../../messages/message.js';
+import { createKeysCommand, type EtcdscopeCommand, onExamined } from '../../messages/typed-command.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { describeMissingMembers, listStatuses } from '../../triage/etcd/responding-members.js';
 import { findSharedPrefix, type KeySelection, nameKey, selectKey } from '../edit/selection.js';
 import { confirmationFor } from '../plans/confirmation.js';
+import { checkHistory } from '../plans/effects/way-back.js';
 import { describeOtherCluster } from '../plans/if-cluster.js';
-import { type PlanCheck, type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js';
+import { type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
+import type { UndoProof } from '../plans/undo-proof.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { type ChangeWork, createKeysStep, describeBatches } from './apply-changes.js';
 import {
@@ -22,33 +26,25 @@ import {
   type LoggedRun,
   listLoggedRuns,
 } from './earlier-runs.js';
+import { findRestore } from './find-restore.js';
 import { EndedLeases } from './former-leases.js';
 import { type Inversion, invertChanges, toChange, type UndoneRun } from './invert-changes.js';
 import type { KeyChange } from './key-change.js';
 import { KeyGuard } from './key-guard.js';
-import { describeContentCheck, LaterChanges, missingRun } from './later-changes.js';
+import { LaterChanges } from './later-changes.js';
 import { PutTally } from './put-tally.js';
 import { countSelected, type KeysPorts } from './read-keys.js';
 import { type DeletionWatch, watchDeletions } from './watch-deletions.js';
-
-interface RunEnd {
-  readonly revision: number;
-  /** True if the audit log has both the revision of the plan and this revision. */
-  readonly isExact: boolean;
-}
 
 /** A change as it was planned at a revision. */
 export interface PlannedChange<Identity = ChangeIdentity> {
   readonly identity: Identity;
   /** All keys that it may have changed. The user may read them. */
   readonly parts: readonly KeySelection[];
-  /** True for a put or del of one key whose revision may come from a dry run before the logged run. */
-  readonly isSingle?: boolean;
-  /** The revision that a put has made, if the command names it. */
-  readonly written?: number | undefined;
+  /** @param end the revision after the run */
   readonly list: (
     ports: KeysPorts,
-    end?: RunEnd,
+    end?: number,
   ) => AsyncIterable<readonly KeyChange[]> | Iterable<readonly KeyChange[]>;
 }
 
@@ -59,6 +55,12 @@ export interface UndoRequest extends PlannedChange<LoggedIdentity> {
   /** The cluster id that the command names. Not safe text. */
   readonly cluster?: string | undefined;
   readonly allowsOtherCluster?: boolean;
+  /** Without it, the audit log must have the run. */
+  readonly proof?: UndoProof | undefined;
+  /** True to take back a key that looks as the run left it, although another client may have changed it. */
+  readonly allowsUnproven?: boolean;
+  /** The command that asks for this undo. */
+  readonly command?: EtcdscopeCommand | undefined;
 }
 
 const nouns = {
@@ -94,6 +96,11 @@ function advise(request: UndoRequest): Text {
   }
 }
 
+function offerUnproven({ command }: UndoRequest): Text {
+  const words = [...(command?.words ?? ['undo']), '--allow-unproven'];
+  return message`if no other client has changed these keys, run ${onExamined(...words)}`;
+}
+
 /** The client and the reads continue in the WAL where etcd has compacted a revision. */
 interface UndoPorts extends KeysPorts {
   readonly past: Past;
@@ -114,16 +121,13 @@ export async function prepareUndo(
   if (evidence.clusterId === undefined) {
     return refusePlan(describeMissingMembers(evidence));
   }
-  const found = await findRun(ports, request, evidence.clusterId);
+  const found = await findRun(ports, request, evidence.clusterId, evidence);
   if ('reason' in found) {
     return found;
   }
-  const {
-    run,
-    revisions: { after, now },
-    later,
-  } = found;
-  const undo = new Undo(request, found, run?.revision === revision && after === run.lastRevision);
+  const { proof, revisions, later } = found;
+  const { now } = revisions;
+  const undo = new Undo(request, found);
   const guard = new KeyGuard(await ports.client.auth.limits());
   const lack = await surveyPast(undo, ports, guard);
   if (lack !== undefined) {
@@ -135,28 +139,27 @@ export async function prepareUndo(
   const shortfall = undo.describeShortfall();
   if (count === 0) {
     return shortfall === undefined
-      ? { kind: 'needless', reason: explainNeedless(request, run) }
+      ? { kind: 'needless', reason: explainNeedless(request, proof) }
       : refusePlan(shortfall);
   }
   const verdict = await guard.judge(ports, request.bypasses);
   if ('reason' in verdict) {
     return verdict;
   }
-  const doubt = later.lack ?? (run === undefined && identity.change !== 'put' ? missingRun : undefined);
   const work: ChangeWork = {
     // A full database accepts deletions.
     identity: { change: puts.total === 0 ? 'delete' : 'restore' },
     revision: now,
-    undoneRevision: run?.revision ?? revision,
+    undoneRevision: revision,
     count,
-    shortfall,
+    shortfall: shortfall && renderForCaller(shortfall),
     volume: puts.volume,
     leases: [...puts.leases],
     wayBack: { revision: ports.past.reach === undefined ? revision : now, isOnlyCopy: false },
     list: (running) => undo.list(running),
     ...(puts.created > 0 && {
       watchDeletions: (running) =>
-        watchSincePlan({ ...running, client: ports.past.storedClient }, request, now),
+        watchSincePlan({ ...running, client: ports.past.storedClient, past: ports.past }, request, now),
     }),
   };
   return {
@@ -166,12 +169,13 @@ export async function prepareUndo(
       title: `Undo the ${nouns[identity.change]} of ${formatCount(count, 'key')} after ${rev}`,
       happens: [
         `${formatCount(puts.created, 'key')} created again, ${formatNumber(puts.total - puts.created)} set back, ${formatNumber(puts.removed)} deleted.`,
-        `Values and leases are taken from ${rev}. A key that is changed after rev ${formatNumber(now)} stays.${describeBatches(count)}`,
+        `Values and leases are taken from rev ${formatNumber(revisions.before)}. A key that is changed after rev ${formatNumber(now)} stays.${describeBatches(count)}`,
       ],
       sameAs: [],
       checks: [
-        ...(run === undefined ? checkUnloggedPut(request) : checkAuthor(run, undo.applied, after)),
-        ...(doubt === undefined ? [] : [cautionCheck(describeContentCheck(doubt))]),
+        ...(request.allowsUnproven === true && later.doubt !== undefined
+          ? [cautionCheck(`this may take back another client's change, because ${later.doubt}`)]
+          : []),
         ...(shortfall === undefined ? [] : [cautionCheck(shortfall)]),
         ...(verdict.isKubernetes
           ? [cautionCheck('this bypasses the API server: controllers act on each key')]
@@ -187,52 +191,74 @@ export async function prepareUndo(
   };
 }
 
-/** Finds the run in the audit log, or else the revisions between which it must lie. */
+/** Finds the revisions of the run, from the command and the audit log. */
 async function findRun(
   ports: UndoPorts,
   request: UndoRequest,
   clusterId: bigint,
-): Promise<RefusedPlan | (UndoneRun & { readonly run: LoggedRun | undefined })> {
-  const { revision, identity } = request;
+  evidence: ClusterEvidence,
+): Promise<RefusedPlan | (UndoneRun & { readonly proof: UndoProof })> {
+  const { revision, identity, allowsUnproven = false } = request;
   const log = await ports.readAuditLog();
   const other = findOtherCluster(request, log, clusterId);
   if (other !== undefined && request.allowsOtherCluster !== true) {
     return refusePlan(`${other}: check the context, or add --allow-other-cluster`);
   }
+  const run = findLoggedRuns(log, clusterId, identity).find((each) => each.revision === revision);
+  const known = chooseProof(request.proof, run);
+  const proof = known ?? { writes: [], isComplete: false };
   const now = await readRevision(ports, request);
-  if (revision > now) {
+  const stored = { client: ports.past.storedClient, past: ports.past, signal: ports.signal };
+  const restore = findRestore({
+    planned: revision,
+    proof,
+    revision: now,
+    statuses: listStatuses(evidence),
+    otherClusterId: other === undefined ? undefined : clusterId,
+    isCompacted: (await checkHistory(stored, revision, toBytes(getFirstKey(request) || '\0'))).length > 0,
+  });
+  if (restore !== undefined) {
     return refusePlan(
-      `the cluster is at rev ${formatNumber(now)}, before rev ${formatNumber(revision)}: check the revision and the cluster`,
+      message`${restore}, so it may have been restored from a backup that lacks this ${nouns[identity.change]}; ${advise(request)}`,
     );
   }
-  const runs = findLoggedRuns(log, clusterId, identity);
-  const exact = runs.find((each) => each.revision === revision);
-  const run =
-    exact ?? runs.find((each) => request.isSingle && each.revision > revision && each.applied !== 0);
-  const isPut = identity.change === 'put';
-  const isLoggedElsewhere = other !== undefined && findClusterOfRun(log, revision, identity) !== undefined;
-  if (isPut && request.isSingle && run === undefined && !isLoggedElsewhere) {
+  if (known === undefined && !allowsUnproven) {
     return refusePlan(
-      message`your audit log on this host lacks this put, so it cannot be told from another client's write; ${advise(request)}`,
+      message`neither --proof nor your audit log on this host shows that this ${nouns[identity.change]} was made; ${offerUnproven(request)}`,
     );
   }
-  const next = runs.find((each) => each.revision > (run?.revision ?? revision));
-  const end = request.written ?? run?.lastRevision;
-  const latest = { before: revision, after: Math.min(end ?? next?.revision ?? now, now), now };
-  const ranges = coverParts(request.parts);
-  const stored = { client: ports.past.storedClient, signal: ports.signal };
-  const subject = { ranges, revisions: latest, run, runs: listLoggedRuns(log, clusterId) };
-  const later = new LaterChanges(stored, subject);
-  // A put is guarded by the key's revision, so it can only be the key's first change after the plan.
-  const first = isPut && end === undefined ? await later.findFirstRevision(getFirstKey(request)) : undefined;
-  const after = Math.min(first ?? now, latest.after);
-  return { run, revisions: { ...latest, after }, later, endedLeases: new EndedLeases(ports) };
+  const [first, last] = [proof.writes[0]?.[0] ?? revision + 1, proof.writes.at(-1)?.[1] ?? revision];
+  const revisions = proof.isComplete
+    ? { before: first - 1, after: last, now }
+    : { before: revision, after: now, now };
+  const runs = listLoggedRuns(log, clusterId);
+  const later = new LaterChanges(stored, {
+    ranges: coverParts(request.parts),
+    revisions,
+    proof,
+    runs,
+    allowsUnproven,
+  });
+  return { proof, revisions, later, endedLeases: new EndedLeases(ports) };
 }
 
-async function watchSincePlan(ports: KeysPorts, request: UndoRequest, after: number): Promise<DeletionWatch> {
+/** The audit log has all revisions of a run whose command was printed before its end, or had no room for them. */
+function chooseProof(given: UndoProof | undefined, run: LoggedRun | undefined): UndoProof | undefined {
+  if (given === undefined || run === undefined) {
+    return given ?? run?.proof;
+  }
+  const isSameRun = run.proof.raft?.index === given.raft?.index;
+  return isSameRun && !given.isComplete ? run.proof : given;
+}
+
+async function watchSincePlan(
+  ports: KeysPorts & Pick<UndoPorts, 'past'>,
+  request: UndoRequest,
+  after: number,
+): Promise<DeletionWatch> {
   const { retry = (read) => read() } = ports;
   const newest = await retry(() => readRevision(ports, request));
-  return watchDeletions(ports, coverParts(request.parts), { after, newest });
+  return watchDeletions(ports, coverParts(request.parts), { after, newest }, request.allowsUnproven === true);
 }
 
 /** Returns the beginning of a refusal if the command, or else the audit log, places the change on another cluster. */
@@ -260,19 +286,20 @@ function coverParts(parts: readonly KeySelection[]): KeyRanges {
     return { prefixes: [shared], keys: [] };
   }
   const prefixes = [...new Set(parts.filter(({ kind }) => kind !== 'key').map(findSharedPrefix))];
+  const keys = new Set(parts.filter(({ kind }) => kind === 'key').map(({ from }) => from));
   return {
     // Watches that overlap would deliver an event twice.
     prefixes: prefixes.filter((one) => !prefixes.some((other) => other !== one && one.startsWith(other))),
-    keys: [...new Set(parts.filter(({ kind }) => kind === 'key').map(({ from }) => from))],
+    keys: [...keys].filter((key) => !prefixes.some((prefix) => key.startsWith(prefix))),
   };
 }
 
-/** The revision of a request is the revision before its change, so the audit log has to name the change's own. */
+/** The revision of a request is the revision before its change, so the proof has to name the change's own. */
 export function explainNeedless(
   { identity, revision }: Pick<UndoRequest, 'identity' | 'revision'>,
-  run: Pick<LoggedRun, 'applied' | 'lastRevision'> | undefined,
+  { writes, isComplete }: UndoProof,
 ): string {
-  const written = run?.applied ? run.lastRevision : undefined;
+  const written = isComplete ? writes.at(-1)?.[1] : undefined;
   const when =
     written === undefined ? `after rev ${formatNumber(revision)}` : `at rev ${formatNumber(written)}`;
   return `the ${nouns[identity.change]} ${when} has left no change to undo`;
@@ -294,67 +321,36 @@ async function surveyPast(undo: Undo, ports: UndoPorts, guard: KeyGuard): Promis
   return ports.gaps.keyCount === 0 ? undefined : ports.gaps.describe(namedKeysMax).join(' ');
 }
 
-/** Only `--allow-other-cluster` lets a put be undone that neither the command nor the audit log proves. */
-function checkUnloggedPut({ identity, written }: UndoRequest): readonly PlanCheck[] {
-  const text = "your audit log has this put on another cluster, so this may undo another client's write";
-  return identity.change === 'put' && written === undefined ? [cautionCheck(text)] : [];
-}
-
-/** Another client may have made a change that the run would have made, too. */
-function checkAuthor(run: LoggedRun, found: number, after: number): readonly PlanCheck[] {
-  if (run.applied === undefined) {
-    return [
-      cautionCheck(
-        `this host's audit log does not say where that run ended: if another client made the same change to a key up to rev ${formatNumber(after)}, that is undone, too`,
-      ),
-    ];
-  }
-  const counts = `that run changed ${formatCount(run.applied, 'key')}, and ${formatNumber(found)} changed in that way while it ran`;
-  if (found === run.applied) {
-    return [];
-  }
-  return [
-    cautionCheck(
-      found > run.applied
-        ? `${counts}: another client's changes are undone, too`
-        : `${counts}: the rest was changed again, or is not in this command`,
-    ),
-  ];
-}
-
 /** Keys that stay as they are, for one reason. */
 interface LeftOut {
   count: number;
   readonly first: ByteString;
 }
 
+type LeftOutReason = 'foreign' | 'unproven' | 'expired';
+
 class Undo {
   readonly puts = new PutTally();
-  /** The number of changes of the run that were found. */
-  applied = 0;
-  /** The number of them that can be undone. */
+  /** The number of changes that can be undone. */
   count = 0;
   readonly #request: UndoRequest;
   readonly #run: UndoneRun;
-  readonly #end: RunEnd;
-  readonly #leftOut = new Map<string, LeftOut>();
+  readonly #leftOut = new Map<LeftOutReason, LeftOut>();
 
-  constructor(request: UndoRequest, run: UndoneRun, isEndExact: boolean) {
-    this.#end = { revision: run.revisions.after, isExact: isEndExact };
+  constructor(request: UndoRequest, run: UndoneRun) {
     this.#request = request;
     this.#run = run;
   }
 
   async survey(ports: KeysPorts, guard: KeyGuard): Promise<void> {
     let compared = 0;
-    for await (const page of invertChanges(ports, this.#request.list(ports, this.#end), this.#run)) {
+    for await (const page of this.#invert(ports)) {
       for (const inversion of page) {
-        this.applied += Number(inversion.wasApplied);
         const expired = await this.#findExpired(inversion);
-        if (inversion.foreign !== undefined) {
-          this.#leaveOut('another client has changed it', inversion.foreign);
+        if (inversion.kept !== undefined) {
+          this.#leaveOut(inversion.kept.verdict, inversion.kept.key);
         } else if (expired !== undefined) {
-          this.#leaveOut('its lease has ended', expired);
+          this.#leaveOut('expired', expired);
         } else {
           this.#add(inversion, guard);
         }
@@ -365,7 +361,7 @@ class Undo {
   }
 
   async *list(ports: KeysPorts): AsyncGenerator<readonly KeyChange[]> {
-    for await (const page of invertChanges(ports, this.#request.list(ports, this.#end), this.#run)) {
+    for await (const page of this.#invert(ports)) {
       const changes: KeyChange[] = [];
       for (const inversion of page) {
         if (inversion.reverted.length > 0 && (await this.#findExpired(inversion)) === undefined) {
@@ -376,13 +372,24 @@ class Undo {
     }
   }
 
-  describeShortfall(): string | undefined {
-    const texts = Array.from(
+  describeShortfall(): Text | undefined {
+    const reasons = {
+      foreign: 'another client has changed it',
+      unproven: this.#run.later.doubt,
+      expired: 'its lease has ended',
+    };
+    const text = Array.from(
       this.#leftOut,
       ([reason, { count, first }]) =>
-        `left as it is, because ${reason}: ${nameKey(first)}${count === 1 ? '' : ` and ${formatCount(count - 1, 'more key')}`}`,
-    );
-    return texts.join('; ') || undefined;
+        `left as it is, because ${reasons[reason]}: ${nameKey(first)}${count === 1 ? '' : ` and ${formatCount(count - 1, 'more key')}`}`,
+    ).join('; ');
+    return this.#leftOut.has('unproven')
+      ? joinTexts([text, '; ', offerUnproven(this.#request)])
+      : text || undefined;
+  }
+
+  #invert(ports: KeysPorts): AsyncIterable<readonly Inversion[]> {
+    return invertChanges(ports, this.#request.list(ports, this.#run.revisions.after), this.#run);
   }
 
   #add({ source, reverted }: Inversion, guard: KeyGuard): void {
@@ -397,7 +404,7 @@ class Undo {
     }
   }
 
-  #leaveOut(reason: string, key: ByteString): void {
+  #leaveOut(reason: LeftOutReason, key: ByteString): void {
     const keys = this.#leftOut.get(reason) ?? { count: 0, first: key };
     keys.count += 1;
     this.#leftOut.set(reason, keys);

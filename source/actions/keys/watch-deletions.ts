@@ -8,33 +8,39 @@ import {
   listWatchRanges,
   type RevisionSpan,
 } from '../../keyspace/history/replay-revisions.js';
-import type { KeysPorts } from './read-keys.js';
+import { CheckFailure } from '../plans/effects/batch-checks.js';
 
 export interface DeletionWatch {
   /** Grows until `cancel` is called. */
   readonly deleted: ReadonlySet<ByteString>;
-  /** Set if the span could not be replayed. Safe text that can follow "because". */
-  readonly lack: string | undefined;
+  /** @throws CheckFailure if a deletion may have been missed */
+  assertComplete(): void;
   cancel(): void;
 }
 
 /** Collects the keys that were deleted in the span, and the keys that are deleted after it. */
 export async function watchDeletions(
-  ports: Pick<KeysPorts, 'client' | 'signal'>,
+  ports: Parameters<typeof replayKeys>[0],
   ranges: KeyRanges,
   span: RevisionSpan,
+  allowsUnproven: boolean,
 ): Promise<DeletionWatch> {
   const deleted = new Set<ByteString>();
+  let lack: string | undefined;
   const options = { startRevision: span.newest + 1, filters: [Filter.NOPUT], signal: ports.signal };
   const watches = listWatchRanges(ranges).map((range) =>
     ports.client.watch({ ...range, ...options }, (message) => {
+      if (message.kind === 'hole' || message.kind === 'refused') {
+        lack = 'the watch for deletions has missed revisions';
+      }
       for (const { kv } of message.kind === 'events' ? message.events : []) {
         deleted.add(fromBytes(kv?.key ?? new Uint8Array()));
       }
     }),
   );
-  const { events, lack } = await replayKeys(ports, ranges, span);
-  for (const [key, ofKey] of events ?? []) {
+  const replayed = await replayKeys(ports, ranges, span);
+  lack ??= replayed.lack;
+  for (const [key, ofKey] of replayed.events) {
     if (ofKey.some(({ state }) => state === undefined)) {
       deleted.add(key);
     }
@@ -44,5 +50,10 @@ export async function watchDeletions(
       watch.cancel();
     }
   };
-  return { deleted, lack: events === undefined ? lack : undefined, cancel };
+  const assertComplete = (): void => {
+    if (lack !== undefined && !allowsUnproven) {
+      throw new CheckFailure(`${lack}, so another client may have deleted a key since the plan`);
+    }
+  };
+  return { deleted, assertComplete, cancel };
 }

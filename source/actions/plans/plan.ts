@@ -82,12 +82,8 @@ export interface MaintenancePlan {
   readonly checks: readonly PlanCheck[];
   /** Says whether the action can be undone, or what is lost. It names no shortcut. */
   readonly undo: Text;
+  /** They are shown only for a run, with its proof: see `settleUndo`. */
   readonly undoCommands?: readonly TypedCommand[];
-  /**
-   * Set for a put. Its `undoCommands` need the audit log, which alone shows that the put was made. This command names
-   * the revision of the write instead, so it works on any host.
-   */
-  readonly createUndoCommand?: (written: number) => TypedCommand;
   /** Set if the undo planner can revert the change. */
   readonly undoable?: UndoableChange | undefined;
   /**
@@ -298,6 +294,10 @@ export interface HostStep {
 export interface KeysStep {
   readonly kind: 'change-keys';
   readonly change: 'delete' | 'copy' | 'move' | 'import' | 'restore';
+  /** Lets an undo recognize the run's transactions. Undefined for an undo. */
+  readonly seal: string | undefined;
+  /** True if the changes need more than one transaction. */
+  readonly isBatched: boolean;
   /** For the audit log. Safe text. */
   readonly details: Readonly<Record<string, string | number>>;
   readonly effect: KeysEffect;
@@ -321,13 +321,10 @@ export interface KeysOutcome {
     readonly isComplete: boolean;
     /** True if the step counts as failed only because its plan has left keys out. */
     readonly isPartial?: boolean;
-    /**
-     * The changes that had an effect, the revision of the last transaction, and the revisions that the run has made.
-     * Undefined if a response was lost.
-     */
-    readonly end:
-      | { readonly applied: number; readonly revision: number; readonly revisions: readonly number[] }
-      | undefined;
+    /** The changes that had an effect, and the revision of the last transaction. Undefined if a response was lost. */
+    readonly end: { readonly applied: number; readonly revision: number } | undefined;
+    /** The revisions that responses have shown to be the run's. An undo can also recognize a sealed revision by itself. */
+    readonly writes: readonly { readonly revision: number; readonly isSealed: boolean }[];
     /** Empty unless the plan asks for them. */
     readonly deleted: readonly KeyValue[];
   };

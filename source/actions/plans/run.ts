@@ -18,11 +18,12 @@ import { canRun, changesCluster, type MaintenancePlan, type PlanStep } from './p
 import { describeRemainingSpace } from './remaining-space.js';
 import { formatRevisions } from './revision-ranges.js';
 import { findDropReason } from './same-cluster.js';
-import { settleUndo } from './settle-undo.js';
+import { openUndo, settleLastStep } from './settle-undo.js';
 import { type GatePorts, StepGate, type StepObstacle } from './step-gate.js';
 import { kindOf } from './step-kinds.js';
 import type { StepReport } from './step-report.js';
 import type { PerformedStep, StepOutcome, StepRun } from './steps.js';
+import { formatProof } from './undo-proof.js';
 
 export interface MaintenancePorts extends GatePorts {
   readonly client: GatePorts['client'] & StepRun['ports']['client'];
@@ -229,16 +230,20 @@ function confirmationEntry(plan: MaintenancePlan, atMs: number): AuditEntry {
       steps: plan.steps.length,
       // A run that is killed leaves only this line, and its undo needs the revision.
       ...plan.steps.find((step) => step.kind === 'change-keys' || step.kind === 'write')?.details,
-      ...undoField(plan),
+      ...describeUndo(openUndo(plan)),
       ...(plan.replacement === undefined ? {} : replacementDetails(plan.replacement)),
     },
   };
 }
 
-const undoField = ({ undoCommands = [] }: MaintenancePlan) =>
-  undoCommands.length > 0 && {
-    undo: undoCommands.map((command) => commandText(command, noCommandFlags)).join('\n'),
+function describeUndo(plan: MaintenancePlan | undefined): AuditEntry['details'] {
+  const commands = plan?.undoCommands?.map((command) => commandText(command, noCommandFlags)) ?? [];
+  const proof = plan?.undoable?.proof;
+  return {
+    ...(commands.length > 0 && { undo: commands.join('\n') }),
+    ...(proof && { proof: formatProof(proof) }),
   };
+}
 
 async function performAndRecord(
   plan: MaintenancePlan,
@@ -292,7 +297,7 @@ function stepEntry(plan: MaintenancePlan, step: PlanStep, result: StepOutcome, a
   const { outcome, mayBeApplied, message, durationMs, response, keys } = result;
   const { member, auditDetails } = kindOf(step);
   const at = member?.(step);
-  const revisions = formatRevisions(keys?.end?.revisions ?? []);
+  const revisions = keys?.end && formatRevisions(keys.writes.map(({ revision }) => revision));
   return {
     atMs,
     action: kindOf(step).auditAction?.(step) ?? step.kind,
@@ -303,7 +308,8 @@ function stepEntry(plan: MaintenancePlan, step: PlanStep, result: StepOutcome, a
     outcome: mayBeApplied === true ? 'unknown' : outcome,
     details: {
       ...auditDetails(step, result),
-      ...(step === plan.steps.at(-1) && undoField(settleUndo(plan, [result]) ?? plan)),
+      ...(step === plan.steps.at(-1) &&
+        describeUndo(plan.action === 'repair' ? plan : settleLastStep(plan, result))),
       ...leaseField(response?.id ?? 0n),
       ...(keys && { count: keys.changed }),
       ...(keys?.end && { applied: keys.end.applied, last_revision: keys.end.revision }),

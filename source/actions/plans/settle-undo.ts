@@ -1,12 +1,66 @@
-import type { MaintenancePlan } from './plan.js';
-import type { StepOutcome } from './steps.js';
+/** A plan's undo commands exist only for a run: a plan that has not run has nothing to take back. */
 
-/** Returns the plan with the undo command that names its write. Undefined if it has none, or the write is not proven. */
+import { listStatuses } from '../../triage/etcd/responding-members.js';
+import type { MaintenancePlan } from './plan.js';
+import { joinRevisions } from './revision-ranges.js';
+import type { StepOutcome } from './steps.js';
+import { fitsInCommand, formatProof, type UndoProof } from './undo-proof.js';
+
+/** Returns the plan as it is shown before its run. Only a repair names its way back first, because it can end the session. */
+export const withholdUndoCommands = (plan: MaintenancePlan): MaintenancePlan =>
+  plan.action === 'repair' ? plan : { ...plan, undoCommands: [] };
+
+/** Returns the plan with the undo for a run that has not ended, or never will. */
+export const openUndo = (plan: MaintenancePlan): MaintenancePlan =>
+  addProof(plan, { writes: [], isComplete: false });
+
+/** Returns the plan with the undo of its ended run. Undefined if the run has changed nothing, or has no such command. */
 export function settleUndo(
   plan: MaintenancePlan,
   steps: readonly StepOutcome[],
 ): MaintenancePlan | undefined {
-  const write = steps.at(-1)?.write;
-  const command = write?.kind === 'written' ? plan.createUndoCommand?.(write.revision) : undefined;
-  return command && { ...plan, undoCommands: [command] };
+  return plan.undoCommands?.length && steps.length === plan.steps.length
+    ? settleLastStep(plan, steps.at(-1))
+    : undefined;
+}
+
+export function settleLastStep(
+  plan: MaintenancePlan,
+  step: StepOutcome | undefined,
+): MaintenancePlan | undefined {
+  if (plan.undoable === undefined) {
+    return step?.outcome === 'done' ? plan : undefined;
+  }
+  const proof = step && proveStep(step);
+  return proof && (proof.writes.length > 0 || !proof.isComplete) ? addProof(plan, proof) : undefined;
+}
+
+function proveStep({ write, keys, mayBeApplied }: StepOutcome): UndoProof {
+  if (write?.kind === 'written') {
+    return { writes: [[write.revision, write.revision]], isComplete: true };
+  }
+  if (keys === undefined) {
+    return { writes: [], isComplete: mayBeApplied !== true };
+  }
+  const all = joinRevisions(keys.writes.map(({ revision }) => revision));
+  if (fitsInCommand(all)) {
+    return { writes: all, isComplete: keys.end !== undefined };
+  }
+  const unsealed = keys.writes.filter(({ isSealed }, at) => at === 0 || !isSealed);
+  return { writes: joinRevisions(unsealed.map(({ revision }) => revision)), isComplete: false };
+}
+
+function addProof(plan: MaintenancePlan, ofRun: UndoProof): MaintenancePlan {
+  const { undoable, undoCommands: [first, ...others] = [], evidence, steps } = plan;
+  if (undoable === undefined || first?.program !== 'etcdscope') {
+    return plan;
+  }
+  const statuses = evidence === undefined ? [] : listStatuses(evidence);
+  const raft = {
+    term: Math.max(0, ...statuses.map(({ term }) => term)),
+    index: Math.max(0, ...statuses.map(({ raftIndex }) => raftIndex)),
+  };
+  const proof = { ...ofRun, raft, seal: steps.find((step) => step.kind === 'change-keys')?.seal };
+  const command = { ...first, words: [...first.words, `--proof=${formatProof(proof)}`] };
+  return { ...plan, undoable: { ...undoable, proof, command }, undoCommands: [command, ...others] };
 }

@@ -1,4 +1,6 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { EtcdscopeCommand } from '../../messages/typed-command.js';
+import type { UndoProof } from './undo-proof.js';
 
 interface Selection {
   readonly kind: 'key' | 'prefix' | 'range';
@@ -7,7 +9,12 @@ interface Selection {
 }
 
 /** The operands of `undo`, for a caller that plans the undo itself. `revision` is the revision of the plan. */
-export type UndoableChange = { readonly revision: number } & (
+export type UndoableChange = {
+  readonly revision: number;
+  /** Both are set once the plan has run. */
+  readonly proof?: UndoProof;
+  readonly command?: EtcdscopeCommand;
+} & (
   | { readonly change: 'put'; readonly key: ByteString }
   | {
       readonly change: 'delete';

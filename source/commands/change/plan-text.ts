@@ -3,6 +3,7 @@
 import { formatEdit } from '../../actions/plans/file-edit.js';
 import type { MaintenancePlan, PlanPreview } from '../../actions/plans/plan.js';
 import { listPlanSections, nameCluster, type PlanSection } from '../../actions/plans/plan-sections.js';
+import { openUndo, withholdUndoCommands } from '../../actions/plans/settle-undo.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
 import { message, type Text } from '../../messages/message.js';
 import { renderText } from '../../messages/render.js';
@@ -28,10 +29,10 @@ const editLinesMin = 3;
 const isUndo = ({ label }: PlanSection): boolean => label === 'Undo';
 
 export function planText(plan: MaintenancePlan, view: PlanView): string {
-  if (plan.createUndoCommand !== undefined) {
-    return formatPlan(plan, listPutSections(plan, view), view);
+  if (plan.action !== 'repair') {
+    return formatPlan(plan, listSectionsBeforeRun(plan, view), view);
   }
-  if (plan.action !== 'repair' || view.isDryRun) {
+  if (view.isDryRun) {
     return formatPlan(plan, listPlanSections(plan, view.flags), view);
   }
   // The commands that undo a repair are long, so they must not push its steps and checks off the screen.
@@ -65,19 +66,25 @@ export function planText(plan: MaintenancePlan, view: PlanView): string {
   return text;
 }
 
-/** The section Undo of a put follows its write. A script thus finds one such section, and one command. */
-function listPutSections(plan: MaintenancePlan, view: PlanView): readonly PlanSection[] {
-  if (view.isDryRun) {
-    const undo = message`${plan.undo} This command needs your audit log on this host. Without --dry-run, the put prints a command that works anywhere.`;
-    return listPlanSections({ ...plan, undo }, view.flags);
+/** The undo commands follow the run. A script thus finds one section Undo, and only the undo of a change that was made. */
+function listSectionsBeforeRun(plan: MaintenancePlan, view: PlanView): readonly PlanSection[] {
+  if (!plan.undoCommands?.length) {
+    return listPlanSections(plan, view.flags);
   }
-  const undo = message`${plan.undo} The command is printed after the write.`;
-  const sections = listPlanSections({ ...plan, undo, undoCommands: [] }, view.flags);
-  return view.isConfirmed === true ? sections.filter((each) => !isUndo(each)) : sections;
+  const undo = message`${plan.undo} The command is printed with the change.`;
+  const sections = listPlanSections({ ...withholdUndoCommands(plan), undo }, view.flags);
+  return view.isConfirmed === true && !view.isDryRun ? sections.filter((each) => !isUndo(each)) : sections;
 }
 
 export const undoText = (plan: MaintenancePlan, view: PlanView): string =>
   linesText(formatSections(listPlanSections(plan, view.flags).filter(isUndo), view));
+
+/** Empty unless the change has several transactions, between which it can be killed. */
+export function earlyUndoText(plan: MaintenancePlan, view: PlanView): string {
+  const undo = 'Use this command if the run is killed. A run that ends prints its final undo command.';
+  const isBatched = plan.steps.some((step) => step.kind === 'change-keys' && step.isBatched);
+  return isBatched ? undoText({ ...openUndo(plan), undo }, view) : '';
+}
 
 const formatPlan = (plan: MaintenancePlan, sections: readonly PlanSection[], view: PlanView): string =>
   linesText([

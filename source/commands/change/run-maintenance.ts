@@ -11,10 +11,10 @@ import {
   type NoPlan,
   type PlanResult,
 } from '../../actions/plans/plan.js';
-import { sizeText } from '../../actions/plans/plan-sections.js';
+import { listUndoCommands, sizeText } from '../../actions/plans/plan-sections.js';
 import { type MaintenancePorts, type RunEvent, type RunResult, runPlan } from '../../actions/plans/run.js';
 import { addIdentity, findDropReason, PlanDroppedError } from '../../actions/plans/same-cluster.js';
-import { settleUndo } from '../../actions/plans/settle-undo.js';
+import { settleUndo, withholdUndoCommands } from '../../actions/plans/settle-undo.js';
 import { nameStep } from '../../actions/plans/step-kinds.js';
 import type { StepReport } from '../../actions/plans/step-report.js';
 import { userHome } from '../../base/files/user-home.js';
@@ -22,7 +22,7 @@ import { type Json, leaseField } from '../../base/text/json-output.js';
 import { hexId } from '../../base/text/quantities.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { type CommandFlags, pinCluster } from '../../messages/command-flags.js';
+import type { CommandFlags } from '../../messages/command-flags.js';
 import { commandText } from '../../messages/command-text.js';
 import type { Text } from '../../messages/message.js';
 import { renderText } from '../../messages/render.js';
@@ -38,7 +38,7 @@ import { write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
 import { UnprovenPlanError } from '../shared/replan.js';
 import { confirmPlan, isConfirmedByFlags, refuseIfChanged } from './confirmation.js';
-import { planText, undoText } from './plan-text.js';
+import { earlyUndoText, planText, undoText } from './plan-text.js';
 
 /** The flags of every command that changes a cluster. */
 export const gateFlags: readonly FlagSpec[] = [
@@ -163,6 +163,7 @@ export async function confirmAndRunPlan(
     await refuseIfChanged(plan, planned.planAgain, check, invocation);
   }
   await frame?.begin?.();
+  await write(prose, earlyUndoText(plan, view));
   const line = new ProgressLine(io);
   const result = await runPlan(identified, ports, AbortSignal.any([dropped, io.signal]), (event) => {
     isWaiting &&= event.type === 'step-checking';
@@ -170,7 +171,7 @@ export async function confirmAndRunPlan(
     void showProgress(event, plan, line, { prose, io, commandFlags }).catch(() => undefined);
   });
   const settled = settleUndo(plan, result.steps);
-  if (settled !== undefined) {
+  if (settled !== undefined && plan.action !== 'repair') {
     // The result may go to another stream, which still works.
     await write(prose, undoText(settled, view)).catch(() => undefined);
   }
@@ -186,7 +187,11 @@ export async function confirmAndRunPlan(
     ? (await import('./previous-keys.js')).viewPreviousKeys(plan, result, invocation)
     : undefined;
   await printer.print({
-    json: () => ({ ...resultJson(result, plan, commandFlags), prevKvs: previous?.json() }),
+    json: () => ({
+      ...resultJson(result, plan, commandFlags),
+      undoCommands: settled && listUndoCommands(settled, commandFlags),
+      prevKvs: previous?.json(),
+    }),
     text: () => `${resultText(result)}${isOpen ? snippetText(plan.start ?? plan.next, commandFlags) : ''}`,
     etcdctl: async (format) =>
       result.outcome === 'done'
@@ -333,6 +338,7 @@ function resultText({ outcome, message, steps, auditPath: path }: RunResult): st
 function planJson(plan: MaintenancePlan, flags: CommandFlags): Json {
   const { action, title, found, happens, sameAs, checks, undo, backup, start, next } = plan;
   const render = (text: Text) => renderText(text, flags);
+  const undoCommands = listUndoCommands(withholdUndoCommands(plan), flags);
   return {
     action,
     title,
@@ -350,7 +356,7 @@ function planJson(plan: MaintenancePlan, flags: CommandFlags): Json {
     sameAs: sameAs.map((command) => commandText(command, flags)),
     checks: checks.map(({ result, text, doubt }) => ({ result, text: render(text), doubt })),
     undo: render(undo),
-    undoCommands: plan.undoCommands?.map((command) => commandText(command, pinCluster(flags))),
+    ...(undoCommands.length > 0 && { undoCommands }),
     ...(backup === undefined
       ? {}
       : { backup: { text: backup.text, command: commandText(backup.command, flags) } }),

@@ -8,6 +8,7 @@ import { recallPut } from '../../actions/keys/recall-put.js';
 import { recallTransfer } from '../../actions/keys/transfer-plan.js';
 import { type PlannedChange, prepareUndo } from '../../actions/keys/undo-plan.js';
 import { auditPath, readAuditLog } from '../../actions/plans/audit-file.js';
+import { parseProof, type UndoProof } from '../../actions/plans/undo-proof.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';
 import { userHome } from '../../base/files/user-home.js';
 import { addSudo } from '../../base/sudo/add-sudo.js';
@@ -17,7 +18,7 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { pinCluster } from '../../messages/command-flags.js';
 import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
-import { type Command, type Invocation, UsageError } from '../shared/command.js';
+import { type Command, type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { identityFlag } from '../shared/file-flag.js';
 import { ifClusterFlag } from '../shared/if-cluster-flag.js';
@@ -35,7 +36,8 @@ import { parseTransfer } from './transfer.js';
 export const undoCommand: Command = {
   name: 'undo',
   summary: 'list your last changes, or undo a put, del, cp, mv or import',
-  description: 'Each change prints its undo command. Keys that have changed since then are left as they are.',
+  description:
+    'Each change prints its undo command. It takes back only what is proven to be that change, and lists the keys that it leaves as they are.',
   operands: '[REVISION COMMAND ARGUMENT...]',
   maxOperands: Number.POSITIVE_INFINITY,
   flags: [
@@ -43,10 +45,22 @@ export const undoCommand: Command = {
     { name: 'from-key', type: 'boolean', description: 'the del was run with --from-key' },
     { name: 'hex', type: 'boolean', description: 'the keys are hexadecimal' },
     {
+      name: 'proof',
+      type: 'string',
+      placeholder: 'TEXT',
+      description: 'the revisions of the change, as it has printed them; the undo then needs no audit log',
+    },
+    {
+      name: 'allow-unproven',
+      type: 'boolean',
+      description:
+        'also take back keys that look as the change left them, although another client may have changed them',
+    },
+    {
       name: 'if-revision',
       type: 'string',
       placeholder: 'WRITTEN',
-      description: 'the put wrote its key at this revision; the undo then needs no audit log',
+      description: 'the put wrote its key at this revision; version 0.5.0 printed this in place of --proof',
     },
     ifClusterFlag,
     bypassFlag,
@@ -62,12 +76,12 @@ export const undoCommand: Command = {
   ],
   examples: {
     'etcdscope undo': 'list the last changes, each with the command that undoes it',
-    'etcdscope undo 340 del /jobs/done/ --prefix --dry-run':
-      'show which keys would be restored from the deletion that was planned at revision 340',
-    'etcdscope undo 340 del-marked key=/config/motd prefix=/jobs/done/':
+    'etcdscope undo 340 del /jobs/done/ --prefix --proof=2.512.341 --dry-run':
+      'show which keys would be restored from the deletion that printed this command',
+    'etcdscope undo 340 del-marked key=/config/motd prefix=/jobs/done/ --proof=2.512.341':
       'restore the keys and directories that were marked and deleted in the inspector',
-    'etcdscope undo 340 cp /app/ /staging/app/ --prefix':
-      'delete the keys that this copy created, and restore the values that it replaced',
+    'etcdscope undo 340 cp /app/ /staging/app/ --prefix --allow-unproven':
+      'take back a copy whose printed command is lost, if no other client has written its keys',
   },
   run: async (invocation) => {
     const { flags, io } = invocation;
@@ -75,7 +89,7 @@ export const undoCommand: Command = {
     if (number === undefined) {
       return withClient(invocation, (client, target) => listChanges(client, target, invocation));
     }
-    const revision = parseCount(number, 'REVISION, the number in the Undo section of the plan,', 1);
+    const revision = parseCount(number, 'REVISION, the number in the printed undo command,', 1);
     const change = await recallChange(name, revision, { ...invocation, operands });
     const request = {
       ...change,
@@ -83,6 +97,9 @@ export const undoCommand: Command = {
       bypasses: flags.has(bypassFlag.name),
       cluster: flags.get(ifClusterFlag.name)?.toString(),
       allowsOtherCluster: flags.has('allow-other-cluster'),
+      proof: parseProofFlags(name, revision, flags),
+      allowsUnproven: flags.has('allow-unproven'),
+      command: onExamined('undo', ...invocation.operands, ...repeatFlags(flags)),
     };
     return withClient(invocation, async (client, target) => {
       const past = new CommandPast(client, target, io);
@@ -94,6 +111,42 @@ export const undoCommand: Command = {
     });
   },
 };
+
+function parseProofFlags(name: string, revision: number, flags: FlagValues): UndoProof | undefined {
+  if (flags.has('if-revision')) {
+    if (name !== 'put') {
+      throw new UsageError('--if-revision is only for the undo of a put; leave it out');
+    }
+    const written = parseCountFlag(flags, 'if-revision', 0, revision + 1);
+    return { writes: [[written, written]], isComplete: true };
+  }
+  if (!flags.has('proof')) {
+    return undefined;
+  }
+  const proof = parseProof(String(flags.get('proof')));
+  if (proof === undefined || proof.writes.some(([first]) => first <= revision)) {
+    throw new UsageError(
+      '--proof does not belong to this REVISION; copy the whole command as it was printed',
+    );
+  }
+  return proof;
+}
+
+const repeatedFlags = [
+  'prefix',
+  'from-key',
+  'hex',
+  'bypass-kubernetes',
+  'allow-other-cluster',
+  'if-cluster',
+  'if-revision',
+  'proof',
+] as const;
+
+const repeatFlags = (flags: FlagValues): readonly string[] =>
+  repeatedFlags
+    .filter((name) => flags.has(name))
+    .map((name) => (typeof flags.get(name) === 'string' ? `--${name}=${flags.get(name)}` : `--${name}`));
 
 const listedChangesMax = 10;
 
@@ -144,16 +197,10 @@ async function recallChange(
 ): Promise<PlannedChange<LoggedIdentity>> {
   const { operands, flags, io } = invocation;
   const [first = ''] = operands;
-  const written = flags.has('if-revision')
-    ? parseCountFlag(flags, 'if-revision', 0, revision + 1)
-    : undefined;
-  if (written !== undefined && name !== 'put') {
-    throw new UsageError('--if-revision is only for the undo of a put; leave it out');
-  }
   if (name === 'del' && operands.length > 0 && operands.length <= 2) {
     const selection =
       parseSelection(invocation) ?? selectKey(fromBytes(parseKeyOperand(first, flags.has('hex'))));
-    return { ...recallDeletion(selection, revision), isSingle: selection.kind === 'key' };
+    return recallDeletion(selection, revision);
   }
   if (name === markedDeletionName && !flags.has('from-key') && !flags.has('prefix')) {
     const marked = parseMarkedOperands(operands, (text) =>
@@ -165,7 +212,7 @@ async function recallChange(
     return recallDeletion(marked, revision);
   }
   if (name === 'put' && operands.length === 1 && !flags.has('from-key') && !flags.has('prefix')) {
-    return recallPut(fromBytes(parseKeyOperand(first, flags.has('hex'))), revision, written);
+    return recallPut(fromBytes(parseKeyOperand(first, flags.has('hex'))));
   }
   if ((name === 'cp' || name === 'mv') && operands.length === 2 && !flags.has('from-key')) {
     return recallTransfer(parseTransfer(name === 'cp' ? 'copy' : 'move', invocation), revision);

@@ -11,7 +11,7 @@ import {
   keysFields,
   writesOnlyFile,
 } from './keys-form.js';
-import { undoChange } from './session-log.js';
+import { findUndoable, undoChange } from './session-log.js';
 import type { ActionsEvent, ActionsState, ActionsStep } from './state.js';
 
 export function beginKeysAction(state: ActionsState, request: KeysRequest): ActionsStep {
@@ -83,14 +83,14 @@ export function reduceKeysForm(
   }
 }
 
-/** Closes a result, and plans its undo. The deletion of one row opens Undelete, in which the operator can choose keys. */
+/** Closes a result, and plans its undo. A bypass has no undo, so the deletion of one row then opens Undelete. */
 export function undoResult(state: ActionsState): ActionsStep {
   const { dialog } = state;
   if (dialog?.kind !== 'ended') {
     return step(state);
   }
   const closed = { ...state, dialog: undefined };
-  if (!deletesOneRow(dialog.request)) {
+  if (!deletesOneRow(dialog.request) || findUndoable(dialog.plan) !== undefined) {
     return undoChange(closed, state.past[0]);
   }
   const { key, isPrefix: isDirectory } = dialog.request;

@@ -2,7 +2,7 @@
 
 import type { MaintenancePlan } from '../../actions/plans/plan.js';
 import type { RunResult, StepResult } from '../../actions/plans/run.js';
-import { settleUndo } from '../../actions/plans/settle-undo.js';
+import { settleUndo, withholdUndoCommands } from '../../actions/plans/settle-undo.js';
 import type { UndoableChange } from '../../actions/plans/undoable.js';
 import { step } from '../state/step.js';
 import { withholdUndo } from './earlier-changes.js';
@@ -26,8 +26,9 @@ export function logRun(state: ActionsState, result: RunResult | undefined): Acti
   if (result === undefined || dialog?.kind !== 'running' || dialog.startedAtMs === undefined) {
     return state;
   }
-  const { title, undo, undoCommands = [] } = settleUndo(dialog.plan, result.steps) ?? dialog.plan;
-  const undoable = findUndoable(dialog.plan);
+  const settled = settleUndo(dialog.plan, result.steps);
+  const { title, undo, undoCommands = [] } = settled ?? withholdUndoCommands(dialog.plan);
+  const undoable = settled && findUndoable(settled);
   const { auditPath, steps } = result;
   const outcome = classifyOutcome(result);
   const message = (steps.length === 1 ? steps[0]?.message : undefined) ?? result.message;
@@ -46,7 +47,9 @@ export function logRun(state: ActionsState, result: RunResult | undefined): Acti
 
 function findLastRevision(steps: readonly StepResult[]): number {
   const { write, keys } = steps.at(-1) ?? {};
-  return write?.kind === 'written' ? write.revision : (keys?.end?.revisions?.at(-1) ?? Infinity);
+  return write?.kind === 'written'
+    ? write.revision
+    : ((keys?.end && keys.writes.at(-1)?.revision) ?? Infinity);
 }
 
 const lostHistoryText = 'No undo: the cluster may have another history since this change.';

@@ -1,14 +1,16 @@
-import { Event_EventType, type KeyValue } from '../../../proto/generated/mvccpb.js';
-import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
+import type { ChangesPage } from '../../../node-core/offline/history/log-history.js';
+import { type Event, Event_EventType, type KeyValue } from '../../../proto/generated/mvccpb.js';
+import { type ByteString, fromBytes, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
 import { formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { isCompacted, isDenied } from '../../etcd/client/read-failure.js';
+import { sendsProgressReliably } from '../../etcd/client/watch-fixes.js';
+import { NoLogError, type Past } from './log/past.js';
 import { findReplayLimit, unaskedChangesMax } from './replay-limit.js';
-import { replayRecent } from './replay-recent.js';
-import type { KeyRanges, RevisionSpan } from './replay-revisions.js';
+import { type KeyRanges, listWatchRanges, type RevisionSpan, replayRevisions } from './replay-revisions.js';
 
 export interface KeyEvent {
   readonly revision: number;
@@ -16,57 +18,121 @@ export interface KeyEvent {
   readonly state: KeyValue | undefined;
 }
 
-/** `lack` says why events may be missing. It is safe text that can follow "because". */
-export type ReplayedKeys =
-  | {
-      /** The events of each key, the oldest first. */
-      readonly events: ReadonlyMap<ByteString, readonly KeyEvent[]>;
-      readonly lack?: string;
-    }
-  | { readonly events?: undefined; readonly lack: string };
+export interface ReplayedKeys {
+  /** The events of each key, the oldest first. */
+  readonly events: ReadonlyMap<ByteString, readonly KeyEvent[]>;
+  /** The puts, and the deletions, of each revision in each range, in etcd's order. */
+  readonly batches: readonly { readonly revision: number; readonly keys: readonly ByteString[] }[];
+  /** Says why events may be missing. Safe text that can follow "because". */
+  readonly lack?: string;
+}
 
 interface Ports {
+  /** Does not read the WAL. */
   readonly client: EtcdClient;
+  readonly past?: Past;
   readonly signal?: AbortSignal | undefined;
 }
 
-const bytesMax = 32_000_000;
+/** etcd loads this many revisions in about a second, and writes wait meanwhile. */
+const revisionsMax = 250_000;
+/** etcd loads the rest of a span again after each 1,000 revisions that it sends. This limits sent times loaded revisions. */
+const workMax = 50_000 ** 2;
+/** A replay loads at most the database. */
+const smallDatabaseBytes = 64_000_000;
+const largeDatabaseBytes = 512_000_000;
+/** Counting all keys would cost more than these revisions usually do. */
+const fewRevisions = 125;
 
-/** Replays a whole span if that is cheap for etcd, and otherwise none of it. Rejects only if it is cancelled. */
-export async function replayKeys(
+class CostError extends Error {}
+
+/** Replays a whole span from etcd if that is cheap enough, and otherwise from the WAL. Rejects only if it is cancelled. */
+export async function replayKeys(ports: Ports, ranges: KeyRanges, span: RevisionSpan): Promise<ReplayedKeys> {
+  const stored = await replayStored(ports, ranges, span, () => new Tally());
+  if (stored.lack === undefined || ports.past === undefined) {
+    return stored;
+  }
+  const logged = await readLog(ports.past, ranges, span, ports.signal);
+  if (logged === undefined) {
+    return stored;
+  }
+  const rest = { ...span, after: logged.newest };
+  const joined = await replayStored(ports, ranges, rest, () => new Tally(logged.events));
+  return joined.lack === undefined ? joined : stored;
+}
+
+async function replayStored(
   { client, signal = new AbortController().signal }: Ports,
   ranges: KeyRanges,
   span: RevisionSpan,
+  createTally: () => Tally,
 ): Promise<ReplayedKeys> {
   const history = `the history after rev ${formatNumber(span.after)}`;
-  const tooCostly = { lack: `a replay of ${history} would delay other clients` };
+  const createCollector = () => {
+    const tally = createTally();
+    let sent = 0;
+    const addEvents = (events: readonly Event[]): void => {
+      sent += new Set(events.map(({ kv }) => kv?.modRevision)).size;
+      if (sent * (span.newest - span.after) > workMax) {
+        throw new CostError();
+      }
+      tally.add(events);
+    };
+    const addHole = (): never => {
+      throw new EtcdError('compacted', 'The history was compacted while it was read.', '');
+    };
+    return { tally, addEvents, addHole };
+  };
   try {
-    if (!(await isCheap({ client, signal }, ranges, span))) {
-      return tooCostly;
+    if (span.newest > span.after && !(await isCheap(client, signal, ranges, span))) {
+      throw new CostError();
     }
-    const request = { ...span, ranges, bytesMax, changesMax: unaskedChangesMax };
-    const { tally, after, isComplete } = await replayRecent(request, { client, signal }, createTally);
-    if (after > span.after) {
-      return tooCostly;
-    }
-    const { events } = tally;
-    return isComplete
-      ? { events }
-      : { events, lack: `etcd does not confirm that it has sent all of ${history}` };
+    const ports = { client, signal };
+    const { collector, isComplete } = await replayRevisions({ ...span, ranges }, ports, createCollector);
+    const { events, batches } = collector.tally;
+    return {
+      events,
+      batches,
+      ...(!isComplete && { lack: `etcd does not confirm that it has sent all of ${history}` }),
+    };
   } catch (error) {
+    const nothing = { events: new Map(), batches: [] };
+    if (error instanceof CostError) {
+      return { ...nothing, lack: `a replay of ${history} would delay other clients` };
+    }
     if (!(error instanceof EtcdError) || signal.aborted) {
       throw error;
     }
     const reason = isCompacted(error)
       ? 'is compacted'
       : `cannot be read (${dropPeriod(safeText(error.message))})`;
-    return { lack: `${history} ${reason}` };
+    return { ...nothing, lack: `${history} ${reason}` };
   }
 }
 
 /** etcd loads the changes of other keys too, so they are counted if the user may read them. */
-async function isCheap({ client, signal }: Ports, ranges: KeyRanges, span: RevisionSpan): Promise<boolean> {
-  if (span.newest - span.after > unaskedChangesMax) {
+async function isCheap(
+  client: EtcdClient,
+  signal: AbortSignal,
+  ranges: KeyRanges,
+  span: RevisionSpan,
+): Promise<boolean> {
+  const revisions = span.newest - span.after;
+  if (revisions <= fewRevisions) {
+    return true;
+  }
+  // Without reliable progress, a replay watches all keys, so etcd sends every revision.
+  if (revisions > ((await sendsProgressReliably(client, signal)) ? revisionsMax : Math.sqrt(workMax))) {
+    return false;
+  }
+  const usedBytes = await client.maintenance.status({ signal }).then(
+    ({ dbSizeInUse, dbSize }) => dbSizeInUse || dbSize,
+    (error: unknown) => (isDenied(error) ? undefined : Promise.reject(error)),
+  );
+  if (usedBytes !== undefined && usedBytes <= smallDatabaseBytes) {
+    return true;
+  }
+  if (usedBytes !== undefined && usedBytes > largeDatabaseBytes && revisions > unaskedChangesMax) {
     return false;
   }
   const findLimit = (prefixes: readonly ByteString[]) =>
@@ -84,14 +150,73 @@ async function isCheap({ client, signal }: Ports, ranges: KeyRanges, span: Revis
   return after <= span.after;
 }
 
-function createTally() {
-  const events = new Map<ByteString, KeyEvent[]>();
-  return {
-    events,
-    add(key: ByteString, kv: KeyValue, type: Event_EventType): void {
-      const ofKey = events.get(key) ?? [];
-      ofKey.push({ revision: kv.modRevision, state: type === Event_EventType.DELETE ? undefined : kv });
-      events.set(key, ofKey);
-    },
-  };
+/**
+ * Reads the span up to the end of the WAL. Undefined if there is no WAL, or it does not prove each revision. A deletion
+ * that it cannot name is of a key that it has never seen written, so no creation is missed.
+ */
+async function readLog(past: Past, ranges: KeyRanges, span: RevisionSpan, signal: AbortSignal | undefined) {
+  try {
+    const newest = Math.min(span.newest, (await past.readReach(span.after, signal)).newestRevision);
+    const events: (readonly Event[])[] = [];
+    for (const { key, rangeEnd: end = new Uint8Array() } of listWatchRanges(ranges)) {
+      for (let next: number | undefined = span.after + 1; next !== undefined && next <= newest; ) {
+        const request = {
+          key,
+          rangeEnd: end,
+          fromRevision: next,
+          toRevision: newest,
+          values: 'new',
+        } as const;
+        const page: ChangesPage = await past.read((log, options) => log.changes(request, options), signal);
+        if (page.holes.length > 0) {
+          return undefined;
+        }
+        for (const { changes } of page.revisions) {
+          events.push(
+            changes.map(({ isDeletion, kv }) => ({
+              type: isDeletion ? Event_EventType.DELETE : Event_EventType.PUT,
+              kv,
+              prevKv: undefined,
+            })),
+          );
+        }
+        next = page.nextRevision;
+      }
+    }
+    return newest > span.after ? { events, newest } : undefined;
+  } catch (error) {
+    if (error instanceof NoLogError || (error instanceof EtcdError && signal?.aborted !== true)) {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+class Tally {
+  readonly events = new Map<ByteString, KeyEvent[]>();
+  readonly batches: { revision: number; keys: ByteString[] }[] = [];
+
+  constructor(earlier: readonly (readonly Event[])[] = []) {
+    for (const events of earlier) {
+      this.add(events);
+    }
+  }
+
+  /** @param events of one watch */
+  add(events: readonly Event[]): void {
+    const batches = new Map<string, Tally['batches'][number]>();
+    for (const { kv, type } of events) {
+      if (kv === undefined) {
+        continue;
+      }
+      const [key, revision] = [fromBytes(kv.key), kv.modRevision];
+      const ofKey = this.events.get(key) ?? [];
+      ofKey.push({ revision, state: type === Event_EventType.DELETE ? undefined : kv });
+      this.events.set(key, ofKey);
+      const batch = batches.get(`${revision} ${type}`) ?? { revision, keys: [] };
+      batch.keys.push(key);
+      batches.set(`${revision} ${type}`, batch);
+    }
+    this.batches.push(...batches.values());
+  }
 }

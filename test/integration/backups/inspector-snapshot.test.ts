@@ -113,10 +113,7 @@ test('u in the result of a deletion restores the keys', async (t) => {
   assert.doesNotMatch(result, /etcdscope undo|"action"/u);
   assert.equal(await etcd.etcdctl('get', '/a/', '--prefix'), '');
   terminal.type('u');
-  await terminal.see('all that was deleted below /a/');
-  terminal.type('\r');
-  await terminal.see('2 deleted keys');
-  terminal.type('w');
+  await terminal.see('Undo: Delete 2 keys');
   await confirm();
   assert.equal(await etcd.etcdctl('get', '/a/', '--prefix', '--print-value-only'), '1\n2\n');
 });

@@ -338,7 +338,7 @@ for (const version of chooseVersions(etcdVersions)) {
     await stage.compact();
     assert.match(await deletion, /^refused: .* of 10,000 keys deleted; stopped, because .* compacted/u);
     assert.ok((await stage.count('/a/')) > 0);
-    assert.equal((await stage.succeed('del /a/ --prefix --dry-run')).match(/etcdscope undo/gu)?.length, 1);
+    assert.equal((await stage.succeed('del /a/ --prefix --dry-run')).includes('unfinished run'), false);
   });
 
   testOn(
@@ -444,7 +444,12 @@ for (const version of chooseVersions(etcdVersions)) {
   testOn({ version }, 'the undo works after two operators have run the same change', async (stage) => {
     await stage.put('/a/1', 'x');
     const line = 'cp /a/ /b/ --prefix';
-    await stage.undo(await stage.succeed(line, { atPrompt: () => stage.succeed(`${line} --yes`) }));
+    let faster = '';
+    const runFirst = async () => {
+      faster = await stage.succeed(`${line} --yes`);
+    };
+    assert.doesNotMatch(await stage.succeed(line, { atPrompt: runFirst }), /etcdscope undo/u);
+    await stage.undo(faster);
     assert.deepEqual(await stage.read(), ['/a/1=x 0']);
   });
 
@@ -479,7 +484,7 @@ for (const version of chooseVersions(etcdVersions)) {
     await Promise.all([stage.succeed('del /a/ --prefix --yes'), other.etcd.etcdctl('del', '/a/1')]);
     const line = `undo 2 del /a/ --prefix --yes --endpoints ${other.etcd.endpoints[0]}`;
     assert.match(await stage.run(line), /^refused: .*--allow-other-cluster/u);
-    await stage.succeed(`${line} --allow-other-cluster`);
+    await stage.succeed(`${line} --allow-other-cluster --allow-unproven`);
   });
 
   testOn({ version }, 'a lease is part of a key, in each change and in its undo', async (stage) => {
@@ -491,7 +496,7 @@ for (const version of chooseVersions(etcdVersions)) {
       'mv /a/0 /b --overwrite',
       'cp /a/0 /b --overwrite',
       'cp /b /a/0 --overwrite',
-      'import ~/keys.json',
+      'import ~/keys.json --overwrite',
     ];
     for (const line of [...lines, 'del /a/0', 'put /a/0 y --lease 0', 'put /b y --ttl 900', 'put /c y']) {
       const plan = await stage.succeed(`${line} --yes`);

@@ -1,7 +1,6 @@
 /** Types the undo commands and hints of plans, after other clients' changes and on other clusters. */
 
 import assert from 'node:assert/strict';
-import { readFile, writeFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { prepareAccessChange } from '../../../source/actions/access/prepare-access.js';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
@@ -29,8 +28,8 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
       return stdout + stderr;
     };
     /** Returns the printed undo. */
-    const change = async (line: string, flag = '--yes') => {
-      const output = await run(`${line} ${flag}`);
+    const change = async (line: string) => {
+      const output = await run(`${line} --yes`);
       return `${/^ {4}etcdscope (.*) --endpoints=/mu.exec(output)?.[1] ?? assert.fail(output)} --yes`;
     };
     const put = (key: string, value: string) => client.kv.put({ key: bytes(key), value: bytes(value) });
@@ -64,23 +63,10 @@ for (const version of chooseVersions(['3.4', '3.5', '3.6', '3.7'])) {
       }
     });
 
-    await t.test('the undo from a dry run takes back only a put that was made', async () => {
-      const [unused, used] = [await change('put /c 1', '--dry-run'), await change('put /d 1', '--dry-run')];
-      await put('/c', 'theirs');
-      await change('put /d 1');
-      await run(unused);
-      await run(used);
-      assert.deepEqual([await read('/c'), await read('/d')], ['theirs', '']);
-    });
-
-    await t.test('the undo of a killed put keeps a later write', async () => {
-      const undo = await change('put /e mine');
-      const log = `${etcd.directory}/etcdscope/audit.log`;
-      await writeFile(log, (await readFile(log, 'utf8')).replace(/.*\n$/u, ''));
-      assert.match(await run(`${undo} --dry-run`), /1 deleted/u);
-      await put('/e', 'theirs');
-      await run(undo);
-      assert.equal(await read('/e'), 'theirs');
+    await t.test('a dry run prints no undo', async () => {
+      for (const line of ['put /c 1', 'role add dry', 'user add dry --no-password']) {
+        assert.doesNotMatch(await run(`${line} --dry-run`), /^ {4}etcdscope /mu);
+      }
     });
 
     await t.test('the undo of a user or role keeps later rights, and refuses another cluster', async () => {

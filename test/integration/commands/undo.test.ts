@@ -19,6 +19,7 @@ import {
 } from '../../../source/actions/plans/audit-file.js';
 import type { PlanResult } from '../../../source/actions/plans/plan.js';
 import { runPlan } from '../../../source/actions/plans/run.js';
+import { openUndo, settleUndo } from '../../../source/actions/plans/settle-undo.js';
 import { endOfKeys, fromBytes, toBytes } from '../../../source/base/bytes/byte-string.js';
 import { undoCommand } from '../../../source/commands/change/undo.js';
 import type { CommandIo } from '../../../source/commands/shared/command.js';
@@ -103,7 +104,7 @@ class Stage {
     const append = async (line: string) =>
       isKilled && !line.includes('"confirm"') ? undefined : log.append(line);
     const collect = () => collectEvidence(client, undefined, Date.now);
-    const { outcome } = await runPlan(
+    const { outcome, steps } = await runPlan(
       planned.plan,
       {
         ...shared,
@@ -116,7 +117,8 @@ class Stage {
       stop.signal,
       () => {},
     );
-    return { lines: planned.plan.undoCommands?.map(({ words }) => words), isDone: outcome === 'done' };
+    const printed = isKilled ? openUndo(planned.plan) : settleUndo(planned.plan, steps);
+    return { lines: printed?.undoCommands?.map(({ words }) => words), isDone: outcome === 'done' };
   }
 
   /** @returns all that was printed, errors too */
@@ -158,7 +160,13 @@ async function importing(keys: Keys, name: string): Promise<Prepare> {
   const kvs = Array.from(keys, ([key, [value]]) => ({ key: encode(key), value: encode(value) }));
   const text = Buffer.from(JSON.stringify({ header: { revision: 1 }, kvs, count: kvs.length }));
   await writeFile(name, text);
-  const request = { file: parseKeyFile(text), name, drops: 'none', bypasses: false } as const;
+  const request = {
+    file: parseKeyFile(text),
+    name,
+    drops: 'none',
+    overwrites: true,
+    bypasses: false,
+  } as const;
   return (ports) => prepareImport(ports, request, 'c');
 }
 

@@ -38,7 +38,10 @@ function chooseQueries(random: SeededRandom, newest: number): readonly Query[] {
     { words: ['undelete', '--prefix', prefix, '--drop-leases', '--dry-run'], facts: previewLines },
     { words: ['undelete', '--namespace=shop'], facts: /^ +(?:name|text): .*$/gmu },
     { words: ['put', key(), `--from-revision=${revision()}`, '--dry-run'], facts: previewLines },
-    { words: ['undo', String(revision()), 'del', prefix, '--prefix', '--dry-run'], facts: previewLines },
+    {
+      words: ['undo', String(revision()), 'del', prefix, '--prefix', '--allow-unproven', '--dry-run'],
+      facts: previewLines,
+    },
     { words: ['export', prefix, 'FILE', `--rev=${revision()}`], facts: savedKeys },
     { words: ['get', '--prefix', prefix, `--rev=${revision()}`], facts: lines },
     { words: ['diff', '--prefix', prefix, `--from=${revision()}`], facts: /\/app\/\w\/\d/gu },

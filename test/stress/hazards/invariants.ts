@@ -129,7 +129,7 @@ export function checkFiles({ site, transcript }: Cell): void {
   }
 }
 
-/** Returns the arguments of each command in the section Undo of a plan. A put repeats it after its write. */
+/** Returns the arguments of each command in the last section Undo of a run. */
 function findUndoLines(output: string): string[] {
   const section = output.match(/^ {2}Undo\n(?: {4}.*\n)+/gmu)?.at(-1) ?? '';
   return [...section.matchAll(/^ +etcdscope (.*)/gmu)].map(([, line = '']) => line);
@@ -149,7 +149,12 @@ export async function checkUndo(cell: Cell, after: State): Promise<void> {
     ? printed
     : (cell.operation.listUndoLines?.(cell) ?? []).map((each) => `${each} ${cell.flags}`)) {
     if (listChanged().length > 0) {
-      await cell.type(line);
+      const { output } = await cell.type(line);
+      // No proof shows who made a small transaction whose response was lost. The undo then prints the way on.
+      const [, unproven] = /run (?:sudo )?etcdscope (undo .* --allow-unproven.*)/u.exec(output) ?? [];
+      if (unproven !== undefined) {
+        await cell.type(unproven);
+      }
       state = await readState(cell.site);
     }
   }

@@ -84,5 +84,7 @@ export function testOnBundledServer(
   });
 }
 
-export const findUndo = (said: string): string | undefined =>
-  /^ {4}etcdscope (undo .*?) --endpoints=/mu.exec(said)?.[1];
+export const listUndos = (said: string): readonly string[] =>
+  Array.from(said.matchAll(/^ {4}etcdscope (undo .*?) --endpoints=/gmu), ([, line = '']) => line);
+
+export const findUndo = (said: string): string | undefined => listUndos(said)[0];

@@ -20,7 +20,8 @@ export async function planUndo(
 ): Promise<PlanResult> {
   try {
     const ports = { ...createUndoPorts(services), signal };
-    const request = { ...(await recall(change, signal)), revision: change.revision, bypasses: false };
+    const { revision, proof, command } = change;
+    const request = { ...(await recall(change, signal)), revision, proof, command, bypasses: false };
     const planned = await prepareUndo(ports, request, contextName);
     return planned.kind === 'plan'
       ? { ...planned, plan: { ...planned.plan, title: `Undo: ${title}` } }
@@ -36,12 +37,9 @@ async function recall(
 ): Promise<Omit<UndoRequest, 'revision' | 'bypasses'>> {
   switch (change.change) {
     case 'put':
-      return recallPut(change.key, change.revision);
+      return recallPut(change.key);
     case 'delete':
-      return {
-        ...recallDeletion(change.selection, change.revision),
-        isSingle: change.selection.kind === 'key',
-      };
+      return recallDeletion(change.selection, change.revision);
     case 'import':
       return recallImport(await readKeyFile(change.path, signal), change.path);
     default:

@@ -3,6 +3,7 @@
 import { type FileEdit, formatEdit, labelEdit } from '../../../actions/plans/file-edit.js';
 import type { MaintenancePlan, PlanCheck } from '../../../actions/plans/plan.js';
 import { checkSigns, listUndoCommands } from '../../../actions/plans/plan-sections.js';
+import { withholdUndoCommands } from '../../../actions/plans/settle-undo.js';
 import { cellWidth, wrap } from '../../../base/text/cells.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import type { Row, Span } from '../../../base/text/row.js';
@@ -84,8 +85,12 @@ const commandsHint = (count: number): string => `${detailsKey} shows the command
 /** Says whether the plan can be undone, and with which shortcut. */
 export function describeUndo({ plan, request }: RequestedPlan, when: 'now' | 'in the result'): Text {
   const { undo, undoCommands = [], steps } = plan;
+  const isShown = when === 'now' || withholdUndoCommands(plan) === plan;
+  const hint = isShown
+    ? commandsHint(undoCommands.length)
+    : `In the result, ${commandsHint(undoCommands.length)}`;
   if (deletesOneRow(request)) {
-    const more = undoCommands.length > 1 ? ` ${commandsHint(undoCommands.length)}` : '';
+    const more = undoCommands.length > 1 ? ` ${hint}` : '';
     return message`Press u ${when}, or later in Keys. ${undo}${more}`;
   }
   if (steps.some((step) => step.kind === 'write' && step.before !== undefined)) {
@@ -94,7 +99,7 @@ export function describeUndo({ plan, request }: RequestedPlan, when: 'now' | 'in
   if (findUndoable(plan) !== undefined) {
     return message`Press u ${when}, or later in Actions. ${undo}`;
   }
-  return undoCommands.length === 0 ? undo : message`${undo} ${commandsHint(undoCommands.length)}`;
+  return undoCommands.length === 0 ? undo : message`${undo} ${hint}`;
 }
 
 export function planRows(
@@ -151,7 +156,7 @@ export function detailRows({ plan }: RequestedPlan, flags: CommandFlags, width: 
       background.flatMap((text) => messageRows(text, flags, width)),
     ),
     headRows('Checked now', checkRows(selectChecks(plan, 'passed'), flags, width)),
-    undoCommandRows(plan, flags, width),
+    undoCommandRows(withholdUndoCommands(plan), flags, width),
     headRows('Save a backup first', toRows(backup === undefined ? [] : [backup.command])),
     // The command of a put contains the value.
     headRows('Same as', plan.action === 'put' ? markValues(toRows(sameAs)) : toRows(sameAs)),

@@ -209,7 +209,8 @@ export function endedView(
     ({ write, keys }) => write?.kind === 'written' || (keys?.changed ?? 0) > 0,
   );
   const isUndoable = hasChangedKeys || (result.outcome === 'done' && Boolean(plan.undoCommands?.length));
-  const details = isUndoable ? undoCommandRows(settleUndo(plan, result.steps) ?? plan, flags, width) : [];
+  const settled = settleUndo(plan, result.steps);
+  const details = settled === undefined ? [] : undoCommandRows(settled, flags, width);
   if (dialog.showsDetails === true) {
     return detailsView(plan.title, details);
   }

@@ -115,7 +115,8 @@ async function planUndo(effect: UndoEffect, services: Services, dispatch: Dispat
     const planned = await checkPlanned(async () => {
       const { key, target, contextName } = effect;
       const write = await prepareWrite(services, request, contextName);
-      const ports = { ...services, readAuditLog: () => readAuditLog(findAuditLog(services)) };
+      const { past } = getSessionPast(services).createClient();
+      const ports = { ...services, past, readAuditLog: () => readAuditLog(findAuditLog(services)) };
       return checkStillDeleted(
         ports,
         write,

@@ -65,9 +65,9 @@ export class KeyErrand {
     await this.#check(line, result);
     const [undo] = findPlanCommands(output, 'Undo');
     if (undo === undefined) {
-      // A put writes nothing if its key has changed at the prompt.
+      // A change has nothing to undo if its keys have changed at the prompt.
       const isPreempted = this.#written !== undefined || this.#hasLeaseEnded;
-      if (this.#errand.command !== 'put' || !isPreempted) {
+      if (!isPreempted) {
         transcript.violate('progress', `this prints no undo: ${line}`);
       }
       return;

@@ -135,7 +135,7 @@ export const keyOperations: readonly Operation[] = [
   },
   {
     name: 'undo',
-    line: 'undo "$(cat /mnt/revision)" del /app/ --prefix',
+    line: 'undo "$(cat /mnt/revision)" del /app/ --prefix --allow-unproven',
     traits: ['keys'],
     async prepare({ site }) {
       site.home.host.write('/mnt/revision', (await site.client.readHeader()).revision);

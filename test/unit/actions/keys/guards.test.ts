@@ -91,7 +91,13 @@ class Cluster {
 
   planImport(keys: Keys, bypasses = false): Promise<PlanResult> {
     const puts = Object.entries(keys).map(([key, value]) => ({ key, value: toBytes(value), lease: 0n }));
-    const request = { file: { puts, isPartial: false }, name: 'keys.json', drops: 'none', bypasses } as const;
+    const request = {
+      file: { puts, isPartial: false },
+      name: 'keys.json',
+      drops: 'none',
+      overwrites: false,
+      bypasses,
+    } as const;
     return prepareImport(this.createPorts(), request, 'test');
   }
 

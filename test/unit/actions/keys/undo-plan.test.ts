@@ -4,7 +4,7 @@ import { recallPut } from '../../../../source/actions/keys/recall-put.js';
 import { explainNeedless } from '../../../../source/actions/keys/undo-plan.js';
 
 test('a needless undo names the revision of the write, and the revision before it only as such', () => {
-  const request = { ...recallPut('/a', 46), revision: 46 };
-  assert.match(explainNeedless(request, { applied: 1, lastRevision: 47 }), /^the put at rev 47 /u);
-  assert.match(explainNeedless(request, undefined), /^the put after rev 46 /u);
+  const request = { ...recallPut('/a'), revision: 46 };
+  assert.match(explainNeedless(request, { writes: [[47, 47]], isComplete: true }), /^the put at rev 47 /u);
+  assert.match(explainNeedless(request, { writes: [], isComplete: false }), /^the put after rev 46 /u);
 });

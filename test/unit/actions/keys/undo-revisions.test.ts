@@ -102,7 +102,8 @@ testOnBundledServer('undo judges by revisions', {
     await run(first, elsewhere);
     assert.deepEqual(await read('/far'), { '/far': '2' });
     await run(second, elsewhere);
-    assert.match(await run(first, { home: 'third' }), /▲ only contents are compared/u);
+    assert.match(await run(first, { home: 'third' }), /another client has changed it/u);
+    await run(first, elsewhere);
     assert.deepEqual(await read('/far'), { '/far': '0' });
   },
 
@@ -127,21 +128,14 @@ testOnBundledServer('undo judges by revisions', {
     assert.deepEqual(await stage.read('/again'), { '/again': 'theirs' });
   },
 
-  'without the audit log, a write of the same value and a write after a dry run stay': async (stage) => {
-    const undos = [
-      await stage.change('put /keep/1 on --yes'),
-      await stage.change('put /keep/2 on --dry-run'),
-    ];
-    await Promise.all([stage.put('/keep/1', 'on'), stage.put('/keep/2', 'on')]);
-    for (const undo of undos) {
-      await stage.run(undo, elsewhere);
-    }
-    assert.deepEqual(await stage.read('/keep/'), { '/keep/1': 'on', '/keep/2': 'on' });
+  'without the audit log, a write of the same value stays': async (stage) => {
+    const undo = await stage.change('put /keep on --yes');
+    await stage.put('/keep', 'on');
+    await stage.run(undo, elsewhere);
+    assert.deepEqual(await stage.read('/keep'), { '/keep': 'on' });
   },
 
-  'without the audit log, other changes are undone with a warning, and only on their cluster': async (
-    stage,
-  ) => {
+  'without the audit log, other changes are undone too, and only on their cluster': async (stage) => {
     await stage.put('/any/1', 'x');
     for (const line of ['del /any/1', 'del /any/ --prefix', 'cp /any/1 /any/2', 'mv /any/1 /any/2']) {
       const undo = await stage.change(`${line} --yes`);
@@ -151,7 +145,7 @@ testOnBundledServer('undo judges by revisions', {
         /--allow-other-cluster/u,
       );
       assert.deepEqual(await stage.read('/any/'), changed);
-      assert.match(await stage.run(undo, elsewhere), /▲ only contents are compared/u);
+      assert.doesNotMatch(await stage.run(undo, elsewhere), /▲/u);
       assert.deepEqual(await stage.read('/any/'), { '/any/1': 'x' }, line);
     }
   },

@@ -13,6 +13,7 @@ import {
 } from '../../../../source/inspector/actions/state.js';
 import { actionsPane } from '../../../../source/inspector/actions/view/pane.js';
 import { reduceApp } from '../../../../source/inspector/state/app.js';
+import { onExamined } from '../../../../source/messages/typed-command.js';
 import { clusterOf, membersOf, withStatus } from '../../../support/triage/cluster-evidence.js';
 import { captureState } from '../app/sessions.js';
 
@@ -29,8 +30,15 @@ function runPut(
 ): ActionsState {
   const planned = planDefragment({ evidence, contextName: 'prod-a' }, 'all');
   assert.ok(planned.kind === 'plan');
-  const plan = { ...planned.plan, title: key, undoable: { change: 'put', key, revision: 7 } } as const;
-  const steps = [{ outcome, message: '', sizes: [], durationMs: 1, ...more }];
+  const plan = {
+    ...planned.plan,
+    title: key,
+    steps: planned.plan.steps.slice(0, 1),
+    undoCommands: [onExamined('undo', '7', 'put', key)],
+    undoable: { change: 'put', key, revision: 7 },
+  } as const;
+  const written = outcome === 'done' && ({ write: { kind: 'written', revision: 8 } } as const);
+  const steps = [{ outcome, message: '', sizes: [], durationMs: 1, ...written, ...more }];
   return apply(
     { ...state, dialog: createRunningDialog(plan) },
     { type: 'run-progressed', event: { type: 'step-started', step: 0, atMs: 1_000 } },
@@ -63,7 +71,15 @@ test('a failed write, and the past, offer no undo', () => {
 });
 
 test('a run that has only left out what its plan said is not listed as failed', () => {
-  const keys = { changed: 1, skipped: 0, isComplete: true, isPartial: true, end: undefined, deleted: [] };
+  const keys = {
+    changed: 1,
+    skipped: 0,
+    isComplete: true,
+    isPartial: true,
+    end: undefined,
+    writes: [],
+    deleted: [],
+  };
   assert.equal(runPut(initialActions, '/a', 'failed', [], { keys }).past[0]?.outcome, 'partial');
   assert.equal(runPut(initialActions, '/a', 'failed').past[0]?.outcome, 'failed');
 });
