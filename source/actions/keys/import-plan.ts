@@ -17,7 +17,7 @@ import { chooseByLease, type DroppedLeases } from './former-leases.js';
 import type { KeyPut } from './key-change.js';
 import type { KeyFile } from './key-file.js';
 import { KeyGuard } from './key-guard.js';
-import { compareWithTargets, listNeededPuts, PutTally } from './put-tally.js';
+import { type ComparedPut, compareWithTargets, listNeededPuts, PutTally } from './put-tally.js';
 import type { KeysPorts } from './read-keys.js';
 import type { PlannedChange } from './undo-plan.js';
 
@@ -26,6 +26,8 @@ export interface ImportRequest {
   /** The name of the file, or `-` for standard input. Not safe text. */
   readonly name: string;
   readonly drops: DroppedLeases;
+  /** True to replace keys that have another lease than in the file. */
+  readonly overwrites: boolean;
   readonly bypasses: boolean;
 }
 
@@ -38,8 +40,16 @@ export async function prepareImport(
   const { file, drops, bypasses } = request;
   const name = nameFile(request.name);
   const operand = /^-./u.test(request.name) ? `./${request.name}` : request.name;
+  const repeat = (dropsEnded: boolean, overwrites: boolean) =>
+    onExamined(
+      'import',
+      operand,
+      ...(dropsEnded ? ['--drop-ended-leases'] : []),
+      ...(overwrites ? ['--overwrite'] : []),
+      ...listBypassFlag(bypasses),
+    );
   const { puts, leftOut, checks } = await chooseByLease(ports, file.puts, {
-    override: onExamined('import', operand, '--drop-ended-leases', ...listBypassFlag(bypasses)),
+    override: repeat(true, request.overwrites),
     drops,
     findLeased: (some) => findLeasedKeys(ports, some),
   });
@@ -54,12 +64,19 @@ export async function prepareImport(
   const revision = header?.revision ?? 0;
   const pages = [puts.map((put) => ({ put }))];
   const [tally, guard] = [new PutTally(), new KeyGuard(await ports.client.auth.limits())];
+  let otherLease: ByteString | undefined;
   for await (const page of compareWithTargets(ports, pages, revision)) {
     for (const compared of page) {
       guard.add(compared.change.put.key, compared.change.put.value);
       tally.add(compared);
+      otherLease ??= findOtherLease(compared);
     }
     ports.onProgress?.(`compared ${formatNumber(tally.total)} of ${formatCount(puts.length, 'key')}`);
+  }
+  if (otherLease !== undefined && drops !== 'all' && !request.overwrites) {
+    return refusePlan(
+      message`the import would change the lease of existing keys such as ${nameKey(otherLease)}, and so when they expire; if you want that, run ${repeat(drops === 'ended', true)}`,
+    );
   }
   const count = tally.total - tally.same;
   if (count === 0) {
@@ -125,6 +142,9 @@ export async function findLeasedKeys(
   }
   return keys;
 }
+
+const findOtherLease = ({ change: { put }, found }: ComparedPut): ByteString | undefined =>
+  found !== undefined && found.lease !== put.lease ? put.key : undefined;
 
 const nameFile = (name: string): string => (name === '-' ? 'standard input' : safeText(name));
 

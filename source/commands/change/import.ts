@@ -20,6 +20,11 @@ export const importCommand: Command = {
   flags: [
     ...leaseFlags,
     {
+      name: 'overwrite',
+      type: 'boolean',
+      description: 'also replace keys that have another lease than in the file',
+    },
+    {
       name: 'empty-values',
       type: 'boolean',
       description: 'accept a file that has no values at all, and write empty values',
@@ -39,6 +44,7 @@ export const importCommand: Command = {
       file: await readKeyFile(operand, flags.has('empty-values'), io),
       name: operand,
       drops: parseLeaseFlags(flags),
+      overwrites: flags.has('overwrite'),
       bypasses: flags.has(bypassFlag.name),
     };
     return withClient(invocation, async (client, target) => {

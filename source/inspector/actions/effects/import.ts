@@ -32,7 +32,14 @@ export async function planImport(
   if (ended !== undefined && answers.leases === undefined) {
     return { type: 'keys-asked', field: 'leases', note: `These keys would be ${ended}.`, text: '' };
   }
-  const request = { file: { ...file, puts }, name: path, drops: 'none', bypasses: false } as const;
+  // A plan that changes a lease says so, and needs the cluster's name typed.
+  const request = {
+    file: { ...file, puts },
+    name: path,
+    drops: 'none',
+    overwrites: true,
+    bypasses: false,
+  } as const;
   const planned = await prepareImport(ports, request, contextName);
   return leftOut !== undefined && (puts.length === 0 || planned.kind === 'needless')
     ? { kind: 'needless', reason: `the file changes only keys that are ${renderForCaller(leftOut)}` }
