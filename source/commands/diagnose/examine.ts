@@ -4,6 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { openHost } from '../../host/host-files.js';
 import { collectGaps, type Gap, noteGap } from '../../host/probe-budget.js';
+import { awaitUntil } from '../../triage/collect/await-until.js';
 import {
   collectEvidenceRepeatedly,
   needsMoreProbes,
@@ -20,6 +21,7 @@ import { observeKubernetes } from '../../triage/kubernetes/observe.js';
 import { observeUpgradingHost } from '../../triage/kubernetes/upgrade/observe.js';
 import { diagnose, type Examined, type Observations } from '../../triage/observations.js';
 import { needsRepairAdvice } from '../../triage/repair-advice.js';
+import { isProblem } from '../../triage/severity.js';
 import type { Invocation } from '../shared/command.js';
 import { type ConnectionTarget, openClient } from '../shared/connection.js';
 import { ProgressLine, withProgress } from '../shared/progress.js';
@@ -38,6 +40,10 @@ export interface Examination {
   readonly omitsEtcdRisks?: boolean;
   /** The time for the objects of Kubernetes at the first attempt. Undefined to wait for them. */
   readonly objectsTimeoutMs?: number | undefined;
+  /** The time for all probes of Kubernetes at the first attempt, and for the search for the cause of its fault. */
+  readonly kubernetesTimeoutMs?: number;
+  /** True to count the requests that etcd refuses for a shorter time. */
+  readonly isBrief?: boolean;
   /** Gets the first probe of each attempt, so that other reads can run next to the remaining probes. */
   readonly onFirstProbe?: ((evidence: ClusterEvidence) => void) | undefined;
   /** Selects the gaps that are worth another attempt. */
@@ -50,6 +56,7 @@ export interface Examination {
  */
 export async function examineCluster(examination: Examination): Promise<Examined> {
   const { target, invocation, ignored } = examination;
+  const deadline = startDeadline(examination, 1);
   const progress = new ProgressLine(invocation.io);
   const ended = new AbortController();
   const signal = AbortSignal.any([invocation.io.signal, ended.signal]);
@@ -82,10 +89,17 @@ export async function examineCluster(examination: Examination): Promise<Examined
     ended.abort();
     progress.end();
   });
-  const compared = needsRepairAdvice(examined) ? await compareWithPast(examined, examination) : examined;
+  const comparing = needsRepairAdvice(examined) ? compareWithPast(examined, examination) : examined;
+  const isOfEtcd = examined.ofEtcd.findings.some(
+    ({ severity }) => isProblem(severity) && severity === examined.headline?.severity,
+  );
+  const compared = (await awaitUntil(comparing, isOfEtcd ? undefined : deadline)) ?? examined;
   invocation.io.signal.throwIfAborted();
   return compared;
 }
+
+const startDeadline = ({ kubernetesTimeoutMs }: Examination, scale: number): AbortSignal | undefined =>
+  kubernetesTimeoutMs === undefined ? undefined : AbortSignal.timeout(scale * kubernetesTimeoutMs);
 
 /** A diagnosis of etcd alone must not advise against an upgrade either. */
 async function addUpgrade(
@@ -120,6 +134,7 @@ async function observe(
   watch: StallWatch,
 ): Promise<Omit<Observations, 'gaps'>> {
   const { client, target, invocation, depth, objectsTimeoutMs, ignored } = examination;
+  const deadline = startDeadline(examination, scale);
   const { io } = invocation;
   const host = openHost(io.env);
   const askKubernetes = async (etcd: ClusterEvidence): Promise<Observations['kubernetes']> =>
@@ -134,6 +149,7 @@ async function observe(
           openObjects: (signal) =>
             openRegistry(client, target, { ...invocation, io: { ...io, signal } }, depth),
           objectsTimeoutMs: objectsTimeoutMs && scale * objectsTimeoutMs,
+          deadline,
           isExpected: depth === 'full',
         });
   const recall = target.readHost && prepareRecall(client, target, invocation);
@@ -150,7 +166,7 @@ async function observe(
         host,
         readHost: target.readHost,
         report: onProgress,
-        isBrief: depth === 'none',
+        isBrief: examination.isBrief === true,
         ...options,
       }),
     );

@@ -16,10 +16,10 @@ import { linesText } from '../shared/output/write.js';
 import { type DiagnosisView, listAll, listMain } from './diagnosis-text.js';
 import { recentJson } from './recent-json.js';
 
-/** The part of a diagnosis that programs get. Each command keeps the scope with which it was released. */
+/** The part of a diagnosis that programs get. */
 interface Scope extends Judgement {
   readonly verdict: Severity;
-  readonly fields?: Readonly<Record<string, Json>> | undefined;
+  readonly fields?: Readonly<Record<string, Json | undefined>> | undefined;
 }
 
 export function printDiagnosis(

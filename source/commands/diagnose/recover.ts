@@ -130,7 +130,14 @@ function buildGuide(invocation: ConnectionRequest) {
   return withClient(invocation, async (client, target) => {
     const { io, flags } = invocation;
     const { commandFlags } = target;
-    const examined = await examineCluster({ client, target, invocation, ignored: [], depth: 'none' });
+    const examined = await examineCluster({
+      client,
+      target,
+      invocation,
+      ignored: [],
+      depth: 'none',
+      isBrief: true,
+    });
     const evidence = examined.observations.etcd;
     refuseSqlStore(evidence.sqlStore, 'recover');
     const dataCheck = flags.has('data') ? await checkData(client, evidence, flags.has('yes'), io) : undefined;

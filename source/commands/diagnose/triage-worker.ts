@@ -36,13 +36,12 @@ export async function triageWorker(
   { flags, io }: Invocation,
   printer: Printer,
   ignored: readonly string[],
-  scope: 'etcd' | 'kubernetes' | 'both',
+  scope: 'kubernetes' | 'both',
 ): Promise<number> {
   const { diagnosis, commandFlags } = await examineWorker(io, ignored);
   const { findings, chain, headline } = diagnosis;
   const place = locateControlPlane((await findWorker(openHost(io.env))) ?? { controlPlane: undefined });
-  const kubernetesVerdict = worseSeverity(headline?.severity ?? 'ok', 'unknown');
-  const verdict = scope === 'etcd' ? 'unknown' : kubernetesVerdict;
+  const verdict = worseSeverity(headline?.severity ?? 'ok', 'unknown');
   const needsRoot = process.geteuid?.() !== 0 && chain.some(({ state }) => state === 'unchecked');
   // The note says that in the text.
   const own = { ...diagnosis, findings: findings.filter(({ rule }) => rule !== 'reading') };
@@ -63,7 +62,7 @@ export async function triageWorker(
   await printer.print({
     ...describeFindings(findings, verdict, commandFlags, {
       chain: chainJson(chain),
-      ...(scope === 'both' && { etcdVerdict: 'unknown', kubernetesVerdict }),
+      ...(scope === 'both' && { etcdVerdict: 'unknown', kubernetesVerdict: verdict }),
     }),
     // The checks of a worker are few, so each is listed unless a finding needs the room.
     text: () => linesText((headline === undefined || flags.has('all') ? listAll : listMain)(view, io.stdout)),

@@ -4,15 +4,16 @@ import { userHome } from '../../base/files/user-home.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { isOnWorker } from '../../etcd/connect/connection-error.js';
 import { createPacedReads } from '../../keyspace/paced-reads.js';
+import type { Judgement } from '../../triage/chain/diagnosis.js';
+import { isKubernetesLink } from '../../triage/chain/links.js';
+import { decideOutcome, type Verdicts } from '../../triage/chain/outcome.js';
 import { buildProbeFailure } from '../../triage/collect/requests.js';
-import { triageExitCode } from '../../triage/etcd/judge.js';
 import { nameStore } from '../../triage/etcd/sql-store/store.js';
 import { listUnexplainedGaps } from '../../triage/gaps.js';
-import { worstKubernetesSeverity } from '../../triage/kubernetes/judge.js';
 import { diagnose, type Examined, findKubernetes } from '../../triage/observations.js';
 import type { ReportSubject } from '../../triage/report/report.js';
 import type { ReportFiles } from '../../triage/report/save-report.js';
-import { exitCodes, isProblem, worseSeverity, worstSeverity } from '../../triage/severity.js';
+import { isProblem, worstSeverity } from '../../triage/severity.js';
 import { noObjectsMessage } from '../kube/open-objects.js';
 import { type Command, type CommandIo, type Invocation, UsageError } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
@@ -45,7 +46,12 @@ export const triageCommand: Command = {
       name: 'kubernetes',
       type: 'boolean',
       description:
-        'make the verdict, the exit code and the JSON cover Kubernetes too, and check its stored values',
+        'check Kubernetes in full: also its stored values, however long that takes. Exits with code 3 if its objects cannot be read',
+    },
+    {
+      name: 'etcd-only',
+      type: 'boolean',
+      description: 'leave Kubernetes out of the findings, the verdict and the exit code',
     },
     {
       name: 'report',
@@ -86,10 +92,11 @@ export const triageCommand: Command = {
   exitCodes: triageExitCodes,
   examples: {
     'etcdscope triage':
-      'list the findings; exit code 0 no warnings, 1 warnings, 2 critical, 3 could not check',
+      'list the findings about etcd and Kubernetes; exit code 0 no warnings, 1 warnings, 2 critical, 3 could not check',
     'etcdscope triage -w json || page-somebody': 'use triage as a monitoring check',
     'etcdscope triage --ignore even-member-count': 'accept a known warning',
-    'etcdscope triage --kubernetes': 'list the findings about etcd and Kubernetes, with one exit code',
+    'etcdscope triage --kubernetes': 'also check the encryption, versions and sizes of all stored objects',
+    'etcdscope triage --etcd-only': 'check etcd alone',
     'etcdscope triage --data': 'check that all members hold the same data; shows the cost and asks first',
     'etcdscope triage --report help': 'write the support report help.md and help.json',
   },
@@ -98,6 +105,9 @@ export const triageCommand: Command = {
 
 async function runTriage(invocation: Invocation): Promise<number> {
   const { flags, io } = invocation;
+  if (flags.has('kubernetes') && flags.has('etcd-only')) {
+    throw new UsageError('use only one of --kubernetes and --etcd-only');
+  }
   const name = flags.get('report');
   const ignored = await readIgnoredNames(invocation);
   try {
@@ -105,16 +115,11 @@ async function runTriage(invocation: Invocation): Promise<number> {
     return await withClient({ ...invocation, isDiagnosis: true }, (client, target) =>
       showTriage(client, target, invocation, files, ignored),
     ).catch(async (error: unknown) => {
-      if (!isOnWorker(error) || files !== undefined || flags.has('data')) {
+      if (!isOnWorker(error) || files !== undefined || flags.has('data') || flags.has('etcd-only')) {
         throw error;
       }
       const { triageWorker } = await import('./triage-worker.js');
-      return triageWorker(
-        invocation,
-        createPrinter(invocation),
-        ignored,
-        flags.has('kubernetes') ? 'both' : 'etcd',
-      );
+      return triageWorker(invocation, createPrinter(invocation), ignored, 'both');
     });
   } catch (error) {
     if (error instanceof UsageError || findLostOutput(io) !== undefined) {
@@ -134,32 +139,46 @@ async function chooseFiles(name: string, isAgreed: boolean, io: CommandIo): Prom
 
 /**
  * Multiples of `--command-timeout` for the objects of Kubernetes: 8 and 3 s by default. A pipe may lead to Nagios, which
- * ends a check after 10 s. Only a verdict that is unknown or broken takes longer.
+ * ends a check after 10 s. Text takes longer only if its verdict is unknown or broken.
  */
 const objectsTimeouts = { terminal: 1.6, pipe: 0.6 } as const;
+/** The same for all probes of Kubernetes in JSON and tables, whatever the verdict: 7 s by default. */
+const monitorTimeouts = 1.4;
 
 const isTextWanted = ({ flags }: Invocation): boolean =>
   (flags.get(formatFlag.name) ?? 'simple') === 'simple';
 
-/** Monitors get the verdict about etcd, so JSON and tables do not read Kubernetes unless it is asked for. */
 function examine(given: Omit<Examination, 'depth'>): Promise<Examined> {
   const { flags, io } = given.invocation;
   if (flags.has('kubernetes')) {
     return examineCluster({ ...given, depth: 'full' });
   }
+  const depth = flags.has('etcd-only') ? 'none' : 'brief';
+  const scale = (multiple: number): number => Math.ceil(given.client.commandTimeoutMs * multiple);
   const isTerminal = io.stdout.isTTY === true;
-  const isText = isTextWanted(given.invocation);
+  const isOpen = ({ ofEtcd }: Examined, { findings }: Judgement): boolean =>
+    isTerminal ||
+    findings.some(({ link }) => link !== undefined) ||
+    worstSeverity(ofEtcd.findings) === 'unknown';
+  if (!isTextWanted(given.invocation)) {
+    return examineCluster({
+      ...given,
+      depth,
+      isBrief: true,
+      objectsTimeoutMs: scale(objectsTimeouts.pipe),
+      kubernetesTimeoutMs: scale(monitorTimeouts),
+      listGaps: (examined) =>
+        isOpen(examined, examined.ofEtcd)
+          ? listUnexplainedGaps(examined).filter(({ hides }) => !isKubernetesLink(hides))
+          : [],
+    });
+  }
   return examineCluster({
     ...given,
-    depth: isText ? 'brief' : 'none',
-    objectsTimeoutMs: Math.ceil(
-      given.client.commandTimeoutMs * objectsTimeouts[isTerminal ? 'terminal' : 'pipe'],
-    ),
+    depth,
+    objectsTimeoutMs: scale(objectsTimeouts[isTerminal ? 'terminal' : 'pipe']),
     listGaps: (examined) =>
-      isTerminal ||
-      (isText && !isProblem(examined.headline?.severity ?? 'unknown')) ||
-      examined.findings.some(({ link }) => link !== undefined) ||
-      worstSeverity(examined.ofEtcd.findings) === 'unknown'
+      isOpen(examined, examined) || !isProblem(examined.headline?.severity ?? 'unknown')
         ? listUnexplainedGaps(examined)
         : [],
   });
@@ -174,7 +193,7 @@ async function showTriage(
 ): Promise<number> {
   const { flags, io } = invocation;
   const past = createPastReader(client, target, invocation);
-  // Monitors call often, so the WAL is read only where Kubernetes is read too.
+  // Monitors call often, so JSON and tables read the WAL only for a full check.
   const onFirstProbe = flags.has('kubernetes') || isTextWanted(invocation) ? past.start : undefined;
   const { observations } = await examine({ client, target, invocation, ignored, onFirstProbe }).catch(
     past.cancel,
@@ -186,34 +205,37 @@ async function showTriage(
   const isMissed = flags.has('kubernetes') && observations.kubernetes.known && !observations.kubernetes.value;
   const kubernetes = isMissed ? buildProbeFailure('failed', noObjectsMessage) : observations.kubernetes;
   const examined = diagnose({ ...observations, etcd: evidence, kubernetes }, ignored);
-  const code = await printVerdict({ ...examined, recent }, target, invocation, ignored);
+  const { exitCode, ...verdicts } = decideOutcome(examined, flags.has('kubernetes'));
+  await printVerdict({ ...examined, recent }, verdicts, target, invocation, ignored);
   const connection = { source: target.source, endpoints: target.options.endpoints };
   const subject = {
     evidence,
     findings: examined.ofEtcd.findings,
+    verdicts,
+    kubernetesProblems: listKubernetesProblems(examined),
     commandFlags: target.commandFlags,
     connection,
   };
   if (files !== undefined && !(await writeReport(client, target, subject, files, io))) {
     return uncheckedExitCode;
   }
-  return code;
+  return exitCode;
 }
 
-/** The text is about etcd and Kubernetes. Without `--kubernetes`, the verdict and the exit code describe etcd alone. */
+const listKubernetesProblems = ({ ofKubernetes }: Examined) =>
+  (ofKubernetes?.findings ?? [])
+    .filter(({ severity }) => isProblem(severity))
+    .map(({ code, severity }) => ({ code, severity }));
+
 async function printVerdict(
   examined: Examined & Pick<DiagnosisView, 'recent'>,
+  { verdict, ...fields }: Verdicts,
   { commandFlags }: ConnectionTarget,
   invocation: Invocation,
   ignored: readonly string[],
-): Promise<number> {
-  const { observations, ofEtcd, ofKubernetes } = examined;
+): Promise<void> {
+  const { observations, ofKubernetes } = examined;
   const store = nameStore(observations.etcd);
-  const etcdVerdict = worstSeverity(ofEtcd.findings);
-  const kubernetesVerdict =
-    ofKubernetes === undefined ? 'ok' : worstKubernetesSeverity(ofKubernetes.findings);
-  const both = worseSeverity(etcdVerdict, kubernetesVerdict);
-  const hasBoth = invocation.flags.has('kubernetes');
   const view = {
     diagnosis: examined,
     advice: await askRepair(examined, invocation.io),
@@ -222,21 +244,13 @@ async function printVerdict(
     ignored,
     recent: examined.recent,
     work: findKubernetes(observations),
-    kubernetes: hasBoth ? findKubernetes(observations) : undefined,
+    kubernetes: invocation.flags.has('kubernetes') ? findKubernetes(observations) : undefined,
     exitNote:
-      hasBoth || both === etcdVerdict
-        ? undefined
-        : `The exit code describes ${store} alone. Add --kubernetes to include Kubernetes.`,
+      verdict === 'ok' && fields.kubernetesVerdict === 'unknown'
+        ? `The exit code describes ${store} alone, because Kubernetes could not be read.`
+        : undefined,
   };
-  const scope = hasBoth
-    ? { ...examined, verdict: both, fields: { etcdVerdict, kubernetesVerdict } }
-    : { ...examined, verdict: etcdVerdict };
-  await printDiagnosis(view, scope, invocation, createPrinter(invocation));
-  const code = triageExitCode(observations.etcd, ofEtcd.findings);
-  // An etcd that does not respond gets a critical finding, but the exit code is still the code for unknown.
-  return hasBoth
-    ? exitCodes[worseSeverity(code === exitCodes.unknown ? 'unknown' : etcdVerdict, kubernetesVerdict)]
-    : code;
+  await printDiagnosis(view, { ...examined, verdict, fields }, invocation, createPrinter(invocation));
 }
 
 /** Returns false when the report could not be written, after saying why. */

@@ -121,7 +121,7 @@ async function showPresent(run: Run): Promise<number> {
     advice: await askRepair(examined, invocation.io),
     recent,
     exitNote: isEtcdWorse
-      ? `The exit code describes Kubernetes. triage --kubernetes includes ${nameStore(etcd)}.`
+      ? `The exit code describes Kubernetes. triage includes ${nameStore(etcd)}.`
       : undefined,
   };
   const chain = diagnosis.chain.filter(({ id, state }) => isKubernetesLink(id) || state === 'broken');

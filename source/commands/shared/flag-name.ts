@@ -47,6 +47,7 @@ export type FlagName =
   | 'encryption-provider-config'
   | 'etcd'
   | 'etcd-key'
+  | 'etcd-only'
   | 'etcd-prefix'
   | 'exact'
   | 'exclude'

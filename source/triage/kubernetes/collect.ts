@@ -1,10 +1,12 @@
 import { sumOf } from '../../base/collections.js';
 import type { HostFiles } from '../../host/host-files.js';
+import { noteGap } from '../../host/probe-budget.js';
 import { openShiftKubernetesRoot } from '../../kubernetes/codec/resources.js';
 import { textAt } from '../../kubernetes/codec/tree.js';
 import type { ObjectKind } from '../../kubernetes/objects/kind.js';
 import type { ObjectSource } from '../../kubernetes/objects/object-source.js';
 import { podTable } from '../../kubernetes/objects/tables/pods.js';
+import { awaitUntil } from '../collect/await-until.js';
 import { observe } from '../collect/observe.js';
 import { findValue } from '../etcd/probe-result.js';
 import { examineServices } from '../host-probes/start/supervisor/kubelet.js';
@@ -123,6 +125,8 @@ interface ProbePorts extends ObjectPorts, HostProbePorts {
    * respond.
    */
   readonly followUpSignal?: AbortSignal;
+  /** The evidence lacks the probes of this host and the follow-up probes that have not ended by then. */
+  readonly deadline?: AbortSignal | undefined;
 }
 
 /** The master leases that API servers keep in etcd. They are not a served kind. */
@@ -138,17 +142,26 @@ export async function collectKubernetesEvidence(ports: ProbePorts): Promise<Kube
   const { source, nowMs, signal } = ports;
   const probedAtMs = nowMs();
   const reader = new ObjectReader(source, signal);
-  const [objects, hostObservations] = await Promise.all([
+  const later = { ...ports, signal: ports.followUpSignal ?? signal };
+  const [objects, observed] = await Promise.all([
     readObjectEvidence(reader, ports.podsMax, { probedAtMs }).then(async (first) => {
       // The survey reuses the last read of a kind, so each kind is read in the system namespaces first.
-      const [later, pods] = await Promise.all([
+      const [rest, pods] = await Promise.all([
         readLaterEvidence(reader, first),
         readAllPods(reader, ports.workMax ?? readMax.pods),
       ]);
-      return { ...first, ...later, ...(await readWorkEvidence(reader, first, pods, ports.workMax)) };
+      return { ...first, ...rest, ...(await readWorkEvidence(reader, first, pods, ports.workMax)) };
     }),
-    ports.hostObservations ?? probeKubernetesHost(reader, ports),
+    awaitUntil(ports.hostObservations ?? probeKubernetesHost(reader, later), ports.deadline),
   ]);
+  if (observed === undefined) {
+    noteGap({ probe: 'examining the control plane of this host', hides: 'api-server' });
+  }
+  const hostObservations: HostObservations = observed ?? {
+    host: undefined,
+    etcd: ports.live?.etcd,
+    isHostPending: true,
+  };
   const { readiness, log } = hostObservations.hostApiServer ?? {};
   const isFailing =
     readiness?.kind === 'not-ready' || readiness?.kind === 'silent' || Boolean(log?.failingLists.length);
@@ -157,8 +170,11 @@ export async function collectKubernetesEvidence(ports: ProbePorts): Promise<Kube
       ? { survey: undefined, problem: 'add --kubernetes' }
       : await ports.probeStorage(hostObservations.host?.apiServerImage, reader.takeSpans());
   const evidence = { ...objects, ...hostObservations, ...sumUpReads(reader, storage) };
-  const later = { ...ports, signal: ports.followUpSignal ?? signal };
-  return { ...evidence, ...(await runFollowUpProbes(evidence, later, reader)) };
+  const followUps = await awaitUntil(runFollowUpProbes(evidence, later, reader), ports.deadline);
+  if (followUps === undefined) {
+    noteGap({ probe: 'probing the endpoint and the kubelets', hides: 'controllers' });
+  }
+  return { ...evidence, ...followUps };
 }
 
 /**
@@ -297,6 +313,7 @@ export type HostObservations = Pick<
   | 'firewalls'
   | 'podNetworkFault'
   | 'hostUpgrade'
+  | 'isHostPending'
 >;
 
 /** Collects the evidence about this host: its files, its API server and its other components. */

@@ -2,6 +2,7 @@ import { explainError } from '../../base/errors/explain-error.js';
 import { duration } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { noteGap } from '../../host/probe-budget.js';
+import { awaitUntil } from '../collect/await-until.js';
 import { buildProbeFailure } from '../collect/requests.js';
 import type { ClusterEvidence, ProbeResult } from '../etcd/evidence.js';
 import { isSilent } from '../etcd/responding-members.js';
@@ -21,6 +22,8 @@ export interface KubernetesPorts extends HostProbePorts {
   openObjects(signal: AbortSignal): Promise<ObjectPorts | undefined>;
   /** The time for all objects. Undefined to wait for them. */
   readonly objectsTimeoutMs: number | undefined;
+  /** Ends the wait for all other probes. */
+  readonly deadline?: AbortSignal | undefined;
   /** True if the operator has asked about Kubernetes, so that it is not absent while etcd is down. */
   readonly isExpected: boolean;
 }
@@ -67,7 +70,7 @@ export async function observeKubernetes(
       ? `the objects were not read in ${duration(objectsTimeoutMs ?? 0)}`
       : safeText(explainError(error));
   }
-  const observed = await hostObservations;
+  const observed = await awaitUntil(hostObservations, ports.deadline);
   // kubeadm also sets up hosts that run only etcd. A repair there needs the facts about the host too.
   const isLikely = isFound || observed?.host !== undefined;
   if (observed !== undefined && (observed.host?.isMaster === true || (isLikely && unread !== undefined))) {

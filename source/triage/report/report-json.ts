@@ -20,6 +20,8 @@ export function reportJson(report: Report): string {
     connection,
     ...(evidence.clusterId === undefined ? {} : { clusterId: hexId(evidence.clusterId) }),
     verdict: worstSeverity(findings),
+    ...report.verdicts,
+    kubernetesProblems: report.kubernetesProblems,
     findings: findings.map((finding) => findingJson(finding, commandFlags)),
     members: evidence.members.map((member) => describeMember(evidence, member)),
     ...(sizes === undefined ? {} : { sizes: describeSizes(sizes) }),

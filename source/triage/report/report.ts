@@ -9,6 +9,7 @@ import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
+import type { Verdicts } from '../chain/outcome.js';
 import type { ClusterEvidence } from '../etcd/evidence.js';
 import { findMemberOnHost } from '../etcd/host.js';
 import { judgeCluster } from '../etcd/judge.js';
@@ -28,6 +29,10 @@ export interface Report {
   readonly atMs: number;
   readonly evidence: ClusterEvidence;
   readonly findings: readonly Finding[];
+  /** Without them, `findings` decide the verdict. */
+  readonly verdicts?: Verdicts;
+  /** The texts of these findings name objects, so the report has only their codes. */
+  readonly kubernetesProblems?: readonly Pick<Finding, 'code' | 'severity'>[];
   readonly commandFlags: CommandFlags;
   readonly connection: {
     /** How the cluster was found: `flags`, `kubeadm`. */
@@ -72,7 +77,10 @@ export interface SizeOfGroup {
 }
 
 /** The probe of the cluster that a report describes. */
-export type ReportSubject = Pick<Report, 'evidence' | 'findings' | 'commandFlags' | 'connection'>;
+export type ReportSubject = Pick<
+  Report,
+  'evidence' | 'findings' | 'verdicts' | 'kubernetesProblems' | 'commandFlags' | 'connection'
+>;
 
 export interface ReportPorts {
   readonly client: EtcdClient;
