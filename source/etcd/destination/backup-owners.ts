@@ -4,7 +4,7 @@ import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { type ClusterIdentity, compareClusters, type Rescue } from '../identity/compare-clusters.js';
 import { compareMembers } from '../identity/compare-members.js';
 import { compareHistories } from '../identity/history-sample.js';
-import { readSnapshotIdentity } from '../identity/snapshot-identity.js';
+import { findBumpAfter, readSnapshotIdentity } from '../identity/snapshot-identity.js';
 import type { Backup } from '../snapshots/keep-backups.js';
 import { isFutureDated } from '../snapshots/retention.js';
 import type { Destination, OpenSnapshot, ReadDepth } from './destination.js';
@@ -26,6 +26,7 @@ export interface NewBackup extends Backup {
 const sentences = {
   unrelated: ['it is of another cluster with the same id', 'give each cluster its own directory'],
   diverged: ['it has writes that this cluster lacks', 'move such backups to another directory'],
+  bumped: ['it may have writes that a restore has discarded', 'move such backups to another directory'],
   unknown: ['nothing proves that it is of this cluster', 'if it is, remove it yourself'],
 } as const;
 
@@ -40,9 +41,9 @@ function describeStaying(backups: readonly Backup[], explanation: string): reado
 /**
  * Reads the older backups of a destination, as far as needed to know which cluster they belong to.
  *
- * A restore can go unnoticed. If the cluster passes the lost revision and compacts before the next backup, dropped keys
- * look like deleted keys, and the backup expires as usual. `--bump-revision` has both effects at once. A rescue is
- * always noticed, by its new cluster id.
+ * A restore without a bump can go unnoticed. If the cluster passes the lost revision and compacts before the next backup,
+ * dropped keys look like deleted keys, and the backup expires as usual. A bump is noticed by the change that it writes,
+ * and a rescue by its new cluster id.
  */
 export class BackupOwners {
   readonly #destination: Destination;
@@ -109,7 +110,9 @@ export class BackupOwners {
   }
 
   listDiverged(): readonly Backup[] {
-    return [...this.#verdicts].flatMap(([backup, { kind }]) => (kind === 'diverged' ? backup : []));
+    return [...this.#verdicts].flatMap(([backup, { kind }]) =>
+      kind === 'diverged' || kind === 'bumped' ? backup : [],
+    );
   }
 
   /** Says why expired backups stay, in a sentence for each cause. Clusters with other ids need no mention. */
@@ -146,6 +149,10 @@ export class BackupOwners {
     if (sampled.kind === 'unrelated' || sampled.kind === 'diverged') {
       return sampled;
     }
+    const bumped = await this.#judgeBump(backup);
+    if (bumped !== undefined) {
+      return bumped;
+    }
     if (rollback !== undefined || this.#diverged.has(basename(backup.path))) {
       return { kind: 'diverged', reason: rollback ?? 'an earlier run found that' };
     }
@@ -158,6 +165,15 @@ export class BackupOwners {
       this.#keyVerdicts.set(backup, await this.#judgeKeys(backup));
     }
     return this.#keyVerdicts.get(backup) ?? sampled;
+  }
+
+  /** A bump does not say from which revision it started, so only a change that the cluster has kept clears a backup. */
+  async #judgeBump({ clusterId, revision }: Backup): Promise<Ownership | undefined> {
+    const mayHaveWrites = clusterId === this.#saved.clusterId && revision > 1;
+    const bumped = mayHaveWrites ? await findBumpAfter(this.#saved.snapshot, revision) : undefined;
+    return bumped === undefined
+      ? undefined
+      : { kind: 'bumped', reason: `the revision was raised to ${formatNumber(bumped)} after it` };
   }
 
   /** Looks for a later backup of this cluster with a lower revision. @returns a clause */
@@ -225,7 +241,7 @@ export class BackupOwners {
 type Ownership =
   | { readonly kind: 'own' }
   /** `reason` is a clause about the older backup and the new backup. */
-  | { readonly kind: 'unrelated' | 'diverged' | 'unknown'; readonly reason: string };
+  | { readonly kind: 'unrelated' | 'diverged' | 'bumped' | 'unknown'; readonly reason: string };
 
 interface OwnershipEvidence {
   readonly older: ClusterIdentity;

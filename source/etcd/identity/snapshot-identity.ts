@@ -62,6 +62,20 @@ export async function readSnapshotIdentity(
   };
 }
 
+/**
+ * Returns the revision to which a restore has bumped the snapshot's cluster, if the snapshot has no change from
+ * `revision` up to that bump. The restore may then have gone back to before `revision`. The bump writes a change without
+ * a key, which outlives compactions.
+ */
+export async function findBumpAfter(
+  file: { readonly database: ReadAt },
+  revision: number,
+): Promise<number | undefined> {
+  const changes = await (await openDatabase(file.database)).findBucket('key');
+  const [first] = (await readEntries(changes, encodeRevisionKey(revision, 0, false))).entries;
+  return first?.value.length === 0 && revisionOf(first) > revision ? revisionOf(first) : undefined;
+}
+
 /** Consecutive changes, which include all that are stored of the revisions `first` to `last`. */
 interface Run {
   readonly entries: readonly DatabaseEntry[];
