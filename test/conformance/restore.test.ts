@@ -46,11 +46,11 @@ for (const source of ['node-core', ...allVersions] as const) {
     }
     for (const version of allVersions.filter((each) => isTakenBy(source, each))) {
       const restored = join(directory, version);
-      await etcdscope('snapshot', 'restore', snapshot, '--data-dir', restored);
+      await etcdscope('snapshot', 'restore', snapshot, '--data-dir', restored, '--bump-revision=0');
       assert.deepEqual(await readSubject(version, restored), original, `etcd ${version}`);
     }
     const restored = join(directory, 'tried');
-    await etcdscope('snapshot', 'restore', snapshot, '--data-dir', restored);
+    await etcdscope('snapshot', 'restore', snapshot, '--data-dir', restored, '--bump-revision=0');
     assert.deepEqual(await readSubject('node-core', restored), original, 'node-core');
     assert.deepEqual(await readSubject('3.7', restored), original, 'etcd, after node-core ran there');
   });

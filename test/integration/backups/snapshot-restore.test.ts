@@ -139,7 +139,7 @@ test('after the log was shortened, etcd refuses to start on the directory, and e
   });
 });
 
-test('a restore says which later data the host has, and asks on a terminal', async (t) => {
+test('a restore over later data needs a bump, and asks on a terminal', async (t) => {
   const snapshot = await fileOf(t, withHash(await sampleDatabase('3.6.0')));
   const [later, first, second, third] = await placesFor(t, 'later', 'first', 'second', 'third');
   assert.ok(later !== undefined && first !== undefined && second !== undefined && third !== undefined);
@@ -150,17 +150,20 @@ test('a restore says which later data the host has, and asks on a terminal', asy
   const quiet = await runProgram([...words(later), ...bump], { env });
   assert.deepEqual([quiet.code, quiet.stderr], [0, '']);
 
-  const script = await runProgram(words(first), { env });
-  assert.equal(script.code, 0, 'a script continues');
+  const script = await runProgram([...words(first), '--yes'], { env });
+  assert.equal(script.code, 1);
+  await assert.rejects(access(first.dataDirectory), { code: 'ENOENT' });
+  assert.match(script.stderr, /from 1,701 to 701.*every member the same --bump-revision/u);
+  const printed = /To continue: .*?etcdscope (.*)/u.exec(script.stderr)?.[1] ?? '';
+  const bumped = await runProgram(printed.split(' '), { env });
+  assert.match(bumped.stdout, /at revision 1,000,000,701 /u, bumped.stderr);
   assert.match(
-    script.stderr,
-    new RegExp(
-      `^This makes a new cluster with the data up to revision 701, in ${first.dataDirectory}\\.\nThis host has later data, which the new cluster will lack:\n  ${later.dataDirectory}: up to revision 1,701, written .* ago\nIt stays as it is\\.\nwarning: the revision goes back from 1,701 to 701: restart every client .* leader keys .*--bump-revision 1000001000 --mark-compacted\n$`,
-      'u',
-    ),
+    bumped.stderr,
+    /This host has later data, which the new cluster will lack:\n.*up to revision 1,701/u,
   );
 
-  const refused = await openShell(t, words(second), { env });
+  const unbumped = (place: Place) => [...words(place), '--bump-revision=0'];
+  const refused = await openShell(t, unbumped(second), { env });
   await refused.see(/Continue\? Type yes or no:/u);
   refused.type('systemctl start etcd\r');
   await refused.see(/Continue\?.*Continue\? Type yes or no:/su);
@@ -168,11 +171,11 @@ test('a restore says which later data the host has, and asks on a terminal', asy
   assert.equal(await refused.backInShell(), 1);
   await assert.rejects(access(second.dataDirectory), { code: 'ENOENT' });
 
-  const accepted = await openShell(t, words(second), { env });
+  const accepted = await openShell(t, unbumped(second), { env });
   await accepted.see(/Continue\? Type yes or no:/u);
   accepted.type('yes\r');
   assert.equal(await accepted.backInShell(), 0);
 
-  const agreed = await openShell(t, [...words(third), '--yes'], { env });
+  const agreed = await openShell(t, [...unbumped(third), '--yes'], { env });
   assert.equal(await agreed.backInShell(), 0);
 });

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, readlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { type EtcdVersion, findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { fileOf, sampleDatabase, withHash } from '../../support/etcd/snapshots.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
 import { temporaryDirectory } from '../../support/node-core/temporary-backend.js';
@@ -14,11 +15,14 @@ import { runProgram, startProgram } from '../../support/program/run-program.js';
  * socket is not where the drill waits for it.
  * @returns the PATH that has it, and the file to which it writes its process id
  */
-async function writeUnreachableEtcd(directory: string): Promise<{ PATH: string; pidFile: string }> {
+async function writeUnreachableEtcd(
+  directory: string,
+  version: EtcdVersion = '3.6',
+): Promise<{ PATH: string; pidFile: string }> {
   const programs = join(directory, 'programs');
   const pidFile = join(directory, 'pid');
   await mkdir(programs);
-  const script = `#!/bin/sh\ncd ${programs}\necho $$ > ${pidFile}\nexec ${findEtcd('3.6')?.etcd} "$@"\n`;
+  const script = `#!/bin/sh\ncd ${programs}\necho $$ > ${pidFile}\nexec ${findEtcd(version)?.etcd} "$@"\n`;
   await writeFile(join(programs, 'etcd'), script, { mode: 0o755 });
   return { PATH: `${programs}:${process.env['PATH']}`, pidFile };
 }
@@ -142,4 +146,53 @@ test('a drill on etcd 3.4, whose last change was compacted', async (t) => {
     assert.equal(code, 0, stdout + stderr);
     assert.match(stdout, /✔ revision 4\n {2}✔ keys 1\n/u);
   }
+});
+
+for (const version of ['3.4', '3.5', '3.6', '3.7'] as const) {
+  test(`the etcd ${version} of a drill opens no TCP port, at which other users could read the backup`, async (t) => {
+    if (!haveEtcd(t, version)) {
+      return;
+    }
+    const directory = temporaryDirectory(t);
+    const backup = await fileOf(t, withHash(await sampleDatabase()));
+    const { PATH, pidFile } = await writeUnreachableEtcd(directory, version);
+    const drill = startProgram(['snapshot', 'drill', backup, '--etcd'], { env: { PATH } });
+    // etcd opens its peer port first.
+    await eventually('etcd listens', () => existsSync(join(directory, 'programs/drill:1')));
+    const pid = Number(await readFile(pidFile, 'utf8'));
+    const names = await readdir(`/proc/${pid}/fd`);
+    const files = await Promise.all(names.map((name) => readlink(`/proc/${pid}/fd/${name}`).catch(() => '')));
+    const tables = await Promise.all(
+      ['tcp', 'tcp6'].map((name) => readFile(`/proc/net/${name}`, 'utf8').catch(() => '')),
+    );
+    drill.signal('SIGINT');
+    await drill.finished;
+    const sockets = tables.flatMap((table) => table.split('\n')).map((line) => line.trim().split(/ +/u)[9]);
+    assert.deepEqual(
+      sockets.filter((inode) => files.includes(`socket:[${inode}]`)),
+      [],
+    );
+  });
+}
+
+test('a drill fails if its keys do not decrypt the backup, but not if it has no keys', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const etcd = await startEtcd({ version: '3.6' });
+  t.after(etcd.stop);
+  await etcd.etcdctl('put', '/registry/namespaces/a', '{"kind":"Namespace","apiVersion":"v1"}');
+  await etcd.etcdctl('put', '/registry/secrets/a/db', `k8s:enc:aescbc:v1:old:${'x'.repeat(64)}`);
+  const directory = temporaryDirectory(t);
+  const [backup, keys] = [join(directory, 'backup.db'), join(directory, 'keys.json')];
+  await etcd.etcdctl('snapshot', 'save', backup);
+  const drill = async (...flags: readonly string[]) =>
+    (await runProgram(['snapshot', 'drill', backup, ...flags], { env: { ETCDSCOPE_ROOT: directory } })).code;
+  assert.equal(await drill(), 0);
+  assert.equal(await drill(`--encryption-provider-config=${keys}`), 3, 'the file is missing');
+  const aescbc = { keys: [{ name: 'new', secret: Buffer.alloc(32).toString('base64') }] };
+  const resources = [{ resources: ['secrets'], providers: [{ aescbc }] }];
+  const type = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'EncryptionConfiguration' };
+  await writeFile(keys, JSON.stringify({ ...type, resources }));
+  assert.equal(await drill(`--encryption-provider-config=${keys}`), 2);
 });

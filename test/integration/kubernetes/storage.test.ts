@@ -158,8 +158,8 @@ test('stored values are judged as a real API server reads them', async (t) => {
         ['no', 'keep-copy', 'yes'],
       );
       const newOnly = await writeConfiguration(join(home, 'new.yaml'), { secrets: [newKey] });
-      const drill = await type(`etcdscope snapshot drill backups/*.db ${newOnly}`);
-      assert.match(drill, /✖ 1 of the secrets with key-2025.*\n.*Kubernetes cannot read it/u);
+      const drill = await type(`etcdscope snapshot drill backups/*.db ${newOnly} || echo exit $?`);
+      assert.match(drill, /✖ 1 of the secrets with key-2025.*\n.*Kubernetes cannot read it.*\nexit 2/u);
     },
   );
 });

@@ -89,7 +89,7 @@ export const fileOperations: readonly Operation[] = [
   },
   {
     name: 'snapshot restore --data-dir',
-    line: `snapshot restore ${backupPath} --data-dir ${restoredPath}data --wal-dir ${restoredPath}wal`,
+    line: `snapshot restore ${backupPath} --data-dir ${restoredPath}data --wal-dir ${restoredPath}wal --bump-revision 0`,
     traits: ['no-prompt', 'host'],
     output: restoredPath,
     prepare: ({ site }) => site.saveBackup(),

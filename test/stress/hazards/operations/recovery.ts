@@ -84,7 +84,7 @@ export const recoveryOperations: readonly Operation[] = [
   },
   {
     name: 'snapshot restore',
-    line: `snapshot restore ${backupPath} --data-dir ${dataDirectory}`,
+    line: `snapshot restore ${backupPath} --data-dir ${dataDirectory} --bump-revision 0`,
     traits: ['no-prompt', 'host', 'reads-backup', 'keys'],
     stops: 'all',
     mayChange: /^database m1$/u,

@@ -29,6 +29,11 @@ async function open(t: TestContext, writable = true) {
     commands.push([...flags]);
     if (flags.every((flag) => flag === '--dry-run')) {
       screen.showOutcome(refusal);
+    } else if (flags.join() === '--from=open.db') {
+      const checks = [
+        { result: 'failed', text: 'authentication was on', acceptedBy: '--drop-auth' },
+      ] as const;
+      screen.showPlan({ ...createPlan([], async () => {}), checks });
     } else {
       screen.showPlan(createPlan([], async () => {}));
     }
@@ -74,6 +79,16 @@ test('a typed file is the value of --from, whatever it looks like', async (t) =>
   await screen.press('down', 'down', 'return', 'return', '--yes', 'return');
   await see(/Type m1 to confirm/u);
   assert.deepEqual(commands, [[], ['--from=--yes']]);
+});
+
+test('a loss that a flag accepts is a further choice, which return alone does not make', async (t) => {
+  const { screen, see, list, commands } = await open(t);
+  await list();
+  await screen.press('down', 'down', 'return', 'open.db', 'return');
+  await see(/Authentication was on.*Accept this loss/su);
+  await screen.press('return', 'down', 'return');
+  await see(/Type m1 to confirm/u);
+  assert.deepEqual(commands, [[], ['--from=open.db'], ['--from=open.db', '--drop-auth']]);
 });
 
 test(':repair takes the flags of a choice, and no flag that skips the confirmation', async (t) => {
