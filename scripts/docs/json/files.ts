@@ -132,7 +132,7 @@ export const fileShapes: readonly Shape[] = [
     about: '`etcdscope snapshot drill`.',
     fields: [
       ['path', 'string', 'path of the file'],
-      ['good', 'boolean', 'whether `file` and `restored` are equal'],
+      ['good', 'boolean', 'whether `file` and `restored` are equal, and `encryption` is not `unreadable`'],
       ['server', 'prose', 'the server that was started on the restored data'],
       ['tookMs', 'number', 'duration of the drill'],
       ...digest('file', 'what the file holds'),
@@ -140,7 +140,7 @@ export const fileShapes: readonly Shape[] = [
       [
         'encryption',
         oneOf('plain', 'readable', 'unreadable', 'unknown'),
-        'whether the given encryption keys, or the keys on this host, can decrypt the Kubernetes values; it affects neither `good` nor the exit code',
+        'whether the given encryption keys, or the keys on this host, can decrypt the Kubernetes values; `unreadable` gives the exit code 2',
       ],
       ['encryptionDetails', 'prose[]', 'the kinds, keys and reasons'],
     ],
