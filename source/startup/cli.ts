@@ -15,6 +15,7 @@ import { givenCommandFlags } from '../commands/shared/command-flags.js';
 import { writeHint } from '../commands/shared/output/hint.js';
 import { write } from '../commands/shared/output/write.js';
 import { exitOnUnhandledErrors, findLostOutput, processIo, Stopped } from '../commands/shared/process-io.js';
+import { setTypedLine } from '../commands/shared/repeat-command-line.js';
 import { runWithReplanning } from '../commands/shared/replan.js';
 import { renderForCaller, setGivenFlags } from '../messages/caller.js';
 
@@ -53,6 +54,7 @@ export async function runCommandLine(argv: readonly string[], io: CommandIo): Pr
   const undecoded = restoreBytes(argv).findIndex((argument) => !argument.isWellFormed());
   const { command, rest, operands, flags, repeated, topic } = await parseCommandLine(argv, io);
   setGivenFlags(givenCommandFlags(command.name, flags, io.env));
+  setTypedLine({ command, operands, flags, repeated });
   setCommandRenderer((target, words) => renderForCaller({ program: 'etcdscope', target, words }));
   if (command.raw === true) {
     debugLog?.event('command', { name: command.name, arguments: rest.length });

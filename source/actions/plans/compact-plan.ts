@@ -54,7 +54,7 @@ export function planCompact(facts: CompactFacts, target: DatedTarget): PlanResul
         `Every key keeps its value; ${formatCount(newest - revision, 'newer revision stays', 'newer revisions stay')} readable.`,
         ...(target.kind === 'keep-since'
           ? [
-              `That revision was the newest about ${formatAge(target.ageMs)} ago, as estimated from timestamps in the data.`,
+              `That is the last revision that timestamps in the data show to be older than ${formatAge(target.ageMs)}.`,
             ]
           : []),
         `Watches and lists that read older revisions fail with "required revision has been compacted", and must start over.`,

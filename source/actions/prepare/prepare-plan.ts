@@ -71,7 +71,7 @@ async function planWithKeptSize(
     : plan(await measureKept(ports, describeCompaction(evidence, step.revision, leases)));
 }
 
-/** The revision of a time is an estimate. */
+/** If no clock dates the time, the earliest candidate keeps all history that may be younger. */
 async function dateTarget(
   ports: HistoryPorts,
   target: CompactTarget,
@@ -89,6 +89,9 @@ async function dateTarget(
   }
   if (found.value.kind === 'moment') {
     return { kind: 'keep-since', ageMs, revision: found.value.moment.revision };
+  }
+  if (found.value.kind === 'candidates') {
+    return { kind: 'keep-since', ageMs, revision: found.value.candidates.earliest.revision };
   }
   const reason = dropPeriod(safeText(found.value.reason));
   return found.value.isCompacted

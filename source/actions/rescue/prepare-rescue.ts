@@ -193,7 +193,9 @@ async function collectAndPlan(
     keptName: nameKeptDirectory('rescue', ports.plannedAtMs ?? ports.nowMs()),
     diskChecks: await checkSpace(member, source, request),
     isDryRun: request.isDryRun === true,
-    again: request.again,
+    again: request.again.map((word) =>
+      rebuilt !== undefined && word.startsWith('--at=') ? `--rev=${rebuilt.moment.revision}` : word,
+    ),
     nowMs: ports.nowMs(),
   };
   const inputs = { known, reader, identity: snapshot?.identity, keys: snapshot?.keys };

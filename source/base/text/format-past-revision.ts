@@ -8,7 +8,7 @@ import { calendarDay, clockTime, dayMs, duration, formatAge, formatNumber, minut
  */
 interface PastRevision {
   readonly revision: number;
-  readonly time: { readonly atMs: number; readonly doubtMs: number; readonly guess?: object } | undefined;
+  readonly time: { readonly atMs: number; readonly doubtMs: number } | undefined;
 }
 
 /** `10:32:05`, with the day before it unless that is today. */
@@ -19,14 +19,14 @@ function formatTime(atMs: number, nowMs: number): string {
 
 /**
  * Formats a past revision: `rev 28,900,112, about 10:32:05, 10 m ago`. `about` marks an estimated time, and
- * `±` follows for a guess, or a doubt of over a minute. The last part is left out unless `isRoomy`.
+ * `±` follows for a doubt of over a minute. The last part is left out unless `isRoomy`.
  */
 export function formatPastRevision({ revision, time }: PastRevision, nowMs: number, isRoomy = true): string {
   if (time === undefined) {
     return `rev ${formatNumber(revision)}`;
   }
   const about = time.doubtMs > 0 ? 'about ' : '';
-  const doubt = time.doubtMs > minuteMs || time.guess !== undefined ? ` ± ${duration(time.doubtMs)}` : '';
+  const doubt = time.doubtMs > minuteMs ? ` ± ${duration(time.doubtMs)}` : '';
   const ago = isRoomy ? `, ${formatAge(nowMs - time.atMs)} ago` : '';
   return `rev ${formatNumber(revision)}, ${about}${formatTime(time.atMs, nowMs)}${doubt}${ago}`;
 }

@@ -13,7 +13,6 @@ import { keyringFlags } from '../shared/keyring-flags.js';
 import { findPastMoment, type PastMoment, parseMomentFlags } from '../shared/moment-flags.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { otherClusterFlag } from '../shared/other-cluster-flag.js';
-import { CommandPast } from '../shared/past.js';
 import { withProgress } from '../shared/progress.js';
 import { repeatArguments } from '../shared/repeat-arguments.js';
 import {
@@ -157,7 +156,9 @@ function chooseMoment(
       commandFlags: readCallerFlags(),
     };
     try {
-      return findPastMoment(wanted, new CommandPast(client, target, io), io, target);
+      // The operator has confirmed a time, and must see the plan of a revision.
+      const nameRevision = (rev: string) => ({ at: undefined, rev, yes: undefined, confirm: undefined });
+      return await findPastMoment(wanted, client, io, target, { nameRevision });
     } finally {
       await openHistory.close?.();
     }

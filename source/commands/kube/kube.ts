@@ -184,7 +184,7 @@ const adaptToWatch = (flag: FlagSpec): FlagSpec =>
         ...flag,
         actions: [...stateActions, 'watch'],
         actionDescriptions: {
-          triage: 'not supported, because triage needs the time of a past moment; use --at',
+          triage: 'with --at: judge this revision, if no clock shows the revision of that time',
           watch: 'print the change log from this revision on',
         },
       }

@@ -1,11 +1,13 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import type { KeyScope } from '../../keyspace/history/candidate-changes.js';
 import { createPacedReads } from '../../keyspace/paced-reads.js';
 import { searchRegistry } from '../../keyspace/search/find-registry.js';
 import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
 import type { FlagSpec, Invocation } from '../shared/command.js';
 import { type ConnectionRequest, type ConnectionTarget, withClient } from '../shared/connection.js';
+import type { MomentReader } from '../shared/history/candidates.js';
 import { findRevision, parseMomentFlags } from '../shared/moment-flags.js';
 import { CommandPast } from '../shared/past.js';
 
@@ -33,11 +35,12 @@ export function withObjects(
   invocation: ConnectionRequest,
   use: (objects: OpenObjects) => Promise<number>,
   knownRoot?: ByteString,
+  scope: KeyScope = {},
 ): Promise<number> {
   // A wrong moment is reported before a connection is made.
   parseMomentFlags(invocation.flags, invocation.io.now());
   return withClient({ canReadFile: true, ...invocation }, async (client, target) => {
-    const objects = await openObjects(client, target, invocation, knownRoot);
+    const objects = await openObjects(client, target, invocation, scope, knownRoot);
     return objects.past.run(() => use(objects));
   });
 }
@@ -47,10 +50,12 @@ export async function openObjects(
   client: EtcdClient,
   target: ConnectionTarget,
   invocation: Invocation,
+  scope: MomentReader,
   knownRoot?: ByteString,
 ): Promise<OpenObjects> {
   const { flags, io } = invocation;
-  const revision = (await findRevision(parseMomentFlags(flags, io.now()), client, io, target)) || undefined;
+  const revision =
+    (await findRevision(parseMomentFlags(flags, io.now()), client, io, target, scope)) || undefined;
   const known = flags.has('etcd-prefix') ? undefined : knownRoot;
   const past = new CommandPast(client, target, io, revision !== undefined);
   const reader = revision === undefined ? client : past.client;
@@ -63,12 +68,13 @@ export function withDecryptedObjects(
   invocation: ConnectionRequest,
   use: (objects: OpenObjects) => Promise<number>,
   knownRoot?: ByteString,
+  scope?: KeyScope,
 ): Promise<number> {
   const decrypt = (objects: OpenObjects): Promise<number> => {
     const { source, client, past } = objects;
     return use({ ...objects, source: new EtcdObjects(past.decrypt(client), source.root, source.revision) });
   };
-  return withObjects(invocation, decrypt, knownRoot);
+  return withObjects(invocation, decrypt, knownRoot, scope);
 }
 
 export const noObjectsMessage =

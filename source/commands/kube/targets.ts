@@ -1,5 +1,6 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { safeText } from '../../base/text/safe-text.js';
+import type { KeyScope } from '../../keyspace/history/candidate-changes.js';
 import type { KindCatalog } from '../../kubernetes/objects/catalog.js';
 import { type ObjectKind, qualifiedPlural } from '../../kubernetes/objects/kind.js';
 import type { ObjectRange } from '../../kubernetes/objects/object-source.js';
@@ -53,6 +54,12 @@ const typedKinds = (targets: Targets): readonly string[] =>
 /** True when the kinds can be resolved without the definitions of custom resources. */
 export function areBuiltIn(targets: Targets, builtIn: KindCatalog): boolean {
   return typedKinds(targets).every((word) => builtIn.find(word) !== undefined);
+}
+
+/** Selects at least the keys of the named kinds, below any root. Only built-in kinds are known without a read. */
+export function toKeyScope(targets: Targets, builtIn: KindCatalog): KeyScope {
+  const directories = typedKinds(targets).map((word) => builtIn.find(word)?.directory ?? '');
+  return { includes: (key) => directories.some((directory) => key.includes(directory)) };
 }
 
 /** True when only the trees of network plugins are asked for, which are outside of Kubernetes' registry. */

@@ -65,7 +65,16 @@ export async function runKubeTriage(invocation: Invocation, operands: readonly s
         if (!flags.has('file') && atMs === undefined) {
           return showPresent(run);
         }
-        const objects = await openObjects(client, target, invocation);
+        // The time is needed for the judgement, even if --rev names its revision.
+        const ofRevision = new Map([...flags].filter(([name]) => name !== 'at' || !flags.has('rev')));
+        const objects = await openObjects(
+          client,
+          target,
+          { ...invocation, flags: ofRevision },
+          {
+            nameRevision: (rev) => ({ at: new Date(atMs ?? io.now()).toISOString(), rev }),
+          },
+        );
         return objects.past.run(
           () => showPast(objects, run, atMs),
           (code) => code || uncheckedExitCode,
@@ -89,7 +98,7 @@ export async function runKubeTriage(invocation: Invocation, operands: readonly s
 
 /** The time of `--at`. An old revision alone does not have one. */
 function parseMoment({ flags, io }: Invocation): number | undefined {
-  const moment = parseMomentFlags(flags, io.now());
+  const moment = flags.has('at') ? parseTimeFlag(flags, 'at', io.now()) : parseMomentFlags(flags, io.now());
   if (moment !== undefined && moment.kind !== 'time') {
     throw new UsageError('kube triage judges a moment by its time: use --at, such as --at 10m');
   }

@@ -11,6 +11,7 @@ import { formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
+import { spanOf } from '../../etcd/client/granted-keys.js';
 import { ResponseSize } from '../../etcd/client/response-size.js';
 import { createPacedReads } from '../../keyspace/paced-reads.js';
 import { KeyScan, type ScannedKey, type ScanStart } from '../../keyspace/search/key-scan.js';
@@ -112,7 +113,14 @@ export const getCommand: Command = withConsistency({
     return withMoment(
       invocation,
       ({ revision, past, target }) => printKeys(past, target, { ...request, revision }, limit, invocation),
-      { withUnplaced: true },
+      {
+        withUnplaced: true,
+        ranges: {
+          prefixes: [],
+          keys: [],
+          spans: [spanOf(parseKeyRange('get', invocation.operands, invocation.flags))],
+        },
+      },
     );
   },
 });

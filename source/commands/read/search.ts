@@ -5,6 +5,7 @@ import { boundHeap } from '../../base/heap-bounds.js';
 import { bytesField, type Json } from '../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyLine, keyText, safeText } from '../../base/text/safe-text.js';
+import { toPrefixRanges } from '../../keyspace/history/replay-revisions.js';
 import { createPacedReads } from '../../keyspace/paced-reads.js';
 import type { RankedKey } from '../../keyspace/search/best-matches.js';
 import {
@@ -97,10 +98,14 @@ export const searchCommand: Command = withConsistency({
   },
   run: (invocation) => {
     const options = parseSearchFlags(invocation);
-    return withMoment(invocation, async ({ revision, past, target }) => {
-      await explainWrongPath(past.probes, target, { key: toBytes(options.prefix) }, invocation);
-      return searchKeys(past, { ...options, revision: revision === 0 ? undefined : revision }, invocation);
-    }).catch((error: unknown) => reportSearchFailure(error, invocation.io));
+    return withMoment(
+      invocation,
+      async ({ revision, past, target }) => {
+        await explainWrongPath(past.probes, target, { key: toBytes(options.prefix) }, invocation);
+        return searchKeys(past, { ...options, revision: revision === 0 ? undefined : revision }, invocation);
+      },
+      { ranges: toPrefixRanges(options.prefix) },
+    ).catch((error: unknown) => reportSearchFailure(error, invocation.io));
   },
 });
 

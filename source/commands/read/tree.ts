@@ -5,6 +5,7 @@ import { bytesField, type Json } from '../../base/text/json-output.js';
 import { duration, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { toPrefixRanges } from '../../keyspace/history/replay-revisions.js';
 import {
   addLockLeases,
   buildLockQueue,
@@ -64,8 +65,10 @@ export const treeCommand: Command = withConsistency({
   },
   run: (invocation) => {
     const options = parseTreeFlags(invocation);
-    return withMoment(invocation, ({ revision, past, target }) =>
-      showTree(past, target, { ...options, revision }, invocation),
+    return withMoment(
+      invocation,
+      ({ revision, past, target }) => showTree(past, target, { ...options, revision }, invocation),
+      { ranges: toPrefixRanges(options.root) },
     );
   },
 });

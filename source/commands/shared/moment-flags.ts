@@ -2,19 +2,18 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { formatPastRevision } from '../../base/text/format-past-revision.js';
 import { calendarDay, clockTime, formatNumber } from '../../base/text/quantities.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { type FoundMoment, findMoment } from '../../keyspace/history/find-moment.js';
+import { describeCandidates, type FoundMoment, findMoment } from '../../keyspace/history/find-moment.js';
 import type { Moment } from '../../keyspace/history/moment.js';
 import { parseMoment, type RequestedMoment } from '../../keyspace/history/parse-moment.js';
 import { createPacedReads } from '../../keyspace/paced-reads.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
-import { renderText } from '../../messages/render.js';
-import { onExamined } from '../../messages/typed-command.js';
 import { type CommandIo, type FlagSpec, type FlagValues, type Invocation, UsageError } from './command.js';
 import { type ConnectionTarget, withClient } from './connection.js';
 import type { FlagName } from './flag-name.js';
+import { type MomentReader, settleCandidates } from './history/candidates.js';
 import { parseCountFlag } from './numbers.js';
 import { writeHint } from './output/hint.js';
-import { CommandPast } from './past.js';
+import { CommandPast, type PastTarget } from './past.js';
 
 /** The flags that read an earlier state of the keys. `--rev` is etcdctl's. */
 export const momentFlags: readonly FlagSpec[] = [
@@ -24,7 +23,7 @@ export const momentFlags: readonly FlagSpec[] = [
     type: 'string',
     placeholder: 'TIME',
     description:
-      'read the state at this time: 10m (ago), 10:32 or 2026-11-21T10:32:00Z; times are estimated from Kubernetes Leases and Events',
+      'read the state at this time: 10m (ago), 10:32 or 2026-11-21T10:32:00Z; without Kubernetes as a clock, you may have to choose a --rev',
   },
 ];
 
@@ -66,7 +65,7 @@ async function searchMoment(
     throw new ExpectedError(`The backup ends at ${end}: specify an earlier time, or none.`);
   }
   const client = past.decrypt(past.probes);
-  const found = await findMoment(wanted, {
+  return findMoment(wanted, {
     client,
     past: past.probes.past,
     clock: merge?.clock ?? [],
@@ -75,29 +74,30 @@ async function searchMoment(
     registryRoots: likelyRoots(registryRoot),
     reads: createPacedReads(client, io),
   });
-  const guess = found.kind === 'moment' ? found.moment.time?.guess : undefined;
-  if (guess !== undefined) {
-    const span = `${formatNumber(guess.fromRevision)} to ${formatNumber(guess.toRevision)}`;
-    await writeHint(
-      io,
-      `▲ The revision of that time is a guess: it may be any from ${span}. To be exact, take one from ${renderText(onExamined('timeline'), past.commandFlags)} or from a key's history.\n`,
-    );
-  }
-  return found;
 }
 
-/** Finds a moment, also in the WAL. @throws ExpectedError when it cannot be read, or its time is not known */
-export async function findPastMoment(...search: SearchArguments): Promise<Moment> {
-  const found = await searchMoment(...search);
+/**
+ * Finds a moment, also in the WAL. If no clock dates it, all candidates must give the reader the same keys.
+ * @throws ExpectedError when it cannot be read, or its revision is not known
+ */
+export async function findPastMoment(
+  wanted: PastMoment,
+  storedClient: EtcdClient,
+  io: CommandIo,
+  target: PastTarget & Pick<ConnectionTarget, 'merge'>,
+  reader: MomentReader,
+): Promise<Moment> {
+  const past = new CommandPast(storedClient, target, io);
+  const found = await searchMoment(wanted, past, io, target);
   if (found.kind === 'refused') {
     throw new ExpectedError(found.reason);
   }
-  return found.moment;
+  return found.kind === 'moment' ? found.moment : settleCandidates(found.candidates, past, io, reader);
 }
 
 /**
  * Finds the moment of `--since`. A time before the WAL's first known time means the whole WAL, with a note on
- * stderr. `isCut` is true if the cluster is older than that WAL.
+ * stderr. Without a clock, it is the earliest candidate. `isCut` is true if the cluster is older than that WAL.
  * @throws ExpectedError
  */
 export async function findStart(
@@ -107,6 +107,10 @@ export async function findStart(
   const found = await searchMoment(...search);
   if (found.kind === 'moment') {
     return { ...found, isCut: false };
+  }
+  if (found.kind === 'candidates') {
+    await writeHint(io, `${describeCandidates(found.candidates)}. The changes begin after the earliest.\n`);
+    return { moment: found.candidates.earliest, newest: found.newest, isCut: false };
   }
   if (found.oldestLogged === undefined) {
     throw new ExpectedError(found.reason);
@@ -118,15 +122,16 @@ export async function findStart(
 }
 
 /**
- * Finds the revision to read at; 0 is the current one. The revision of a time is an estimate, which is
- * printed on stderr. @throws Error with a sentence when that revision is compacted or cannot be estimated
+ * Finds the revision to read at; 0 is the current one. The revision of a time is printed on stderr.
+ * `side` is the flag of a diff that has the time, in place of `--at`.
+ * @throws ExpectedError as `findPastMoment` does
  */
 export async function findRevision(
   wanted: PastMoment | undefined,
   storedClient: EtcdClient,
   io: CommandIo,
   target: ConnectionTarget,
-  label = 'as of',
+  use: string | (MomentReader & { readonly side?: string }) = {},
 ): Promise<number> {
   if (wanted === undefined) {
     return 0;
@@ -134,8 +139,10 @@ export async function findRevision(
   if (wanted.kind === 'revision') {
     return wanted.revision;
   }
-  const moment = await findPastMoment(wanted, new CommandPast(storedClient, target, io), io, target);
-  await writeHint(io, `${label} ${formatPastRevision(moment, io.now())}\n`);
+  const { side, ...reader } = typeof use === 'string' ? { side: use } : use;
+  const ofSide = side !== undefined && { nameRevision: (revision: string) => ({ [side]: revision }) };
+  const moment = await findPastMoment(wanted, storedClient, io, target, { ...ofSide, ...reader });
+  await writeHint(io, `${side ?? 'as of'} ${formatPastRevision(moment, io.now())}\n`);
   return moment.revision;
 }
 
@@ -151,12 +158,12 @@ export interface OpenMoment {
 export function withMoment(
   invocation: Invocation,
   use: (moment: OpenMoment) => Promise<number>,
-  { withUnplaced = false } = {},
+  { withUnplaced = false, ...reader }: MomentReader & { readonly withUnplaced?: boolean } = {},
 ): Promise<number> {
   const { flags, io } = invocation;
   const wanted = parseMomentFlags(flags, io.now());
   return withClient({ ...invocation, canReadFile: true }, async (client, target) => {
-    const revision = await findRevision(wanted, client, io, target);
+    const revision = await findRevision(wanted, client, io, target, reader);
     const past = new CommandPast(client, target, io, revision > 0, withUnplaced);
     return past.run(() => use({ revision, past, target }));
   });

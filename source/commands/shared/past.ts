@@ -43,7 +43,7 @@ export function addPastFlags(commandFlags: CommandFlags, flags: FlagValues): Com
   return { ...commandFlags, etcdscope: [...new Set([...commandFlags.etcdscope, ...ofPast])] };
 }
 
-type PastTarget = Pick<
+export type PastTarget = Pick<
   ConnectionTarget,
   'openHistory' | 'openKeyring' | 'registryRoot' | 'file' | 'commandFlags'
 >;

@@ -2,7 +2,8 @@
 
 import type { LogProgress } from '../../../node-core/offline/history/log-history.js';
 import { formatNumber } from '../../base/text/quantities.js';
-import type { LoggedMoment, Moment } from '../../keyspace/history/moment.js';
+import { describeCandidates } from '../../keyspace/history/find-moment.js';
+import type { Candidates, LoggedMoment, Moment } from '../../keyspace/history/moment.js';
 import { parseMoment, type RequestedMoment } from '../../keyspace/history/parse-moment.js';
 import { addSample, type RevisionClock } from '../../keyspace/history/revision-clock.js';
 import { logLimits } from '../../keyspace/watch/log-limits.js';
@@ -56,6 +57,7 @@ export type TimeEvent =
       /** The newest revision at the time of the search. */
       readonly newest: number;
     }
+  | { readonly type: 'candidates-found'; readonly candidates: Candidates; readonly newest: number }
   | {
       readonly type: 'moment-refused';
       readonly reason: string;
@@ -160,6 +162,21 @@ function applyFoundMoment(
   return state.search?.use === 'log'
     ? finishMomentSearch(state, watchSince(moment, newest))
     : finishMomentSearch(state, [{ type: 'choose-moment', moment }]);
+}
+
+/** The panes show no guessed revision, because a key could be restored from it. */
+function applyCandidates(
+  state: TimeState,
+  { candidates, newest }: Extract<TimeEvent, { type: 'candidates-found' }>,
+): TimeStep {
+  const { earliest } = candidates;
+  const doubt = describeCandidates(candidates);
+  return finishMomentSearch(
+    state,
+    state.search?.use === 'log'
+      ? [createWarning(`${doubt}. The changes begin after the earliest.`), ...watchSince(earliest, newest)]
+      : [createWarning(`${doubt}. Type :at ${earliest.revision} for the earliest, or press t to choose.`)],
+  );
 }
 
 function applyRefusal(
@@ -277,6 +294,8 @@ export const reduceTime: Reduce<TimeState, TimeEvent, TimeEffect> = (state, even
       return startMomentSearch(state, event.text, event.use);
     case 'moment-found':
       return applyFoundMoment(state, event);
+    case 'candidates-found':
+      return applyCandidates(state, event);
     case 'moment-refused':
       return applyRefusal(state, event);
     case 'moment-lost':

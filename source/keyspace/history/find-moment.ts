@@ -14,8 +14,14 @@ import { findInLog } from './log/find-in-log.js';
 import { openLogTicks } from './log/log-clock.js';
 import { NoLogError, type Past } from './log/past.js';
 import { BeyondReachError } from './log/past-errors.js';
-import type { Moment, MomentTime } from './moment.js';
-import { explainEncryptedLeases, findLeaseClock, readEventSamples, readLeaseTick } from './moment-clocks.js';
+import type { Candidates, Moment, MomentTime } from './moment.js';
+import {
+  explainEncryptedLeases,
+  findLeaseClock,
+  isSameSecond,
+  readEventSamples,
+  readLeaseTick,
+} from './moment-clocks.js';
 import type { RequestedMoment } from './parse-moment.js';
 import {
   addSample,
@@ -23,9 +29,9 @@ import {
   narrowBracket,
   type RevisionClock,
   type RevisionSample,
-  revisionBetween,
   timeOfRevision,
 } from './revision-clock.js';
+import { formatDatedTime } from './timeline/time-bounds.js';
 
 /** The client and the options that a search for a moment needs. */
 export interface MomentPorts {
@@ -49,6 +55,7 @@ export interface MomentPorts {
 
 type MomentResult =
   | { readonly kind: 'moment'; readonly moment: Moment }
+  | { readonly kind: 'candidates'; readonly candidates: Candidates }
   /** `reason` is a whole sentence. `isCompacted` is true when the history does not reach back that far. */
   | {
       readonly kind: 'refused';
@@ -72,14 +79,19 @@ const refuseMoment = (reason: string, isCompacted = false): MomentResult => ({
   isCompacted,
 });
 
-/** Two samples that are this close together are exact enough. */
+/** A sample that is at most this much older than a time stands for that time. */
 const closeMs = 10_000;
+/** The same for the renewal of a Lease. A Lease that is silent for longer is no clock. */
+const leaseSilenceMs = 60_000;
 
 /**
  * Finds the revision of a past moment, and makes sure that it can be read. A time is looked up in the samples
  * first, then in Kubernetes' Leases and Events, then in the WAL. Without the WAL that takes at most about
  * sixty reads of a single key, a few reads of a hundred keys, and a count of all keys if the registry has to
  * be found. Rejects as the client does.
+ *
+ * With a clock, the result is the last revision that is proven to be earlier than the time. Without a clock, it is
+ * only the `candidates`.
  */
 export async function findMoment(wanted: PastRequest, ports: MomentPorts): Promise<FoundMoment> {
   const { key, revision: newest } = await findProbeKey(ports.client, ports.signal);
@@ -164,42 +176,51 @@ async function findLeaseAnywhere(ports: MomentPorts): Promise<ByteString | undef
 
 async function findAtTime(atMs: number, newest: number, ports: SearchPorts): Promise<MomentResult> {
   const now: RevisionSample = { revision: newest, atMs: ports.nowMs };
-  const clock = addSample(ports.clock, now);
-  const { before, after = now } = findBracket(clock, atMs);
-  const isClose = before !== undefined && after.atMs - before.atMs <= closeMs;
-  if (isClose || before?.revision === after.revision) {
-    return findBetween(before, after, atMs, ports);
+  const { before, after = now } = findBracket(addSample(ports.clock, now), atMs);
+  const seen = { before, after, atMs };
+  if (before !== undefined && (after.atMs - before.atMs <= closeMs || before.revision === after.revision)) {
+    return findBetween({ before, after }, seen, closeMs, ports);
   }
-  const oldest = before?.revision ?? (await findOldestStored(newest, ports));
+  const search = { ...seen, oldest: before?.revision ?? (await findOldestStored(newest, ports)) };
   const lease = await findLeaseAnywhere(ports);
-  const found = await (lease === undefined
-    ? findByEvents({ before, after, oldest }, atMs, ports)
-    : findByLease(lease, { before, after, oldest }, atMs, ports));
-  if (found.kind === 'moment' || ports.past === undefined || before !== undefined) {
+  const found = await (lease === undefined ? findByEvents(search, ports) : findByLease(lease, search, ports));
+  const isNarrowest = found.kind === 'moment' || (found.kind === 'candidates' && lease !== undefined);
+  if (isNarrowest || ports.past === undefined || before !== undefined) {
     return found;
   }
   try {
-    return await findByLog(ports.past, lease, after, atMs, ports);
+    const logged = await findByLog(ports.past, lease, search, ports);
+    return logged.kind === 'refused' && found.kind === 'candidates' ? found : logged;
   } catch (error) {
     if (!(error instanceof NoLogError)) {
       throw error;
     }
-    return oldest > 1 ? { ...found, reason: `${found.reason} ${error.message}` } : found;
+    return found.kind === 'refused' && search.oldest > 1
+      ? { ...found, reason: `${found.reason} ${error.message}` }
+      : found;
   }
+}
+
+/** The wanted time, between the samples that were observed. Revisions before `oldest` cannot be read from etcd. */
+interface Search {
+  readonly atMs: number;
+  readonly before: RevisionSample | undefined;
+  readonly after: RevisionSample;
+  readonly oldest: number;
 }
 
 async function findByLog(
   past: Past,
   lease: ByteString | undefined,
-  after: RevisionSample,
-  atMs: number,
+  search: Search,
   ports: SearchPorts,
 ): Promise<MomentResult> {
+  const { atMs, after } = search;
   const { client, signal } = ports;
   const ticks = await openLogTicks({ client, past, roots: rootsOf(ports), lease, wantedMs: atMs, signal });
   const found = await findInLog(atMs, after, { past, ticks }, signal);
   if (found.kind === 'between') {
-    return findBetween(found.before, found.after, atMs, ports);
+    return findBetween(found, search, lease === undefined ? closeMs : leaseSilenceMs, ports);
   }
   const { first, oldestRevision } = found;
   const next = oldestRevision > 1 ? 'add a backup with --backups, or read one with --file' : 'or a revision';
@@ -211,49 +232,40 @@ async function findByLog(
   };
 }
 
-/** The bounds between which the revision lies. Revisions before `oldest` cannot be read. */
-interface Search {
-  readonly before: RevisionSample | undefined;
-  readonly after: RevisionSample;
-  readonly oldest: number;
-}
-
-async function findByLease(
-  lease: string,
-  { before, after, oldest }: Search,
-  atMs: number,
-  ports: SearchPorts,
-): Promise<MomentResult> {
+async function findByLease(lease: string, search: Search, ports: SearchPorts): Promise<MomentResult> {
+  const { atMs, before, after, oldest } = search;
   const tickAt = (revision: number) => readLeaseTick(ports.client, lease, revision, { signal: ports.signal });
+  const last = await tickAt(after.revision);
+  if (last !== undefined && last.atMs <= atMs && last.revision >= oldest) {
+    return findBetween({ before: last, after }, search, leaseSilenceMs, ports);
+  }
   const start = before ?? (await tickAt(oldest));
   if (start !== undefined && start.atMs > atMs) {
     return refuseMoment(tooOldReason(atMs, { ...start, revision: oldest }), true);
   }
   // The Lease may be younger than the oldest revision. The search then starts there and finds the first
   // renewal.
-  const from = start ?? { revision: oldest, atMs: Number.NEGATIVE_INFINITY };
-  const found = await narrowBracket(
-    { before: { ...from, revision: Math.max(oldest, from.revision) }, after },
-    atMs,
-    tickAt,
-  );
-  return Number.isFinite(found.before.atMs)
-    ? findBetween(found.before, found.after, atMs, ports)
-    : refuseMoment(unknownTimeReason(atMs, found.after));
+  const from = { revision: oldest, atMs: start?.atMs ?? Number.NEGATIVE_INFINITY };
+  const found = await narrowBracket({ before: from, after }, atMs, tickAt);
+  if (found.before === from && start === undefined) {
+    return refuseMoment(unknownTimeReason(atMs, found.after));
+  }
+  // A renewal from before the compaction does not prove that the oldest revision is earlier than the time.
+  return found.before === from && start !== undefined && start.revision < oldest
+    ? refuseMoment(tooOldReason(atMs, found.after), true)
+    : findBetween(found, search, leaseSilenceMs, ports);
 }
 
-async function findByEvents(
-  { before, after, oldest }: Search,
-  atMs: number,
-  ports: SearchPorts,
-): Promise<MomentResult> {
+async function findByEvents(search: Search, ports: SearchPorts): Promise<MomentResult> {
+  const { atMs, before, after, oldest } = search;
   const samples = (await readEventSamples(ports.client, rootsOf(ports), { signal: ports.signal })).filter(
-    ({ revision }) => revision >= oldest && revision < after.revision,
+    (sample) => sample.revision >= oldest && sample.revision < after.revision && !isSameSecond(sample, atMs),
   );
-  const lower = samples.findLast((sample) => sample.atMs <= atMs) ?? before;
   const upper = samples.find((sample) => sample.atMs > atMs) ?? after;
+  const lower =
+    samples.findLast((sample) => sample.atMs <= atMs && sample.revision < upper.revision) ?? before;
   if (lower !== undefined) {
-    return findBetween(lower, upper, atMs, ports);
+    return findBetween({ before: lower, after: upper }, search, closeMs, ports);
   }
   const encryption = await explainEncryptedLeases(ports.client, rootsOf(ports), { signal: ports.signal });
   return refuseMoment(
@@ -266,24 +278,41 @@ async function findByEvents(
 const formatDayAndTime = (atMs: number): string => `${calendarDay(atMs)} ${clockTime(atMs)}`;
 
 const tooOldReason = (atMs: number, oldest: RevisionSample): string =>
-  `${formatDayAndTime(atMs)} is compacted: the oldest revision that can be read is rev ${formatNumber(oldest.revision)}, from about ${clockTime(oldest.atMs)}.`;
+  `${formatDayAndTime(atMs)} is compacted: the oldest readable revision with a known time is rev ${formatNumber(oldest.revision)}, from about ${clockTime(oldest.atMs)}.`;
 
 const unknownTimeReason = (atMs: number, first: RevisionSample): string =>
   `The revision at ${formatDayAndTime(atMs)} is not known: the first revision with a known time is rev ${formatNumber(first.revision)}, at ${clockTime(first.atMs)}. Specify a revision instead.`;
 
-/** Checks that the revision can be read, because the samples may be older than a compaction. */
+/**
+ * Checks that the revision can be read, because the samples may be older than a compaction.
+ * @param silenceMs the most time that may pass from `before` to the wanted time, if `before` is to stand for it
+ */
 async function findBetween(
-  before: RevisionSample | undefined,
-  after: RevisionSample,
-  atMs: number,
+  { before, after }: { readonly before: RevisionSample; readonly after: RevisionSample },
+  { atMs, after: seen }: Pick<Search, 'atMs' | 'after'>,
+  silenceMs: number,
   ports: SearchPorts,
 ): Promise<MomentResult> {
-  const { revision, doubtMs } = revisionBetween(before ?? after, after, atMs);
-  const found = await findAtRevision(revision, after.revision, { ...ports, clock: [{ revision, atMs }] });
-  if (found.kind === 'refused') {
+  // A value is stored after the time that it names. Any other sample may have been the newest for long.
+  const isWrittenLater = after !== seen && after.isMark !== true;
+  const latestRevision = after.revision - (isWrittenLater ? 1 : 0);
+  const isExact = latestRevision <= before.revision;
+  const clock = [{ revision: before.revision, atMs: isExact ? atMs : before.atMs }];
+  const found = await findAtRevision(before.revision, seen.revision, { ...ports, clock });
+  const isClock = before.isMark !== true && atMs - before.atMs <= silenceMs;
+  if (found.kind !== 'moment' || isExact || isClock) {
     return found;
   }
-  const isGuess = before !== undefined && doubtMs > 0 && (before.isMark === true || after.isMark === true);
-  const guess = isGuess && { guess: { fromRevision: before.revision, toRevision: after.revision } };
-  return { kind: 'moment', moment: { revision, time: { atMs, doubtMs, ...guess } } };
+  const times = { atMs, beforeMs: before.atMs, afterMs: after.atMs };
+  return { kind: 'candidates', candidates: { earliest: found.moment, latestRevision, ...times } };
 }
+
+/** The beginning of a sentence that says what is known about the revision of a time. */
+export const describeCandidates = ({
+  earliest,
+  latestRevision,
+  atMs,
+  beforeMs,
+  afterMs,
+}: Candidates): string =>
+  `The revision at ${formatDayAndTime(atMs)} is not known: it is one from ${formatNumber(earliest.revision)} to ${formatNumber(latestRevision)}, which have no times between ${formatDatedTime(beforeMs, atMs)} and ${formatDatedTime(afterMs, atMs)}`;

@@ -9,6 +9,7 @@ import {
   rangeStart,
   toBytes,
 } from '../../base/bytes/byte-string.js';
+import { secondMs } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { CallOptions, EtcdClient } from '../../etcd/client/api.js';
 import { ignoreDenied } from '../../etcd/client/read-failure.js';
@@ -121,6 +122,10 @@ function ignoreUnknown(error: unknown): undefined {
     throw error;
   }
 }
+
+/** Objects name their times in whole seconds, so a write in the second of the wanted time may be on either side of it. */
+export const isSameSecond = ({ atMs }: Pick<RevisionSample, 'atMs'>, wantedMs: number): boolean =>
+  atMs % secondMs === 0 && atMs <= wantedMs && wantedMs < atMs + secondMs;
 
 /**
  * Reads the creation time and the revision of some Kubernetes Events. They are the clock when there is no

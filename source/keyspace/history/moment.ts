@@ -9,8 +9,21 @@ export interface Moment {
 export interface MomentTime {
   readonly atMs: number;
   readonly doubtMs: number;
-  /** Set if no clock was written near that time. Any of these revisions may have been the newest. */
-  readonly guess?: { readonly fromRevision: number; readonly toRevision: number };
+}
+
+/**
+ * The revisions that may have been the newest at a time near which no clock was written. This is no `Moment`, so that
+ * nobody reads at a guessed revision.
+ */
+export interface Candidates {
+  /** The last revision that is proven to be earlier than the time. A stream starts here. */
+  readonly earliest: Moment;
+  /** All later revisions are proven to be later than the time. */
+  readonly latestRevision: number;
+  /** Wall times in milliseconds: the wanted time, and the known times around it. */
+  readonly atMs: number;
+  readonly beforeMs: number;
+  readonly afterMs: number;
 }
 
 /** Says where the past comes from and how far back it goes: whole, and as `since Tue 14:02`. */

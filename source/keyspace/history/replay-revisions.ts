@@ -27,6 +27,9 @@ export interface KeyRanges {
   readonly spans?: readonly KeySpan[];
 }
 
+export const toPrefixRanges = (prefix: ByteString): KeyRanges => ({ prefixes: [prefix], keys: [] });
+export const toKeyRanges = (key: ByteString): KeyRanges => ({ prefixes: [], keys: [key] });
+
 export interface ReplayRequest extends RevisionSpan, Pick<WatchOptions, 'prevKv' | 'filters'> {
   readonly ranges: KeyRanges;
 }

@@ -53,7 +53,7 @@ export function findBracket(clock: RevisionClock, atMs: number): Bracket {
 }
 
 /**
- * Estimates the revision at a time between two samples, as if revisions came evenly.
+ * Estimates the revision at a time between two samples, as if revisions came evenly. That suits a chart, but no read.
  *
  *     rev 100 at 10:00:00, rev 160 at 10:01:00        rev 130 at 10:00:30, wrong by up to a minute
  */

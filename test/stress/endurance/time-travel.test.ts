@@ -166,7 +166,7 @@ for (const version of oldestAndNewest) {
     // The value was changed between two renewals of the Lease.
     const between = new Date(now - 20.25 * minute).toISOString().replace(/\.\d+/u, '');
     shell.type(`:at ${between}\r`);
-    await shell.see(/▲ PAST: rev \d+, about \d\d:\d\d:\d\d, 2\dm ago/u);
+    await shell.see(/▲ PAST: rev \d+, \d\d:\d\d:\d\d, 2\dm ago/u);
     await shell.see('before');
     shell.type(':at 2h\r');
     await shell.see(/The history does not reach/u);
@@ -191,9 +191,9 @@ test('tree and get at a revision and at a time, on the command line', async (t) 
   const at20 = 5;
   assert.equal((await run('tree', '/app/')).stdout, '10\n20\n30\n');
   assert.equal((await run('tree', '/app/', '--rev', String(at20))).stdout, '20\n30\n');
-  const past = await run('tree', '/app/', '--at', '15m');
-  assert.match(past.stdout, /^(20\n)?30\n$/u);
-  assert.match(past.stderr, /^as of rev \d+, about \d\d:\d\d:\d\d ± 10 m, 15m ago$/mu);
+  const past = await run('tree', '/app/', '--at', new Date(now - 20 * 60_000 + 5_000).toISOString());
+  assert.equal(past.stdout, '30\n');
+  assert.match(past.stderr, /^as of rev 4, \d\d:\d\d:\d\d, 20m ago$/mu);
   assert.equal((await run('get', '/app/20', '--rev', String(at20), '--print-value-only')).stdout, '20\n');
   const tooOld = ['get', '/app/20', '--at', '@1', '--endpoints', etcd.endpoints[0] ?? ''];
   assert.match(

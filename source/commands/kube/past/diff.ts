@@ -2,6 +2,7 @@ import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import { isCreation } from '../../../keyspace/history/is-creation.js';
+import { toKeyRanges } from '../../../keyspace/history/replay-revisions.js';
 import { revisionOf } from '../../../keyspace/history/step-revision.js';
 import { formatDatedTime } from '../../../keyspace/history/timeline/time-bounds.js';
 import { diffKey, exitAsDiff } from '../../read/diff.js';
@@ -28,8 +29,8 @@ export function runKubeDiff(typed: Invocation): Promise<number> {
           from === undefined && to === undefined
             ? await chooseLastChange(found, io)
             : [
-                await findRevision(from, client, io, target, 'from'),
-                await findRevision(to, client, io, target, 'to'),
+                await findRevision(from, client, io, target, { side: 'from', ranges: toKeyRanges(key) }),
+                await findRevision(to, client, io, target, { side: 'to', ranges: toKeyRanges(key) }),
               ];
         const toSide = (revision: number) => ({
           past,

@@ -3,6 +3,7 @@ import type { ByteString } from '../../../base/bytes/byte-string.js';
 import { fromBytes } from '../../../base/bytes/byte-string.js';
 import { keyText } from '../../../base/text/safe-text.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
+import { toPrefixRanges } from '../../../keyspace/history/replay-revisions.js';
 import type { UsageBy } from '../../../keyspace/search/usage-groups.js';
 import type { UsageQuery } from '../../../keyspace/search/usage-survey.js';
 import { defaultSeparator } from '../../../keyspace/tree/separator.js';
@@ -90,10 +91,14 @@ export const duCommand: Command = withConsistency({
       );
     }
     const query = parseUsageFlags(invocation);
-    return withMoment(invocation, ({ revision, past, target }) => {
-      const moment = revision === 0 ? {} : { revision, isPast: true };
-      return showUsage(past, { ...query, ...moment }, target, invocation).catch(suggestPrefix);
-    });
+    return withMoment(
+      invocation,
+      ({ revision, past, target }) => {
+        const moment = revision === 0 ? {} : { revision, isPast: true };
+        return showUsage(past, { ...query, ...moment }, target, invocation).catch(suggestPrefix);
+      },
+      { ranges: toPrefixRanges(query.prefix) },
+    );
   },
 });
 

@@ -86,6 +86,9 @@ async function runFindMoment(
     if (found.kind === 'moment') {
       return { type: 'moment-found', moment: found.moment, newest: found.newest };
     }
+    if (found.kind === 'candidates') {
+      return { type: 'candidates-found', candidates: found.candidates, newest: found.newest };
+    }
     const { reason, oldestLogged: oldest, newest } = found;
     return { type: 'moment-refused', reason, ...(oldest !== undefined && { reach: { oldest, newest } }) };
   } catch (error) {

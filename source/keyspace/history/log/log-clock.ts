@@ -3,7 +3,7 @@
 import type { LoggedChange, LogMark } from '../../../../node-core/offline/history/log-history.js';
 import { type ByteString, prefixEnd, rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
-import { findLeaseClock, readLeaseTick } from '../moment-clocks.js';
+import { findLeaseClock, isSameSecond, readLeaseTick } from '../moment-clocks.js';
 import type { RevisionClock, RevisionSample } from '../revision-clock.js';
 import { LeaseRenewals } from './lease-renewals.js';
 import type { Past } from './past.js';
@@ -68,7 +68,7 @@ const windowRevisions = 32;
 /** The newest time of several objects decides, because an object that was put back from a backup has old times. */
 async function readObjectTick(
   toRevision: number,
-  { past, roots, signal }: TickPorts,
+  { past, roots, wantedMs = Number.NaN, signal }: TickPorts,
 ): Promise<RevisionSample | undefined> {
   const { oldestRevision } = await past.reachBack(toRevision, signal);
   const fromRevision = Math.max(oldestRevision + 1, toRevision - windowRevisions);
@@ -79,7 +79,7 @@ async function readObjectTick(
     const { revisions } = await past.read((history, options) => history.changes(request, options), signal);
     for (const change of revisions.flatMap(({ changes }) => changes)) {
       const atMs = readChangeTime(change);
-      if (atMs !== undefined && atMs > (newest?.atMs ?? 0)) {
+      if (atMs !== undefined && atMs > (newest?.atMs ?? 0) && !isSameSecond({ atMs }, wantedMs)) {
         newest = { revision: change.kv.modRevision, atMs };
       }
     }
@@ -95,16 +95,39 @@ export function readChangeTime({ isDeletion, kv, previous }: LoggedChange): numb
 }
 
 /** The marks are read again only after older parts of the WAL have been read. */
-function createMarkReader({ past, signal }: TickPorts): (revision: number) => Promise<RevisionClock> {
+function createMarkReader(ports: TickPorts): (revision: number) => Promise<RevisionClock> {
+  const { past, signal } = ports;
   let known: { readonly from: number; readonly clock: RevisionClock } | undefined;
   return async (revision) => {
     const { oldestRevision: from } = await past.reachBack(revision, signal);
     if (known?.from !== from) {
       const marks = await past.read((history, options) => history.marks(from, options), signal);
-      known = { from, clock: sampleMarks(marks.filter(({ isUnplaced }) => isUnplaced !== true)) };
+      const placed = marks.filter(({ isUnplaced }) => isUnplaced !== true);
+      known = { from, clock: sampleMarks(await dropUnprovenStarts(placed, from, ports)) };
     }
     return known.clock;
   };
+}
+
+/**
+ * A member announces its start only after it has reached a leader, and other members may write meanwhile. So in a
+ * cluster of several members, a start before the wanted time does not prove that its revision is before that time.
+ */
+async function dropUnprovenStarts<Mark extends LogMark & { readonly revision: number }>(
+  marks: readonly Mark[],
+  oldestRevision: number,
+  { past, wantedMs = Number.NEGATIVE_INFINITY, signal }: TickPorts,
+): Promise<readonly Mark[]> {
+  const proven = marks.filter(
+    (mark) => mark.kind !== 'start' || mark.startedMs > wantedMs || mark.revision <= oldestRevision,
+  );
+  if (proven.length === marks.length) {
+    return marks;
+  }
+  // The server of a file is alone, but the WAL of the file shows the other members.
+  const started = new Set(marks.flatMap((mark) => (mark.kind === 'start' ? mark.memberBits : [])));
+  const list = await past.storedClient.cluster.memberList({}, { signal }).catch(() => undefined);
+  return started.size === 1 && list?.members.length === 1 ? marks : proven;
 }
 
 /** No member writes a whole file of the WAL in this time, but `cp` and `scp` do. */

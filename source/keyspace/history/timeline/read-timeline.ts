@@ -14,6 +14,7 @@ import { searchRegistry } from '../../search/find-registry.js';
 import type { ListingPorts } from '../../tree/listing.js';
 import type { OpenHistory } from '../log/open-history.js';
 import { NoLogError, Past } from '../log/past.js';
+import { isSameSecond } from '../moment-clocks.js';
 import type { RequestedMoment } from '../parse-moment.js';
 import type { ClockReadings, PlacedLogMark } from './build-clock.js';
 import { ChangeReader, type ChangeSource } from './change-reader.js';
@@ -162,7 +163,8 @@ function findFirstRevision(start: Start, { samples, ceilings }: TimelineClock): 
     return start.revision;
   }
   const bounds = samples.length > 0 ? samples : ceilings;
-  return (bounds.findLast(({ atMs }) => atMs < start.atMs)?.revision ?? 0) + 1;
+  const before = bounds.findLast((bound) => bound.atMs < start.atMs && !isSameSecond(bound, start.atMs));
+  return (before?.revision ?? 0) + 1;
 }
 
 async function prepare(ports: TimelinePorts) {
