@@ -57,7 +57,7 @@ export function planUndelete(facts: UndeleteFacts): PlanResult {
       title: `Restore ${keys.length === 1 ? keyText(first.key) : formatCount(keys.length, 'deleted key')}`,
       happens: describeEffects(facts),
       sameAs: [],
-      checks: [...checkDeletions(keys), ...leaseChecks, ...checkObjects(facts), ...checkEncryption(facts)],
+      checks: [...leaseChecks, ...checkObjects(facts), ...checkEncryption(facts)],
       undo: keys.length === 1 ? 'Delete the key again.' : 'Delete the keys again.',
       confirmation: confirmationFor(contextName, evidence),
       clusterId: evidence.clusterId,
@@ -90,21 +90,6 @@ function describeEffects(facts: UndeleteFacts): readonly string[] {
   ];
 }
 
-/** The history may reach back for days, to keys that somebody deleted on purpose. */
-function checkDeletions(keys: readonly DeletedKey[]): readonly PlanCheck[] {
-  const revisions = [...new Set(keys.flatMap(({ deletedAt }) => deletedAt ?? []))].sort(
-    (one, other) => one - other,
-  );
-  const [first = 0, last = 0] = [revisions[0], revisions.at(-1)];
-  return first === last
-    ? []
-    : [
-        cautionCheck(
-          `these keys were deleted at different times, from rev ${formatNumber(first)} to rev ${formatNumber(last)}, and some deletions may have been intended: to leave out older deletions, name a moment after them with --at or --rev`,
-        ),
-      ];
-}
-
 /** Objects come back with their old uid, and bypass the API server. */
 function checkObjects({ objects, marked, terminating }: UndeleteFacts): readonly PlanCheck[] {
   const [first] = marked;
@@ -117,8 +102,8 @@ function checkObjects({ objects, marked, terminating }: UndeleteFacts): readonly
           ),
         ]),
     ...terminating.map((name) =>
-      cautionCheck(
-        `namespace ${safeText(name)} is still being deleted, so Kubernetes deletes these objects again: wait until it is gone`,
+      failCheck(
+        `namespace ${safeText(name)} is still being deleted, so Kubernetes would delete these objects again: wait until it is gone, and keep them meanwhile with --save FILE`,
       ),
     ),
     ...(first === undefined

@@ -1,49 +1,27 @@
 /** Says when restored objects were deleted. All texts are safe for a terminal. */
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
-import { explainError } from '../../base/errors/explain-error.js';
-import { listSome } from '../../base/text/list-some.js';
 import { formatNumber } from '../../base/text/quantities.js';
-import { safeText } from '../../base/text/safe-text.js';
-import type { IncidentList } from '../../keyspace/history/timeline/incidents/read-incidents.js';
 import { formatBounds } from '../../keyspace/history/timeline/time-bounds.js';
-import { message, type Text } from '../../messages/message.js';
-import { onExamined } from '../../messages/typed-command.js';
+import type { IncidentMark } from '../../keyspace/history/timeline/timeline.js';
 import { labelSources } from './describe-sources.js';
 import type { DeletionTime, FoundDeletion } from './search-result.js';
-import type { UndeleteTarget } from './target.js';
 
-/**
- * Finds the incident of each object of a namespace or a prefix, which may have deletions that were intended.
- * The objects are still restored if the incidents cannot be read.
- */
-export async function addIncidents<Deletion extends FoundDeletion>(
-  deletion: Deletion,
-  target: UndeleteTarget,
-  readIncidents: () => Promise<IncidentList>,
-  signal: AbortSignal,
-): Promise<Deletion> {
-  const { found, restoration } = deletion;
-  if ((target.kind !== 'namespace' && target.kind !== 'prefix') || restoration.objects.length === 0) {
-    return deletion;
-  }
-  try {
-    const { marks } = await readIncidents();
-    const lost = new Set(found.lost.map(({ key }) => key));
-    const times = new Map<ByteString, DeletionTime>();
-    // The newest incident comes first, so each key ends with its first deletion after the restored value.
-    for (const incident of marks) {
-      for (const { key, revision } of incident.incident.deletions) {
-        if (lost.has(key) && revision > found.revisionOf(key)) {
-          times.set(key, { revision, incident });
-        }
+/** @param marks the newest first, so that each key ends with its first deletion after the restored value */
+export function dateDeletions(
+  { found }: FoundDeletion,
+  marks: readonly IncidentMark[],
+): ReadonlyMap<ByteString, DeletionTime> {
+  const deleted = new Set([found.lost, found.withoutValue, found.again].flat().map(({ key }) => key));
+  const times = new Map<ByteString, DeletionTime>();
+  for (const incident of marks) {
+    for (const { key, revision } of incident.incident.deletions) {
+      if (deleted.has(key) && revision > found.revisionOf(key)) {
+        times.set(key, { revision, incident });
       }
     }
-    return { ...deletion, times };
-  } catch (error) {
-    signal.throwIfAborted();
-    return { ...deletion, noTimes: safeText(explainError(error)) };
   }
+  return times;
 }
 
 export function findDeletionTime({ found, times }: FoundDeletion, key: ByteString): DeletionTime | undefined {
@@ -66,36 +44,4 @@ export function labelObjects(deletion: FoundDeletion): (key: ByteString) => read
       (label) => label !== undefined,
     );
   };
-}
-
-/** Older incidents are only counted. */
-const incidentsMax = 10;
-
-/** Warns if the objects are from several incidents. */
-export function describeIncidents(deletion: FoundDeletion): readonly Text[] {
-  const { restoration, times, noTimes } = deletion;
-  if (noTimes !== undefined) {
-    return [`The times of the deletions are unknown, and some deletions may have been intended. ${noTimes}`];
-  }
-  const groups = Map.groupBy(restoration.objects, ({ key }) => times?.get(key)?.incident);
-  const known = [...groups.keys()]
-    .filter((incident) => incident !== undefined)
-    .sort((one, other) => other.fromRevision - one.fromRevision);
-  if (known.length < 2) {
-    return [];
-  }
-  const lines = known.slice(0, incidentsMax).map((incident) => {
-    const names = listSome(groups.get(incident) ?? [], ({ kind, name }) =>
-      safeText(`${kind.singular} ${name}`),
-    );
-    return `  ${formatBounds(incident.time, undefined)}, --incident=${incident.fromRevision}: ${names}`;
-  });
-  return [
-    `▲ These objects are from ${formatNumber(known.length)} incidents, and some deletions may have been intended:`,
-    ...lines,
-    ...(known.length > incidentsMax
-      ? [`  and ${formatNumber(known.length - incidentsMax)} older incidents`]
-      : []),
-    message`To restore only one incident, run ${onExamined('undelete', '--incident', 'REVISION')}.`,
-  ];
 }

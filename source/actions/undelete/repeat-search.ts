@@ -17,7 +17,11 @@ export function repeatAtMoment(
     return repeatSearch(target, '--deleted-at', String(target.revision), ...flags);
   }
   // Once the namespace is back, its deletion no longer decides the moment.
-  return repeatSearch(target, ...(revision === undefined ? [] : ['--rev', String(revision)]), ...flags);
+  if (revision !== undefined) {
+    return repeatSearch(target, '--rev', String(revision), ...flags);
+  }
+  const incident = target?.kind === 'key' ? undefined : target?.incident;
+  return repeatSearch(target, ...(incident === undefined ? [] : [`--incident=${incident}`]), ...flags);
 }
 
 /** Selects the same keys, at any moment. Only the history knows the keys of an incident. */

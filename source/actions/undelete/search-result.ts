@@ -2,10 +2,12 @@
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { IncidentMark } from '../../keyspace/history/timeline/timeline.js';
+import type { DroppedLeases } from '../keys/former-leases.js';
 import type { FoundKeys } from './find-lost.js';
 import type { ExpiringKeys } from './log/expiring.js';
 import type { OlderSources } from './log/logged-past.js';
 import type { LogFindings } from './log/value-sources.js';
+import type { LostIncident } from './lost-incidents.js';
 import type { UndeletePorts } from './ports.js';
 import type { Restoration, RestoreOptions } from './restore-objects.js';
 import type { UndeleteTarget } from './target.js';
@@ -16,6 +18,8 @@ export interface DeletionSearch extends RestoreOptions {
   readonly revision: number | undefined;
   /** True when the cost of a large search is accepted. */
   readonly isAgreed: boolean;
+  /** Decides whether a key with an ended lease would come back. By default it would not. */
+  readonly drops?: DroppedLeases;
   /** True to find the values that the next compaction destroys. That may read the whole WAL. */
   readonly findsExpiring?: boolean;
 }
@@ -25,6 +29,8 @@ export interface SearchPorts {
   readonly source: UndeletePorts;
   /** The WAL and the backups of the source. */
   readonly older: OlderSources;
+  /** Reads the incidents of the source, the newest first. */
+  readIncidents(): Promise<{ readonly marks: readonly IncidentMark[] }>;
   /** The cluster, if it is not the source. */
   readonly cluster?: UndeletePorts | undefined;
 }
@@ -41,15 +47,16 @@ export interface FoundDeletion {
   readonly log?: LogFindings;
   /** The deletions that belong to an incident. */
   readonly times?: ReadonlyMap<ByteString, DeletionTime>;
-  /** Why the incidents could not be read, as a sentence of safe text. */
-  readonly noTimes?: string;
   /** Set if the search needed the WAL, and could not read it. A sentence of safe text that says why. */
   readonly noLog?: string;
   readonly expiring?: ExpiringKeys | undefined;
 }
 
 export type SearchResult =
-  ({ readonly kind: 'found' } & FoundDeletion) | Exclude<FoundKeys, { kind: 'found' }>;
+  | ({ readonly kind: 'found' } & FoundDeletion)
+  /** The operator must choose among several incidents. `all` may be listed, but not restored. */
+  | { readonly kind: 'mixed'; readonly incidents: readonly LostIncident[]; readonly all: FoundDeletion }
+  | Exclude<FoundKeys, { kind: 'found' }>;
 
 export interface DeletionTime {
   readonly revision: number;

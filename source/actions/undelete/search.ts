@@ -14,6 +14,7 @@ import { type FoundKeys, findLostKeys, refuseCompacted } from './find-lost.js';
 import { findExpiring } from './log/expiring.js';
 import { LoggedPast } from './log/logged-past.js';
 import { completeValues } from './log/value-sources.js';
+import { chooseIncident } from './lost-incidents.js';
 import { describePending, explainExisting } from './pending-deletions.js';
 import { addRelated } from './related-objects.js';
 import { restoreObjects } from './restore-objects.js';
@@ -35,9 +36,26 @@ export async function searchDeleted(search: DeletionSearch, ports: SearchPorts):
   if (result.kind !== 'found') {
     return result;
   }
-  const related = await addRelated(result, search, ports, searchTarget);
-  const pending = await describePending(target, related.restoration, cluster);
-  const whole = { ...result, ...related, target, restoration: { ...related.restoration, pending } };
+  const choice = await chooseIncident(result, search, ports);
+  switch (choice.kind) {
+    case 'found':
+      return { ...(await completeDeletion(choice, search, ports)), kind: 'found' };
+    case 'mixed':
+      return { ...choice, all: await completeDeletion(choice.all, search, ports) };
+    default:
+      return choice;
+  }
+}
+
+async function completeDeletion(
+  deletion: FoundDeletion,
+  search: DeletionSearch,
+  ports: SearchPorts,
+): Promise<FoundDeletion> {
+  const { target } = search;
+  const related = await addRelated(deletion, search, ports, searchTarget);
+  const pending = await describePending(target, related.restoration, ports.cluster ?? ports.source);
+  const whole = { ...related, target, restoration: { ...related.restoration, pending } };
   return search.findsExpiring === true
     ? { ...whole, expiring: await findExpiring(whole.found, await openLog(ports)) }
     : whole;

@@ -6,16 +6,24 @@ import { findNamespaceScope, findRevisionBeforeDeletion } from './namespace-scop
 import { KeysAtRevision } from './past-keys.js';
 import type { UndeletePorts } from './ports.js';
 
+/** Narrows a search to the incident that began at this revision, or accepts all incidents. */
+export type IncidentChoice = number | 'all';
+
 /** The deleted keys that an operator wants back. */
 export type UndeleteTarget =
   | { readonly kind: 'key'; readonly key: ByteString }
-  | { readonly kind: 'prefix'; readonly prefix: ByteString }
+  | { readonly kind: 'prefix'; readonly prefix: ByteString; readonly incident?: IncidentChoice }
   /** Everything below the prefix that this revision deleted. */
   | { readonly kind: 'deletion'; readonly revision: number; readonly prefix: ByteString }
   /** The keys of an incident, as they were just before it began. */
   | { readonly kind: 'incident'; readonly incident: Incident }
   /** A namespace of Kubernetes with everything in it. `root` is the registry's root. */
-  | { readonly kind: 'namespace'; readonly namespace: string; readonly root: ByteString };
+  | {
+      readonly kind: 'namespace';
+      readonly namespace: string;
+      readonly root: ByteString;
+      readonly incident?: IncidentChoice;
+    };
 
 /**
  * Finds the keys and the revision that a target means. Rejects with an EtcdError.

@@ -1,4 +1,5 @@
-import type { UndeleteTarget } from '../../actions/undelete/target.js';
+import { describeLostIncident, type LostIncident } from '../../actions/undelete/lost-incidents.js';
+import type { IncidentChoice, UndeleteTarget } from '../../actions/undelete/target.js';
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
@@ -75,6 +76,23 @@ export const toIncidentChoice = ({ incident, time, text }: IncidentMark, nowMs: 
   revision: incident.fromRevision - 1,
   name: `${formatBounds(time, nowMs, nowMs)}: ${text}`,
 });
+
+/** Offers each incident of a prefix or a namespace, and then all of them. */
+export function splitChoice(
+  { target, name }: UndeleteChoice,
+  incidents: readonly LostIncident[],
+  nowMs: number,
+): readonly UndeleteChoice[] {
+  const narrow = (incident: IncidentChoice, text: string): UndeleteChoice => ({
+    target: target.kind === 'prefix' || target.kind === 'namespace' ? { ...target, incident } : target,
+    revision: undefined,
+    name: text,
+  });
+  return [
+    ...incidents.map((each) => narrow(each.fromRevision, describeLostIncident(each, nowMs))),
+    narrow('all', `every incident: ${name}`),
+  ];
+}
 
 /** Without a value, the path alone shows whether an API server keeps the key. */
 const findPlace = (key: ByteString, value: Uint8Array | undefined): RegistryKey | undefined =>

@@ -20,6 +20,8 @@ export type UndeleteDialog =
       /** The selected incident, if a new read does not have it. */
       readonly gone?: UndeleteChoice | undefined;
       readonly note: string | undefined;
+      /** True if the choices are the incidents that one search has found. */
+      readonly isMixed?: true;
     }
   | { readonly kind: 'searching'; readonly choice: UndeleteChoice; readonly progress?: string }
   /** The search puts so much load on etcd that the operator should agree first. */
@@ -57,6 +59,11 @@ export type UndeleteEvent =
   | { readonly type: 'search-wanted' }
   | { readonly type: 'search-progressed'; readonly choice: UndeleteChoice; readonly progress: string }
   | { readonly type: 'keys-found'; readonly choice: UndeleteChoice; readonly deletion: FoundDeletion }
+  | {
+      readonly type: 'incidents-found';
+      readonly choice: UndeleteChoice;
+      readonly choices: readonly UndeleteChoice[];
+    }
   | { readonly type: 'cost-found'; readonly choice: UndeleteChoice; readonly cost: string }
   | { readonly type: 'search-failed'; readonly choice: UndeleteChoice; readonly reason: Text }
   | { readonly type: 'secrets-toggled' }
@@ -135,6 +142,7 @@ export const reduceUndelete: Reduce<UndeleteState, UndeleteEvent, UndeleteEffect
       return beginSearch(state);
     case 'search-progressed':
     case 'keys-found':
+    case 'incidents-found':
     case 'cost-found':
     case 'search-failed':
       return showResult(state, event);
@@ -198,7 +206,7 @@ function showResult(
   state: UndeleteState,
   event: Extract<
     UndeleteEvent,
-    { type: 'search-progressed' | 'keys-found' | 'cost-found' | 'search-failed' }
+    { type: 'search-progressed' | 'keys-found' | 'incidents-found' | 'cost-found' | 'search-failed' }
   >,
 ): UndeleteStep {
   const { choice } = event;
@@ -210,6 +218,14 @@ function showResult(
       return showDialog(state, { kind: 'searching', choice, progress: event.progress });
     case 'keys-found':
       return showDialog(state, { kind: 'shown', choice, deletion: event.deletion, showsSecrets: false });
+    case 'incidents-found':
+      return showDialog(state, {
+        kind: 'choosing',
+        choices: event.choices,
+        cursor: 0,
+        note: undefined,
+        isMixed: true,
+      });
     case 'cost-found':
       return showDialog(state, { kind: 'costly', choice, cost: event.cost });
     case 'search-failed':
@@ -242,6 +258,7 @@ type ShownEvent = Exclude<
         | 'search-wanted'
         | 'search-progressed'
         | 'keys-found'
+        | 'incidents-found'
         | 'cost-found'
         | 'search-failed'
         | 'dialog-left';

@@ -110,9 +110,9 @@ for (const version of etcdVersions) {
       await del('/apple');
       await put('/app/1', 'again');
       const before = await read();
-      const listed = await undelete('--prefix', '/app/', '--dry-run');
+      const listed = await undelete('--prefix', '/app/', '--incident=all', '--dry-run');
       assert.match(listed.stdout, /it exists again: 1 key\./u);
-      await undelete('--prefix', '/app/', '--yes');
+      await undelete('--prefix', '/app/', '--incident=all', '--yes');
       const expected: Record<string, string> = { ...before, '/app/7': 'seven', '/app/8': 'eight' };
       for (let count = 10; count < 150; count += 1) {
         expected[`/app/${count}`] = 'old';
@@ -153,7 +153,7 @@ for (const version of etcdVersions) {
       await live('/apple', 'not below');
       await fill(Math.floor(random() * 3));
       await undelete('/twice', '--yes');
-      await undelete('--prefix', '/app/', '--yes');
+      await undelete('--prefix', '/app/', '--incident=all', '--yes');
       const { '/app/busy': _busy, ...restored } = await read();
       const { '/apple': _apple, ...below } = expected;
       assert.deepEqual(restored, below);

@@ -19,7 +19,6 @@ test('a dry run counts the values that the next compaction destroys, and its com
   const [local, remote] = await Promise.all([member.run(...dryRun), member.runRemotely(...dryRun)]);
   assert.match(local.stderr, /1 of these values exists only until the next compaction/u);
   assert.match(remote.stderr, /2 of these values may exist only until the next compaction/u);
-  assert.match(local.stdout, /deleted at different times/u);
 
   const [, offered = ''] = /^ +etcdscope (undelete .*) --endpoints\S+$/mu.exec(local.stderr) ?? [];
   const file = join(member.root, 'saved.json');

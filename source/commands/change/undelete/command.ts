@@ -1,18 +1,18 @@
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { findClusterBackups } from '../../../actions/rescue/find-backups.js';
-import { addIncidents } from '../../../actions/undelete/deletion-times.js';
 import { describeGap, describeLeftOut } from '../../../actions/undelete/describe-restoration.js';
 import { describeLacks, describeSources } from '../../../actions/undelete/describe-sources.js';
 import { createUndeletePorts, type UndeletePorts } from '../../../actions/undelete/ports.js';
 import { prepareUndelete } from '../../../actions/undelete/prepare-undelete.js';
 import { chooseKeys, describeUnclaimed } from '../../../actions/undelete/restore-objects.js';
 import { searchDeleted } from '../../../actions/undelete/search.js';
-import type { FoundDeletion } from '../../../actions/undelete/search-result.js';
-import type { UndeleteTarget } from '../../../actions/undelete/target.js';
-import { fromBytes } from '../../../base/bytes/byte-string.js';
+import type { FoundDeletion, SearchResult } from '../../../actions/undelete/search-result.js';
+import type { IncidentChoice, UndeleteTarget } from '../../../actions/undelete/target.js';
+import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
+import { toKeyRanges, toPrefixRanges } from '../../../keyspace/history/replay-revisions.js';
 import { readIncidents } from '../../../keyspace/history/timeline/incidents/read-incidents.js';
 import { createPacedReads } from '../../../keyspace/paced-reads.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
@@ -38,7 +38,7 @@ import { withTimelinePorts } from '../../shared/timeline.js';
 import { leaseFlags, parseLeaseFlags } from '../lease-flags.js';
 import { confirmAndRunPlan } from '../run-maintenance.js';
 import { chooseSearchCode, unsearchedPast } from './exit-code.js';
-import { findIncident, listIncidents } from './incidents.js';
+import { findIncident, formatChoices, listIncidents } from './incidents.js';
 import { resolveKeyOperand, type UndeleteInvocation } from './key-operand.js';
 import { listFound, printRestoration } from './print.js';
 import { type Connection, requireSameCluster } from './same-cluster.js';
@@ -55,12 +55,13 @@ const undeleteFlags: readonly FlagSpec[] = [
     type: 'string',
     placeholder: 'REVISION',
     description:
-      'restore what the incident that began at this revision deleted, as it was just before; undelete without arguments lists the incidents',
+      'restore what the incident that began at this revision deleted, as it was just before; undelete without arguments lists the incidents; with --prefix or -n, only those keys, and all accepts every incident',
   },
   {
     name: 'prefix',
     type: 'boolean',
-    description: 'restore all keys that were deleted below KEY; "" selects all keys',
+    description:
+      'restore the keys that were deleted below KEY; "" selects all keys; if they are from several incidents, you choose',
   },
   {
     name: 'namespace',
@@ -160,22 +161,37 @@ export const undeleteCommand: Command = {
   },
 };
 
+const hasScope = ({ flags }: Invocation): boolean => flags.has('prefix') || flags.has('namespace');
+
 const namesKeys = ({ operands, flags }: Invocation): boolean =>
   operands.length > 0 || (['namespace', 'deleted-at', 'incident'] as const).some((name) => flags.has(name));
 
-/** These flags choose keys or a moment, as `--incident` does. */
-const choosingFlags = ['prefix', 'namespace', 'deleted-at', 'rev', 'at', fileFlag.name] as const;
+/** These flags choose a moment, as `--incident` does. */
+const choosingFlags = ['deleted-at', 'rev', 'at', fileFlag.name] as const;
+
+/** @throws UsageError */
+function validateIncident(invocation: Invocation): void {
+  const { operands, flags } = invocation;
+  if (choosingFlags.some((name) => flags.has(name))) {
+    throw new UsageError(
+      '--incident names the revision already; leave out --deleted-at, --rev, --at and --file',
+    );
+  }
+  if (operands.length !== (flags.has('prefix') ? 1 : 0)) {
+    throw new UsageError('--incident takes KEY only together with --prefix');
+  }
+  if (flags.get('incident') === 'all' && !hasScope(invocation)) {
+    throw new UsageError('--incident=all needs KEY with --prefix, or -n NAMESPACE');
+  }
+}
 
 /** @throws UsageError */
 function validateArguments(invocation: Invocation): void {
   const { operands, flags, io } = invocation;
   const [operand] = operands;
   const isDated = parseMomentFlags(flags, io.now()) !== undefined;
-  const isChosen = operand !== undefined || choosingFlags.some((name) => flags.has(name));
-  if (flags.has('incident') && isChosen) {
-    throw new UsageError(
-      '--incident names the keys and their revision already; leave out KEY, --prefix, -n, --deleted-at, --rev, --at and --file',
-    );
+  if (flags.has('incident')) {
+    validateIncident(invocation);
   }
   if (flags.has('deleted-at') && (isDated || flags.has('namespace'))) {
     throw new UsageError('--deleted-at names the revision already; leave out --rev, --at and -n');
@@ -191,7 +207,10 @@ function validateArguments(invocation: Invocation): void {
       `give either KEY or -n NAMESPACE; for one object, use ${renderForCaller(onExamined('kube', 'undelete', 'KIND/NAME', '-n', 'NAMESPACE'))}`,
     );
   }
-  if (!namesKeys(invocation) && (isChosen || flags.has('save') || flags.has('keys'))) {
+  if (
+    !namesKeys(invocation) &&
+    ([...choosingFlags, 'prefix', 'save', 'keys'] as const).some((name) => flags.has(name))
+  ) {
     throw new UsageError(
       `name what was deleted: a KEY, KEY with --prefix, -n NAMESPACE or --incident REVISION; ${renderForCaller(onExamined('undelete'))} lists the incidents`,
     );
@@ -211,11 +230,35 @@ async function undelete(
   target: ConnectionTarget,
   invocation: Invocation,
 ): Promise<number> {
+  const result = await findDeletion(openSource(client, target, invocation), invocation);
+  if (result.kind === 'found') {
+    return restore(result, client, target, invocation);
+  }
+  const { flags, io } = invocation;
+  const choices = formatChoices(result.incidents, undeleteFlags, target.commandFlags, invocation);
+  if (!flags.has('dry-run')) {
+    throw new ExpectedError(choices);
+  }
+  const ofAll = { ...invocation, flags: new Map(flags).set('incident', 'all') };
+  const code = await restore(result.all, client, target, ofAll);
+  await write(io.stderr, `Without --dry-run, you have to choose: ${choices}\n`);
+  // A list of objects is right as it is, but a plan would not run.
+  return isWrittenDirectly(result.all, invocation) ? 1 : code;
+}
+
+const isWrittenDirectly = ({ restoration }: FoundDeletion, { flags }: Invocation): boolean =>
+  flags.has('keys') || (restoration.objects.length === 0 && restoration.plain.length > 0);
+
+async function restore(
+  deletion: FoundDeletion,
+  client: EtcdClient,
+  target: ConnectionTarget,
+  invocation: Invocation,
+): Promise<number> {
   const { flags } = invocation;
-  const deletion = await findDeletion(openSource(client, target, invocation), invocation);
   const { found, restoration } = deletion;
   const { commandFlags } = target;
-  const isDirect = flags.has('keys') || (restoration.objects.length === 0 && restoration.plain.length > 0);
+  const isDirect = isWrittenDirectly(deletion, invocation);
   const keys = chooseKeys(found.lost, restoration, { withNeedless: flags.has('all') });
   const save = (saving: Invocation) =>
     isDirect
@@ -290,8 +333,10 @@ function openSource(client: EtcdClient, target: ConnectionTarget, { io }: Invoca
   return { target, client, ports: createUndeletePorts(stored, target.openKeyring) };
 }
 
+type Found = Extract<SearchResult, { kind: 'found' | 'mixed' }>;
+
 /** Compares the cluster with its own history, or with the file of `--file`. */
-function findDeletion(cluster: Source, invocation: Invocation): Promise<FoundDeletion> {
+function findDeletion(cluster: Source, invocation: Invocation): Promise<Found> {
   if (!invocation.flags.has(fileFlag.name)) {
     return searchSource(cluster, undefined, invocation);
   }
@@ -308,13 +353,16 @@ async function searchSource(
   { target, client, ports }: Source,
   cluster: UndeletePorts | undefined,
   typed: UndeleteInvocation,
-): Promise<FoundDeletion> {
+): Promise<Found> {
   const invocation = await resolveKeyOperand(client, target, typed);
   const { flags, io } = invocation;
-  const chosen = await findRevision(parseMomentFlags(flags, io.now()), client, io, target);
-  const mark = flags.has('incident')
-    ? await findIncident(parseCountFlag(flags, 'incident', 0, 2), client, target, invocation)
-    : undefined;
+  const toRanges = flags.has('prefix') ? toPrefixRanges : toKeyRanges;
+  const scope = flags.has('namespace') ? {} : { ranges: toRanges(parseKey(invocation)) };
+  const chosen = await findRevision(parseMomentFlags(flags, io.now()), client, io, target, scope);
+  const mark =
+    flags.has('incident') && !hasScope(invocation)
+      ? await findIncident(parseCountFlag(flags, 'incident', 0, 2), client, target, invocation)
+      : undefined;
   const revision = mark ? mark.fromRevision - 1 : chosen || target.file?.revision;
   const wanted: UndeleteTarget = mark
     ? { kind: 'incident', incident: mark.incident }
@@ -331,17 +379,27 @@ async function searchSource(
     fetcher,
   };
   const findsExpiring = flags.has('dry-run') && target.file === undefined;
+  const options = { withNeedless: flags.has('all'), drops: parseLeaseFlags(flags), findsExpiring };
+  const read = () => withTimelinePorts(client, target, io, readIncidents);
   const search = (isAgreed: boolean) =>
     withProgress(io, ({ onProgress }) =>
       searchDeleted(
-        { target: wanted, revision, isAgreed, withNeedless: flags.has('all'), findsExpiring },
-        { source: { ...ports, onProgress }, older, cluster: cluster && { ...cluster, onProgress } },
+        { target: wanted, revision, isAgreed, ...options },
+        {
+          source: { ...ports, onProgress },
+          older,
+          readIncidents: read,
+          cluster: cluster && { ...cluster, onProgress },
+        },
       ),
     );
   let result = await search(false);
   if (result.kind === 'costly') {
     await confirmCost(result.cost, flags.has('yes'), io);
     result = await search(true);
+  }
+  if (result.kind === 'mixed') {
+    return result;
   }
   if (result.kind !== 'found') {
     throw new ExpectedError(result.kind === 'refused' ? renderForCaller(result.reason) : result.cost);
@@ -353,8 +411,7 @@ async function searchSource(
     const before = formatNumber(result.found.revision);
     await write(io.stderr, `as of rev ${before}, before the deletion of the namespace began\n`);
   }
-  const read = () => withTimelinePorts(client, target, io, readIncidents);
-  return cluster === undefined ? addIncidents(result, wanted, read, io.signal) : result;
+  return result;
 }
 
 /** A script must notice that the one object it has named does not come back. */
@@ -374,7 +431,8 @@ async function parseRequest(
   revision: number | undefined,
   invocation: Invocation,
 ): Promise<UndeleteTarget> {
-  const { operands, flags } = invocation;
+  const { flags } = invocation;
+  const incident = flags.has('incident') && { incident: parseIncident(invocation) };
   const namespace = flags.get('namespace');
   if (typeof namespace === 'string') {
     // Nothing is left to find when the whole registry was deleted.
@@ -383,12 +441,18 @@ async function parseRequest(
       isCompacted(error) ? searchRoot(client, target, undefined, invocation) : Promise.reject(error),
     );
     const root = found ?? usual;
-    return { kind: 'namespace', namespace, root };
+    return { kind: 'namespace', namespace, root, ...incident };
   }
-  const key = fromBytes(parseKeyOperand(operands[0] ?? '', flags.has('hex')));
+  const key = parseKey(invocation);
   if (flags.has('deleted-at')) {
     const deletedAt = parseCountFlag(flags, 'deleted-at', 0, 2);
     return { kind: 'deletion', revision: deletedAt, prefix: key };
   }
-  return flags.has('prefix') ? { kind: 'prefix', prefix: key } : { kind: 'key', key };
+  return flags.has('prefix') ? { kind: 'prefix', prefix: key, ...incident } : { kind: 'key', key };
 }
+
+const parseKey = ({ operands, flags }: Invocation): ByteString =>
+  fromBytes(parseKeyOperand(operands[0] ?? '', flags.has('hex')));
+
+const parseIncident = ({ flags }: Invocation): IncidentChoice =>
+  flags.get('incident') === 'all' ? 'all' : parseCountFlag(flags, 'incident', 0, 2);

@@ -1,4 +1,6 @@
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
+import { describeLostIncident, type LostIncident } from '../../../actions/undelete/lost-incidents.js';
+import type { IncidentChoice } from '../../../actions/undelete/target.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { wrap } from '../../../base/text/cells.js';
 import { bytesField } from '../../../base/text/json-output.js';
@@ -15,11 +17,13 @@ import { commandText } from '../../../messages/command-text.js';
 import { describeKubectlTarget } from '../../../messages/kubectl.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import { boundsJson } from '../../read/timeline/json.js';
-import type { Invocation } from '../../shared/command.js';
+import type { FlagSpec, Invocation } from '../../shared/command.js';
 import type { ConnectionTarget } from '../../shared/connection.js';
+import { keyringFlags } from '../../shared/keyring-flags.js';
 import { createPrinter } from '../../shared/output/printer.js';
 import { linesText } from '../../shared/output/write.js';
 import { addPastFlags } from '../../shared/past.js';
+import { repeatArguments } from '../../shared/repeat-arguments.js';
 import { withTimelinePorts } from '../../shared/timeline.js';
 
 /** Prints the recent incidents, each with the command that restores it. */
@@ -87,6 +91,36 @@ const incidentJson = ({ incident, time, text, facts }: IncidentMark, flags: Comm
   atLeast: facts.isAtLeast,
   deleted: incident.deletions.map(({ key, revision }) => ({ ...bytesField('key', toBytes(key)), revision })),
 });
+
+/** Older incidents are only counted. */
+const choicesMax = 20;
+
+/** Says that a search has found several incidents, with a command for each and a command for all. Safe text. */
+export function formatChoices(
+  incidents: readonly LostIncident[],
+  specs: readonly FlagSpec[],
+  commandFlags: CommandFlags,
+  invocation: Invocation,
+): string {
+  const formatCommand = (incident: IncidentChoice): string => {
+    const flags = new Map(invocation.flags).set('incident', String(incident));
+    // `commandText` adds the flags of the keyring.
+    const own = specs.filter((spec) => spec.name !== 'dry-run' && !keyringFlags.includes(spec));
+    return `  ${commandText(onExamined(...repeatArguments('undelete', own, { ...invocation, flags })), commandFlags)}`;
+  };
+  const older = incidents.length - choicesMax;
+  return [
+    `these keys are from ${formatNumber(incidents.length)} incidents, and some deletions may have been intended. Choose one, the newest first:`,
+    ...incidents
+      .slice(0, choicesMax)
+      .flatMap((each) => [
+        `${describeLostIncident(each, invocation.io.now())}:`,
+        formatCommand(each.fromRevision),
+      ]),
+    older > 0 ? `All of them, with ${formatCount(older, 'older incident')}:` : 'All of them:',
+    formatCommand('all'),
+  ].join('\n');
+}
 
 /** @throws ExpectedError if no incident begins at the revision */
 export async function findIncident(

@@ -7,7 +7,6 @@ import {
   printObjects,
 } from '../../../actions/undelete/apply-file.js';
 import {
-  describeIncidents,
   findDeletionTime,
   formatDeletionTime,
   labelObjects,
@@ -115,7 +114,6 @@ const chooseExitCode = (deletion: FoundDeletion): number =>
 
 const describeNotes = (deletion: FoundDeletion, hasCommand = false): readonly string[] =>
   [
-    ...describeIncidents(deletion),
     ...describeSources(deletion),
     ...describeGap(deletion.found),
     ...describeRemarks(deletion.restoration, hasCommand),

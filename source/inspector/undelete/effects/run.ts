@@ -2,7 +2,7 @@
 
 import { findClusterBackups } from '../../../actions/rescue/find-backups.js';
 import { applyCommand, printObjects } from '../../../actions/undelete/apply-file.js';
-import { addIncidents, labelObjects } from '../../../actions/undelete/deletion-times.js';
+import { labelObjects } from '../../../actions/undelete/deletion-times.js';
 import { createUndeletePorts } from '../../../actions/undelete/ports.js';
 import { prepareUndelete } from '../../../actions/undelete/prepare-undelete.js';
 import { searchDeleted } from '../../../actions/undelete/search.js';
@@ -18,6 +18,7 @@ import { resolveUserPath } from '../../effects/user-path.js';
 import { getListingPorts } from '../../keys/effects/run.js';
 import type { RunEffect } from '../../state/step.js';
 import { clipboardBytesMax } from '../../ui/clipboard.js';
+import { splitChoice } from '../choices.js';
 import type { UndeleteEffect, UndeleteEvent } from '../reduce.js';
 
 type Dispatch = (event: UndeleteEvent) => void;
@@ -75,6 +76,8 @@ async function findDeleted(
   const ports = createUndeletePorts(stored, services.openKeyring);
   const { client, openKeyring, openHistory, environment, fetcher } = services;
   const findBackups = () => findClusterBackups(client, undefined, { environment, signal, fetcher });
+  const readIncidents = async () =>
+    (await import('./read-incidents.js')).readSessionIncidents(services, signal);
   try {
     const { target } = choice;
     const found = await searchDeleted(
@@ -88,18 +91,19 @@ async function findDeleted(
         findsExpiring: services.isFile !== true,
         ...options,
       },
-      { source: ports, older: { client, openKeyring, openHistory, findBackups, fetcher } },
+      { source: ports, older: { client, openKeyring, openHistory, findBackups, fetcher }, readIncidents },
     );
     switch (found.kind) {
-      case 'found': {
-        const read = async () => (await import('./read-incidents.js')).readSessionIncidents(services, signal);
+      case 'found':
+        dispatch({ type: 'keys-found', choice, deletion: found });
+        return;
+      case 'mixed':
         dispatch({
-          type: 'keys-found',
+          type: 'incidents-found',
           choice,
-          deletion: await addIncidents(found, choice.target, read, signal),
+          choices: splitChoice(choice, found.incidents, services.nowMs()),
         });
         return;
-      }
       case 'costly':
         dispatch({ type: 'cost-found', choice, cost: found.cost });
         return;

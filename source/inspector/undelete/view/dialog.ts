@@ -1,5 +1,5 @@
 import { countKinds, printObjects } from '../../../actions/undelete/apply-file.js';
-import { describeIncidents, labelObjects } from '../../../actions/undelete/deletion-times.js';
+import { labelObjects } from '../../../actions/undelete/deletion-times.js';
 import {
   describeGap,
   describeLeftOut,
@@ -180,7 +180,7 @@ export function undeleteDialog({ dialog, isFile }: UndeleteState, size: PaneSize
 }
 
 function choosingView(
-  { choices, cursor, gone, note }: Extract<UndeleteDialog, { kind: 'choosing' }>,
+  { choices, cursor, gone, note, isMixed }: Extract<UndeleteDialog, { kind: 'choosing' }>,
   { columns, rows }: PaneSize,
 ): UndeleteView {
   const list = withGoneRow(choices, { cursor, gone }).map(({ name, target }, index): Row => {
@@ -188,13 +188,13 @@ function choosingView(
     if (isSelected && gone !== undefined) {
       return goneNameRow(name, columns);
     }
-    const cut = target.kind === 'incident' ? cutEnd : cutMiddle;
+    const cut = isMixed || target.kind === 'incident' ? cutEnd : cutMiddle;
     return [
       span(isSelected ? '❯ ' : '  ', 'accent', true),
       span(cut(name, columns - 2), isSelected ? 'accent' : 'plain', isSelected),
     ];
   });
-  const others = choices.filter(({ target }) => target.kind !== 'incident').length;
+  const others = isMixed ? 0 : choices.filter(({ target }) => target.kind !== 'incident').length;
   const heading = note === undefined || others === 0 ? [] : [[], [span('or a recent incident')]];
   const footer = [
     ...(note === undefined ? [] : paragraph(note, columns, 'dim').slice(0, 3)),
@@ -207,7 +207,7 @@ function choosingView(
     title,
     tone: 'plain',
     lines: [
-      [span('Bring back')],
+      [span(isMixed ? 'Some deletions may have been intended. Choose an incident' : 'Bring back')],
       ...list.slice(0, others),
       ...heading,
       ...list.slice(others + top, others + end),
@@ -246,7 +246,6 @@ function shownView({ deletion, showsSecrets }: ShownDialog, isFile: boolean, col
     lines: [
       ...(canApply ? describeWays(deletion, isFile, columns) : []),
       ...(expiry === undefined ? [] : paragraph(`${expiry} ${advice}`, columns, 'warning')),
-      ...describeIncidents(deletion).flatMap((text) => warningRows(text, columns)),
       ...describeSources(deletion).flatMap((text) => paragraph(text, columns)),
       ...[...describeGap(found), ...describeLacks(deletion), ...describeRemarks(restoration)].flatMap(
         (text) => warningRows(text, columns),

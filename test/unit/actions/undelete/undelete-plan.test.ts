@@ -27,7 +27,8 @@ function check(change: Partial<UndeleteFacts>) {
 
 test('an object that was marked for deletion is not restored', () => {
   assertRefusals(check({ marked: [key] }), /Terminating.*\/shop\/database/u);
-  assertRefusals(check({ terminating: ['shop'] }));
+  assertRefusals(check({ terminating: ['shop'] }), /shop is still being deleted/u);
+  assertRefusals(check({}));
 });
 
 test('a value that the API server cannot decrypt is not restored', () => {

@@ -3,7 +3,8 @@
  * revisions around it and on its cause, so an incident is the same in every window that has all of it.
  */
 
-import { findTopDirectory } from '../key-commands.js';
+import type { ByteString } from '../../../../base/bytes/byte-string.js';
+import { findCommonPrefix, findTopDirectory } from '../key-commands.js';
 import { isPause, type Pause } from '../runs.js';
 import type { TimelineClock } from '../timeline.js';
 import { findContainer } from './containers.js';
@@ -24,8 +25,10 @@ const commandPause: Pause = { ms: 1_000, revisions: 10 };
 const applicationPause: Pause = { ms: 10_000, revisions: 50 };
 /** Objects that share no namespace belong together only if this few revisions lie between them. */
 const strangerRevisions = 20;
-/** A request with this many keys may be one batch of a larger deletion. */
-const batchKeysMin = 100;
+/** A deletion of many keys begins with a round number of keys, or with as many as etcd takes in a transaction. */
+const isFullBatch = (keys: number): boolean => keys > 0 && (keys % 100 === 0 || keys === 128);
+/** `del` makes its batches smaller while etcd is slow, down to this many keys. */
+const slowBatchKeysMin = 10;
 /** Leases end all the time. Fewer keys are no incident. */
 const expiredKeysMin = 20;
 
@@ -49,11 +52,40 @@ export function groupIncidents(history: DeletionHistory, clock: TimelineClock): 
   for (const { run } of steps.sort((one, other) => one.at - other.at)) {
     run();
   }
-  return dropChurn(grouping.drafts).filter(
+  return dropChurn(grouping.drafts.flatMap(splitStrays)).filter(
     ({ cause, deletions: { length }, unnamedPrefix }) =>
       cause !== 'expiry' || length >= expiredKeysMin || unnamedPrefix !== undefined,
   );
 }
+
+/**
+ * Nothing may show the time between two single deletions. So if most of a series is one pass over one directory,
+ * the deletions before and after that pass are incidents of their own.
+ */
+function splitStrays(incident: Incident): readonly Incident[] {
+  const { cause, deletions } = incident;
+  if (cause !== 'series' || deletions.some(({ place }) => place !== undefined)) {
+    return [incident];
+  }
+  const shared = findDirectory(deletions.map(({ key }) => key).reduce(findCommonPrefix));
+  const middle = deletions[deletions.length >> 1]?.key ?? '';
+  const directory = middle.slice(0, middle.indexOf('/', shared.length) + 1);
+  const isInPass = ({ key }: Deletion): boolean => key.startsWith(directory);
+  const [start, end] = [deletions.findIndex(isInPass), deletions.findLastIndex(isInPass) + 1];
+  if (end - start < passShareMin * deletions.length) {
+    return [incident];
+  }
+  return [deletions.slice(0, start), deletions.slice(start, end), deletions.slice(end)].flatMap((part) => {
+    const [first, last = first] = [part[0], part.at(-1)];
+    return first && last
+      ? { cause, deletions: part, fromRevision: first.revision, toRevision: last.revision }
+      : [];
+  });
+}
+
+const passShareMin = 0.75;
+
+const findDirectory = (key: ByteString): ByteString => key.slice(0, key.lastIndexOf('/') + 1);
 
 const churn = { incidents: 10, revisions: 500 } as const;
 
@@ -90,6 +122,8 @@ class Grouping {
   readonly #owners = new Map<string, Draft>();
   /** The last deletion in each namespace, application, resource and directory. */
   readonly #latest = new Map<string, { readonly draft: Draft; readonly revision: number }>();
+  /** The number of keys in the last request of each batched deletion. */
+  readonly #batchSizes = new Map<Draft, number>();
 
   constructor(clock: TimelineClock, writes: readonly ContainerWrite[]) {
     this.#clock = clock;
@@ -133,9 +167,9 @@ class Grouping {
     const isExpiry = unnamed?.isLeaseEnd ?? first?.isLeaseEnd === true;
     const trail = `${isExpiry ? 'expiry' : 'batch'} ${directory}`;
     const isWhole = isExpiry || unnamed === undefined;
-    const draft =
-      (isWhole ? this.#findClose(trail, revision, commandPause) : undefined) ??
-      this.#begin(revision, isExpiry ? 'expiry' : 'request');
+    const close = isWhole ? this.#findClose(trail, revision, commandPause) : undefined;
+    const continued = isExpiry || this.#continuesBatch(close, first?.key ?? '') ? close : undefined;
+    const draft = continued ?? this.#begin(revision, isExpiry ? 'expiry' : 'request');
     if (unnamed !== undefined) {
       draft.unnamedPrefix = unnamed.prefix;
     }
@@ -143,14 +177,25 @@ class Grouping {
       this.#latest.delete(trail);
       this.#latest.delete(`directory ${directory}`);
     }
-    if (isExpiry || (isWhole && deletions.length >= batchKeysMin)) {
+    const isSlowed = continued !== undefined && deletions.length >= slowBatchKeysMin;
+    if (isExpiry || (isWhole && (isFullBatch(deletions.length) || isSlowed))) {
       this.#latest.set(trail, { draft, revision });
+      this.#batchSizes.set(draft, deletions.length);
     }
     draft.toRevision = revision;
     for (const deletion of deletions) {
       this.#add(draft, deletion);
       this.endContainer(deletion);
     }
+  }
+
+  /** Batches follow the order of their keys. A batch that was not full may have been the last. */
+  #continuesBatch(draft: Draft | undefined, key: ByteString): boolean {
+    const last = draft?.deletions.at(-1)?.key;
+    if (draft === undefined || last === undefined || key <= last) {
+      return false;
+    }
+    return isFullBatch(this.#batchSizes.get(draft) ?? 0) || findDirectory(key) === findDirectory(last);
   }
 
   addSingle(deletion: Deletion): void {
@@ -220,7 +265,8 @@ class Grouping {
     const mayHaveCause = place !== undefined && relations === undefined;
     const fits = (draft: Draft | undefined): boolean =>
       draft !== undefined && writtenAt <= draft.fromRevision && (draft.cause === 'series' || mayHaveCause);
-    const batch = findAdjacent(`batch ${findTopDirectory(key)}`);
+    const adjacent = findAdjacent(`batch ${findTopDirectory(key)}`);
+    const batch = this.#continuesBatch(adjacent, key) ? adjacent : undefined;
     if (batch !== undefined || place === undefined) {
       return batch ?? [findClose(`directory ${findTopDirectory(key)}`)].find(fits);
     }

@@ -1,0 +1,164 @@
+/** Keeps apart the incidents of a prefix or a namespace, whose history may also have intended deletions. */
+
+import type { ByteString } from '../../base/bytes/byte-string.js';
+import { explainError } from '../../base/errors/explain-error.js';
+import { listSome } from '../../base/text/list-some.js';
+import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { buildClock } from '../../keyspace/history/timeline/build-clock.js';
+import { groupIncidents } from '../../keyspace/history/timeline/incidents/group.js';
+import type { Deletion } from '../../keyspace/history/timeline/incidents/incident.js';
+import { formatKey } from '../../keyspace/history/timeline/key-commands.js';
+import { formatBounds } from '../../keyspace/history/timeline/time-bounds.js';
+import type { IncidentMark, TimeBounds } from '../../keyspace/history/timeline/timeline.js';
+import { message } from '../../messages/message.js';
+import { chooseByLease } from '../keys/former-leases.js';
+import { dateDeletions } from './deletion-times.js';
+import { repeatSearch } from './repeat-search.js';
+import { chooseKeys, restoreObjects } from './restore-objects.js';
+import type { DeletionSearch, FoundDeletion, SearchPorts, SearchResult } from './search-result.js';
+
+/** The keys of one incident that a search would bring back. */
+export interface LostIncident {
+  /** Identifies the incident. */
+  readonly fromRevision: number;
+  /** Undefined if the incident is older than the timeline, or routine there. */
+  readonly time: TimeBounds | undefined;
+  readonly keys: readonly ByteString[];
+}
+
+/**
+ * Narrows a search to the chosen incident. Without a chosen incident or moment, the keys that would come back must
+ * be from one incident. Rejects with an EtcdError.
+ */
+export async function chooseIncident(
+  searched: FoundDeletion,
+  search: DeletionSearch,
+  ports: SearchPorts,
+): Promise<SearchResult> {
+  const { target, drops = 'none' } = search;
+  const { found, restoration } = searched;
+  if ((target.kind !== 'prefix' && target.kind !== 'namespace') || ports.cluster !== undefined) {
+    return { ...searched, kind: 'found' };
+  }
+  const isOpen = found.revision === undefined && target.incident !== 'all';
+  const wanted = isOpen ? chooseKeys(found.lost, restoration, search) : [];
+  const { puts } = await chooseByLease(ports.source, wanted, { drops });
+  const first = puts.reduce(
+    (least, { key }) => Math.min(least, found.revisionOf(key)),
+    Number.POSITIVE_INFINITY,
+  );
+  // If the values of a later incident are lost, an earlier incident must not come back in its place.
+  const missing = (searched.log?.missing ?? []).filter((key) => found.revisionOf(key) > first);
+  const keys = [...puts.map(({ key }) => key), ...missing];
+  const isMixed = keys.some((key) => found.revisionOf(key) > first);
+  const isNarrowed = typeof target.incident === 'number';
+  const marks = isMixed || isNarrowed || restoration.objects.length > 0 ? await readMarks(ports) : [];
+  const deletion = { ...searched, times: dateDeletions(searched, marks) };
+  if (!(isMixed || isNarrowed)) {
+    return { ...deletion, kind: 'found' };
+  }
+  const findIncident = assignIncidents(deletion, marks);
+  const groups = Map.groupBy(keys, findIncident);
+  if (!isNarrowed) {
+    const times = new Map(marks.map(({ fromRevision, time }) => [fromRevision, time]));
+    const incidents = [...groups]
+      .map(([fromRevision, own]) => ({ fromRevision, time: times.get(fromRevision), keys: own }))
+      .sort((one, other) => other.fromRevision - one.fromRevision);
+    return incidents.length > 1
+      ? { kind: 'mixed', incidents, all: deletion }
+      : { ...deletion, kind: 'found' };
+  }
+  const narrowed = narrowDeletion(deletion, (key) => findIncident(key) === target.incident);
+  const { lost, again, withoutValue } = narrowed.found;
+  if (lost.length + again.length + withoutValue.length === 0) {
+    const reason = message`no incident of these keys begins at rev ${formatNumber(Number(target.incident))}; ${repeatSearch(target, '--dry-run')} shows what was deleted`;
+    return { kind: 'refused', reason, isCompacted: false };
+  }
+  return {
+    ...narrowed,
+    restoration: await restoreObjects(narrowed.found, ports.source, search),
+    kind: 'found',
+  };
+}
+
+/** Without the timeline, as for a user who may not read all keys, the revisions alone decide. */
+function readMarks({ readIncidents, source }: SearchPorts): Promise<readonly IncidentMark[]> {
+  return readIncidents().then(
+    ({ marks }) => marks,
+    (error: unknown) => {
+      source.signal.throwIfAborted();
+      // This records the error in the debug log.
+      explainError(error);
+      return [];
+    },
+  );
+}
+
+const noClock = buildClock({ renewals: [], stamps: [], checks: [] }, [], undefined);
+
+/**
+ * Returns the first revision of each key's incident. The timeline lacks old and routine deletions, so these are
+ * grouped here. Keys that exist again count too, so that restoring one incident does not regroup the others.
+ */
+function assignIncidents(
+  { found, times }: FoundDeletion,
+  marks: readonly IncidentMark[],
+): (key: ByteString) => number {
+  const starts = new Map<ByteString, number>();
+  const others: Deletion[] = [];
+  for (const { key } of [found.lost, found.withoutValue, found.again].flat()) {
+    const revision = found.deletedAt(key);
+    const { incident = revision === undefined ? findUnnamed(key, marks) : undefined } = times?.get(key) ?? {};
+    if (incident !== undefined) {
+      starts.set(key, incident.fromRevision);
+    } else if (revision !== undefined) {
+      const unknown = { place: undefined, writtenAt: 0, isRoutine: false, isLeaseEnd: false };
+      others.push({ key, revision, fromRevision: revision, ...unknown });
+    }
+  }
+  const deletions = others.sort((one, other) => one.revision - other.revision);
+  for (const { fromRevision, toRevision, deletions: own } of groupIncidents(
+    { deletions, writes: [], unnamed: [] },
+    noClock,
+  )) {
+    const around = marks.find((mark) => mark.fromRevision <= fromRevision && toRevision <= mark.toRevision);
+    for (const { key } of own) {
+      starts.set(key, (around ?? { fromRevision }).fromRevision);
+    }
+  }
+  return (key) => starts.get(key) ?? found.revisionOf(key) + 1;
+}
+
+/** A key that only a backup names may have gone with a range whose keys are older than the WAL. */
+const findUnnamed = (key: ByteString, marks: readonly IncidentMark[]): IncidentMark | undefined =>
+  marks.findLast(
+    ({ incident: { unnamedPrefix } }) => unnamedPrefix !== undefined && key.startsWith(unnamedPrefix),
+  );
+
+function narrowDeletion(deletion: FoundDeletion, includes: (key: ByteString) => boolean): FoundDeletion {
+  const { found, log } = deletion;
+  const select = <Item extends { readonly key: ByteString }>(items: readonly Item[]) =>
+    items.filter(({ key }) => includes(key));
+  return {
+    ...deletion,
+    found: {
+      ...found,
+      lost: select(found.lost),
+      again: select(found.again),
+      withoutValue: select(found.withoutValue),
+    },
+    ...(log && {
+      log: {
+        ...log,
+        sources: new Map([...log.sources].filter(([key]) => includes(key))),
+        missing: log.missing.filter(includes),
+      },
+    }),
+  };
+}
+
+/** `rev 4,711, 10:32:05: 31 keys (/app/a, /app/b, …)`. Safe text. */
+export function describeLostIncident({ fromRevision, time, keys }: LostIncident, nowMs: number): string {
+  const when = time === undefined ? '' : `, ${formatBounds(time, nowMs, nowMs)}`;
+  return `rev ${formatNumber(fromRevision)}${when}: ${formatCount(keys.length, 'key')} (${listSome(keys, formatKey)})`;
+}
