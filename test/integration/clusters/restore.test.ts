@@ -107,7 +107,7 @@ for (const [version, flags] of [
       const { code, stderr } = await runProgram(words);
       assert.equal(code, 0, stderr);
     };
-    await restoreAll(etcd, restore, snapshot, flags);
+    await restoreAll(etcd, restore, snapshot, flags.length === 0 ? ['--bump-revision=0'] : flags);
     await requireEachKey(etcd);
     const ours = await readHashes(etcd);
     if (flags.length === 0) {

@@ -58,7 +58,9 @@ async function restore(
   ...flags: string[]
 ): Promise<void> {
   await rm(member.dataDirectory, { recursive: true, force: true });
-  const args = [...describeMember(member), ...describeCluster(cluster), ...flags];
+  // The other members may have later data.
+  const bump = flags.includes('--mark-compacted') ? [] : ['--bump-revision=0'];
+  const args = [...describeMember(member), ...describeCluster(cluster), ...flags, ...bump];
   const restored = ['snapshot', 'restore', snapshot, `--data-dir=${member.dataDirectory}`, ...args];
   const { code, stderr } = await runProgram(restored);
   assert.equal(code, 0, stderr);
