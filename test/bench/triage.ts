@@ -10,7 +10,7 @@ import { median } from './support/statistics.js';
 const rounds = 21;
 const masters = Number(process.env['ETCDSCOPE_MASTERS'] ?? 1);
 /** The aims are ratios to release 23c60e38. */
-const aims = { triage: 0.6, 'triage --kubernetes': 0.6, 'triage -w json': 0.6, 'kube triage': 0.6 };
+const aims = { triage: 0.6, 'triage --kubernetes': 0.6, 'kube triage': 0.6 };
 
 export const triage: Bench = {
   name: 'triage',

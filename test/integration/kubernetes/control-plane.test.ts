@@ -375,21 +375,26 @@ test('each fault of a control plane is found, also when no API server runs any m
   });
 
   await t.test(
-    'the triage of etcd names Kubernetes, and its exit code includes it only when asked',
+    'the verdict and the exit code of triage include Kubernetes, unless it is left out',
     async () => {
       const person = openTerminal(['triage', `--endpoints=${endpoint}`], { env, columns: 200, rows: 60 });
-      const [piped, json, both] = await Promise.all([
+      const [piped, json, full, alone] = await Promise.all([
         triage(),
         triage('-w', 'json'),
         triage('-w', 'json', '--kubernetes'),
+        triage('--etcd-only'),
       ]);
-      await person.see(/^✖ 1 value cannot be decoded.*^The exit code describes etcd alone/msu);
-      assert.match(piped.stdout, /^✖ 1 value cannot be decoded.*Add --kubernetes[^\n]*\n$/su);
-      assert.doesNotMatch(json.stdout, /API server/u);
+      await person.see(/^✖ 1 value cannot be decoded/mu);
+      assert.match(piped.stdout, /^✖ 1 value cannot be decoded/u);
+      assert.deepEqual([await person.exited, piped.code], [2, 2]);
+      for (const { code, stdout } of [json, full]) {
+        const { verdict, kubernetesVerdict, findings } = JSON.parse(stdout);
+        assert.deepEqual([code, verdict, kubernetesVerdict], [2, 'critical', 'critical']);
+        assert.match(findings[0].title, /^1 value cannot be decoded/u);
+      }
+      assert.doesNotMatch(alone.stdout, /✖|API server/u);
       // A busy machine may give etcd a warning about its disk.
-      assert.ok([await person.exited, piped.code, json.code].every((code) => code === 0 || code === 1));
-      const { verdict, kubernetesVerdict } = JSON.parse(both.stdout);
-      assert.deepEqual([both.code, verdict, kubernetesVerdict], [2, 'critical', 'critical']);
+      assert.ok(alone.code === 0 || alone.code === 1, alone.stdout);
     },
   );
 

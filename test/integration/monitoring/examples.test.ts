@@ -27,12 +27,11 @@ test('the manual’s cron job and Prometheus script report a problem only when t
   const connect = `export ETCDCTL_ENDPOINTS=${etcd.endpoints[0]}`;
   const cronLine = /^\*\/10 \* \* \* \* root (.*)$/mu.exec(findBlock('triage.md', 'MAILTO'))?.[1];
   const script = findBlock('triage.md', 'etcdscope_triage_exit_code').replace(/^#!.*\n/u, '');
-  const runCron = () => typeCommand(`${connect}\n${cronLine?.replace(' --kubernetes', '')}`, '3.6');
+  const runCron = () => typeCommand(`${connect}\n${cronLine}`, '3.6');
   const runScript = async (): Promise<string> => {
     await typeCommand(`${connect}\nset -- '${directory}'\n${script}`, '3.6').catch(() => undefined);
     return readFile(path.join(directory, 'etcdscope.prom'), 'utf8');
   };
-  assert.match(await typeCommand(`${connect}\n${cronLine}`, '3.6'), /no Kubernetes objects were found/u);
   assert.equal(await runCron(), '');
   assert.match(await runScript(), /^etcdscope_triage_exit_code 0\netcdscope_triage_time_seconds \d{10}\n$/u);
 

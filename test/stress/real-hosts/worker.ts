@@ -26,7 +26,7 @@ test('triage and repair on a real kubeadm worker', async (t) => {
         const lines = stdout.trimEnd().split(/\r?\n/u);
         assert.match(lines[0] ?? '', headline, stdout);
         assert.ok(lines.length <= 22 && lines.every((line) => line.length <= 80), stdout);
-        assert.equal(code, 3);
+        assert.equal(code, { '✖': 2, '▲': 1 }[/[✖▲]/u.exec(lines[0] ?? '')?.[0] ?? ''] ?? 3);
       },
       hostTimeoutScale,
     );

@@ -38,7 +38,7 @@ class Operator {
   }
 
   listAlarms(host: RealHost): Promise<readonly string[]> {
-    return listAlarms(host, `sudo ${triage.replace(' --kubernetes', '')} ${this.login}`);
+    return listAlarms(host, `sudo ${triage.replace('--kubernetes', '--etcd-only')} ${this.login}`);
   }
 
   runBackupJob(host: RealHost): Promise<string> {
