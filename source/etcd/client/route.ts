@@ -9,7 +9,7 @@ import { findSocketHolders, type ListeningSocket, listListeningSockets } from '.
 import { parseEndpointUrl } from '../connect/endpoint.js';
 import { readMetricsPage } from '../metrics/reading.js';
 import type { Endpoint } from './api.js';
-import { type ListedMember, listsEndpoint } from './cluster-vote.js';
+import type { ListedMember } from './cluster-vote.js';
 
 export type Route =
   | { readonly kind: 'direct' }
@@ -39,25 +39,37 @@ export async function findRoute(
   members: readonly ListedMember[],
   ports: RoutePorts,
 ): Promise<Route> {
-  const named = await Promise.all(endpoints.map((url) => locate(url, ports)));
+  const locateAll = (urls: readonly string[]) => Promise.all(urls.map((url) => locate(url, ports)));
+  const [named, clients, peers] = await Promise.all([
+    locateAll(endpoints),
+    locateAll(members.flatMap(({ clientURLs }) => clientURLs)),
+    locateAll(members.flatMap(({ peerURLs }) => peerURLs).filter((url) => !isLoopbackUrl(url))),
+  ]);
   // A Unix socket can be forwarded too.
   const local = named.filter(({ addresses, port }) => port === undefined || addresses.some(leadsToThisHost));
-  const kinds = await Promise.all(local.map((place) => judgeLocalEndpoint(place, members, ports)));
+  const kinds = await Promise.all(local.map((place) => judgeLocalEndpoint(place, clients, peers)));
   if (kinds.includes('tunnel')) {
     return { kind: 'tunnel' };
   }
-  const remote = named.filter((place) => !local.includes(place)).map(({ url }) => url);
+  const remote = named.filter((place) => !local.includes(place));
   if (
     kinds.includes('member') ||
-    remote.some((url) => listsEndpoint({ members }, url)) ||
-    (await Promise.all(remote.map((url) => isAlsoAtListedUrl(url, members, ports)))).includes(true)
+    remote.some((place) => isAmong(clients, place)) ||
+    (await Promise.all(remote.map(({ url }) => isAlsoAtListedUrl(url, members, ports)))).includes(true)
   ) {
     return { kind: 'direct' };
   }
   return kinds.includes('listed')
-    ? { kind: 'loopback', urls: members.flatMap(({ clientURLs }) => clientURLs).filter(isLoopbackUrl) }
+    ? { kind: 'loopback', urls: clients.map(({ url }) => url).filter(isLoopbackUrl) }
     : { kind: 'tunnel' };
 }
+
+const isAmong = (places: readonly Place[], { url, addresses, port }: Place): boolean =>
+  places.some(
+    (each) =>
+      each.url === url ||
+      (each.port === port && each.addresses.some((address) => addresses.includes(address))),
+  );
 
 const leadsToThisHost = (address: string): boolean => isLoopback(address) || isWildcard(address);
 
@@ -67,27 +79,18 @@ const leadsToThisHost = (address: string): boolean => isLoopback(address) || isW
  */
 async function judgeLocalEndpoint(
   endpoint: Place,
-  members: readonly ListedMember[],
-  ports: RoutePorts,
+  clients: readonly Place[],
+  peers: readonly Place[],
 ): Promise<'member' | 'listed' | 'tunnel' | 'closed'> {
   const sockets = await listListeningSockets().catch(() => undefined);
   const listener = sockets && findListener(sockets, endpoint);
-  const locateAll = (urls: readonly string[]) => Promise.all(urls.map((url) => locate(url, ports)));
-  const [clients, peers] = await Promise.all([
-    locateAll(members.flatMap(({ clientURLs }) => clientURLs)),
-    locateAll(members.flatMap(({ peerURLs }) => peerURLs).filter((url) => !isLoopbackUrl(url))),
-  ]);
   const others = [...clients.filter(({ addresses }) => !addresses.some(leadsToThisHost)), ...peers].flatMap(
     (place) => findListener(sockets ?? [], place) ?? [],
   );
   if (listener !== undefined && (await sharesProcess(listener, others))) {
     return 'member';
   }
-  const isListed = clients.some(
-    ({ addresses, port }) =>
-      port === endpoint.port && addresses.some((each) => endpoint.addresses.includes(each)),
-  );
-  if (isListed) {
+  if (isAmong(clients, endpoint)) {
     return 'listed';
   }
   // A firewall rule can forward a port without a listener, so a closed port vouches for nothing either.
