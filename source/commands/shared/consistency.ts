@@ -23,15 +23,15 @@ const consistencyFlag: FlagSpec = {
 interface Scope {
   /** The actions that print keys or objects; all actions when left out. */
   readonly actions?: readonly string[];
-  /** True for a command line that follows a watch, which itself reports a member without a leader. */
-  readonly isStream?: (invocation: Invocation) => boolean;
+  /** True for a command line that may write, or that follows a watch, which itself reports a member without a leader. */
+  readonly isExempt?: (invocation: Invocation) => boolean;
 }
 
 /**
  * Gives a command `--consistency` and its exit code. `withClient` then applies the flag to all reads of the command.
  * Only for commands that change nothing: the checks of a plan must not fall back.
  */
-export function withConsistency(command: Command, { actions, isStream }: Scope = {}): Command {
+export function withConsistency(command: Command, { actions, isExempt }: Scope = {}): Command {
   const meaning = 'no quorum has confirmed the data, so it may be old';
   return {
     ...command,
@@ -45,10 +45,10 @@ export function withConsistency(command: Command, { actions, isStream }: Scope =
       })),
     ],
     async run(invocation) {
-      if (actions?.includes(invocation.operands[0] ?? '') === false) {
+      if (actions?.includes(invocation.operands[0] ?? '') === false || isExempt?.(invocation) === true) {
         return command.run(invocation);
       }
-      const reads = new Reads(chooseLevel(invocation, isStream?.(invocation) === true), invocation.io.signal);
+      const reads = new Reads(chooseLevel(invocation), invocation.io.signal);
       try {
         const code = await command.run({ ...invocation, wrapClient: (...given) => reads.wrap(...given) });
         // Code 1 is a result too, such as "no key matches".
@@ -63,7 +63,7 @@ export function withConsistency(command: Command, { actions, isStream }: Scope =
 
 type Level = 'linearizable' | 'linearizable-first' | 'serializable';
 
-function chooseLevel({ flags }: Invocation, isStream: boolean): Level {
+function chooseLevel({ flags }: Invocation): Level {
   const given = flags.get(consistencyFlag.name);
   if (given === 'l') {
     return 'linearizable';
@@ -72,7 +72,7 @@ function chooseLevel({ flags }: Invocation, isStream: boolean): Level {
   const isPast = (['rev', 'at', 'to'] as const).some(
     (name) => flags.has(name) && !/^\s*(?:0+|now)?\s*$/iu.test(String(flags.get(name))),
   );
-  return given === 's' || isPast || isStream ? 'serializable' : 'linearizable-first';
+  return given === 's' || isPast ? 'serializable' : 'linearizable-first';
 }
 
 const reasons: Partial<Record<EtcdErrorKind, string>> = {

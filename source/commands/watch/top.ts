@@ -152,7 +152,7 @@ const command: Command = {
   },
 };
 
-export const topCommand = withConsistency(command, { isStream: ({ flags }) => !flags.has('since') });
+export const topCommand = withConsistency(command, { isExempt: ({ flags }) => !flags.has('since') });
 
 const createSampler = (
   client: EtcdClient,
