@@ -31,7 +31,7 @@ test('plain keys come back from the log, together with a recent deletion', async
   const steps = [
     [['/a/2', `--rev=${early}`], ['early']],
     [
-      ['--prefix', '/a/'],
+      ['--prefix', '/a/', '--incident=all'],
       ['first', 'early', 'third', 'recent'],
     ],
   ] as const;

@@ -31,12 +31,12 @@ function chooseQueries(random: SeededRandom, newest: number): readonly Query[] {
   });
   const from = revision();
   return [
-    undelete('--prefix', prefix),
+    undelete('--prefix', prefix, '--incident=all'),
     undelete('--prefix', prefix, `--rev=${revision()}`),
     undelete('--prefix', prefix, `--deleted-at=${revision()}`),
     undelete(key()),
-    { words: ['undelete', '--prefix', prefix, '--drop-leases', '--dry-run'], facts: previewLines },
-    { words: ['undelete', '--namespace=shop'], facts: /^ +(?:name|text): .*$/gmu },
+    { words: ['undelete', '--prefix', prefix, '--incident=all', '--drop-leases', '--dry-run'], facts: previewLines },
+    { words: ['undelete', '--namespace=shop', '--incident=all'], facts: /^ +(?:name|text): .*$/gmu },
     { words: ['put', key(), `--from-revision=${revision()}`, '--dry-run'], facts: previewLines },
     {
       words: ['undo', String(revision()), 'del', prefix, '--prefix', '--allow-unproven', '--dry-run'],

@@ -99,9 +99,9 @@ test('the printed command brings back what belongs together', async (t) => {
       (await undelete('-n', 'team', '--dry-run', '-w', 'json')).stdout,
     ).deleted;
     assert.ok(admin.deletedAt < settings.deletedAt && Date.parse(admin.earliest) <= Date.now());
-    const { stdout, stderr } = await undelete('-n', 'team');
+    await assert.rejects(undelete('-n', 'team'), new RegExp(`team/admin\\):\n.* --incident=${admin.incident} `, 'u'));
+    const { stdout } = await undelete('-n', 'team', '--incident=all');
     assert.match(stdout, /^# deleted at rev [\d,]+, .*\d:\d\d.*\n(?:#.*\n)*apiVersion: rbac/mu);
-    assert.match(stderr, new RegExp(`--incident=${admin.incident}: rolebinding admin\n`, 'u'));
     assert.doesNotMatch((await undelete(`--incident=${settings.incident}`)).stdout, /RoleBinding/u);
   });
 

@@ -189,13 +189,14 @@ class Grouping {
     }
   }
 
-  /** Batches follow the order of their keys. A batch that was not full may have been the last. */
+  /** Batches stay in one directory, or follow the order of their keys. A batch that was not full needs both. */
   #continuesBatch(draft: Draft | undefined, key: ByteString): boolean {
     const last = draft?.deletions.at(-1)?.key;
-    if (draft === undefined || last === undefined || key <= last) {
+    if (draft === undefined || last === undefined) {
       return false;
     }
-    return isFullBatch(this.#batchSizes.get(draft) ?? 0) || findDirectory(key) === findDirectory(last);
+    const signs = [findDirectory(key) === findDirectory(last), key > last];
+    return isFullBatch(this.#batchSizes.get(draft) ?? 0) ? signs.includes(true) : !signs.includes(false);
   }
 
   addSingle(deletion: Deletion): void {
