@@ -256,7 +256,7 @@ const cases: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
     await assert.rejects(stage.run('import ~/partly.json --yes'), /lacks the lease/u);
   },
   '--drop-ended-leases writes the key of an ended lease, and spares every live lease': async (stage) => {
-    for (const line of ['import ~/svc.json', 'undelete /svc/ --prefix']) {
+    for (const line of ['import ~/svc.json', 'undelete /svc/ --prefix --incident=all']) {
       await stage.reset({});
       const grant = async () => (await stage.client.lease.grant({ ttl: 600 })).id;
       const put = (key: string, lease: bigint) => stage.client.kv.put({ key: Buffer.from(key), lease });
