@@ -87,7 +87,7 @@ test('a member without a leader is not live behind a proxy, and its reads have a
   await watch.see('interrupted', 'stderr');
   await eventually('the warning', async () => {
     const { code, stdout, stderr } = await runProgram(['get', '/a', `--endpoints=${first}`]);
-    return code === 0 && stdout === '/a\nold\n' && stderr.includes('sees no leader');
+    return code === 2 && stdout === '/a\nold\n' && stderr.includes('sees no leader');
   });
   await etcd.restart();
   await eventually('a write', () => etcd.etcdctl('put', '/a', 'new').then(Boolean, () => false));
