@@ -78,7 +78,7 @@ test("a twin's backup needs --allow-other-cluster, and the cluster's own backup 
 
   await powerOff();
   const restoreBeside = (backup: string) =>
-    run('snapshot', 'restore', backup, '--data-dir', `${backup}.etcd`);
+    run('snapshot', 'restore', backup, '--data-dir', `${backup}.etcd`, '--bump-revision=0');
   const [foreign, fitting] = [await restoreBeside(other), await restoreBeside(own)];
   assert.deepEqual([foreign.code, fitting.code], [0, 0]);
   assert.match(foreign.stderr, /warning: the backup is of another cluster/u);
@@ -91,8 +91,10 @@ test("a twin's backup needs --allow-other-cluster, and the cluster's own backup 
 
   await rename(data, `${data}.old`);
   await assertRefused(run('snapshot', 'restore', other, '--data-dir', data, '--yes'), flag);
-  await assertDone(run('snapshot', 'restore', other, '--data-dir', join(host.root, 'trial')));
-  await assertDone(run('snapshot', 'restore', own, '--data-dir', data));
+  await assertDone(
+    run('snapshot', 'restore', other, '--data-dir', join(host.root, 'trial'), '--bump-revision=0'),
+  );
+  await assertDone(run('snapshot', 'restore', own, '--data-dir', data, '--bump-revision=0'));
 
   await rm(join(data, 'member'), { recursive: true });
   await mkdir(join(data, 'member/snap'), { recursive: true });
