@@ -19,6 +19,7 @@ import {
   type ParsedArguments,
   parseArguments,
   readKnownFlags,
+  takesValue,
 } from './parse.js';
 import { commandEntries, findCommand, loadCommands, loadInspector } from './registry.js';
 import { type Command, type CommandIo, countOperands, type FlagSpec, UsageError } from './shared/command.js';
@@ -197,6 +198,9 @@ function checkOperands(command: Command, operands: readonly string[], argv: read
   const { min, max } = countOperands(command);
   if (operands.length < min) {
     throw new UsageError(`an operand is missing; usage: ${usage}`);
+  }
+  if (operands.length > max && takesValue(command)) {
+    throw new UsageError(`too many operands; put a VALUE that has blanks in quotes; usage: ${usage}`);
   }
   if (operands.length > max) {
     const extra = operands.slice(max).map((word) => JSON.stringify(maskArgument(word, argv)));

@@ -26,6 +26,9 @@ export function parseArguments(
 ): ParsedArguments {
   // In `lock NAME kubectl get pods -o json`, the flag is meant for the other program.
   const typed = readTokens(argv, specs, usage?.operands.endsWith('[COMMAND...]') !== true);
+  if (usage !== undefined && takesValue(usage)) {
+    refuseDashedValue(typed, specs);
+  }
   const parsed = runMeow(
     spellOut(usage === undefined ? typed : resolveSwitchWords(typed, usage), specs),
     specs,
@@ -183,14 +186,33 @@ function readValue(spec: FlagSpec, { value: typed = '', valueAt }: FlagToken<Fla
   return choice;
 }
 
-function describeUnknownFlag({ name, text }: FlagToken<FlagSpec>, specs: readonly FlagSpec[]): string {
-  // The rest may be a secret, as in `--user:root:pw` or a private key that was meant as a value.
-  const shown = name.replace(/(?<=[\s:]).+/su, '...');
-  const dashed = `${text.startsWith('--') ? '--' : '-'}${shown}`;
-  const near = findNearestWord(
+/** A value may be a password, so no usage error repeats it. */
+export const takesValue = ({ operands }: Pick<Usage, 'operands'>): boolean => operands.endsWith('[VALUE]');
+
+/** @throws UsageError if the value is missing, and an unknown flag that resembles no known flag stands in its place */
+function refuseDashedValue(tokens: readonly Token<FlagSpec>[], specs: readonly FlagSpec[]): void {
+  const hasOnlyKey = tokens.filter(({ kind }) => kind === 'operand').length === 1;
+  const isValue = (token: Token<FlagSpec>): boolean =>
+    token.kind === 'flag' && token.flag === undefined && findNearFlag(token, specs) === undefined;
+  if (hasOnlyKey && tokens.some(isValue)) {
+    throw new UsageError(
+      'unknown flag; write -- before a VALUE that begins with -, or see --help for all flags',
+    );
+  }
+}
+
+const findNearFlag = ({ name, text }: FlagToken<FlagSpec>, specs: readonly FlagSpec[]): string | undefined =>
+  findNearestWord(
     kebabCase(/\w[\w-]*/u.exec(text)?.[0] ?? name),
     specs.map((spec) => spec.name),
   );
+
+function describeUnknownFlag(token: FlagToken<FlagSpec>, specs: readonly FlagSpec[]): string {
+  const { name, text } = token;
+  // The rest may be a secret, as in `--user:root:pw` or a private key that was meant as a value.
+  const shown = name.replace(/(?<=[\s:]).+/su, '...');
+  const dashed = `${text.startsWith('--') ? '--' : '-'}${shown}`;
+  const near = findNearFlag(token, specs);
   const hint = near === undefined ? 'see --help for all flags' : `did you mean --${near}?`;
   return `unknown flag ${safeText(dashed)}; ${hint}`;
 }

@@ -2,6 +2,8 @@ import { addAbortSignal } from 'node:stream';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { TxnResponse } from '../../../proto/generated/etcdserverpb.js';
 import { draftTxn, hasWrites } from '../../actions/keys/txn-plan.js';
+import { maskText } from '../../base/credentials/mask-text.js';
+import { classifyKey } from '../../base/credentials/names.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { readTxn } from '../../etcd/txn-text/read-txn.js';
 import { RequestTextError } from '../../etcd/txn-text/text-error.js';
@@ -106,8 +108,12 @@ async function readRequest({ flags, io }: Invocation) {
 
 /** The message quotes the wrong line, in which the value follows the key. */
 function cutAfterSecretKey(message: string): string {
-  const key = [...message.matchAll(/[^\s"'`]+/g)].find(([word]) => isSecretKey(word));
-  return key === undefined ? message : `${message.slice(0, key.index)}${key[0]} (the rest is masked)`;
+  const key = [...message.matchAll(/[^\s"'`]+/g)].find(
+    ([word]) => isSecretKey(word) || classifyKey(word) !== undefined,
+  );
+  return key === undefined
+    ? maskText(message)
+    : `${message.slice(0, key.index)}${key[0]} (the rest is masked)`;
 }
 
 function maskSecrets(response: TxnResponse): TxnResponse {

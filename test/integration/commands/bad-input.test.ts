@@ -50,6 +50,11 @@ test('words that cannot be followed', async () => {
   refusedWith(await runProgram(['diff', 'a', '--rev', '7']), 64, /unknown flag --rev; see --help/u);
   refusedWith(await runProgram(['get']), 64, /etcdscope get KEY/u);
   refusedWith(await runProgram(['get', 'a', 'b', 'c']), 64, /unexpected "c"/u);
+  for (const value of [['my', 'hunter2'], ['--hunter2']]) {
+    const refused = await runProgram(['put', '/app/password', ...value]);
+    refusedWith(refused, 64, /VALUE that/u);
+    assert.doesNotMatch(refused.stderr, /hunter2/u);
+  }
   refusedWith(await runProgram(['get', 'a', '--limit', '-1']), 64, /--limit must be a whole number/u);
   refusedWith(await runProgram(['get', 'a', '--rev', '1e3']), 64, /--rev must be a whole number/u);
   refusedWith(await runProgram(['status', '-w', 'yaml']), 64, /use one of table, json, simple/u);
