@@ -26,6 +26,7 @@ import { createPacedReads } from '../../keyspace/paced-reads.js';
 import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import { detectNature } from '../../keyspace/values/document.js';
+import { maskPair } from '../../keyspace/watch/masked-pair.js';
 import { type FlagValues, type Invocation, UsageError } from '../shared/command.js';
 import { prefixRange } from '../shared/key-range.js';
 import { parseCountFlag } from '../shared/numbers.js';
@@ -186,9 +187,25 @@ export const chooseTextDiff = (flags: FlagValues): typeof diffValues =>
   showsManagedFields(flags) ? diffValues : diffWithoutManagers;
 
 function changeLine(change: KeyChange, flags: FlagValues): string {
-  const values = diffChangedValues(change, flags.has('show-secrets'), chooseTextDiff(flags));
+  const showsSecrets = flags.has('show-secrets');
+  const compare = chooseTextDiff(flags);
+  const exact = diffChangedValues(change, showsSecrets, compare);
+  const values = showsSecrets || exact === undefined ? exact : maskDiff(change, exact, compare);
   const fields = values === undefined ? '' : `  ${safeText(describeDiff(values))}`;
   return `${signs[classifyChange(change)]} ${keyText(toBytes(change.key))}  ${changeText(change)}${fields}\n`;
+}
+
+/** Nobody has asked for the credentials in the rows of many keys. */
+function maskDiff(
+  { key, before, after }: KeyChange,
+  exact: ValueDiff,
+  compare: typeof diffValues,
+): ValueDiff | undefined {
+  const pair = maskPair(key, before?.value, after?.value);
+  if (pair.kind === 'harmless' || isAboutEncryption(exact)) {
+    return exact;
+  }
+  return pair.kind === 'masked' ? compare(pair.before, pair.after) : undefined;
 }
 
 /** Compares the values of a changed key. Undefined if they were not read, or may be secret. */

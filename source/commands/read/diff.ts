@@ -80,7 +80,11 @@ export const diffCommand: Command = withConsistency({
       placeholder: 'N',
       description: 'with --prefix: compare at most N keys, or 0 for all keys (required above 100,000 keys)',
     },
-    { name: 'show-secrets', type: 'boolean', description: 'also show values that may be secret' },
+    {
+      name: 'show-secrets',
+      type: 'boolean',
+      description: 'show Secrets and private keys, and the credentials below a prefix',
+    },
     managedFieldsFlag,
     { name: 'hex', type: 'boolean', description: 'KEY is hexadecimal' },
     pastBackupsFlag,

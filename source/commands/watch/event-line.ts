@@ -3,9 +3,9 @@ import { cutEnd } from '../../base/text/cells.js';
 import { byteSize, clockTime, clockTimeMs, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import { findIdentifyingValue } from '../../keyspace/watch/changed-object.js';
-import { describeChange } from '../../keyspace/watch/describe-change.js';
+import { describeChange, describeMaskedChange } from '../../keyspace/watch/describe-change.js';
 import { headBytes, type LoggedChange } from '../../keyspace/watch/log-entry.js';
-import { previewText } from '../../keyspace/watch/preview.js';
+import { previewChange, previewText } from '../../keyspace/watch/preview.js';
 import { holdsSecrets } from '../../keyspace/watch/secrets.js';
 import { registryKey } from '../../kubernetes/codec/registry-key.js';
 import { leftWords } from '../../kubernetes/tail/selection.js';
@@ -29,6 +29,7 @@ const previewCharacters = 60;
 /** The size and beginning of a value, for a change that has no summary. */
 function formatPreview(
   change: LoggedChange,
+  showsCredentials: boolean,
   { head, size, after: whole }: Pick<LoggedChange, 'head' | 'size' | 'after'> = change,
 ): string {
   if (size === undefined) {
@@ -37,7 +38,9 @@ function formatPreview(
   if (holdsSecrets(change)) {
     return `${byteSize(size)}, masked`;
   }
-  const text = previewText(change.key, head, size, whole);
+  const text = showsCredentials
+    ? previewText(change.key, head, size, whole)
+    : previewChange({ ...change, head, size, after: whole });
   const cut = cutEnd(text, previewCharacters + 1);
   return `${byteSize(size)}  ${cut}`;
 }
@@ -46,20 +49,31 @@ function formatPreview(
 const formatEarlier = ({ writtenAfterMs }: LoggedChange): string =>
   (writtenAfterMs === undefined ? 'earlier' : `>${clockTime(writtenAfterMs)}`).padEnd(12);
 
+interface LineView {
+  readonly isDecoded: boolean;
+  readonly withPrevious?: boolean;
+  /** Secrets and private keys are masked all the same. */
+  readonly showsCredentials?: boolean;
+}
+
 /**
  * Formats a change as a line that is safe for a terminal:
  * `10:42:05.118  ~ pods default/web-1  status Pending→Running  by kubelet  rev 29,253,467`.
  */
-export function eventLine(change: LoggedChange, isDecoded: boolean, withPrevious = false): string {
+export function eventLine(
+  change: LoggedChange,
+  { isDecoded, withPrevious, showsCredentials = false }: LineView,
+): string {
   const before = withPrevious ? change.before : undefined;
-  const words = isDecoded ? describeChange(change) : undefined;
+  const describe = showsCredentials ? describeChange : describeMaskedChange;
+  const words = isDecoded ? describe(change) : undefined;
   const parts = [
     change.isReplayed === true ? formatEarlier(change) : clockTimeMs(change.atMs),
     `${signs[change.type]} ${formatName(change)}`,
-    words === undefined ? formatPreview(change) : words.parts.join(' · '),
+    words === undefined ? formatPreview(change, showsCredentials) : words.parts.join(' · '),
     before === undefined
       ? ''
-      : `was ${formatPreview(change, { head: before.subarray(0, headBytes), size: before.length, after: before })}`,
+      : `was ${formatPreview(change, showsCredentials, { head: before.subarray(0, headBytes), size: before.length, after: before })}`,
     words === undefined || words.writer === '' ? '' : `by ${words.writer}`,
     change.hasLeft ? `(${leftWords})` : '',
     `rev ${formatNumber(change.revision)}`,

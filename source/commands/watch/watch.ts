@@ -95,7 +95,7 @@ export const watchCommand: Command = {
     {
       name: 'show-secrets',
       type: 'boolean',
-      description: 'with -w json: also print the contents of Secrets',
+      description: 'do not mask credentials; with -w json, also print Secrets and private keys',
     },
     pastBackupsFlag,
     formatFlag,
@@ -432,13 +432,18 @@ class Tail {
         },
       ]);
     }
-    const { showsSecrets } = this.#options;
-    const isPiped = this.#invocation.io.stdout.isTTY !== true;
-    const view = { showsSecrets, isPiped, isDecoded: this.#isDecoded };
+    const { showsSecrets, range } = this.#options;
+    const view = {
+      showsSecrets,
+      // Whoever names one key has asked for its value.
+      showsCredentials: showsSecrets || range.rangeEnd.length === 0,
+      isDecoded: this.#isDecoded,
+      withPrevious: flags.has('prev-kv'),
+    };
     return this.#printer.printRecords(
       (await this.#addTimes(await this.#selectChanges(message))).map((change) => ({
         json: () => changeJson(change, view),
-        text: () => eventLine(change, view.isDecoded, flags.has('prev-kv')),
+        text: () => eventLine(change, view),
       })),
     );
   }

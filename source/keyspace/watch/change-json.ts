@@ -2,7 +2,6 @@ import { toBytes } from '../../base/bytes/byte-string.js';
 import { bytesField, type Json, leaseField, versionFields } from '../../base/text/json-output.js';
 import { storedBytesOf } from '../../kubernetes/codec/decryption-record.js';
 import { registryKey } from '../../kubernetes/codec/registry-key.js';
-import { isKubernetesSecret, isSecretValue } from '../../kubernetes/codec/secret-value.js';
 import { findIdentifyingValue } from './changed-object.js';
 import { describeChange } from './describe-change.js';
 import { findWriterOfChange } from './incremental-filter.js';
@@ -76,21 +75,15 @@ export interface ChangeJsonOptions {
   readonly showsSecrets: boolean;
   /** Adds the change in words and its writer. Both values have to be decoded for that. */
   readonly isDecoded: boolean;
-  /** True if a program reads the output. It gets the private keys that other programs store. */
-  readonly isPiped?: boolean;
 }
 
 /**
- * Formats one change as JSON. In place of a value, `masked` marks a Secret and `omitted` a value that the log
+ * Formats one change as JSON. In place of a value, `masked` marks a Secret or a private key, and `omitted` a value that the log
  * did not keep.
  */
-export function changeJson(
-  change: LoggedChange,
-  { showsSecrets, isDecoded, isPiped }: ChangeJsonOptions,
-): Json {
+export function changeJson(change: LoggedChange, { showsSecrets, isDecoded }: ChangeJsonOptions): Json {
   const key = toBytes(change.key);
-  const isMasked =
-    !showsSecrets && holdsSecrets(change, isPiped === true ? isKubernetesSecret : isSecretValue);
+  const isMasked = !showsSecrets && holdsSecrets(change);
   const time = new Date(change.atMs).toISOString();
   const was: ValueOf = {
     facts: change.was,

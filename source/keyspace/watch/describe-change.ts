@@ -146,7 +146,7 @@ function describeFormatted(change: LoggedChange, censor: Censor): ChangeWords | 
   const { before, after } = change;
   const isCompared = (value: Uint8Array | undefined): boolean =>
     value !== undefined && estimateContentBytes(value) <= comparedMax;
-  if (!isCompared(before) || !isCompared(after) || holdsSecrets(change)) {
+  if (!isCompared(before) || !isCompared(after)) {
     return undefined;
   }
   const diff = diffContents(change, censor);
@@ -169,6 +169,11 @@ function describeWrite(change: LoggedChange, censor: Censor): ChangeWords | unde
   if (!isOfSecret && (holdsPrivateKey(change.before) || holdsPrivateKey(change.after))) {
     return toChangeWords(['holds a private key, masked']);
   }
+  const isHidden = after?.kind === 'json' && isSecretKind(textAt(after.tree, 'kind'));
+  // A list or a template has its Secrets at places that the summaries do not know.
+  if (!isOfSecret && !isHidden && holdsSecrets(change)) {
+    return undefined;
+  }
   if (after?.kind === 'object') {
     return describeObject(change, before, after);
   }
@@ -176,14 +181,11 @@ function describeWrite(change: LoggedChange, censor: Censor): ChangeWords | unde
     return describeFormatted(change, censor);
   }
   if (after?.kind === 'text' && before?.kind === 'text') {
-    return holdsSecrets(change)
-      ? undefined
-      : toChangeWords([describeDiff(diffValues(Buffer.from(before.text), Buffer.from(after.text)))]);
+    return toChangeWords([describeDiff(diffValues(Buffer.from(before.text), Buffer.from(after.text)))]);
   }
   if (after?.kind !== 'json' || before?.kind !== 'json') {
     return undefined;
   }
-  const isHidden = isSecretKind(textAt(after.tree, 'kind'));
   const words = summariseJson(before.tree, after.tree, isHidden);
   return toChangeWords(words.length === 0 ? [sameFields] : words);
 }

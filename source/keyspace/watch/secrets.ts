@@ -5,6 +5,6 @@ import type { LoggedChange } from './log-entry.js';
  * True for changes whose values are masked until the operator asks for them: Secrets, anything stored
  * where Secrets are, and private keys.
  */
-export function holdsSecrets({ key, head, before, after }: LoggedChange, isSecret = isSecretValue): boolean {
-  return isSecret(key, before) || isSecret(key, after ?? head);
+export function holdsSecrets({ key, head, before, after }: LoggedChange): boolean {
+  return isSecretValue(key, before) || isSecretValue(key, after ?? head);
 }

@@ -99,7 +99,7 @@ function assertHarmless(changed: LoggedChange, what: string, widths: readonly nu
       }
     }
   }
-  assert.doesNotMatch(eventLine(changed, true).slice(0, -1), obeyed, what);
+  assert.doesNotMatch(eventLine(changed, { isDecoded: true }).slice(0, -1), obeyed, what);
   assert.doesNotMatch(
     jsonText(changeJson(changed, { showsSecrets: true, isDecoded: true }), 0),
     obeyed,
@@ -163,7 +163,7 @@ describe('hostile changes', () => {
       const shown = [changeRow(changed, 118), ...changeLines(dialog, { columns: 98, rows: 20 })].map(rowText);
       const told = jsonText(changeJson(changed, { showsSecrets: false, isDecoded: true }), 0);
       assert.doesNotMatch(
-        `${shown.join('\n')}${told}${eventLine(changed, true)}`,
+        `${shown.join('\n')}${told}${eventLine(changed, { isDecoded: true })}`,
         /hunter|aHVudGVy/,
         `cut at ${cut}`,
       );
