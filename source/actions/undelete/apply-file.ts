@@ -4,8 +4,8 @@ import { shellWord } from '../../../node-core/shared/shell-word.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { maskObject } from '../../keyspace/watch/mask-value.js';
 import { isHelmRecord } from '../../kubernetes/codec/helm-release.js';
-import { maskSecrets } from '../../kubernetes/codec/mask.js';
 import { compactJson } from '../../kubernetes/codec/print-json.js';
 import { yamlText } from '../../kubernetes/codec/print-yaml.js';
 import { type KubeMap, mapAt } from '../../kubernetes/codec/tree.js';
@@ -41,6 +41,9 @@ const needsServerSide = (objects: Objects): boolean =>
 
 const hasHelmFields = (objects: Objects): boolean => objects.some(({ helmFields }) => helmFields.length > 0);
 
+export const hasMasks = (objects: Objects): boolean =>
+  objects.some(({ object }) => maskObject(object) !== object);
+
 /**
  * Returns the objects as kubectl gets them. Helm 4 refuses to change fields that kubectl owns, so its objects keep its
  * `managedFields`. The first `kubectl apply` takes all fields, and a second run gives them back. Server-side apply
@@ -49,7 +52,7 @@ const hasHelmFields = (objects: Objects): boolean => objects.some(({ helmFields 
 export function listTrees(objects: Objects, showsSecrets: boolean): readonly KubeMap[] {
   const keepsFields = hasHelmFields(objects) && !needsServerSide(objects);
   return objects.map(({ object, helmFields }) => {
-    const { tree } = showsSecrets ? object : maskSecrets(object);
+    const { tree } = showsSecrets ? object : maskObject(object);
     return keepsFields && helmFields.length > 0
       ? changeAt(
           tree,

@@ -2,7 +2,7 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { removeManagedFields } from '../../kubernetes/codec/managed-fields.js';
 import { maskSecrets } from '../../kubernetes/codec/mask.js';
-import { unmaskedMessageAt } from '../../kubernetes/codec/message.js';
+import { messageAt, unmaskedMessageAt } from '../../kubernetes/codec/message.js';
 import { type KubeMap, textAt } from '../../kubernetes/codec/tree.js';
 import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
 import { KindCatalog } from '../../kubernetes/objects/catalog.js';
@@ -114,13 +114,14 @@ async function describe(
   if (object === undefined) {
     return { text: `${safeText(fullName(read))}: ${safeText(problem)}\n`, isComplete: false };
   }
-  const shown = flags.has('show-secrets') ? object : maskSecrets(object);
-  const parts = describeObject(kind, removeManagedFields(shown.tree), io.now());
+  const showsSecrets = flags.has('show-secrets');
+  const shown = showsSecrets ? object : maskSecrets(object);
+  const parts = describeObject(kind, removeManagedFields(shown.tree), io.now(), showsSecrets);
   const unchecked = new UnreadableTally();
   const events =
     kind === helmReleases
       ? (await describeHelmHistory(source, read.stored, io.signal)).map(formatPart).join('')
-      : await describeEvents(read, source, unchecked, io);
+      : await describeEvents(read, source, unchecked, io, showsSecrets);
   const remarks = [read.problem, explainStoredForm(kind, object.tree)].flatMap((text) =>
     text === undefined ? [] : [`\nNote: ${safeText(text)}\n`],
   );
@@ -148,6 +149,7 @@ async function describeEvents(
   source: ObjectSource,
   unchecked: UnreadableTally,
   { now, signal }: Invocation['io'],
+  showsSecrets: boolean,
 ): Promise<string> {
   const events = new KindCatalog().findServed('', 'events');
   if (events === undefined || kind.plural === 'events' || isOfNetworkPlugin(kind)) {
@@ -168,7 +170,7 @@ async function describeEvents(
     .map(({ event, times: { first, last, count } }) => {
       const age = ageSince(last, now());
       const since = count > 1 ? ` (${count} times since ${ageSince(first, now())})` : '';
-      const message = unmaskedMessageAt(event)
+      const message = (showsSecrets ? unmaskedMessageAt(event) : messageAt(event))
         .trim()
         .replace(/\s*\n\s*/gu, ' ');
       return [

@@ -2,7 +2,7 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { GapTally } from '../../keyspace/history/log/gap-tally.js';
-import { isSecretKind } from '../../kubernetes/codec/mask.js';
+import { isSecretKind, maskSecrets } from '../../kubernetes/codec/mask.js';
 import { UnreadableTally } from '../../kubernetes/codec/unreadable-tally.js';
 import { KindCatalog } from '../../kubernetes/objects/catalog.js';
 import { explainStoredForm } from '../../kubernetes/objects/conversion.js';
@@ -20,7 +20,7 @@ import { confirmCost } from '../shared/read-cost.js';
 import { type GetRequest, parseGetRequest, planReading } from './get-request.js';
 import { withDecryptedObjects } from './open-objects.js';
 import { addKubeFlags, formatRollback, isOneObject } from './past/object-command.js';
-import { createPrinter, maskObject, type ObjectPrinter } from './printers.js';
+import { createPrinter, type ObjectPrinter } from './printers.js';
 import {
   describeUnchecked,
   type ReadObject,
@@ -214,7 +214,7 @@ class Listing {
       }
       this.#hasSecrets ||=
         isSecretKind(kind.kind) ||
-        (!this.#isSummary && object !== undefined && maskObject(object, this.#request.print) !== object);
+        (!this.#isSummary && object !== undefined && maskSecrets(object) !== object);
       if (problem !== undefined) {
         const what = `${kind.plural}: ${problem}`;
         this.#problems.set(what, (this.#problems.get(what) ?? 0) + 1);

@@ -1,8 +1,7 @@
 import { safeText } from '../../base/text/safe-text.js';
-import type { KubeObject } from '../../kubernetes/codec/describe.js';
 import { type FieldSelection, selectFields } from '../../kubernetes/codec/field-selection.js';
 import { removeManagedFields } from '../../kubernetes/codec/managed-fields.js';
-import { hasSecret, isSecretKind, maskSecrets } from '../../kubernetes/codec/mask.js';
+import { markUnread, maskSecrets } from '../../kubernetes/codec/mask.js';
 import { kubectlJson } from '../../kubernetes/codec/print-json.js';
 import { yamlText } from '../../kubernetes/codec/print-yaml.js';
 import { isList, isMap, type KubeMap, type KubeTree, textAt, valueAt } from '../../kubernetes/codec/tree.js';
@@ -152,7 +151,8 @@ class TablePrinter implements ObjectPrinter {
 
   #rowOf(table: ObjectTable, read: ReadObject): readonly string[] {
     const { stored, object } = read;
-    const cells = object === undefined ? undefined : table.cells(object.tree, this.#options.nowMs());
+    const { nowMs, showsSecrets } = this.#options;
+    const cells = object && table.cells(object.tree, nowMs(), showsSecrets);
     const row = this.#hasNamespace ? [safeText(stored.namespace)] : [];
     for (const index of this.#shown) {
       const isName = table.columns[index]?.format === 'name';
@@ -207,20 +207,11 @@ function toShownTree({ kind, stored, object }: ReadObject, options: PrintOptions
       ['name', stored.name],
       ...(stored.namespace === '' ? [] : [['namespace', stored.namespace] as const]),
     ]);
-    return toServedObject(kind, stored, { tree: new Map([['metadata', metadata]]) });
+    return markUnread(toServedObject(kind, stored, { tree: new Map([['metadata', metadata]]) }));
   }
-  const shown = maskObject(object, options);
+  const shown = options.showsSecrets ? object : maskSecrets(object);
   const tree = isOfNetworkPlugin(kind) ? shown.tree : toServedObject(kind, stored, shown);
   return options.showsManagedFields ? tree : removeManagedFields(tree);
-}
-
-/**
- * A pipe gets the private key of a ConfigMap, because kubectl would store its mask. kubectl refuses the mask
- * in a Secret.
- */
-export function maskObject(object: KubeObject, { showsSecrets, isTerminal }: PrintOptions): KubeObject {
-  const isSecret = isSecretKind(object.objectKind) || hasSecret(object.tree);
-  return showsSecrets || !(isTerminal || isSecret) ? object : maskSecrets(object);
 }
 
 class ColumnsPrinter implements ObjectPrinter {

@@ -2,7 +2,7 @@
 
 import { plainText } from '../../base/text/plain-text.js';
 import type { KubeObject } from '../../kubernetes/codec/describe.js';
-import { maskBase64, maskPrivateKeys, maskText } from '../../kubernetes/codec/mask.js';
+import { maskBase64, maskText, maskTree } from '../../kubernetes/codec/mask.js';
 import { objectYaml } from '../../kubernetes/codec/object-text.js';
 import { yamlText } from '../../kubernetes/codec/print-yaml.js';
 import { type KubeMap, type KubeTree, mapAt } from '../../kubernetes/codec/tree.js';
@@ -36,7 +36,7 @@ export function outlineYaml({ tree, objectKind }: KubeObject): string {
     ...listMasked(tree, 'binaryData', maskBase64),
     ...listMasked(tree, 'stringData', maskText),
   ]);
-  return yamlText(maskPrivateKeys(outline));
+  return yamlText(maskTree(outline, ''));
 }
 
 function decodeText(value: KubeTree): string | undefined {

@@ -1,10 +1,10 @@
 /** Masks the credentials in a decoded value. */
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
-import type { CredentialMasker } from '../../base/credentials/masker.js';
+import { CredentialMasker } from '../../base/credentials/masker.js';
 import { classifyField, classifyKey, classifyName, type NameKind } from '../../base/credentials/names.js';
-import type { KubeValue } from '../../kubernetes/codec/describe.js';
-import { isSecret } from '../../kubernetes/codec/mask.js';
+import type { KubeObject, KubeValue } from '../../kubernetes/codec/describe.js';
+import { isSecret, maskSecrets, preventApply } from '../../kubernetes/codec/mask.js';
 import { isList, isMap, type KubeMap, type KubeTree, textAt } from '../../kubernetes/codec/tree.js';
 
 /** Only the end of a longer path identifies a credential, which keeps the time linear. */
@@ -72,4 +72,15 @@ export function maskValue(key: ByteString, value: KubeValue, masker: CredentialM
     default:
       return value;
   }
+}
+
+/** Masks Secrets and credentials in an object that the operator has not asked for. Returns the same object if it has none. */
+export function maskObject(object: KubeObject): KubeObject {
+  const shown = maskSecrets(object);
+  if (isSecret(object)) {
+    return shown;
+  }
+  const masker = new CredentialMasker();
+  const tree = maskMap(shown.tree, masker, undefined, '');
+  return masker.hasMasked ? { ...shown, tree: preventApply(tree) } : shown;
 }

@@ -1,10 +1,18 @@
 import { hasPrivateKey } from '../../base/credentials/private-key.js';
 import type { KubeObject } from './describe.js';
 import { unknownFieldName } from './numbered-fields.js';
-import { isList, isMap, type KubeMap, type KubeTree } from './tree.js';
+import { isList, isMap, type KubeMap, type KubeTree, mapAt, textAt } from './tree.js';
 
-/** The annotation in which `kubectl apply` keeps a copy of its input. */
-const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
+/** The annotations in which kubectl, kapp, Rancher and OpenShift keep a copy of an object, or of a Secret's data. */
+const copyAnnotations = [
+  'kubectl.kubernetes.io/last-applied-configuration',
+  'kapp.k14s.io/original',
+  'objectset.rio.cattle.io/applied',
+  'openshift.io/token-secret.value',
+];
+
+/** No annotation, and no entry of a Secret, may have this name. Clients still read such an object. */
+export const maskedName = '(masked)';
 
 /** The kind of a decoded release of Helm. No kind of Kubernetes has a blank. */
 export const helmReleaseKind = 'Helm release';
@@ -72,17 +80,46 @@ const changeMemberOfMap =
   (value: KubeTree): KubeTree =>
     isMap(value) ? changeMember(value, name, change) : value;
 
-function maskSecret(secret: KubeMap): KubeMap {
-  let shown = changeMember(secret, 'data', (value) => maskMembers(value, maskBase64));
+/** The replacements of a field of bytes, and of a text that has a private key. */
+export interface Masks {
+  readonly bytes: (value: KubeTree) => KubeTree;
+  readonly privateKey: (value: KubeTree) => KubeTree;
+}
+
+function maskSecret(secret: KubeMap, { bytes }: Masks): KubeMap {
+  let shown = changeMember(secret, 'data', (value) => maskMembers(value, bytes));
   for (const name of secretMembers) {
     shown = changeMember(shown, name, (value) => (value === null ? value : maskMembers(value, maskText)));
   }
-  return changeMember(
-    shown,
-    'metadata',
-    changeMemberOfMap('annotations', changeMemberOfMap(lastApplied, maskText)),
-  );
+  return shown;
 }
+
+/** @param stored the object without masks, which has the sizes */
+function maskCopies(object: KubeMap, stored: KubeMap): KubeMap {
+  let shown = object;
+  for (const name of copyAnnotations) {
+    const mask = () => maskText(textAt(stored, 'metadata', 'annotations', name));
+    shown = changeMember(shown, 'metadata', changeMemberOfMap('annotations', changeMemberOfMap(name, mask)));
+  }
+  return shown;
+}
+
+/**
+ * Adds an annotation with an invalid name, so that nobody stores a mask in place of the data. An API server validates
+ * these names for every kind, also if the kind has no schema.
+ */
+export function preventApply(
+  object: KubeMap,
+  reason = 'do not apply this object; --show-secrets gives its real contents',
+): KubeMap {
+  const annotations = new Map([...mapAt(object, 'metadata', 'annotations'), [maskedName, reason]]);
+  const metadata = new Map([...mapAt(object, 'metadata'), ['annotations', annotations]]);
+  return new Map([...object, ['metadata', metadata]]);
+}
+
+/** For an object of which only the name is known. Applied, it would remove the fields of the real object. */
+export const markUnread = (object: KubeMap): KubeMap =>
+  preventApply(object, 'do not apply this object; its contents could not be read');
 
 /**
  * True when a tree is a Secret or has one in it, such as in a list or a template. A reference to a Secret
@@ -115,53 +152,49 @@ export function isSecretPlace(place: string): boolean {
   return member === 'data' || secretMembers.includes(member) || /^metadata(?:\.annotations|$)/.test(place);
 }
 
-/** True when an item of a list is a Secret. An item without a kind has the kind of the list. */
-function isSecretItem(item: KubeMap, listKind: string): boolean {
-  const kind = item.get('kind');
-  return isSecretKind(typeof kind === 'string' && kind !== '' ? kind : listKind);
-}
-
-/** Masks each text that has a private key in it. Returns the same map when there is none. */
-export function maskPrivateKeys(tree: KubeMap, mask = maskText): KubeMap {
-  const visit = (value: KubeTree): KubeTree => {
-    if (isList(value)) {
-      const items = value.map(visit);
-      return items.some((item, index) => !Object.is(item, value[index])) ? items : value;
-    }
-    if (isMap(value)) {
-      return maskPrivateKeys(value, mask);
-    }
-    return typeof value === 'string' && hasPrivateKey(value) ? mask(value) : value;
-  };
-  let masked: Map<string, KubeTree> | undefined;
+/** Returns the same map if `change` keeps every member. */
+function changeMembers(tree: KubeMap, change: (value: KubeTree, name: string) => KubeTree): KubeMap {
+  let changed: Map<string, KubeTree> | undefined;
   for (const [name, value] of tree) {
-    const shown = visit(value);
+    const shown = change(value, name);
     if (!Object.is(shown, value)) {
-      masked = (masked ?? new Map(tree)).set(name, shown);
+      changed = (changed ?? new Map(tree)).set(name, shown);
     }
   }
-  return masked ?? tree;
+  return changed ?? tree;
+}
+
+/** @param listKind the kind of the list whose items these are. An item without a kind has the kind of its list */
+function maskMember(value: KubeTree, masks: Masks, listKind = ''): KubeTree {
+  if (isList(value)) {
+    const items = value.map((item) => maskMember(item, masks, listKind));
+    return items.some((item, index) => !Object.is(item, value[index])) ? items : value;
+  }
+  if (isMap(value)) {
+    return maskTree(value, textAt(value, 'kind') || listKind.replace(/List$/u, ''), masks);
+  }
+  return typeof value === 'string' && hasPrivateKey(value) ? masks.privateKey(value) : value;
+}
+
+/** Like `maskSecrets`. @param kind empty for a map that is no object */
+export function maskTree(
+  tree: KubeMap,
+  kind: string,
+  masks: Masks = { bytes: maskBase64, privateKey: maskText },
+): KubeMap {
+  const isObjectList = kind.endsWith('List') && tree.has('items');
+  const members = changeMembers(isSecretKind(kind) ? maskSecret(tree, masks) : tree, (value, name) =>
+    maskMember(value, masks, isObjectList && name === 'items' ? kind : ''),
+  );
+  const shown = members !== tree || isSecretKind(kind) ? maskCopies(members, tree) : tree;
+  return shown === tree || kind === '' || isObjectList ? shown : preventApply(shown);
 }
 
 /**
- * Masks the values of Secrets in an object: also in their last applied configuration, in the items of a list,
- * and in an OpenShift template. Masks private keys in any object. Returns the same object when there is nothing to hide.
+ * Masks private keys and the values of Secrets anywhere in an object, also in the items of a list and in a template.
+ * No API server accepts an object with a mask. Returns the same object when there is nothing to hide.
  */
 export function maskSecrets(object: KubeObject): KubeObject {
-  const { objectKind, tree } = object;
-  const hideItems = (items: KubeTree): KubeTree => {
-    if (!isList(items)) {
-      return items;
-    }
-    const shown = items.map((item) =>
-      isMap(item) && isSecretItem(item, objectKind) ? maskSecret(item) : item,
-    );
-    return shown.some((item, index) => item !== items[index]) ? shown : items;
-  };
-  const isOne = isSecretKind(objectKind) && !objectKind.endsWith('List');
-  const shown = isOne
-    ? maskSecret(tree)
-    : changeMember(changeMember(tree, 'items', hideItems), 'objects', hideItems);
-  const masked = maskPrivateKeys(shown);
-  return masked === tree ? object : { ...object, tree: masked };
+  const tree = maskTree(object.tree, object.objectKind);
+  return tree === object.tree ? object : { ...object, tree };
 }

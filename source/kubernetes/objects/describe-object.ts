@@ -1,4 +1,5 @@
 import { capitalize } from '../../base/text/sentence.js';
+import { maskedName } from '../codec/mask.js';
 import { unmaskedMessageAt } from '../codec/message.js';
 import { yamlText } from '../codec/print-yaml.js';
 import { isList, isMap, type KubeMap, type KubeTree, listAt, mapAt, textAt, valueAt } from '../codec/tree.js';
@@ -19,12 +20,17 @@ export interface DescribedPart {
 }
 
 /** Describes the identity and the state of an object; the rest of it follows as YAML. */
-export function describeObject(kind: ObjectKind, object: KubeMap, nowMs: number): readonly DescribedPart[] {
+export function describeObject(
+  kind: ObjectKind,
+  object: KubeMap,
+  nowMs: number,
+  showsSecrets = false,
+): readonly DescribedPart[] {
   const metadata = mapAt(object, 'metadata');
   const members = [...object].filter(([name]) => !shownMembers.has(name));
   const hasParts = (name: string, value: KubeTree): boolean =>
     isMap(value) || isList(value) || (isOfHelm(kind) && (name === 'notes' || name === 'manifest'));
-  const cells = describeCells(kind, object, nowMs);
+  const cells = describeCells(kind, object, nowMs, showsSecrets);
   const shown = new Set(cells.map(([name]) => name.replaceAll(' ', '')));
   const texts = members
     .filter(([name, value]) => !hasParts(name, value) && isSet(value) && !shown.has(capitalize(name)))
@@ -66,9 +72,13 @@ function describeIdentity(kind: ObjectKind, object: KubeMap, nowMs: number): Des
   return rows.filter(([, text]) => text !== '');
 }
 
-/** `kubectl apply` keeps a copy of the whole object in an annotation. */
+/** `kubectl apply` keeps a copy of the whole object in an annotation. Nobody applies a description. */
 const withoutCopy = (annotations: KubeMap): KubeMap =>
-  new Map([...annotations].filter(([name]) => name !== 'kubectl.kubernetes.io/last-applied-configuration'));
+  new Map(
+    [...annotations].filter(
+      ([name]) => name !== 'kubectl.kubernetes.io/last-applied-configuration' && name !== maskedName,
+    ),
+  );
 
 function describeDeletion(deleted: string, metadata: KubeMap, nowMs: number): string {
   const finalizers = listAt(metadata, 'finalizers').map(String).join(', ');
@@ -83,9 +93,14 @@ const describeTexts = (map: KubeMap): DescribedPart['rows'] =>
 const shownCells: ReadonlySet<string> = new Set(['Name', 'Age', 'Created At']);
 
 /** The cells of a wide row of `kube get`, one in each line. */
-function describeCells(kind: ObjectKind, object: KubeMap, nowMs: number): DescribedPart['rows'] {
+function describeCells(
+  kind: ObjectKind,
+  object: KubeMap,
+  nowMs: number,
+  showsSecrets: boolean,
+): DescribedPart['rows'] {
   const table = tableOf(kind);
-  const cells = table.cells(object, nowMs);
+  const cells = table.cells(object, nowMs, showsSecrets);
   return table.columns.flatMap(({ name }, index) => {
     const cell = cells[index];
     return shownCells.has(name) || cell === null || cell === undefined || cell === '' || cell === '<none>'

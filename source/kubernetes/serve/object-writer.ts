@@ -102,11 +102,11 @@ export function createTableWriter(
       object.tableFields ??= readFields(object.stored, selection);
       return object.tableFields;
     },
-    item: (object) => compactJson(tableRow(kind, table, object, included, options.nowMs())),
+    item: (object) => compactJson(tableRow(kind, table, object, included, options)),
     single: (object) => {
       const head = tableHead(table, String(readVersion(object)), hasColumns);
       hasColumns = false;
-      return compactJson(head.set('rows', [tableRow(kind, table, object, included, options.nowMs())]));
+      return compactJson(head.set('rows', [tableRow(kind, table, object, included, options)]));
     },
     initialEnd: (version) => {
       const row = new Map<string, KubeTree>([

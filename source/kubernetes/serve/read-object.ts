@@ -1,8 +1,8 @@
-import { hasPrivateKey } from '../../base/credentials/private-key.js';
 import type { KubeObject } from '../codec/describe.js';
 import type { FieldSelection } from '../codec/field-selection.js';
-import { isSecretKind, maskPrivateKeys, maskText } from '../codec/mask.js';
-import { isMap, type KubeMap, type KubeTree, mapAt, textAt } from '../codec/tree.js';
+import { isSecretKind, type Masks, markUnread, maskedName, maskText, maskTree } from '../codec/mask.js';
+import { isSecretValue } from '../codec/secret-value.js';
+import { type KubeMap, type KubeTree, mapAt, textAt } from '../codec/tree.js';
 import { apiVersionOf, type ObjectKind } from '../objects/kind.js';
 import type { StoredObject } from '../objects/object-source.js';
 import { explainPartialObject, readStoredObject } from '../objects/read-stored-object.js';
@@ -33,11 +33,11 @@ export function readObject(
   // A client would take the fields before the damage for the whole object.
   const object = damage === undefined ? read : createStandIn(kind, stored, damage);
   const served = toServedObject(kind, stored, object);
-  if (showsSecrets) {
-    return served;
+  if (reading.object === undefined || damage !== undefined) {
+    return markUnread(served);
   }
-  const masked = isSecretKind(object.objectKind) ? maskData(served) : served;
-  return hasPrivateKey(stored.value) ? maskPrivateKeys(masked, maskKey) : masked;
+  const mayHaveSecret = isSecretKind(object.objectKind) || isSecretValue('', stored.value);
+  return showsSecrets || !mayHaveSecret ? served : maskServed(served, object.objectKind);
 }
 
 function createStandIn(kind: ObjectKind, { namespace, name }: StoredObject, problem: string): KubeObject {
@@ -64,28 +64,22 @@ function createStandIn(kind: ObjectKind, { namespace, name }: StoredObject, prob
   };
 }
 
-const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
-
 const stars = (value: KubeTree): KubeTree =>
   typeof value === 'string'
     ? Buffer.alloc(Buffer.byteLength(value, 'base64'), '*').toString('base64')
     : value;
 
-/** A field of bytes must stay base64, or clients refuse the object. */
-const maskKey = (value: KubeTree): KubeTree =>
-  /^[\w+/]+=*$/u.test(String(value)) ? stars(value) : maskText(value);
+/** A field of bytes must stay base64, or clients refuse the object. They also show its size. */
+const masks: Masks = {
+  bytes: stars,
+  privateKey: (value) => (/^[\w+/]+=*$/u.test(String(value)) ? stars(value) : maskText(value)),
+};
 
-/** Replaces each byte of a Secret by `*`: clients decode the values, and show their sizes. */
-function maskData(secret: KubeMap): KubeMap {
-  const masked = new Map(secret);
-  const data = secret.get('data');
-  if (isMap(data)) {
-    masked.set('data', new Map(Array.from(data, ([name, value]) => [name, stars(value)])));
-  }
-  const annotations = mapAt(secret, 'metadata', 'annotations');
-  if (annotations.has(lastApplied)) {
-    const shown = new Map([...annotations].filter(([name]) => name !== lastApplied));
-    masked.set('metadata', new Map([...mapAt(secret, 'metadata'), ['annotations', shown]]));
-  }
-  return masked;
+/** People remove the annotations of a Secret before they copy it, so its data gets an invalid name too. */
+function maskServed(served: KubeMap, kind: string): KubeMap {
+  const masked = maskTree(served, kind, masks);
+  const data = mapAt(masked, 'data');
+  return kind === 'Secret' && data.size > 0
+    ? new Map([...masked, ['data', new Map([...data, [maskedName, '']])]])
+    : masked;
 }

@@ -31,10 +31,10 @@ export function tableRow(
   table: ObjectTable,
   object: KubeMap,
   included: RowObject,
-  nowMs: number,
+  { nowMs, showsSecrets }: { readonly nowMs: () => number; readonly showsSecrets: boolean },
 ): KubeTree {
   return new Map<string, KubeTree>([
-    ['cells', table.cells(withStoredNames(kind, object), nowMs)],
+    ['cells', table.cells(withStoredNames(kind, object), nowMs(), showsSecrets)],
     ['object', rowObject(object, included)],
   ]);
 }

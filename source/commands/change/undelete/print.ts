@@ -3,6 +3,7 @@ import {
   applyCommand,
   applyWords,
   countKinds,
+  hasMasks,
   listTrees,
   printObjects,
 } from '../../../actions/undelete/apply-file.js';
@@ -31,7 +32,7 @@ import { bytesField } from '../../../base/text/json-output.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
 import { writeCallerFile } from '../../../etcd/files/caller-file.js';
-import { isSecretKind, maskSecrets } from '../../../kubernetes/codec/mask.js';
+import { maskSecrets } from '../../../kubernetes/codec/mask.js';
 import { kubectlJson } from '../../../kubernetes/codec/print-json.js';
 import type { KubeTree } from '../../../kubernetes/codec/tree.js';
 import { findSudo } from '../../../local/find-sudo.js';
@@ -72,7 +73,6 @@ export async function printRestoration(deletion: FoundDeletion, { flags, io }: I
       await write(io.stdout, document);
     }
   }
-  const hasSecrets = objects.some(({ kind }) => isSecretKind(kind.kind));
   const isJson = flags.get(formatFlag.name) === 'json';
   const command =
     typeof file === 'string'
@@ -95,7 +95,7 @@ export async function printRestoration(deletion: FoundDeletion, { flags, io }: I
           `Not printed: ${formatCount(withheld, 'Secret')} that etcd had encrypted. Add --save FILE or --show-secrets.`,
         ]),
     ...describeNotes(deletion, file !== undefined),
-    ...(isMasked && hasSecrets ? [maskedHint] : []),
+    ...(isMasked && hasMasks(objects) ? [maskedHint] : []),
   ];
   await writeHint(io, linesText(lines));
   return withheld > 0 ? 1 : chooseExitCode(deletion);

@@ -3,6 +3,7 @@ import type { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { maskObject } from '../../../keyspace/watch/mask-value.js';
 import { findStoredForm } from '../../../kubernetes/codec/decryption-record.js';
 import { describeValue, type KubeObject } from '../../../kubernetes/codec/describe.js';
 import { explainUnreadable } from '../../../kubernetes/codec/explain-unreadable.js';
@@ -18,7 +19,7 @@ import { fileFlag } from '../../shared/file-flag.js';
 import { tokenFlag } from '../../shared/keyring-flags.js';
 import { findRevision, parseMomentFlags } from '../../shared/moment-flags.js';
 import { writeHint } from '../../shared/output/hint.js';
-import { printValue } from '../../shared/output/stored-value.js';
+import { maskedHint, printValue } from '../../shared/output/stored-value.js';
 import { linesText, write } from '../../shared/output/write.js';
 import { describeMissing } from '../get.js';
 import { type FoundObject, findObject, suggestNamespace } from './find-object.js';
@@ -169,9 +170,10 @@ async function printRollback(
     throw new ExpectedError('etcd has this object encrypted, and it contains secrets; add --show-secrets');
   }
   // A pipe gets no mask, because kubectl would refuse it or store it.
-  const { text, sentences } = printValue(manifest, {
+  const shown = isAsked || !isTerminal ? manifest : maskObject(manifest);
+  const { text, sentences } = printValue(shown, {
     form: flags.get('write-out') === 'json' ? 'json' : 'yaml',
-    showsSecrets: isAsked || !isTerminal,
+    showsSecrets: true,
     showsManagedFields: false,
   });
   await write(io.stdout, text);
@@ -187,5 +189,8 @@ async function printRollback(
     `The state of rev ${formatNumber(revision)} ${effect}.`,
     ...remarks.map((each) => safeText(each)),
   ];
-  await writeHint(io, linesText([...lines, ...sentences, ...next]));
+  await writeHint(
+    io,
+    linesText([...lines, ...sentences, ...(shown === manifest ? [] : [maskedHint]), ...next]),
+  );
 }

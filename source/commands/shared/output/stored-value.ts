@@ -3,7 +3,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { KubeObject, KubeValue } from '../../../kubernetes/codec/describe.js';
 import { explainUnreadable } from '../../../kubernetes/codec/explain-unreadable.js';
 import { removeManagedFields } from '../../../kubernetes/codec/managed-fields.js';
-import { hasSecret, isSecret, maskSecrets } from '../../../kubernetes/codec/mask.js';
+import { hasSecret, maskSecrets } from '../../../kubernetes/codec/mask.js';
 import { describeProblems, objectYaml } from '../../../kubernetes/codec/object-text.js';
 import { compactJson, kubectlJson } from '../../../kubernetes/codec/print-json.js';
 import { yamlText } from '../../../kubernetes/codec/print-yaml.js';
@@ -66,9 +66,7 @@ function printObject(
   { form, showsSecrets, showsManagedFields: showsManagers }: ValueForm,
 ): PrintedValue {
   const masked = showsSecrets ? object : maskSecrets(object);
-  const isMasked =
-    masked !== object &&
-    (!isSecret(object) || ['data', 'stringData', 'items'].some((name) => object.tree.has(name)));
+  const isMasked = masked !== object;
   const shown = showsManagers ? masked : { ...masked, tree: removeManagedFields(masked.tree) };
   return {
     text: form === 'json' ? kubectlJson(shown.tree) : objectYaml(shown),

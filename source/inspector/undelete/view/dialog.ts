@@ -1,5 +1,5 @@
-import { countKinds, printObjects } from '../../../actions/undelete/apply-file.js';
 import { labelObjects } from '../../../actions/undelete/deletion-times.js';
+import { countKinds, hasMasks, printObjects } from '../../../actions/undelete/apply-file.js';
 import {
   describeGap,
   describeLeftOut,
@@ -14,6 +14,7 @@ import {
 } from '../../../actions/undelete/describe-sources.js';
 import type { FoundDeletion } from '../../../actions/undelete/search-result.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
+import { cacheLast } from '../../../base/cache-last.js';
 import { cutEnd, cutMiddle } from '../../../base/text/cells.js';
 import { listWindow } from '../../../base/text/list-window.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
@@ -21,7 +22,6 @@ import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
 import { markValue } from '../../../base/text/value-spans.js';
-import { isSecretKind } from '../../../kubernetes/codec/mask.js';
 import { readCallerFlags } from '../../../messages/caller.js';
 import { describeKubectlTarget } from '../../../messages/kubectl.js';
 import { joinTexts, listParts, type Text } from '../../../messages/message.js';
@@ -76,12 +76,11 @@ const choosingBindings: readonly UndeleteBinding[] = [
   createLeaveBinding('cancel'),
 ];
 
-const hasSecrets = ({ restoration }: FoundDeletion): boolean =>
-  restoration.objects.some(({ kind }) => isSecretKind(kind.kind));
+const hasSecrets = cacheLast(({ restoration }: FoundDeletion): boolean => hasMasks(restoration.objects));
 
 const explainHiddenSecrets = ({ dialog }: UndeleteState): ShortcutRefusal | undefined =>
   dialog?.kind === 'shown' && hasSecrets(dialog.deletion) && !dialog.showsSecrets
-    ? ['There are Secrets in it.', advise('x', 'to show them, then copy it')]
+    ? ['There are Secrets or credentials in it.', advise('x', 'to show them, then copy it')]
     : undefined;
 
 const saveBinding: UndeleteBinding = {
@@ -104,7 +103,7 @@ const copyBinding: UndeleteBinding = {
 const maskBinding: UndeleteBinding = {
   keys: ['x'],
   action: 'undelete.mask',
-  description: 'show or mask the values of Secrets',
+  description: 'show or mask Secrets and credentials',
   hint: ({ dialog }) => (dialog?.kind === 'shown' && dialog.showsSecrets ? 'mask' : 'show secrets'),
   run: () => [{ type: 'secrets-toggled' }],
 };

@@ -1,6 +1,7 @@
 import { onlyKeys } from '../../codec/field-selection.js';
+import { maskedName } from '../../codec/mask.js';
 
-import { type KubeMap, listAt, textAt, valueAt } from '../../codec/tree.js';
+import { type KubeMap, listAt, mapAt, textAt, valueAt } from '../../codec/tree.js';
 import { ageOf, formatTableAge } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';
 import { ageMsOf, isSet, numberAt } from './read-fields.js';
@@ -101,7 +102,7 @@ const secrets = defineTable({
   cells: (object, nowMs) => [
     nameOf(object),
     textAt(object, 'type'),
-    numberOfMembers(object, 'data'),
+    numberOfMembers(object, 'data') - Number(mapAt(object, 'data').has(maskedName)),
     ageOf(object, nowMs),
   ],
 });

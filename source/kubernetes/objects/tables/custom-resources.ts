@@ -59,11 +59,11 @@ export function customResourceTable(kind: ObjectKind, definition: KubeMap): Obje
     // Custom resources are stored as JSON, which is always decoded whole.
     selection: undefined,
     narrowSelection: undefined,
-    cells: (object, nowMs) => [
+    cells: (object, nowMs, showsSecrets) => [
       nameOf(object),
       ...(needsConversion(kind, object)
         ? columns.map((each) => unconvertedCell(each, object, nowMs))
-        : columns.map(({ column, find }) => toCell(column.type, find(object)[0], nowMs))),
+        : columns.map(({ column, find }) => toCell(column.type, find(object)[0], nowMs, showsSecrets))),
     ],
     isHealthy: (object, nowMs) =>
       !isDeletionLate(object, nowMs) && textAt(findCondition(object, 'Ready'), 'status') !== 'False',
@@ -100,14 +100,19 @@ function readColumn(declared: KubeTree): readonly CustomColumn[] {
 }
 
 /** The value as a cell of its column's type; null for a value of another type. */
-function toCell(type: TableColumn['type'], value: KubeTree | undefined, nowMs: number): Cell {
+function toCell(
+  type: TableColumn['type'],
+  value: KubeTree | undefined,
+  nowMs: number,
+  showsSecrets = false,
+): Cell {
   if (value === undefined || value === null) {
     return null;
   }
   switch (type) {
     case 'string':
       // A definition can show any field, such as a message or a URL.
-      return maskText(formatValue(value));
+      return showsSecrets ? formatValue(value) : maskText(formatValue(value));
     case 'date':
       return typeof value === 'string' ? ageSince(value, nowMs) : null;
     case 'boolean':

@@ -1,4 +1,4 @@
-import { messageAt } from '../../codec/message.js';
+import { messageAt, unmaskedMessageAt } from '../../codec/message.js';
 import { type KubeMap, textAt } from '../../codec/tree.js';
 import { ageSince } from './age.js';
 import { defineTable, nameOf, type ObjectTable } from './object-table.js';
@@ -62,7 +62,7 @@ export const eventTable: ObjectTable = defineTable({
     'reportingComponent',
     'reportingInstance',
   ],
-  cells: (event, nowMs) => {
+  cells: (event, nowMs, showsSecrets) => {
     const { first, last, count } = readEventTimes(event);
     const [kind, name] = [textAt(event, 'involvedObject', 'kind'), textAt(event, 'involvedObject', 'name')];
     return [
@@ -72,7 +72,7 @@ export const eventTable: ObjectTable = defineTable({
       name === '' ? kind.toLowerCase() : `${kind.toLowerCase()}/${name}`,
       textAt(event, 'involvedObject', 'fieldPath'),
       eventSource(event),
-      messageAt(event).trim(),
+      (showsSecrets ? unmaskedMessageAt(event) : messageAt(event)).trim(),
       ageSince(first, nowMs),
       count,
       nameOf(event),

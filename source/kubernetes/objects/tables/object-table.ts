@@ -29,9 +29,9 @@ export interface ObjectTable {
   readonly narrowSelection: FieldSelection | undefined;
   /**
    * Cells in the order of `columns`, wide columns included, exactly as an API server prints them: ages as
-   * text at `nowMs`.
+   * text at `nowMs`. Credentials in free text are masked, unless `showsSecrets`.
    */
-  cells(object: KubeMap, nowMs: number): readonly Cell[];
+  cells(object: KubeMap, nowMs: number, showsSecrets?: boolean): readonly Cell[];
   /** False for an unhealthy object: a pod that crashes, a node that is not ready. */
   isHealthy(object: KubeMap, nowMs: number): boolean;
   /** How bad an unhealthy object is. Without it, each is a warning. */

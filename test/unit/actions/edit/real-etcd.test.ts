@@ -77,7 +77,7 @@ for (const version of etcdVersions) {
     assert.equal(await read(client, '/config/a'), undefined);
   });
 
-  test(`etcd ${version}: a key keeps its lease, and the audit log tells sizes and hashes only`, async (t) => {
+  test(`etcd ${version}: a key keeps its lease, and the audit log tells sizes only`, async (t) => {
     if (!haveEtcd(t, version)) {
       return;
     }
