@@ -1,5 +1,5 @@
-import { labelObjects } from '../../../actions/undelete/deletion-times.js';
 import { countKinds, hasMasks, printObjects } from '../../../actions/undelete/apply-file.js';
+import { labelObjects } from '../../../actions/undelete/deletion-times.js';
 import {
   describeGap,
   describeLeftOut,
