@@ -9,7 +9,7 @@ const ifNewMember = `a step about a new member; ${ifReplacement}`;
 export const auditShape: Shape = {
   title: 'Audit log',
   about:
-    'The [audit log](../safety.md#audit-log) is JSON Lines: one line for each confirmation, and one line for each step. The [etcdctl drop-in](etcdctl.md) writes shorter lines. `etcdscope undo -w json` without operands prints the last lines about the connected cluster.',
+    'The [audit log](../safety.md#audit-log) is JSON Lines: one line for each confirmation, and one line for each step. A change of many keys adds a `batch` line after each transaction of fewer than ten keys, except the last. The [etcdctl drop-in](etcdctl.md) writes shorter lines. `etcdscope undo -w json` without operands prints the last lines about the connected cluster.',
   fields: [
     ['time', 'time', 'when the line was written'],
     ['user', 'string', 'the user of the process'],
@@ -23,6 +23,7 @@ export const auditShape: Shape = {
       oneOf(
         ...[
           'confirm',
+          'batch',
           'put',
           'delete',
           'change-keys',
@@ -62,8 +63,9 @@ export const auditShape: Shape = {
       'undo',
       'prose',
       'the commands that undo the change, one per line, without connection flags',
-      '`confirm` and the last step, if the plan has such commands',
+      '`confirm`, and the last step if it has changed anything',
     ],
+    ['proof', 'string', 'the value of `--proof` in `undo`', 'with `change`, except for an undo'],
     ['key', 'string', 'the key, with unprintable bytes escaped', '`put`, `delete`'],
     ['expected_revision', 'number', "the key's revision in the plan; 0 for a new key", '`put`, `delete`'],
     [
@@ -76,7 +78,7 @@ export const auditShape: Shape = {
       'revision',
       'number',
       'revision that was written, compacted, compared or rescued, or where a mirror begins',
-      '`put` and `delete` that are done, `compact`, `compare-data`, a rescue, `make-mirror --rev`',
+      '`put` and `delete` that are done, `batch`, `compact`, `compare-data`, a rescue, `make-mirror --rev`',
     ],
     ['size', 'number', 'bytes of the new value', '`put`'],
     ['size_before', 'number', 'bytes of the old value', 'the key existed'],
@@ -124,7 +126,7 @@ export const auditShape: Shape = {
       'revisions',
       'string',
       'the revisions that the step has made, such as `12-14,17`',
-      '`change-keys` with `applied`, unless there are none, or more than 200 ranges',
+      '`change-keys` with `applied`, unless there are none, or more than 1,000 ranges',
     ],
     [
       'count',

@@ -14,10 +14,11 @@ import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
 import { isCompacted } from '../../etcd/client/read-failure.js';
 import { Retrier } from '../copy/retrier.js';
 import { nameKey } from '../edit/selection.js';
+import { AuditError } from '../plans/audit.js';
 import { CheckFailure } from '../plans/effects/batch-checks.js';
 import type { CheckBatch, KeysEffect } from '../plans/effects/effect.js';
 import { sumVolumes } from '../plans/effects/write-volume.js';
-import type { KeysOutcome, KeysStep } from '../plans/plan.js';
+import type { KeysOutcome, KeysRun, KeysStep } from '../plans/plan.js';
 import type { StepReport } from '../plans/step-report.js';
 import { createSeal, sealBatch, sealedChangesMin } from './batch-seal.js';
 import type { ChangeIdentity } from './earlier-runs.js';
@@ -85,8 +86,7 @@ export function createKeysStep(work: ChangeWork, ports: KeysPorts): KeysStep {
       ...(work.shortfall !== undefined && { left_out: work.shortfall }),
     },
     effect: { kind: identity.change === 'delete' ? 'deletes-keys' : 'writes-keys', volume, leases, wayBack },
-    perform: (stop, onProgress, checkBatch) =>
-      new ChangeRun({ ...work, seal }, ports, stop, onProgress, checkBatch).run(),
+    perform: (run) => new ChangeRun({ ...work, seal }, ports, run).run(),
   };
 }
 
@@ -98,6 +98,7 @@ class ChangeRun {
   readonly #stop: AbortSignal;
   readonly #onProgress: (progress: StepReport) => void;
   readonly #checkBatch: CheckBatch;
+  readonly #recordBatch: KeysRun['recordBatch'];
   readonly #retrier: Retrier;
   readonly #witnesses: RunWitnesses;
   readonly #deleted: KeyValue[] = [];
@@ -114,13 +115,8 @@ class ChangeRun {
   #unanswered = 0;
   #firstSkipped: ByteString | undefined;
 
-  constructor(
-    work: SealedWork,
-    ports: KeysPorts,
-    stop: AbortSignal,
-    onProgress: (progress: StepReport) => void,
-    checkBatch: CheckBatch,
-  ) {
+  constructor(work: SealedWork, ports: KeysPorts, { stop, onProgress, checkBatch, recordBatch }: KeysRun) {
+    this.#recordBatch = recordBatch;
     this.#checkBatch = checkBatch;
     this.#work = work;
     this.#stop = stop;
@@ -159,8 +155,8 @@ class ChangeRun {
       if (this.#stop.aborted) {
         return { ...this.#end('failed', `; ${describeStop(this.#stop)}`), mayBeApplied };
       }
-      if (error instanceof CheckFailure) {
-        return this.#end('failed', `; stopped, because ${error.message}`);
+      if (error instanceof CheckFailure || error instanceof AuditError) {
+        return this.#end('failed', `; stopped, because ${safeText(error.message)}`);
       }
       if (!(error instanceof EtcdError)) {
         throw error;
@@ -264,8 +260,16 @@ class ChangeRun {
       }
     }
     if (this.#applied > appliedBefore) {
-      const isSealed = this.#applied - appliedBefore >= sealedChangesMin;
-      this.#writes.push({ revision: this.#lastRevision, isSealed });
+      await this.#noteWrite(this.#applied - appliedBefore >= sealedChangesMin);
+    }
+  }
+
+  /** After a kill, only the audit log can prove a transaction that is too small for a seal. */
+  async #noteWrite(isSealed: boolean): Promise<void> {
+    const { seal, count } = this.#work;
+    this.#writes.push({ revision: this.#lastRevision, isSealed });
+    if (!isSealed && seal !== undefined && this.#changed + this.#skipped < count) {
+      await this.#recordBatch(this.#lastRevision);
     }
   }
 

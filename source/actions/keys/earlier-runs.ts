@@ -3,7 +3,13 @@
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { KeysStep } from '../plans/plan.js';
-import { hasRevision, parseRevisions, type RevisionRange } from '../plans/revision-ranges.js';
+import {
+  hasRevision,
+  joinRevisions,
+  parseRevisions,
+  type RevisionRange,
+  uniteRanges,
+} from '../plans/revision-ranges.js';
 import { parseProof, type UndoProof } from '../plans/undo-proof.js';
 
 /** The audit details that all runs of one change share. */
@@ -40,8 +46,8 @@ type Entry = Readonly<Record<string, unknown>>;
 const identityFields = ['change', 'selection', 'target', 'file'] as const;
 
 /** A run that left keys out of its plan is logged as failed, although it made every planned change. */
-const isFinished = ({ outcome, count, planned, left_out: leftOut }: Entry): boolean =>
-  outcome === 'done' || (leftOut !== undefined && count === planned);
+const isFinished = ({ action, outcome, count, planned, left_out: leftOut }: Entry): boolean =>
+  action !== 'batch' && (outcome === 'done' || (leftOut !== undefined && count === planned));
 
 /** Returns the runs in their order. */
 export function findLoggedRuns(
@@ -122,21 +128,30 @@ function inferWrites(end: Entry, applied: number): readonly RevisionRange[] | un
 
 /** Two operators may plan the same change at one revision. Their runs then share an undo. */
 function joinRuns(revision: number, lines: readonly Entry[]): LoggedRun {
-  const ends = lines.filter((entry) => entry['action'] !== 'confirm');
+  const {
+    confirm = [],
+    batch = [],
+    ends = [],
+  } = Object.groupBy(lines, ({ action }) => (action === 'confirm' || action === 'batch' ? action : 'ends'));
   const list = (name: string) =>
     ends.map((entry) => entry[name]).filter((value) => typeof value === 'number');
-  const isKnown = list('applied').length >= Math.max(ends.length, lines.length - ends.length);
+  const isKnown = list('applied').length >= Math.max(1, ends.length, confirm.length);
   const writes = ends.map(readWrites);
   const isComplete = isKnown && writes.every((each) => each !== undefined);
   const printedProof = lines.map((entry) => entry['proof']).findLast((text) => typeof text === 'string');
   const printed = parseProof(printedProof ?? '');
-  const known = writes.flatMap((each) => each ?? []).sort(([one], [other]) => one - other);
+  const batches = joinRevisions(batch.flatMap((entry) => readNumber(entry, 'revision') ?? []));
+  const known = [...writes.flatMap((each) => each ?? []), ...(isComplete ? [] : batches)];
   return {
     revision,
     lastRevision: isKnown ? Math.max(revision, ...list('last_revision')) : undefined,
     applied: isKnown ? list('applied').reduce((sum, count) => sum + count, 0) : undefined,
     isOpen: !ends.some(isFinished),
-    proof: isComplete || printed === undefined ? { raft: printed?.raft, writes: known, isComplete } : printed,
+    proof: {
+      ...printed,
+      writes: uniteRanges([...known, ...(printed?.writes ?? [])]),
+      isComplete,
+    },
     printedProof,
     undoneRevision: readNumber(lines[0], 'undone_revision'),
     restoredRevision: readNumber(lines[0], 'restored_revision'),
@@ -174,7 +189,7 @@ export function listLoggedChanges(log: string, clusterId: bigint): readonly Entr
   const entries = log
     .split('\n')
     .map(parseEntry)
-    .filter(({ cluster }) => cluster === hexId(clusterId));
+    .filter(({ cluster, action }) => cluster === hexId(clusterId) && action !== 'batch');
   // A run that was killed has left only its confirmation.
   return entries.filter(({ action, outcome, count, pid }, index) =>
     action === 'confirm'

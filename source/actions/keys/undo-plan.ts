@@ -247,7 +247,8 @@ function chooseProof(given: UndoProof | undefined, run: LoggedRun | undefined): 
   if (given === undefined || run === undefined) {
     return given ?? run?.proof;
   }
-  const isSameRun = run.proof.raft?.index === given.raft?.index;
+  const isSameRun =
+    run.proof.seal === given.seal || (run.proof.isComplete && run.proof.raft?.index === given.raft?.index);
   return isSameRun && !given.isComplete ? run.proof : given;
 }
 

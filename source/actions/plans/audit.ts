@@ -20,6 +20,7 @@ export interface AuditEntry {
   readonly atMs: number;
   readonly action:
     | 'confirm'
+    | 'batch'
     | AccessAction
     | RequestAction
     | PlanStep['kind']

@@ -301,12 +301,15 @@ export interface KeysStep {
   /** For the audit log. Safe text. */
   readonly details: Readonly<Record<string, string | number>>;
   readonly effect: KeysEffect;
-  /** @param stop ends the step after the current transaction */
-  readonly perform: (
-    stop: AbortSignal,
-    onProgress: (progress: StepReport) => void,
-    checkBatch: CheckBatch,
-  ) => Promise<KeysOutcome>;
+  readonly perform: (run: KeysRun) => Promise<KeysOutcome>;
+}
+
+export interface KeysRun {
+  /** Ends the step after the current transaction. */
+  readonly stop: AbortSignal;
+  readonly onProgress: (progress: StepReport) => void;
+  readonly checkBatch: CheckBatch;
+  readonly recordBatch: (revision: number) => Promise<void>;
 }
 
 export interface KeysOutcome {

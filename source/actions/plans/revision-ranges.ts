@@ -5,17 +5,27 @@ export type RevisionRange = readonly [first: number, last: number];
 /** Only the end of the audit log is read, so no line may be long. */
 const rangesMax = 1_000;
 
-/** @param revisions in ascending order */
-export function joinRevisions(revisions: readonly number[]): readonly RevisionRange[] {
-  const firsts = revisions.filter((each, index) => revisions[index - 1] !== each - 1);
-  const lasts = revisions.filter((each, index) => revisions[index + 1] !== each + 1);
-  return firsts.map((first, index) => [first, lasts[index] ?? first]);
+export const joinRevisions = (revisions: readonly number[]): readonly RevisionRange[] =>
+  uniteRanges(revisions.map((each) => [each, each]));
+
+/** Returns ascending ranges that neither overlap nor touch. */
+export function uniteRanges(ranges: readonly RevisionRange[]): readonly RevisionRange[] {
+  const united: [number, number][] = [];
+  for (const [first, last] of ranges.toSorted(([one], [other]) => one - other)) {
+    const previous = united.at(-1);
+    if (previous !== undefined && first <= previous[1] + 1) {
+      previous[1] = Math.max(previous[1], last);
+    } else {
+      united.push([first, last]);
+    }
+  }
+  return united;
 }
 
 export const hasRevision = (ranges: readonly RevisionRange[], revision: number): boolean =>
   ranges.some(([first, last]) => revision >= first && revision <= last);
 
-/** Returns undefined if there are no revisions, or too many ranges. @param revisions in ascending order */
+/** Returns undefined if there are no revisions, or too many ranges. */
 export function formatRevisions(revisions: readonly number[]): string | undefined {
   const ranges = joinRevisions(revisions);
   return ranges.length === 0 || ranges.length > rangesMax

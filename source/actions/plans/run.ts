@@ -130,7 +130,9 @@ export async function runPlan(
         report({ type: 'step-progressed', step: index, progress }),
       );
       const checkBatch = gate.createBatchCheck(step);
-      const result = await performAndRecord(plan, step, { ports, stop, onProgress, checkBatch });
+      const recordBatch = (revision: number) =>
+        ports.audit.append(auditLine(ports.actor, createBatchEntry(plan, revision, ports.nowMs())));
+      const result = await performAndRecord(plan, step, { ports, stop, onProgress, checkBatch, recordBatch });
       steps.push(result);
       if (step.kind === 'save-snapshot' && result.outcome === 'done') {
         await ports.rememberSnapshot(plan.clusterId, step.path);
@@ -234,6 +236,12 @@ function confirmationEntry(plan: MaintenancePlan, atMs: number): AuditEntry {
       ...(plan.replacement === undefined ? {} : replacementDetails(plan.replacement)),
     },
   };
+}
+
+function createBatchEntry(plan: MaintenancePlan, revision: number, atMs: number): AuditEntry {
+  const { details, ...entry } = confirmationEntry(plan, atMs);
+  const { plan: _title, steps: _steps, undo: _undo, left_out: _leftOut, ...ofRun } = details;
+  return { ...entry, action: 'batch', outcome: 'done', details: { ...ofRun, revision } };
 }
 
 function describeUndo(plan: MaintenancePlan | undefined): AuditEntry['details'] {

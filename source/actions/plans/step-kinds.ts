@@ -202,7 +202,7 @@ const stepKinds: { readonly [Kind in PlanStep['kind']]: StepKind<StepOf<Kind>> }
   'change-keys': {
     name: ({ change }) => change,
     effects: ({ effect }) => [effect],
-    perform: (step, { stop, onProgress, checkBatch }) => step.perform(stop, onProgress, checkBatch),
+    perform: (step, run) => step.perform(run),
     auditDetails: ({ details }) => details,
     stops: 'in-part',
     worker: 'cluster',

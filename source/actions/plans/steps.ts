@@ -65,6 +65,8 @@ export interface StepRun {
   readonly stop: AbortSignal;
   readonly onProgress: (progress: StepReport) => void;
   readonly checkBatch: CheckBatch;
+  /** Writes an audit line for one transaction of the step. @throws AuditError */
+  readonly recordBatch: (revision: number) => Promise<void>;
 }
 
 export async function save(

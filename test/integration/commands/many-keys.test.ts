@@ -110,7 +110,12 @@ function apply(
 ): Promise<KeysOutcome> {
   const step = planned.kind === 'plan' ? planned.plan.steps.at(-1) : undefined;
   assert.ok(step?.kind === 'change-keys', JSON.stringify(planned, ['kind', 'reason']));
-  return step.perform(stop, onProgress, async () => undefined);
+  return step.perform({
+    stop,
+    onProgress,
+    checkBatch: async () => undefined,
+    recordBatch: async () => undefined,
+  });
 }
 
 const move = {

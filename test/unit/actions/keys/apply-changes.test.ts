@@ -51,11 +51,12 @@ for (const [index, call] of ['the read of the targets', 'the write', 'the final 
       },
       ports,
     );
-    const { outcome, message } = await step.perform(
-      t.signal,
-      () => undefined,
-      async () => undefined,
-    );
+    const { outcome, message } = await step.perform({
+      stop: t.signal,
+      onProgress: () => undefined,
+      checkBatch: async () => undefined,
+      recordBatch: async () => undefined,
+    });
     assert.equal(outcome, 'done', String(message));
     assert.deepEqual(written, ['/a', '/b']);
     assert.equal(calls, 4);

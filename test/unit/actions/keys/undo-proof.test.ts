@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { createRescuedClusterId } from '../../../../node-core/formats/membership/rescued-cluster.js';
@@ -76,6 +76,18 @@ testOnBundledServer('an undo needs a proof', {
     assert.equal(final, undefined);
     await stage.run(early, elsewhere);
     assert.deepEqual(await stage.read('/twice/'), {});
+  },
+
+  'the audit log proves the small transactions of a killed run': async (stage) => {
+    const large = 'x'.repeat(300_000);
+    await Promise.all(['1', '2', '3'].map((name) => stage.put(`/large/${name}`, large)));
+    const [early = ''] = listUndos(await stage.run('cp /large/ /larger/ --prefix --yes'));
+    const log = join(stage.directory, 'home/etcdscope/audit.log');
+    await writeFile(log, (await readFile(log, 'utf8')).replace(/.*\n$/u, ''));
+    const said = await stage.run(early);
+    assert.deepEqual(Object.keys(await stage.read('/larger/')), ['/larger/3']);
+    await stage.run(findWayOn(said));
+    assert.deepEqual(await stage.read('/larger/'), {});
   },
 
   'an import changes no lease unasked': async ({ client, directory, run }) => {
