@@ -29,7 +29,7 @@ import {
   unreadableExitCode,
 } from './read-objects.js';
 import { sortObjects } from './sort-objects.js';
-import { areBuiltIn, areOfNetworkPlugins, resolveTargets, type Targets } from './targets.js';
+import { areBuiltIn, areOfNetworkPlugins, resolveTargets, type Targets, toKeyScope } from './targets.js';
 import { watchObjects } from './watch-objects.js';
 
 /** Larger kinds are read only after a confirmation. */
@@ -70,6 +70,7 @@ export async function runGet(invocation: Invocation, operands: readonly string[]
       return code;
     },
     rootOf(request.targets),
+    toKeyScope(request.targets, new KindCatalog()),
   );
 }
 

@@ -9,6 +9,7 @@ import { bytesField, type Json, leaseField, versionFields } from '../../base/tex
 import { byteSize, formatKnown, formatNumber, hexLease } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
 import { BeyondReachError } from '../../keyspace/history/log/past-errors.js';
+import { type KeyRanges, toKeyRanges, toPrefixRanges } from '../../keyspace/history/replay-revisions.js';
 import {
   diffLines,
   diffStoredValues,
@@ -151,9 +152,10 @@ async function runDiff(invocation: Invocation): Promise<number> {
     return file !== undefined
       ? diffWithCluster(file, invocation)
       : withSources(sources, { ...invocation, canReadFile: !areApart }, async (before, after) => {
+          const ranges = (isPrefix ? toPrefixRanges : toKeyRanges)(fromBytes(key));
           const nameSource = (at: number) => (areApart ? (sources[at] ?? 'the cluster') : undefined);
-          const from = { ...(await before(sides.from, 'from')), source: nameSource(0) };
-          const to = { ...(await after(sides.to, 'to')), source: nameSource(1) };
+          const from = { ...(await before(sides.from, { side: 'from', ranges })), source: nameSource(0) };
+          const to = { ...(await after(sides.to, { side: 'to', ranges })), source: nameSource(1) };
           const query = {
             key,
             isSingle: !isPrefix,
@@ -222,10 +224,10 @@ function parseSources({ flags, repeated }: Invocation): readonly Source[] {
   return isWithLive ? [files[0], undefined] : files.length === 0 ? [undefined] : files;
 }
 
-/** Finds a state of one source. `label` begins the line that names the revision of a time. */
+/** Finds a state of one source. */
 type OpenSide = (
   wanted: PastMoment | undefined,
-  label: string,
+  reader: { readonly side: 'from' | 'to'; readonly ranges: KeyRanges },
 ) => Promise<DiffSide & { readonly target: ConnectionTarget }>;
 
 function withSources(
@@ -248,11 +250,11 @@ function withSource(
   return withClient(invocation, (client, target) => {
     const past = new CommandPast(client, target, io);
     return past.run(() =>
-      use(async (wanted, label) => ({
+      use(async (wanted, reader) => ({
         past,
         target,
         client: past.decrypt(),
-        revision: (await findRevision(wanted, client, io, target, label)) || undefined,
+        revision: (await findRevision(wanted, client, io, target, reader)) || undefined,
       })),
     );
   });

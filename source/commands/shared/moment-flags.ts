@@ -131,7 +131,7 @@ export async function findRevision(
   storedClient: EtcdClient,
   io: CommandIo,
   target: ConnectionTarget,
-  use: string | (MomentReader & { readonly side?: string }) = {},
+  { side, ...reader }: MomentReader & { readonly side?: 'from' | 'to' } = {},
 ): Promise<number> {
   if (wanted === undefined) {
     return 0;
@@ -139,7 +139,6 @@ export async function findRevision(
   if (wanted.kind === 'revision') {
     return wanted.revision;
   }
-  const { side, ...reader } = typeof use === 'string' ? { side: use } : use;
   const ofSide = side !== undefined && { nameRevision: (revision: string) => ({ [side]: revision }) };
   const moment = await findPastMoment(wanted, storedClient, io, target, { ...ofSide, ...reader });
   await writeHint(io, `${side ?? 'as of'} ${formatPastRevision(moment, io.now())}\n`);

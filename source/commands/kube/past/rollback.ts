@@ -3,6 +3,7 @@ import type { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { toKeyRanges } from '../../../keyspace/history/replay-revisions.js';
 import { maskObject } from '../../../keyspace/watch/mask-value.js';
 import { findStoredForm } from '../../../kubernetes/codec/decryption-record.js';
 import { describeValue, type KubeObject } from '../../../kubernetes/codec/describe.js';
@@ -66,10 +67,12 @@ export function runRollback(typed: Invocation): Promise<number> {
         `if it was deleted, point kubectl to this cluster and run: ${undelete}`;
       throw new ExpectedError(`${describeMissing(found.object)}; ${advice}`);
     }
+    const scope = { ranges: toKeyRanges(found.key) };
     const earlier = hasFile
       ? await withClient(without('endpoints', 'context'), async (file, fileTarget) => {
           await requireSameCluster({ client: file, target: fileTarget }, { client, target }, invocation);
-          const revision = (await findRevision(moment, file, io, fileTarget)) || fileTarget.file?.revision;
+          const revision =
+            (await findRevision(moment, file, io, fileTarget, scope)) || fileTarget.file?.revision;
           const commandFlags = [...target.commandFlags.etcdscope, ...fileTarget.commandFlags.etcdscope];
           const inFile = await findObject(name, file, fileTarget, invocation);
           return readEarlier(
@@ -81,7 +84,7 @@ export function runRollback(typed: Invocation): Promise<number> {
         })
       : await readEarlier(
           found,
-          await findRevision(moment, client, io, target),
+          await findRevision(moment, client, io, target, scope),
           target.commandFlags,
           invocation,
         );
