@@ -107,7 +107,7 @@ export const keyOperations: readonly Operation[] = [
   {
     ...undoable,
     name: 'import',
-    line: 'import /mnt/keys.json',
+    line: 'import /mnt/keys.json --overwrite',
     async prepare({ site }) {
       const kvs = imported.map(([key, value]) => ({ key: encode(key), value: encode(value) }));
       site.home.host.write(
