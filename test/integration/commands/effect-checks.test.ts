@@ -200,7 +200,9 @@ for (const version of chooseVersions(etcdVersions)) {
           }
         }
         await stage.put('other', 'still works');
-        assert.ok((await stage.client.maintenance.status()).dbSize > 0.8 * quotaBytes);
+        // The last value was refused for its own size and eight copies.
+        const unusedBytes = Math.max(0.2 * quotaBytes, 10 * size);
+        assert.ok((await stage.client.maintenance.status()).dbSize > quotaBytes - unusedBytes);
       },
     );
   }
