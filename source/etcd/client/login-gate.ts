@@ -1,3 +1,4 @@
+import { isLoopbackUrl } from '../../host/network/address-syntax.js';
 import { parseEndpointUrl } from '../connect/endpoint.js';
 import type { ConnectOptions } from '../connect/options.js';
 import type { Endpoint } from './api.js';
@@ -64,7 +65,7 @@ export class LoginGate {
       return true;
     }
     const route = await this.#readRoute();
-    if (route.kind === 'direct' || (route.kind === 'loopback' && includesUrl(route.urls, endpoint))) {
+    if (route === 'direct' || (route === 'loopback' && isLoopbackUrl(endpoint))) {
       return true;
     }
     return includesUrl((await readKnownMembers?.())?.clientUrls ?? [], endpoint);
@@ -75,7 +76,7 @@ export class LoginGate {
     if (this.#route === undefined || environment.nowMs() >= this.#route.untilMs) {
       const route = { found: this.#findRoute(), untilMs: Infinity };
       this.#route = route;
-      void route.found.then(({ kind }) => {
+      void route.found.then((kind) => {
         route.untilMs = environment.nowMs() + routeLastsMs[kind];
       });
     }
@@ -92,7 +93,7 @@ export class LoginGate {
     });
     const members = await Promise.any(lists).catch(() => undefined);
     if (members === undefined) {
-      return { kind: 'unknown' };
+      return 'unknown';
     }
     const { findRoute } = await import('./route.js');
     return findRoute(endpoints, members, { readMetricsPage, timeoutMs: dialTimeoutMs });

@@ -12,13 +12,13 @@ import type { Endpoint } from './api.js';
 import type { ListedMember } from './cluster-vote.js';
 
 export type Route =
-  | { readonly kind: 'direct' }
+  | 'direct'
   /** The cluster lists a named loopback address. That vouches only for its other loopback URLs. */
-  | { readonly kind: 'loopback'; readonly urls: readonly string[] }
+  | 'loopback'
   /** Nothing shows that the way is direct. */
-  | { readonly kind: 'tunnel' }
+  | 'tunnel'
   /** The member list could not be read. */
-  | { readonly kind: 'unknown' };
+  | 'unknown';
 
 export interface RoutePorts {
   /** Sends no credentials. */
@@ -49,7 +49,7 @@ export async function findRoute(
   const local = named.filter(({ addresses, port }) => port === undefined || addresses.some(leadsToThisHost));
   const kinds = await Promise.all(local.map((place) => judgeLocalEndpoint(place, clients, peers)));
   if (kinds.includes('tunnel')) {
-    return { kind: 'tunnel' };
+    return 'tunnel';
   }
   const remote = named.filter((place) => !local.includes(place));
   if (
@@ -57,11 +57,9 @@ export async function findRoute(
     remote.some((place) => isAmong(clients, place)) ||
     (await Promise.all(remote.map(({ url }) => isAlsoAtListedUrl(url, members, ports)))).includes(true)
   ) {
-    return { kind: 'direct' };
+    return 'direct';
   }
-  return kinds.includes('listed')
-    ? { kind: 'loopback', urls: clients.map(({ url }) => url).filter(isLoopbackUrl) }
-    : { kind: 'tunnel' };
+  return kinds.includes('listed') ? 'loopback' : 'tunnel';
 }
 
 const isAmong = (places: readonly Place[], { url, addresses, port }: Place): boolean =>

@@ -27,10 +27,10 @@ async function judge(
 
 test('a listed endpoint is no tunnel, and a balancer only if the same process is at its listed URL', async () => {
   const listed = [first, second];
-  assert.equal((await judge([first], listed)).kind, 'direct');
-  assert.equal((await judge([balancer], listed, { [balancer]: 7, [first]: 7 })).kind, 'direct');
-  assert.equal((await judge([balancer], listed, { [balancer]: 7, [first]: 8 })).kind, 'tunnel');
-  assert.equal((await judge([balancer], listed)).kind, 'tunnel');
+  assert.equal(await judge([first], listed), 'direct');
+  assert.equal(await judge([balancer], listed, { [balancer]: 7, [first]: 7 }), 'direct');
+  assert.equal(await judge([balancer], listed, { [balancer]: 7, [first]: 8 }), 'tunnel');
+  assert.equal(await judge([balancer], listed), 'tunnel');
 });
 
 test('a loopback endpoint vouches for no other host, even if the cluster lists it', async (t) => {
@@ -38,7 +38,7 @@ test('a loopback endpoint vouches for no other host, even if the cluster lists i
   t.after(() => server.close());
   await once(server, 'listening');
   const local = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  assert.equal((await judge([local], [first], { [local]: 7, [first]: 7 })).kind, 'tunnel');
-  assert.equal((await judge([local, first], [first, second])).kind, 'tunnel');
-  assert.deepEqual(await judge([local], [local, second]), { kind: 'loopback', urls: [local] });
+  assert.equal(await judge([local], [first], { [local]: 7, [first]: 7 }), 'tunnel');
+  assert.equal(await judge([local, first], [first, second]), 'tunnel');
+  assert.equal(await judge([local], [local, second]), 'loopback');
 });
