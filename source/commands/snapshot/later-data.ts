@@ -3,6 +3,7 @@
 import { dirname, resolve } from 'node:path';
 import { openDatabase } from '../../../node-core/formats/bbolt/reader.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { recallCluster } from '../../actions/rescue/remember-cluster.js';
 import { describeV2Keys, readAuthentication } from '../../actions/rescue/source-checks.js';
 import { formatAge, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -69,8 +70,11 @@ export async function confirmOverLaterData(restore: Restore, { io, flags }: Invo
   const later = found.filter((data) => data.revision > revision).slice(0, shownMax);
   const ownUrls = [...peerUrls, ...target.member.peerUrls.values()].flat();
   const own = found.filter((data) => sharesUrl(data.peerUrls, ownUrls));
+  // The later data may be removed by now.
+  const recalled = await recallCluster(ownUrls, { environment: io.env });
+  const seen = Math.max(later[0]?.revision ?? 0, recalled?.revision ?? 0);
   const objections = [
-    flags.has('bump-revision') ? undefined : objectToRevision(later[0], revision),
+    flags.has('bump-revision') ? undefined : objectToRevision(revision, seen, later[0]),
     flags.has(dropAuthFlag.name) ? undefined : await objectToAuth(own, file, revision),
     flags.has(dropV2Flag.name) ? undefined : await objectToV2Keys(own, io.signal),
   ].filter((each) => each !== undefined);
@@ -79,7 +83,7 @@ export async function confirmOverLaterData(restore: Restore, { io, flags }: Invo
     const reasons = objections.map(({ text }) => text).join('; ');
     throw new ExpectedError(`nothing was restored: ${reasons}. To continue: ${renderForCaller(command)}`);
   }
-  const warnings = describeRevision(revision, later[0]?.revision ?? 0, target.bumpRevision);
+  const warnings = describeRevision(revision, seen, target.bumpRevision);
   if (later.length === 0) {
     await writeHint(io, linesText(warnings));
     return false;
@@ -106,13 +110,20 @@ export async function confirmOverLaterData(restore: Restore, { io, flags }: Invo
 }
 
 /** The restore chooses no bump: each host finds other data, and members with different revisions are corrupt. */
-function objectToRevision(later: FoundData | undefined, revision: number): Objection | undefined {
-  return (
-    later && {
-      text: `${safeText(later.path)} has later data, so the revision would go back from ${formatNumber(later.revision)} to ${formatNumber(revision)}, and watchers would miss writes without an error (give every member the same --bump-revision, or 0 if you restart all clients)`,
-      flags: ['--bump-revision', `${suggestCommonBump(revision, later.revision)}`, '--mark-compacted'],
-    }
-  );
+function objectToRevision(
+  revision: number,
+  seen: number,
+  later: FoundData | undefined,
+): Objection | undefined {
+  if (seen <= revision) {
+    return undefined;
+  }
+  const proof =
+    later === undefined ? 'this host has seen later data' : `${safeText(later.path)} has later data`;
+  return {
+    text: `${proof}, so the revision would go back from ${formatNumber(seen)} to ${formatNumber(revision)}, and watchers would miss writes without an error (give every member the same --bump-revision, or 0 if you restart all clients)`,
+    flags: ['--bump-revision', `${suggestCommonBump(revision, seen)}`, '--mark-compacted'],
+  };
 }
 
 /** Enabling authentication makes no revision, so data at the snapshot's revision may be later, too. */

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { chooseBump, warnOfEarlierRevision } from '../../../../source/etcd/snapshots/revision-bump.js';
+import {
+  chooseBump,
+  suggestCommonBump,
+  warnOfEarlierRevision,
+} from '../../../../source/etcd/snapshots/revision-bump.js';
 
 test('data that has every write keeps its revision and history', () => {
   for (const source of [31, 40, undefined]) {
@@ -37,5 +41,14 @@ test('a restore warns unless its revision is at least the last that clients can 
   ]) {
     assert.match(warnOfEarlierRevision({ ...level, ...doubt }, 0) ?? '', /^if /u);
     assert.equal(warnOfEarlierRevision({ ...level, ...doubt }, 1e9), undefined);
+  }
+});
+
+test('hosts that have seen different revisions suggest the same bump, which passes them all', () => {
+  for (const earlierBump of [0, 1e9]) {
+    const seen = [99, 101, 5_000_000].map((revision) => revision + earlierBump);
+    const [bump = 0, ...others] = new Set(seen.map((each) => suggestCommonBump(100, each)));
+    assert.deepEqual(others, []);
+    assert.ok(100 + bump > Math.max(...seen));
   }
 });
