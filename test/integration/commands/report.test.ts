@@ -72,7 +72,8 @@ test('a report holds what helps, and no secret from any place', async (t) => {
 
   const file = path.join(directory, 'help');
   const { code, stderr } = await runProgram(['triage', '--report', file, ...connection], { env });
-  assert.equal(code, 0, stderr);
+  // No lease shows whether an API server runs.
+  assert.equal(code, 3, stderr);
   const [page, json] = [await readFile(`${file}.md`, 'utf8'), await readFile(`${file}.json`, 'utf8')];
   const encoded = [Buffer.from(secret).toString('base64').slice(0, 12), Buffer.from(secret).toString('hex')];
   for (const text of [page, json, stderr]) {
@@ -85,7 +86,10 @@ test('a report holds what helps, and no secret from any place', async (t) => {
     assert.ok(page.includes(part) && json.includes(part), `${part} is missing:\n${page}`);
   }
   const report = JSON.parse(json);
-  assert.equal(report.verdict, 'ok');
+  assert.deepEqual(
+    [report.verdict, report.etcdVerdict, report.kubernetesVerdict],
+    ['unknown', 'ok', 'unknown'],
+  );
   assert.deepEqual(
     report.members.map(({ name }: { name: string }) => name),
     ['m1'],

@@ -43,7 +43,7 @@ test('kine under an API server is found, judged by its own rules, and named when
   const api = await startApiServer(kine.endpoint);
   t.after(api.stop);
 
-  const healthy = await triageOnHost(root);
+  const healthy = await triageOnHost(root, ['--etcd-only']);
   assert.equal(healthy.code, 0);
   assert.deepEqual(
     healthy.findings.map(({ rule, severity }) => `${rule} ${severity}`),
@@ -69,7 +69,7 @@ test('kine under an API server is found, judged by its own rules, and named when
 
   await api.stop();
   await kine.end('SIGKILL');
-  const stopped = await triageOnHost(root);
+  const stopped = await triageOnHost(root, ['--etcd-only']);
   assert.deepEqual(problemsIn(stopped), ['sql-store-down cluster']);
   assert.deepEqual(stopped.findings[0]?.commands, ['systemctl status k3s', 'journalctl -u k3s -n 100']);
   assert.doesNotMatch(JSON.stringify(stopped), /recover|rescue|quorum/u);
@@ -117,10 +117,10 @@ test('a long history is a warning only if it is old, and until it is compacted',
   );
   // The history is nine minutes long, and then the writes have stopped.
   await renew(171);
-  assert.deepEqual(problemsIn(await triageOnHost(root)), ['sql-no-writes cluster']);
+  assert.deepEqual(problemsIn(await triageOnHost(root, ['--etcd-only'])), ['sql-no-writes cluster']);
 
   await renew(0);
-  const stalled = await triageOnHost(root);
+  const stalled = await triageOnHost(root, ['--etcd-only']);
   assert.deepEqual(problemsIn(stalled), ['sql-compaction-behind cluster']);
   assert.match(stalled.findings[0]?.title ?? '', /10,4\d\d revisions/u);
   assert.equal(stalled.code, 1);
@@ -129,5 +129,5 @@ test('a long history is a warning only if it is old, and until it is compacted',
 
   await etcdctl('compact', '9000');
   await renew(0);
-  assert.deepEqual(problemsIn(await triageOnHost(root)), []);
+  assert.deepEqual(problemsIn(await triageOnHost(root, ['--etcd-only'])), []);
 });

@@ -94,7 +94,7 @@ export async function adviseOnHosts(t: TestContext): Promise<void> {
     });
     await host.writePair(`${pki}/${names.server}`, server);
     await host.writePair(`${pki}/${names.client}`, client);
-    const { findings } = await triageOnHost(host.root);
+    const { findings } = await triageOnHost(host.root, ['--etcd-only']);
     const nextOf = (rule: string) => findings.find((finding) => finding.rule === rule)?.next ?? '';
     assert.match(nextOf('member-answers'), status, name);
     assert.match(nextOf('certificate-files'), renewal, name);

@@ -23,8 +23,8 @@ export const triage = (endpoints: readonly string[], flags: readonly string[] = 
   runTriage(['--endpoints', endpoints.join(','), ...flags]);
 
 /** Runs `triage` on a host with these files, which lead to the cluster. */
-export const triageOnHost = (root: string): Promise<TriageResult> =>
-  runTriage([], { ETCDSCOPE_ROOT: root, XDG_CONFIG_HOME: root });
+export const triageOnHost = (root: string, flags: readonly string[] = []): Promise<TriageResult> =>
+  runTriage(flags, { ETCDSCOPE_ROOT: root, XDG_CONFIG_HOME: root });
 
 async function runTriage(
   flags: readonly string[],
