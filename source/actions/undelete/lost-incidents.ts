@@ -2,29 +2,17 @@
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { explainError } from '../../base/errors/explain-error.js';
-import { listSome } from '../../base/text/list-some.js';
-import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { formatNumber } from '../../base/text/quantities.js';
 import { buildClock } from '../../keyspace/history/timeline/build-clock.js';
 import { groupIncidents } from '../../keyspace/history/timeline/incidents/group.js';
 import type { Deletion } from '../../keyspace/history/timeline/incidents/incident.js';
-import { formatKey } from '../../keyspace/history/timeline/key-commands.js';
-import { formatBounds } from '../../keyspace/history/timeline/time-bounds.js';
-import type { IncidentMark, TimeBounds } from '../../keyspace/history/timeline/timeline.js';
+import type { IncidentMark } from '../../keyspace/history/timeline/timeline.js';
 import { message } from '../../messages/message.js';
 import { chooseByLease } from '../keys/former-leases.js';
 import { dateDeletions } from './deletion-times.js';
 import { repeatSearch } from './repeat-search.js';
 import { chooseKeys, restoreObjects } from './restore-objects.js';
 import type { DeletionSearch, FoundDeletion, SearchPorts, SearchResult } from './search-result.js';
-
-/** The keys of one incident that a search would bring back. */
-export interface LostIncident {
-  /** Identifies the incident. */
-  readonly fromRevision: number;
-  /** Undefined if the incident is older than the timeline, or routine there. */
-  readonly time: TimeBounds | undefined;
-  readonly keys: readonly ByteString[];
-}
 
 /**
  * Narrows a search to the chosen incident. Without a chosen incident or moment, the keys that would come back must
@@ -155,10 +143,4 @@ function narrowDeletion(deletion: FoundDeletion, includes: (key: ByteString) => 
       },
     }),
   };
-}
-
-/** `rev 4,711, 10:32:05: 31 keys (/app/a, /app/b, …)`. Safe text. */
-export function describeLostIncident({ fromRevision, time, keys }: LostIncident, nowMs: number): string {
-  const when = time === undefined ? '' : `, ${formatBounds(time, nowMs, nowMs)}`;
-  return `rev ${formatNumber(fromRevision)}${when}: ${formatCount(keys.length, 'key')} (${listSome(keys, formatKey)})`;
 }

@@ -3,11 +3,11 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { IncidentMark } from '../../keyspace/history/timeline/timeline.js';
 import type { DroppedLeases } from '../keys/former-leases.js';
+import type { LostIncident } from './describe-incident.js';
 import type { FoundKeys } from './find-lost.js';
 import type { ExpiringKeys } from './log/expiring.js';
 import type { OlderSources } from './log/logged-past.js';
 import type { LogFindings } from './log/value-sources.js';
-import type { LostIncident } from './lost-incidents.js';
 import type { UndeletePorts } from './ports.js';
 import type { Restoration, RestoreOptions } from './restore-objects.js';
 import type { UndeleteTarget } from './target.js';

@@ -2,7 +2,7 @@
 
 import type { LogProgress } from '../../../node-core/offline/history/log-history.js';
 import { formatNumber } from '../../base/text/quantities.js';
-import { describeCandidates } from '../../keyspace/history/find-moment.js';
+import { describeCandidates } from '../../keyspace/history/describe-candidates.js';
 import type { Candidates, LoggedMoment, Moment } from '../../keyspace/history/moment.js';
 import { parseMoment, type RequestedMoment } from '../../keyspace/history/parse-moment.js';
 import { addSample, type RevisionClock } from '../../keyspace/history/revision-clock.js';

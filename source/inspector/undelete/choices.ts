@@ -1,4 +1,4 @@
-import { describeLostIncident, type LostIncident } from '../../actions/undelete/lost-incidents.js';
+import { describeLostIncident, type LostIncident } from '../../actions/undelete/describe-incident.js';
 import type { IncidentChoice, UndeleteTarget } from '../../actions/undelete/target.js';
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { formatNumber } from '../../base/text/quantities.js';

@@ -10,6 +10,7 @@ import { ignoreDenied, isCompacted } from '../../etcd/client/read-failure.js';
 import { usualRoots } from '../../kubernetes/codec/resources.js';
 import { findRegistry } from '../search/find-registry.js';
 import type { ListingPorts } from '../tree/listing.js';
+import { formatDayAndTime } from './describe-candidates.js';
 import { findInLog } from './log/find-in-log.js';
 import { openLogTicks } from './log/log-clock.js';
 import { NoLogError, type Past } from './log/past.js';
@@ -31,7 +32,6 @@ import {
   type RevisionSample,
   timeOfRevision,
 } from './revision-clock.js';
-import { formatDatedTime } from './timeline/time-bounds.js';
 
 /** The client and the options that a search for a moment needs. */
 export interface MomentPorts {
@@ -275,8 +275,6 @@ async function findByEvents(search: Search, ports: SearchPorts): Promise<MomentR
   );
 }
 
-const formatDayAndTime = (atMs: number): string => `${calendarDay(atMs)} ${clockTime(atMs)}`;
-
 const tooOldReason = (atMs: number, oldest: RevisionSample): string =>
   `${formatDayAndTime(atMs)} is compacted: the oldest readable revision with a known time is rev ${formatNumber(oldest.revision)}, from about ${clockTime(oldest.atMs)}.`;
 
@@ -306,13 +304,3 @@ async function findBetween(
   const times = { atMs, beforeMs: before.atMs, afterMs: after.atMs };
   return { kind: 'candidates', candidates: { earliest: found.moment, latestRevision, ...times } };
 }
-
-/** The beginning of a sentence that says what is known about the revision of a time. */
-export const describeCandidates = ({
-  earliest,
-  latestRevision,
-  atMs,
-  beforeMs,
-  afterMs,
-}: Candidates): string =>
-  `The revision at ${formatDayAndTime(atMs)} is not known: it is one from ${formatNumber(earliest.revision)} to ${formatNumber(latestRevision)}, which have no times between ${formatDatedTime(beforeMs, atMs)} and ${formatDatedTime(afterMs, atMs)}`;

@@ -1,5 +1,5 @@
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
-import { describeLostIncident, type LostIncident } from '../../../actions/undelete/lost-incidents.js';
+import { describeLostIncident, type LostIncident } from '../../../actions/undelete/describe-incident.js';
 import type { IncidentChoice } from '../../../actions/undelete/target.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { wrap } from '../../../base/text/cells.js';

@@ -7,7 +7,7 @@ import {
   type KeyScope,
   readCandidateChanges,
 } from '../../../keyspace/history/candidate-changes.js';
-import { describeCandidates } from '../../../keyspace/history/find-moment.js';
+import { describeCandidates } from '../../../keyspace/history/describe-candidates.js';
 import type { Candidates, Moment } from '../../../keyspace/history/moment.js';
 import { formatKey } from '../../../keyspace/history/timeline/key-commands.js';
 import { commandText } from '../../../messages/command-text.js';
