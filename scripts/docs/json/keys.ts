@@ -79,7 +79,7 @@ export const keyShapes: readonly Shape[] = [
   {
     title: 'Key and value',
     about:
-      'A key in the output of `get` and `watch`. `get` masks Secrets only on a terminal, and `watch` always masks them. `--show-secrets` turns masking off.',
+      'A key in the output of `get` and `watch`. `get` masks Secrets and private keys only on a terminal, and `watch` always masks them. `--show-secrets` turns masking off.',
     fields: [
       ['key', 'bytes', 'the key'],
       ...versionFields('', 'always, but an export of the inspector may lack it'),

@@ -253,7 +253,7 @@ const command: Command = {
         name: 'show-secrets',
         type: 'boolean',
         actions: ['get', 'describe', 'watch', 'serve'],
-        description: 'show the contents of Secrets, which are masked by default',
+        description: 'show Secrets, private keys and the credentials in rows, which are masked by default',
       },
       {
         name: 'all',

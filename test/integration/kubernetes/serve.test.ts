@@ -106,7 +106,6 @@ const commands = [
   'events -n shop',
   'describe pod tool -n shop',
   'describe deployment web -n shop',
-  'describe secret login -n shop',
   'describe ns shop',
   'get clusterroles',
   'get rolebindings -A -o wide',
@@ -155,6 +154,7 @@ test('kubectl prints the same from etcd as from the API server, and continues wh
   }
   await t.test('Secrets are masked, and keep their sizes', async () => {
     assert.match(await ask('get secret login -n shop -o yaml'), /password: KioqKioqKio=/u);
+    assert.match(await ask('describe secret login -n shop'), /password: +8 bytes/u);
   });
   await t.test('what would change something is refused with a sentence', async () => {
     assert.match(await ask('delete pod tool -n shop'), /reads from etcd and changes nothing/u);

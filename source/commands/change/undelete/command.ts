@@ -111,7 +111,7 @@ const undeleteFlags: readonly FlagSpec[] = [
     name: 'show-secrets',
     type: 'boolean',
     description:
-      'print the contents of Secrets on a terminal, and of encrypted Secrets into a pipe; the file of --save always has the contents',
+      'print Secrets and credentials on a terminal, and encrypted Secrets into a pipe; the file of --save always has the contents',
   },
   { name: 'hex', type: 'boolean', description: 'KEY is hexadecimal' },
   registryFlag,

@@ -74,7 +74,7 @@ const sharedFlags: Partial<Record<FlagName, Readonly<Record<string, string>>>> =
   'show-secrets': {
     history: '',
     diff: '',
-    rollback: 'print the contents of a Secret on a terminal, and of an encrypted Secret into a pipe',
+    rollback: 'print a Secret or credentials on a terminal, and an encrypted Secret into a pipe',
     undelete: 'print the contents of Secrets on a terminal, and of encrypted Secrets into a pipe',
   },
   file: {

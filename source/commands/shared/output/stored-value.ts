@@ -32,8 +32,8 @@ export const managedFieldsFlag: FlagSpec = {
 
 export const showsManagedFields = (flags: FlagValues): boolean => flags.has('show-managed-fields');
 
-/** Printed when the contents of a Secret are left out. */
-export const maskedHint = 'the contents of Secrets are masked; --show-secrets prints them';
+/** Printed when an output has a mask. */
+export const maskedHint = 'secret values are masked; --show-secrets prints them';
 
 /** @throws TooLargeError */
 export function printValue(value: KubeValue, options: ValueForm): PrintedValue {
