@@ -12,7 +12,7 @@ import { findDropReason } from '../plans/same-cluster.js';
 import { type CopyMark, markName, parseMark } from './copy-mark.js';
 import { type CopySide, hasCopiedLease, isInSync, NamesAt, rangeOf, readRevision } from './copy-side.js';
 import { Creations } from './creations.js';
-import { describeExpiry } from './describe-result.js';
+import { describeExpiry } from './describe-expiry.js';
 import { type ChangeGroup, FollowedChanges } from './followed-changes.js';
 import { describeKeptKeys, findKeptKeys, type KeptKeys } from './kept-keys.js';
 import { Retrier } from './retrier.js';

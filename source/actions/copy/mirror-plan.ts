@@ -18,7 +18,7 @@ import { cautionCheck, failCheck } from '../plans/plan-checks.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { describeLeases, describeTitle, kubernetesCautions } from './copy-plan.js';
 import { type CopySide, hasCopiedLease, NamesAt, rangeOf, readRevision } from './copy-side.js';
-import { describeExpiry } from './describe-result.js';
+import { describeExpiry } from './describe-expiry.js';
 import { mirrorChanges } from './mirror.js';
 import { type CopyPlanningPorts, type CopyRequest, findWriteLimit, hasObjects } from './prepare-copy.js';
 import { Retrier } from './retrier.js';
