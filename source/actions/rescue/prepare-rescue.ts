@@ -17,6 +17,7 @@ import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import { chooseBump } from '../../etcd/snapshots/revision-bump.js';
 import { findAbsentMounts } from '../../host/absent-mounts.js';
 import { openHost } from '../../host/host-files.js';
+import { CandidatesError } from '../../keyspace/history/candidate-changes.js';
 import { serveData, withServedData } from '../../local/served-data.js';
 import { findLackOfSpace } from '../../local/trial-restore.js';
 import { joinTexts, message, type Text } from '../../messages/message.js';
@@ -102,7 +103,7 @@ export async function prepareRescue(
     return await collectAndPlan(request, ports, resources ?? temporary);
   } catch (error) {
     ports.signal.throwIfAborted();
-    return refusePlan(safeText(explainError(error)));
+    return refusePlan(error instanceof CandidatesError ? error.message : safeText(explainError(error)));
   } finally {
     await Promise.all(temporary.map((resource) => resource.close()));
   }

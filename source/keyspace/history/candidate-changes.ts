@@ -1,3 +1,4 @@
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { type Event, Event_EventType } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
@@ -10,6 +11,11 @@ export interface KeyScope {
   readonly ranges?: KeyRanges;
   /** Narrows the ranges to some of their keys. */
   readonly includes?: (key: ByteString) => boolean;
+}
+
+/** The candidates of a time give different answers. The message is safe text, with a command on some of its lines. */
+export class CandidatesError extends ExpectedError {
+  override readonly name = 'CandidatesError';
 }
 
 /** A revision that has changed some of the keys in question. */

@@ -112,6 +112,33 @@ test('u in the past writes a deleted key back, after a confirmation, and returns
   assert.equal(await etcd.etcdctl('get', '/app/two', '--print-value-only'), 'second\n');
 });
 
+test('u on a directory asks for the incident, and :at shows no guess', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const etcd = await startEtcd({ version: '3.6' });
+  t.after(etcd.stop);
+  await etcd.etcdctl('put', '/app/revoked', 'x');
+  const time = new Date().toISOString();
+  await etcd.etcdctl('del', '/app/revoked');
+  await etcd.etcdctl('put', '/app/one', 'first');
+  await etcd.etcdctl('put', '/app/two', 'second');
+  await etcd.etcdctl('del', '--prefix', '/app/');
+  await etcd.etcdctl('put', '/app/three', 'third');
+  const { screen } = await openInspector(t, etcd, [80, 24], []);
+  await screen.see(/❯▾ \/app\//u);
+  await command(screen, `at ${time}`);
+  await screen.see('is not known: it is one from 1 to');
+  screen.type('u');
+  await screen.see('❯ all that was deleted below /app/');
+  screen.type('\r');
+  await screen.see(/❯ rev 6.*2 keys/u);
+  await screen.see(/rev 3.*1 key \(\/app\/revoked\)/u);
+  screen.type('\r');
+  await screen.see('2 deleted keys');
+  await screen.see('+ /app/two');
+});
+
 test('u on a value that is gone looks for its last life', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;

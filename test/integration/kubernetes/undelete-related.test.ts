@@ -99,7 +99,10 @@ test('the printed command brings back what belongs together', async (t) => {
       (await undelete('-n', 'team', '--dry-run', '-w', 'json')).stdout,
     ).deleted;
     assert.ok(admin.deletedAt < settings.deletedAt && Date.parse(admin.earliest) <= Date.now());
-    await assert.rejects(undelete('-n', 'team'), new RegExp(`team/admin\\):\n.* --incident=${admin.incident} `, 'u'));
+    await assert.rejects(
+      undelete('-n', 'team'),
+      new RegExp(`team/admin\\):\n.* --incident=${admin.incident} `, 'u'),
+    );
     const { stdout } = await undelete('-n', 'team', '--incident=all');
     assert.match(stdout, /^# deleted at rev [\d,]+, .*\d:\d\d.*\n(?:#.*\n)*apiVersion: rbac/mu);
     assert.doesNotMatch((await undelete(`--incident=${settings.incident}`)).stdout, /RoleBinding/u);
@@ -120,7 +123,7 @@ test('the printed command brings back what belongs together', async (t) => {
       'Bound Bounddeleted kept';
     await eventually('the claims are bound', areBound);
     await kubectl('delete crd/shops.acme.io secret/owned pvc/kept pvc/deleted pv/deleted --ignore-not-found');
-    await restore('-n', 'default');
+    await restore('-n', 'default', '--incident=all');
     assert.equal(await kubectl('get shop main -o jsonpath={.size}'), '3');
     assert.equal(
       await kubectl('get secret owned -o jsonpath={.data.word}{.metadata.ownerReferences}'),

@@ -234,6 +234,11 @@ async function undelete(
   if (result.kind === 'found') {
     return restore(result, client, target, invocation);
   }
+  const isDirect = isWrittenDirectly(result.all, invocation);
+  if (!isDirect && result.all.restoration.objects.length === 0) {
+    // No object can be read, so the output only says why.
+    return restore(result.all, client, target, invocation);
+  }
   const { flags, io } = invocation;
   const choices = formatChoices(result.incidents, undeleteFlags, target.commandFlags, invocation);
   if (!flags.has('dry-run')) {
@@ -243,7 +248,7 @@ async function undelete(
   const code = await restore(result.all, client, target, ofAll);
   await write(io.stderr, `Without --dry-run, you have to choose: ${choices}\n`);
   // A list of objects is right as it is, but a plan would not run.
-  return isWrittenDirectly(result.all, invocation) ? 1 : code;
+  return isDirect ? 1 : code;
 }
 
 const isWrittenDirectly = ({ restoration }: FoundDeletion, { flags }: Invocation): boolean =>

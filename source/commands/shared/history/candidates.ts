@@ -1,9 +1,9 @@
 /** Decides what a time means that no clock dates. */
 
-import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import {
   type CandidateChange,
+  CandidatesError,
   type KeyScope,
   readCandidateChanges,
 } from '../../../keyspace/history/candidate-changes.js';
@@ -27,7 +27,7 @@ const replaceAt = (rev: string): FlagChanges => ({ at: undefined, rev });
 /**
  * Returns the earliest candidate if all candidates have the same keys in the reader's scope.
  * @param past has reported no gaps yet
- * @throws ExpectedError with a command for each different candidate
+ * @throws CandidatesError with a command for each different candidate
  */
 export async function settleCandidates(
   candidates: Candidates,
@@ -64,7 +64,7 @@ export async function settleCandidates(
           `  ${commandText(timeline, past.commandFlags)}`,
         ]),
   ];
-  throw new ExpectedError(lines.join('\n'));
+  throw new CandidatesError(lines.join('\n'));
 }
 
 function describeChange({ firstKey, isDeletion, keyCount }: CandidateChange): string {
