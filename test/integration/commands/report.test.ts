@@ -72,8 +72,8 @@ test('a report holds what helps, and no secret from any place', async (t) => {
 
   const file = path.join(directory, 'help');
   const { code, stderr } = await runProgram(['triage', '--report', file, ...connection], { env });
-  // No lease shows whether an API server runs.
-  assert.equal(code, 3, stderr);
+  // The API server could not decode the pod.
+  assert.equal(code, 2, stderr);
   const [page, json] = [await readFile(`${file}.md`, 'utf8'), await readFile(`${file}.json`, 'utf8')];
   const encoded = [Buffer.from(secret).toString('base64').slice(0, 12), Buffer.from(secret).toString('hex')];
   for (const text of [page, json, stderr]) {
@@ -88,8 +88,9 @@ test('a report holds what helps, and no secret from any place', async (t) => {
   const report = JSON.parse(json);
   assert.deepEqual(
     [report.verdict, report.etcdVerdict, report.kubernetesVerdict],
-    ['unknown', 'ok', 'unknown'],
+    ['critical', 'ok', 'critical'],
   );
+  assert.ok(page.includes(`✖ Kubernetes: \`${report.kubernetesProblems[0].code}\``), page);
   assert.deepEqual(
     report.members.map(({ name }: { name: string }) => name),
     ['m1'],

@@ -58,9 +58,14 @@ export class Shell {
   }
 
   async type(machine: Machine, line: string, { interruption, meanwhile }: Typing = {}): Promise<Outcome> {
-    const { usesRepair, place } = this.#scenario;
+    const { usesRepair, place, layout } = this.#scenario;
     const isByHand = isCheck(line) && !usesRepair && machine !== this.#laptop && line === this.asRoot(line);
-    const typed = isByHand ? line.replace('etcdscope', `${byHand}$&`) : line;
+    // An API server that never runs would decide every exit code.
+    const scoped =
+      layout.hasIdleApiServer === true
+        ? line.replace(/etcdscope triage(?!.* --kubernetes)/u, '$& --etcd-only')
+        : line;
+    const typed = isByHand ? scoped.replace('etcdscope', `${byHand}$&`) : scoped;
     const outcome = await this.#typist.type(machine, typed, {
       interruption,
       meanwhile,
