@@ -75,7 +75,7 @@ class Stage {
 
   /**
    * @param between is called after each transaction, and returns true to interrupt the run
-   * @param isKilled true to lose the audit line at the end, as after a SIGKILL
+   * @param isKilled true to lose the last audit line of an unfinished run, as after a SIGKILL
    * @returns the arguments of the printed undo, unless nothing was left to do
    */
   async change(
@@ -101,8 +101,10 @@ class Stage {
       return { isDone: true };
     }
     const log = openAuditLog(path, machineFiles);
-    const append = async (line: string) =>
-      isKilled && !line.includes('"confirm"') ? undefined : log.append(line);
+    const append = async (line: string) => {
+      const { action, count, planned: wanted } = JSON.parse(line);
+      return isKilled && action === 'change-keys' && count < wanted ? undefined : log.append(line);
+    };
     const collect = () => collectEvidence(client, undefined, Date.now);
     const { outcome, steps } = await runPlan(
       planned.plan,
