@@ -147,10 +147,10 @@ for (const version of oldestAndNewest) {
     const now = Date.now();
     for (let ago = 40; ago >= 1; ago -= 1) {
       await renew(etcd, new Date(now - ago * minute));
-      if (ago === 21) {
+      if (ago === 22) {
         await etcd.etcdctl('put', '/app/state', 'before');
       }
-      if (ago === 20) {
+      if (ago === 21) {
         await etcd.etcdctl('put', '/app/state', 'after');
       }
     }
