@@ -80,7 +80,10 @@ export class RepairRound {
 
   /** Returns false if the choice was refused before its prompt. */
   async #makeCluster(machine: Machine, choice: string): Promise<boolean> {
-    const outcome = await this.#run(machine, choice, this.#drawMishap());
+    const first = await this.#run(machine, choice, this.#drawMishap());
+    // A salvage may have lost the user root.
+    const isAccepted = isRefused(first) && /etcdscope repair .*--drop-auth/u.test(first.output);
+    const outcome = isAccepted ? await this.#run(machine, `${choice} --drop-auth`) : first;
     const join = outcome.code === 0 ? findJoin(outcome) : undefined;
     for (const other of join === undefined ? [] : this.#listOthers(machine)) {
       await this.#run(other, join, this.#drawMishap());
