@@ -149,16 +149,17 @@ const cases: Readonly<Record<string, (cluster: Cluster, t: TestContext) => Promi
 
   'a deletion without a snapshot stops after the batch in which its undo is compacted': async (cluster) => {
     const batch = Object.fromEntries(Array.from({ length: 100 }, (_, index) => [`/a/${index}`, '1']));
+    const last = Object.fromEntries(Array.from({ length: 10 }, (_, index) => [`/a/last${index}`, '1']));
     const runWith = async (pause?: () => Promise<void>) => {
       await cluster.put(batch);
-      await cluster.put({ '/a/last': '1' });
+      await cluster.put(last);
       return cluster.run(await cluster.planDeletion(undefined, cluster.createPorts(pause)));
     };
     const compact = async () => {
       await cluster.client.kv.compact({ revision: await cluster.put({}) });
     };
     assert.deepEqual([await runWith(), await cluster.read()], ['done', {}]);
-    assert.deepEqual([await runWith(compact), await cluster.read()], ['failed', { '/a/last': '1' }]);
+    assert.deepEqual([await runWith(compact), await cluster.read()], ['failed', last]);
   },
 
   'a deletion relies on an existing snapshot only if that has the last write of each key': async (

@@ -286,7 +286,8 @@ test('the plan of an edit shows the change first, and the shell commands on requ
     assert.match(screen.frame, /\+500.*Steps.*Undo.*u in Value/su);
     assert.doesNotMatch(screen.frame, /etcdctl|etcdscope undo/u);
     await screen.press('ctrl+o');
-    assert.match(screen.frame, /✔ a leader.*etcdscope undo.*Same as.*etcdctl/su);
+    assert.match(screen.frame, /✔ a leader.*Same as.*etcdctl/su);
+    assert.doesNotMatch(screen.frame, /etcdscope undo/u);
   });
 });
 
