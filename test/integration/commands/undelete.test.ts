@@ -313,9 +313,10 @@ for (const version of etcdVersions) {
       );
       assert.match(early.stderr, /namespace shop is still being deleted/u);
       assert.match((await undelete('/registry/configmaps/shop/a', '--all')).stderr, /still being deleted/u);
-      const plan = await undelete('-n', 'shop', '--all', '--keys', '--dry-run');
-      assert.match(plan.stdout, /Restore \/registry\/configmaps\/shop\/a/u);
-      assert.match(plan.stdout, /namespace shop is still being deleted/u);
+      await assert.rejects(
+        undelete('-n', 'shop', '--all', '--keys', '--yes'),
+        /shop is still being deleted/u,
+      );
       await del('/registry/services/specs/shop/web');
       await del('/registry/namespaces/shop');
       const late = await undelete('-n', 'shop', '--all');
