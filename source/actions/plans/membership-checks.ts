@@ -9,6 +9,7 @@ import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence
 import { mayRun } from '../../triage/etcd/margin.js';
 import { findMembersInContact } from '../../triage/etcd/measured-members.js';
 import { findFailure } from '../../triage/etcd/probe-result.js';
+import { raftLag, raftLagWarning } from '../../triage/etcd/raft-lag.js';
 import {
   describeRefusal,
   findCutOffVoters,
@@ -22,7 +23,6 @@ import {
   quorumSize,
 } from '../../triage/etcd/responding-members.js';
 import { promotionCommand } from '../../triage/etcd/rules/advised-commands.js';
-import { raftLag, raftLagWarning } from '../../triage/etcd/rules/lag.js';
 import { explainDataGap, learnerProgress, listUnreached } from '../../triage/etcd/rules/learner-progress.js';
 import {
   isReadyForRemoval,

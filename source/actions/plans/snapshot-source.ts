@@ -1,4 +1,5 @@
 import type { ClusterEvidence, MemberStatus } from '../../triage/etcd/evidence.js';
+import { raftLag, raftLagWarning } from '../../triage/etcd/raft-lag.js';
 import {
   describeMissingMembers,
   findLeader,
@@ -7,7 +8,6 @@ import {
   quorumSize,
   type RespondingMember,
 } from '../../triage/etcd/responding-members.js';
-import { raftLag, raftLagWarning } from '../../triage/etcd/rules/lag.js';
 
 /** The member that sends a snapshot, or the reason why none may. */
 export type SnapshotSource =

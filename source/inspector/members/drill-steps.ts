@@ -5,6 +5,7 @@ import { formatList } from '../../base/text/format-list.js';
 import { formatCount } from '../../base/text/quantities.js';
 import type { OwnMember } from '../../local/cluster/own-members.js';
 import type { ClusterEvidence, MemberStatus } from '../../triage/etcd/evidence.js';
+import { raftLag } from '../../triage/etcd/raft-lag.js';
 import {
   findLeader,
   findRespondingLeader,
@@ -12,7 +13,6 @@ import {
   quorumSize,
 } from '../../triage/etcd/responding-members.js';
 import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
-import { raftLag } from '../../triage/etcd/rules/lag.js';
 import { type DrillId, drillMembersMin } from './drills.js';
 import type { DrillPosition, DrillStep } from './own-cluster.js';
 

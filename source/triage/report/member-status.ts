@@ -7,9 +7,9 @@ import type { MemberMetrics, Timing } from '../../etcd/metrics/member-metrics.js
 import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../etcd/evidence.js';
 import { chooseFigures } from '../etcd/measured-members.js';
 import { findFailure } from '../etcd/probe-result.js';
+import { raftLag } from '../etcd/raft-lag.js';
 import { findRole, memberLabel } from '../etcd/responding-members.js';
 import { alarmsOf, isAboutMember } from '../etcd/rules/alarms.js';
-import { raftLag } from '../etcd/rules/lag.js';
 import { measureQuotaUse } from '../etcd/rules/storage.js';
 
 const statusColumns = [

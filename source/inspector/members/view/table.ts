@@ -14,6 +14,7 @@ import type { MemberMetrics, Timing } from '../../../etcd/metrics/member-metrics
 import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../../../triage/etcd/evidence.js';
 import { chooseFigures } from '../../../triage/etcd/measured-members.js';
 import { memberSeverity } from '../../../triage/etcd/member-severity.js';
+import { raftLag, raftLagWarning } from '../../../triage/etcd/raft-lag.js';
 import {
   findRespondingLeader,
   findRole,
@@ -21,7 +22,6 @@ import {
   mayBeHealthy,
   memberLabel,
 } from '../../../triage/etcd/responding-members.js';
-import { raftLag, raftLagWarning } from '../../../triage/etcd/rules/lag.js';
 import { measureQuotaUse } from '../../../triage/etcd/rules/storage.js';
 import type { Finding } from '../../../triage/finding.js';
 import { type Column, columnWidth } from '../../components/table.js';

@@ -4,7 +4,7 @@ import { type Diagnosis, joinJudgements } from '../../../triage/chain/diagnosis.
 import { describeUnchecked } from '../../../triage/chain/format-chain.js';
 import { isKubernetesLink } from '../../../triage/chain/links.js';
 import { describeVerdict, findNewFault, isUnreadObjects } from '../../../triage/chain/verdict.js';
-import { describeSnapshotAge } from '../../../triage/etcd/rules/backups.js';
+import { describeSnapshotAge } from '../../../triage/etcd/snapshot-age.js';
 import { nameStore } from '../../../triage/etcd/sql-store/store.js';
 import { type Finding, findExplained } from '../../../triage/finding.js';
 import { essentialRules, isEssential, isProblem, severityOrder } from '../../../triage/severity.js';

@@ -5,6 +5,7 @@ import { onExamined, type TypedCommand, withoutCluster } from '../../../messages
 import { formatFacts, listFacts } from '../../facts.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { BackupDirectory, ClusterEvidence } from '../evidence.js';
+import { describeSnapshotAge } from '../snapshot-age.js';
 import { findNewestStored } from '../store-evidence.js';
 
 /** The maximum age of the newest backup if the usual interval is not known. */
@@ -39,9 +40,6 @@ export function judgeBackups(evidence: ClusterEvidence): readonly Verdict<Code>[
     { ...reportOk(describeSnapshotAge(snapshot, probedAtMs)), why: `${safeText(snapshot.path)}; ${others}` },
   ];
 }
-
-export const describeSnapshotAge = ({ savedAtMs }: Snapshot, nowMs: number): string =>
-  `the last backup is ${formatAge(nowMs - savedAtMs)} old (manual)`;
 
 /** @param snapshot set if it is newer than every regular backup */
 const describeRisk = (loss: string, snapshot: Snapshot | undefined, nowMs: number): string =>

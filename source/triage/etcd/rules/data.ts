@@ -1,12 +1,12 @@
 import { toMinorVersion } from '../../../../node-core/shared/etcd-version.js';
 import { formatList } from '../../../base/text/format-list.js';
-import { byteSize, formatAge, formatCount, formatNumber, hexId } from '../../../base/text/quantities.js';
+import { formatAge, formatCount, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { onExamined, type TypedCommand } from '../../../messages/typed-command.js';
 import { buildStep, defineRule, joinAdvice, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, DataCheck, HashedMember } from '../evidence.js';
 import { findFailure } from '../probe-result.js';
-import { findRespondingMembers, labelOf, memberLabel } from '../responding-members.js';
+import { findRespondingMembers, labelOf } from '../responding-members.js';
 import { nameSnapshot } from './advised-commands.js';
 
 /** Members with the same data. `mark` is the revision or the hash that they share, as a text. */
@@ -29,17 +29,6 @@ export function judgeData(evidence: ClusterEvidence): readonly Verdict<'data-dif
     return [reportDifference(evidence, revisionGroups(evidence), 'although they applied the same log')];
   }
   return dataCheck === undefined ? [] : [judgeCheck(evidence, dataCheck)];
-}
-
-/**
- * Describes the cost of a comparison of all data, for its confirmation. The caller puts the word "Comparing" before the
- * text.
- */
-export function comparisonCost(evidence: ClusterEvidence): string {
-  const sizes = findRespondingMembers(evidence).map(
-    ({ member, status }) => `${memberLabel(member)} ${byteSize(status.dbSizeInUse ?? status.dbSize)}`,
-  );
-  return `makes each member read its whole database, one member after the other (${sizes.join(', ')}); a member may respond more slowly meanwhile`;
 }
 
 /** Returns the groups of members whose data is proven to differ, the largest first. Empty without such a proof. */

@@ -3,8 +3,8 @@ import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import { defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../../finding.js';
 import type { ClusterEvidence, MemberStatus } from '../evidence.js';
+import { raftLag, raftLagWarning } from '../raft-lag.js';
 import {
-  entriesPerSecond,
   findRespondingLeader,
   findRespondingMembers,
   findRole,
@@ -17,10 +17,6 @@ import {
 /** Shows the I/O wait, in column wa. `iostat` is missing on many hosts. */
 export const diskCheck = hostCommand('vmstat', '1', '5');
 
-/**
- * Entries behind the leader. etcd keeps 5,000 for slow followers. A follower further behind needs a Raft snapshot.
- */
-export const raftLagWarning = 1_000;
 const raftLagCritical = 5_000;
 
 /**
@@ -29,21 +25,6 @@ const raftLagCritical = 5_000;
  */
 const applyLagWarning = 500;
 const applyLagCritical = 5_000;
-
-/**
- * The number of entries that this member is certainly behind the leader. Undefined when the leader does not
- * respond. Members are read a few milliseconds apart, so entries that the leader may have committed in that
- * time are subtracted.
- */
-export function raftLag(evidence: ClusterEvidence, status: MemberStatus): number | undefined {
-  const leader = findRespondingLeader(evidence)?.status;
-  if (leader === undefined) {
-    return undefined;
-  }
-  const apartMs = Math.max(0, leader.respondedAtMs - status.respondedAtMs);
-  const meanwhile = Math.ceil((entriesPerSecond(evidence) * apartMs) / 1000);
-  return Math.max(0, leader.raftIndex - status.raftIndex - meanwhile);
-}
 
 export const raftLagRule = defineRule('raft-lag', 'Raft', ['member-behind'], judgeRaftLag, {
   all: ['follows-restart', 'follows-stall'],

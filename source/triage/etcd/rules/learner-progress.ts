@@ -1,7 +1,7 @@
 import { formatNumber } from '../../../base/text/quantities.js';
 import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../evidence.js';
+import { raftLag, raftLagWarning } from '../raft-lag.js';
 import { findRespondingLeader, findRole, isOutOfReach } from '../responding-members.js';
-import { raftLag, raftLagWarning } from './lag.js';
 
 /**
  * etcd promotes a learner only when its index has reached this share of the leader's (etcd:

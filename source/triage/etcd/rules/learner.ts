@@ -3,6 +3,7 @@ import { defineRule, reportOk, reportUnknown, type Verdict } from '../../finding
 import { findDownMember, needsClusterData } from '../down-member.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence.js';
 import { findFailure } from '../probe-result.js';
+import { raftLagWarning } from '../raft-lag.js';
 import {
   findRespondingLeader,
   findRespondingMembers,
@@ -10,7 +11,6 @@ import {
   type RespondingMember,
 } from '../responding-members.js';
 import { promotionCommand, removalCommand } from './advised-commands.js';
-import { raftLagWarning } from './lag.js';
 import { dataGapAdvice, learnerProgress } from './learner-progress.js';
 import { hasQuorum } from './quorum.js';
 
