@@ -54,6 +54,8 @@ const rareFields: ReadonlySet<string> = new Set([
   'watch: continuity',
   'watch: seenRevision',
   'Plan: diff',
+  // Only a repair prints its undo before it runs.
+  'Plan: undoCommands',
   'Key and value: omitted',
   ...['withoutValue', 'undecided'].flatMap((gap) =>
     ['', '.count', '.keys', '.keys[].key'].map((field) => `Source of the past: ${gap}${field}`),
