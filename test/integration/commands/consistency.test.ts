@@ -38,7 +38,11 @@ async function startCluster(t: TestContext, version: EtcdVersion) {
 }
 
 async function putObject(etcd: RunningEtcd, key: string, kind: string, metadata: object, data = {}) {
-  await etcd.etcdctl('put', `/registry/${key}`, JSON.stringify({ kind, apiVersion: 'v1', metadata, ...data }));
+  await etcd.etcdctl(
+    'put',
+    `/registry/${key}`,
+    JSON.stringify({ kind, apiVersion: 'v1', metadata, ...data }),
+  );
 }
 
 for (const version of chooseVersions(['3.4', '3.6'])) {
@@ -85,7 +89,11 @@ for (const version of chooseVersions(['3.4', '3.6'])) {
       const stale = await run(alone, line);
       assert.equal(stale.code, 2, `${line}: ${stale.stderr}`);
       assert.match(stale.stdout, output, line);
-      assert.equal(stale.stderr.match(/sees no leader, so the cluster may have newer data/gu)?.length, 1, line);
+      assert.equal(
+        stale.stderr.match(/sees no leader, so the cluster may have newer data/gu)?.length,
+        1,
+        line,
+      );
       const accepted = await run(alone, `${line} --consistency s`);
       assert.equal(accepted.code, code, `${line}: ${accepted.stderr}`);
       assert.doesNotMatch(accepted.stderr, /no leader/u, line);

@@ -169,7 +169,11 @@ test("etcdctl's lines work as our own commands", async (t) => {
   });
 
   await t.test('a downgrade to 3.4 is refused, with the way that etcd documents', async () => {
-    for (const line of ['downgrade enable 3.4 --yes', 'downgrade enable 3.4.32 --yes', 'downgrade validate 3.4']) {
+    for (const line of [
+      'downgrade enable 3.4 --yes',
+      'downgrade enable 3.4.32 --yes',
+      'downgrade validate 3.4',
+    ]) {
       await assert.rejects(ours(line), /--next-cluster-version-compatible/u, line);
     }
   });

@@ -35,7 +35,10 @@ function chooseQueries(random: SeededRandom, newest: number): readonly Query[] {
     undelete('--prefix', prefix, `--rev=${revision()}`),
     undelete('--prefix', prefix, `--deleted-at=${revision()}`),
     undelete(key()),
-    { words: ['undelete', '--prefix', prefix, '--incident=all', '--drop-leases', '--dry-run'], facts: previewLines },
+    {
+      words: ['undelete', '--prefix', prefix, '--incident=all', '--drop-leases', '--dry-run'],
+      facts: previewLines,
+    },
     { words: ['undelete', '--namespace=shop', '--incident=all'], facts: /^ +(?:name|text): .*$/gmu },
     { words: ['put', key(), `--from-revision=${revision()}`, '--dry-run'], facts: previewLines },
     {

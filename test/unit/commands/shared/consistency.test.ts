@@ -10,7 +10,10 @@ const exempt: Readonly<Record<string, string>> = {
 
 test('every command that can print the keys of a cluster or a file takes --consistency', async () => {
   const lacking = (await loadCommands())
-    .filter(({ flags }) => flags.some(({ name }) => name === 'identity') && flags.some(({ name }) => name === 'file'))
+    .filter(
+      ({ flags }) =>
+        flags.some(({ name }) => name === 'identity') && flags.some(({ name }) => name === 'file'),
+    )
     .filter(({ flags }) => !flags.some(({ name }) => name === 'consistency' || name === 'dry-run'))
     .map(({ name }) => name);
   assert.deepEqual(lacking.toSorted(), Object.keys(exempt).toSorted());
