@@ -111,7 +111,10 @@ async function readState(client: EtcdClient) {
 
 async function restoreAndStart(t: TestContext, backup: string, env: Readonly<Record<string, string>>) {
   const data = join(temporaryDirectory(t), 'data');
-  const restored = await runProgram(['snapshot', 'restore', backup, '--data-dir', data], { env });
+  const restored = await runProgram(
+    ['snapshot', 'restore', backup, '--data-dir', data, '--bump-revision=0'],
+    { env },
+  );
   assert.equal(restored.code, 0, restored.stderr);
   const [url = '', peerUrl] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
   const etcd = await spawnEtcd(findEtcd('3.5')?.etcd ?? '', [

@@ -50,14 +50,14 @@ export const checkAuditLog: Check = async (release, file) => {
   await home.run(['put', `/audited/${basename(release.folder)}`, 'value', '--yes', ...release.newMember]);
   const log = readFileSync(home.locate(file), 'utf8');
   assert.equal(log.slice(0, stored.length), stored);
-  // Log collectors read the new lines as they read the old ones.
+  // Log collectors read the new lines as they read the old ones, apart from the hashes, which gave passwords away.
   const listTypes = (entry: object) =>
     Object.entries(entry).map(([name, value]) => `${name}: ${typeof value}`);
   const appended = parseLines(log.slice(stored.length)).flatMap(listTypes);
   assert.deepEqual(
     parseLines(stored)
       .flatMap(listTypes)
-      .filter((field) => !appended.includes(field)),
+      .filter((field) => !appended.includes(field) && !field.startsWith('sha256')),
     [],
   );
 };
