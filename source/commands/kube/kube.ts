@@ -349,10 +349,7 @@ const command: Command = {
 export const kubeCommand = withConsistency(command, {
   actions: ['get', 'describe', 'watch', 'history', 'diff', 'rollback', 'undelete', 'storage'],
   isExempt: ({ operands: [action], flags }) =>
-    (action === 'watch' && !flags.has('once')) ||
-    (action === 'get' && flags.has('watch')) ||
-    flags.has('keys') ||
-    flags.has('incident'),
+    (action === 'watch' && !flags.has('once')) || (action === 'get' && flags.has('watch')),
 });
 
 type RunAction = (invocation: Invocation, operands: readonly string[]) => Promise<number>;

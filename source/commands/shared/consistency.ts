@@ -23,13 +23,13 @@ const consistencyFlag: FlagSpec = {
 interface Scope {
   /** The actions that print keys or objects; all actions when left out. */
   readonly actions?: readonly string[];
-  /** True for a command line that may write, or that follows a watch, which itself reports a member without a leader. */
+  /** True for a command line that follows a watch, which itself reports a member without a leader. */
   readonly isExempt?: (invocation: Invocation) => boolean;
 }
 
 /**
  * Gives a command `--consistency` and its exit code. `withClient` then applies the flag to all reads of the command.
- * Only for commands that change nothing: the checks of a plan must not fall back.
+ * A command that can write must give its plan the plain client, because the checks must not fall back.
  */
 export function withConsistency(command: Command, { actions, isExempt }: Scope = {}): Command {
   const meaning = 'no quorum has confirmed the data, so it may be old';

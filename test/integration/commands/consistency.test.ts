@@ -57,6 +57,8 @@ for (const version of chooseVersions(['3.4', '3.6'])) {
       const metadata = { name: 'app', namespace: 'default' };
       await putObject(etcd, 'configmaps/default/app', 'ConfigMap', metadata, { data: { size } });
     }
+    await putObject(etcd, 'configmaps/default/gone', 'ConfigMap', { name: 'gone', namespace: 'default' });
+    await etcd.etcdctl('del', '/registry/configmaps/default/gone');
     await etcd.etcdctl('put', '/app/db', 'old');
     const index = ((await readEndpointStatus(etcd)).leaderIndex + 1) % 3;
     const alone = etcd.endpoints[index];
@@ -84,6 +86,8 @@ for (const version of chooseVersions(['3.4', '3.6'])) {
       ['kube history cm/app', /size/u],
       ['kube diff cm/app', /size/u, 1],
       ['kube rollback cm/app', /size: "1"/u],
+      ['kube undelete cm/gone', /name: gone/u],
+      ['undelete /registry/configmaps/default/gone', /name: gone/u],
     ];
     for (const [line, output, code = 0] of lines) {
       const stale = await run(alone, line);

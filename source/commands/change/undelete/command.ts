@@ -22,6 +22,7 @@ import { registryFlag, searchRoot } from '../../kube/open-objects.js';
 import { fetcherOf } from '../../shared/backup-fetcher.js';
 import { type Command, type FlagSpec, type Invocation, UsageError } from '../../shared/command.js';
 import { type ConnectionTarget, withClient } from '../../shared/connection.js';
+import { withConsistency } from '../../shared/consistency.js';
 import { fileFlag, identityFlag } from '../../shared/file-flag.js';
 import { parseKeyOperand } from '../../shared/key-range.js';
 import { formatFileFlags, keyringFlags, tokenFlag } from '../../shared/keyring-flags.js';
@@ -129,7 +130,8 @@ const undeleteFlags: readonly FlagSpec[] = [
   },
 ];
 
-export const undeleteCommand: Command = {
+/** `kube undelete` runs it too, with the consistency of `kube`. */
+export const undeleteKeys: Command = {
   name: 'undelete',
   summary: 'list and restore deleted keys or Kubernetes objects',
   description:
@@ -155,11 +157,18 @@ export const undeleteCommand: Command = {
     // Only the old values come from the file, and a token opens its keys. All other flags are about the cluster.
     const ofFile: string[] = invocation.flags.has(fileFlag.name) ? [fileFlag.name, tokenFlag.name] : [];
     const flags = new Map([...invocation.flags].filter(([name]) => !ofFile.includes(name)));
-    return withClient({ ...invocation, flags }, (client, target) =>
-      (namesKeys(invocation) ? undelete : listIncidents)(client, target, invocation),
-    );
+    // Only the search may fall back to one member's data. The plan gets the plain client.
+    const { wrapClient, ...plain } = invocation;
+    return withClient({ ...plain, flags }, (client, target) => {
+      const reader = wrapClient?.(client, target.commandFlags) ?? client;
+      return namesKeys(invocation)
+        ? undelete(client, reader, target, invocation)
+        : listIncidents(reader, target, invocation);
+    });
   },
 };
+
+export const undeleteCommand = withConsistency(undeleteKeys);
 
 const hasScope = ({ flags }: Invocation): boolean => flags.has('prefix') || flags.has('namespace');
 
@@ -227,10 +236,11 @@ function validateArguments(invocation: Invocation): void {
 
 async function undelete(
   client: EtcdClient,
+  reader: EtcdClient,
   target: ConnectionTarget,
   invocation: Invocation,
 ): Promise<number> {
-  const result = await findDeletion(openSource(client, target, invocation), invocation);
+  const result = await findDeletion(openSource(reader, target, invocation), invocation);
   if (result.kind === 'found') {
     return restore(result, client, target, invocation);
   }

@@ -1,7 +1,7 @@
 import { KindCatalog } from '../../../kubernetes/objects/catalog.js';
 import { commandText } from '../../../messages/command-text.js';
 import { onExamined } from '../../../messages/typed-command.js';
-import { undeleteCommand } from '../../change/undelete/command.js';
+import { undeleteKeys } from '../../change/undelete/command.js';
 import type { UndeleteInvocation } from '../../change/undelete/key-operand.js';
 import type { Invocation } from '../../shared/command.js';
 import { write } from '../../shared/output/write.js';
@@ -15,13 +15,13 @@ export function runKubeUndelete(typed: Invocation): Promise<number> {
   const invocation = toKeyInvocation(typed, ['yaml', 'json']);
   const { operands, io } = invocation;
   if (operands.length === 0) {
-    return undeleteCommand.run(invocation);
+    return undeleteKeys.run(invocation);
   }
   const name = parseObjectName(operands);
   const flags = new Map([...invocation.flags].filter(([flag]) => flag !== 'namespace'));
   const kind = new KindCatalog().find(name.type)?.kind;
   if (kind === 'Namespace') {
-    return undeleteCommand.run({ ...invocation, operands: [], flags: flags.set('namespace', name.name) });
+    return undeleteKeys.run({ ...invocation, operands: [], flags: flags.set('namespace', name.name) });
   }
   const named: UndeleteInvocation = {
     ...invocation,
@@ -46,5 +46,5 @@ export function runKubeUndelete(typed: Invocation): Promise<number> {
       return found.key;
     },
   };
-  return undeleteCommand.run(named);
+  return undeleteKeys.run(named);
 }
