@@ -50,7 +50,7 @@ export async function confirmRead(
     return { kind: 'confirmed', revision: found.revision };
   } catch (error) {
     const own: unknown = error instanceof AggregateError ? error.errors[0] : error;
-    if (!(own instanceof EtcdError) || own.kind === 'cancelled') {
+    if (!(own instanceof EtcdError) || own.kind === 'cancelled' || own.kind === 'unauthenticated') {
       throw own;
     }
     if (own.kind === 'timeout' && !attempt.isResponding) {
