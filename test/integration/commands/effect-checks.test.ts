@@ -473,7 +473,7 @@ for (const version of chooseVersions(etcdVersions)) {
       const line = `copy /a/ --to ${target.etcd.endpoints[0]} --once --yes`;
       assert.match(await source.run(line), /^exit 3: .*--replace/su);
       assert.match(
-        await source.succeed(`${line} --replace`),
+        await source.succeed(`${line} --replace --drop-leases`),
         new RegExp(`▲ 1 copied lock .*\n +${lock}\n`, 'u'),
       );
       assert.deepEqual(await target.read(), ['/a/flag=on 0', `${lock}= 0`]);

@@ -171,6 +171,10 @@ test("kubectl's names lead to the past of an object, and back to it, after a com
     );
     assert.match((await run('kube undelete wd/one -n shop')).stdout, /^kind: Widget$/mu);
     await kubectl('delete svc/web');
-    assert.match((await run('kube undelete ns/shop')).stdout, /^kind: Service$/mu);
+    // The definition and the Service were two incidents.
+    const mixed = await run('kube undelete ns/shop');
+    assert.deepEqual([mixed.code, mixed.stdout], [1, '']);
+    assert.match(mixed.stderr, /--incident=all/u);
+    assert.match((await run('kube undelete ns/shop --incident=all')).stdout, /^kind: Service$/mu);
   });
 });

@@ -19,6 +19,9 @@ const ownCodes: Readonly<Record<string, readonly string[]>> = {
   du: ['2'],
   top: ['2'],
   export: ['2'],
+  timeline: ['2'],
+  history: ['2'],
+  lease: ['2'],
   undelete: ['2'],
 };
 
