@@ -248,12 +248,7 @@ export const clusterShapes: readonly Shape[] = [
       ['verdict', severity, 'the worst severity'],
       ['etcdVerdict', severity, 'as in `triage`', '`triage` wrote it'],
       ['kubernetesVerdict', severity, 'as in `triage`', '`triage` has found Kubernetes'],
-      [
-        'kubernetesProblems',
-        'object[]',
-        'the warnings and critical findings about Kubernetes',
-        '`triage` wrote it',
-      ],
+      ['kubernetesProblems', 'object[]', 'the warnings and critical findings about Kubernetes'],
       ['kubernetesProblems[].code', 'string', 'code of the finding'],
       ['kubernetesProblems[].severity', severity, 'its severity'],
       ['findings', arrayOf('Finding'), 'the findings about etcd, worst first'],

@@ -212,7 +212,7 @@ async function showTriage(
     evidence,
     findings: examined.ofEtcd.findings,
     verdicts,
-    kubernetesProblems: listKubernetesProblems(examined),
+    kubernetesFindings: examined.ofKubernetes?.findings,
     commandFlags: target.commandFlags,
     connection,
   };
@@ -221,11 +221,6 @@ async function showTriage(
   }
   return exitCode;
 }
-
-const listKubernetesProblems = ({ ofKubernetes }: Examined) =>
-  (ofKubernetes?.findings ?? [])
-    .filter(({ severity }) => isProblem(severity))
-    .map(({ code, severity }) => ({ code, severity }));
 
 async function printVerdict(
   examined: Examined & Pick<DiagnosisView, 'recent'>,

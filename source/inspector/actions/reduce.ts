@@ -43,6 +43,11 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
           findings: event.findings,
         }),
       );
+    case 'kubernetes-judged':
+      return step({
+        ...state,
+        kubernetesFindings: event.check.kind === 'judged' ? event.check.findings : undefined,
+      });
     case 'history-checked':
       return step(noteHistoryCheck(state, event));
     case 'space-shown':

@@ -62,6 +62,8 @@ export interface ActionsState {
   /** The last probe of the cluster. Undefined before the first. */
   readonly evidence: ClusterEvidence | undefined;
   readonly findings: readonly Finding[];
+  /** For the support report. */
+  readonly kubernetesFindings: readonly Finding[] | undefined;
   readonly advice: RepairAdvice | undefined;
   readonly connection: Pick<SessionFacts, 'source' | 'endpoints'>;
   readonly space: SpaceState;
@@ -95,6 +97,7 @@ export type ActionsEvent =
       {
         type:
           | 'cluster-judged'
+          | 'kubernetes-judged'
           | 'change-keys'
           | 'confirm-plan'
           | 'change-member'
@@ -201,7 +204,10 @@ export type ActionsEffect =
   | {
       readonly type: 'write-report';
       readonly file: string;
-      readonly subject: Pick<ActionsState, 'findings' | 'commandFlags' | 'connection'> & {
+      readonly subject: Pick<
+        ActionsState,
+        'findings' | 'kubernetesFindings' | 'commandFlags' | 'connection'
+      > & {
         readonly evidence: ClusterEvidence;
       };
     }
@@ -225,6 +231,7 @@ export const initialActions: ActionsState = {
   isPast: false,
   evidence: undefined,
   findings: [],
+  kubernetesFindings: undefined,
   advice: undefined,
   connection: { source: '', endpoints: [] },
   space: initialSpace,

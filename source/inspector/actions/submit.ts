@@ -81,12 +81,16 @@ export function submitText(state: ActionsState): ActionsStep {
 const loadProblem = 'Type s, m, l or xl, and a time from 1s to 5m, such as m 30s';
 
 function beginReport(state: ActionsState, file: string): ActionsStep {
-  const { evidence, findings, commandFlags, connection } = state;
+  const { evidence, findings, kubernetesFindings, commandFlags, connection } = state;
   if (evidence === undefined || file === '') {
     return step(state);
   }
   return step({ ...state, dialog: { kind: 'report-writing', file } }, [
-    { type: 'write-report', file, subject: { evidence, findings, commandFlags, connection } },
+    {
+      type: 'write-report',
+      file,
+      subject: { evidence, findings, kubernetesFindings, commandFlags, connection },
+    },
   ]);
 }
 

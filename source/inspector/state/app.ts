@@ -280,6 +280,7 @@ function routeIntent(intent: Intent): readonly AppEvent[] {
     case 'kubernetes-judged':
       return [
         { to: 'overview', event: intent },
+        { to: 'actions', event: intent },
         { to: 'watch', event: intent },
       ];
     case 'past-judged':

@@ -6,7 +6,7 @@ import type { ClusterEvidence, MemberEvidence } from '../etcd/evidence.js';
 import { findValue } from '../etcd/probe-result.js';
 import type { StartEvidence } from '../etcd/start/cause.js';
 import { formatFacts } from '../facts.js';
-import { worstSeverity } from '../severity.js';
+import { worseSeverity, worstSeverity } from '../severity.js';
 import { findingJson } from './finding-json.js';
 import { memberJson } from './member-status.js';
 import type { HostFacts, Report, Sizes } from './report.js';
@@ -19,7 +19,9 @@ export function reportJson(report: Report): string {
     etcdscope: programVersion,
     connection,
     ...(evidence.clusterId === undefined ? {} : { clusterId: hexId(evidence.clusterId) }),
-    verdict: worstSeverity(findings),
+    verdict: report.kubernetesProblems
+      .map(({ severity }) => severity)
+      .reduce(worseSeverity, worstSeverity(findings)),
     ...report.verdicts,
     kubernetesProblems: report.kubernetesProblems,
     findings: findings.map((finding) => findingJson(finding, commandFlags)),

@@ -27,7 +27,7 @@ export function reportPage(report: Report): string {
     describeOrigin(report),
     '## Findings',
     ...shown.map((finding) => describeFinding(finding, commandFlags)),
-    ...(report.kubernetesProblems ?? []).map(
+    ...report.kubernetesProblems.map(
       ({ code, severity }) => `${severitySign(severity).text} Kubernetes: ${formatCode(code)}`,
     ),
     `${severitySign('ok').text} ${formatCount(findings.length - shown.length, 'check')} passed.`,

@@ -18,7 +18,7 @@ import { findRespondingMembers } from '../etcd/responding-members.js';
 import { omitKeyNames } from '../etcd/split-brain.js';
 import { omitWrittenKeys } from '../etcd/write-evidence.js';
 import { type Finding, ignoreWarnings } from '../finding.js';
-import { sortWorstFirst } from '../severity.js';
+import { isProblem, sortWorstFirst } from '../severity.js';
 import { listSeenChanges, type Notice, readAuditNotices, readEventNotices } from './notices.js';
 
 /**
@@ -29,10 +29,10 @@ export interface Report {
   readonly atMs: number;
   readonly evidence: ClusterEvidence;
   readonly findings: readonly Finding[];
-  /** Without them, `findings` decide the verdict. */
+  /** Without them, the worst finding is the verdict. */
   readonly verdicts?: Verdicts;
   /** The texts of these findings name objects, so the report has only their codes. */
-  readonly kubernetesProblems?: readonly Pick<Finding, 'code' | 'severity'>[];
+  readonly kubernetesProblems: readonly Pick<Finding, 'code' | 'severity'>[];
   readonly commandFlags: CommandFlags;
   readonly connection: {
     /** How the cluster was found: `flags`, `kubeadm`. */
@@ -79,8 +79,8 @@ export interface SizeOfGroup {
 /** The probe of the cluster that a report describes. */
 export type ReportSubject = Pick<
   Report,
-  'evidence' | 'findings' | 'verdicts' | 'kubernetesProblems' | 'commandFlags' | 'connection'
->;
+  'evidence' | 'findings' | 'verdicts' | 'commandFlags' | 'connection'
+> & { readonly kubernetesFindings: readonly Finding[] | undefined };
 
 export interface ReportPorts {
   readonly client: EtcdClient;
@@ -106,6 +106,9 @@ export async function collectReport(subject: ReportSubject, ports: ReportPorts):
   return {
     ...subject,
     findings: omitNames(subject),
+    kubernetesProblems: (subject.kubernetesFindings ?? [])
+      .filter(({ severity }) => isProblem(severity))
+      .map(({ code, severity }) => ({ code, severity })),
     atMs: ports.nowMs(),
     host: describeHost(evidence),
     sizes,

@@ -29,6 +29,8 @@ const rareFields: ReadonlySet<string> = new Set([
   'Member status: metrics.peers[].roundTripP99Ms',
   'Report file: host.etcd.member',
   'Check: doubt',
+  // These need Kubernetes. `report.test.ts` checks them.
+  ...['Verdict', 'Problems[].code', 'Problems[].severity'].map((field) => `Report file: kubernetes${field}`),
   // Only systemd's journal has it.
   'Report file: start.ending',
   // These need a supervisor, and the WAL of a master.

@@ -36,6 +36,7 @@ test('names from a cluster are no markup in a report', () => {
       sampled: 1,
       groups: [{ name: safeText(hostile), keys: 1, bytes: 1 }],
     },
+    kubernetesProblems: [],
     notices: [{ atMs: probedAtMs, from: 'etcd', text: safeText(hostile) }],
   };
   const page = reportPage(report);

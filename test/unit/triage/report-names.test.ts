@@ -16,6 +16,7 @@ test('a report counts slow requests without their prefixes', async (t) => {
   const subject = {
     evidence,
     findings,
+    kubernetesFindings: undefined,
     commandFlags: noCommandFlags,
     connection: { source: 'flags', endpoints: [] },
   };

@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
+import { emptyFolder } from '../../../support/empty-folder.js';
+import { eventually } from '../../../support/eventually.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import {
   assertGolden,
@@ -61,6 +65,25 @@ for (const size of [
     });
   });
 }
+
+test("the inspector's report has the verdict of a broken Kubernetes", async (t) => {
+  const file = join(await emptyFolder(t), 'report.json');
+  await withTriage(troubled, { columns: 120, rows: 40 }, async (screen) => {
+    await screen.press(':');
+    await screen.type(`report ${file}`);
+    await screen.press('return');
+    await eventually('the report is written', async () => {
+      await screen.settle();
+      return existsSync(file);
+    });
+  });
+  const { verdict, findings, kubernetesProblems } = JSON.parse(readFileSync(file, 'utf8'));
+  const isCritical = ({ severity }: { severity: string }) => severity === 'critical';
+  assert.deepEqual(
+    [verdict, findings.some(isCritical), kubernetesProblems.some(isCritical)],
+    ['critical', false, true],
+  );
+});
 
 test('a finding that fits into the pane is shown to the end of its last command', async () => {
   await withTriage(troubled, { columns: 80, rows: 24 }, async (screen) => {
