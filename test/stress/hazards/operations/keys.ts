@@ -3,7 +3,7 @@ import type { Cell } from '../cell.js';
 import { secret, selectPrefix } from '../site/client.js';
 import { workDirectory } from '../site/member.js';
 import { backupPath, createAppKeys, secretKey, stagingUrl } from '../site/site.js';
-import { addLease, dropLease, findLease, type State, selectFacts } from '../site/state.js';
+import { addLease, findLease, hideLeaseId, type State, selectFacts } from '../site/state.js';
 import { hasAllKeys } from './files.js';
 import type { Operation } from './operation.js';
 
@@ -26,12 +26,12 @@ const undoable = { traits: ['keys'], hasUndo: true } as const;
 const copyToStaging = {
   traits: ['keys', 'writes-staging'],
   prepare: ({ site }) => site.startStaging(),
-  mayChange: /^staging key \/mirror\/etcdscope-copy$/u,
+  mayChange: /^staging (?:key \/mirror\/etcdscope-copy$|lease )/u,
   expect: (before) =>
     Object.fromEntries(
       listAppKeys(before).map(([name, fact]) => [
         `staging ${name.replace('/app/', '/mirror/')}`,
-        dropLease(fact),
+        hideLeaseId(fact),
       ]),
     ),
 } satisfies Partial<Operation>;

@@ -21,6 +21,9 @@ export const findLease = (fact = ''): string | undefined => leasePattern.exec(fa
 export const dropLease = (fact = ''): string => fact.replace(leasePattern, '');
 export const addLease = (value: string, lease: string | undefined): string =>
   lease === undefined ? value : `(lease ${lease}) ${value}`;
+/** A copy chooses its own ids, so a key of staging only says whether it has a lease. */
+export const hideLeaseId = (fact: string | undefined): string | undefined =>
+  fact?.replace(leasePattern, '(leased) ');
 
 export const selectFacts = (state: State, prefix: string): [string, string | undefined][] =>
   Object.entries(state).filter(([name]) => name.startsWith(prefix));
@@ -84,7 +87,7 @@ export async function readState({ client, staging, home, members }: Site): Promi
   return {
     ...(await readCluster(client)),
     ...Object.fromEntries([
-      ...Object.entries(stagingFacts).map(([name, value]) => [`staging ${name}`, value]),
+      ...Object.entries(stagingFacts).map(([name, value]) => [`staging ${name}`, hideLeaseId(value)]),
       ...readFiles(home.host, workDirectory).map(([path, content]) => [
         `file ${path}`,
         hash('sha1', content),
