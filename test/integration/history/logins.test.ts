@@ -36,7 +36,7 @@ test('a login dates no change, and a narrow role gets what etcd still has', asyn
     assert.equal((await host.run('ctl', `--endpoints=${host.endpoint}`, ...line.split(' '))).code, 0);
   }
   const asRoot = (...words: string[]) => host.run(...words, '/app/key', '--user=root:word');
-  assert.match((await asRoot('get', `--at=@${idle}`)).stderr, /a guess: it may be any from 1 to 5\..*±/su);
+  assert.match((await asRoot('get', `--at=@${idle}`)).stderr, /is not known: it is one from 1 to 5,/u);
   const { stdout } = await asRoot('watch', '--rev=2', '--max-events=4');
   const times = stdout.match(/^>\S+/gmu) ?? [];
   assert.deepEqual([times.length, new Set(times).size], [4, 1], stdout);
