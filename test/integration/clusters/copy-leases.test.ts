@@ -112,7 +112,7 @@ test('a running copy follows leases, and renews them through an outage of the so
     return;
   }
   const { source, target, leaseOf, assertTimeLeft, putLeased, keepAlive, follow } = await startPair(t);
-  const short = await putLeased(4, 'short');
+  const short = await putLeased(6, 'short');
   keepAlive(short.id);
   await source.etcdctl('put', '/app/a', '1');
   const copy = await follow();
@@ -132,7 +132,8 @@ test('a running copy follows leases, and renews them through an outage of the so
   assert.equal(await leaseOf('b'), 'missing');
 
   const before = await leaseOf('short');
-  await source.terminate();
+  // A graceful stop takes seconds in which the watch runs and renewals fail, so the source itself may end the lease.
+  await source.kill();
   await pause(outageMs);
   assert.equal(await leaseOf('short'), before);
   await source.restart();
