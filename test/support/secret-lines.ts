@@ -40,7 +40,7 @@ export const secretLines: readonly string[] = [
   `Liveness probe failed: Get "http://10.0.0.1/healthz?token=${secret}": connection refused`,
 ];
 
-/** Triage and the pod tail need these as they are. The errors are those of etcd, Go, the kubelet and containerd. */
+/** Triage and the pod tail need these lines as they are. The errors come from etcd, Go, the kubelet and containerd. */
 export const harmlessLines: readonly string[] = [
   '--key-file=/etc/kubernetes/pki/etcd/server.key',
   '--kubelet-client-key=/etc/kubernetes/pki/apiserver-kubelet-client.key',

@@ -27,7 +27,7 @@ export function runDatascale(load: LoadName, invocation: Invocation): Promise<nu
       title: `Memory test ${load}`,
       happens: [
         `Writes ${formatCount(datascaleKeys[load], 'key')} of 1 kB below ${safeText(prefix)}, reads the memory of the first endpoint, then removes them.`,
-        'The keys have leases, which take memory too. So the result is higher than that of etcdctl.',
+        'The keys have leases, which take memory too. So the result is higher than etcdctl reports.',
         `Other clients wait longer meanwhile. Each database keeps about ${byteSize(bytes)} of history until the next compaction.`,
       ],
       undo: `These keys are removed, and no others. If etcdscope is killed, they expire within ${formatAge(keysLastMs(datascaleMaxMs(load)))}.`,

@@ -178,7 +178,7 @@ test('a resumed copy finds its leases, and restores what has expired or never ha
   assert.equal(await leaseOf('a'), await leaseOf('b'));
 });
 
-test('make-mirror --rev keeps leases, also those of an earlier run', async (t) => {
+test('make-mirror --rev keeps leases, also the leases of an earlier run', async (t) => {
   if (!haveEtcd(t, '3.6')) {
     return;
   }
