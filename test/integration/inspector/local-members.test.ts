@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { emptyFolder } from '../../support/empty-folder.js';
 import { openMembers } from '../../support/program/open-members.js';
-import { childrenOf, openShell, type Shell, temporaryDataGone } from '../../support/program/shell.js';
+import { membersOf, openShell, type Shell, temporaryDataGone } from '../../support/program/shell.js';
 
 async function confirmPlan(shell: Shell): Promise<void> {
   await shell.see('Type local to confirm');
@@ -27,7 +27,7 @@ test('N starts a second member next to a single local member', async (t) => {
   shell.type('N\r');
   await confirmPlan(shell);
   await shell.see(/local2 +(follower|leader)/u);
-  assert.equal(childrenOf(await shell.programPid()).length, 2);
+  assert.equal(membersOf(await shell.programPid()).length, 2);
   await quit(shell);
   await temporaryDataGone(shell.directory);
 });

@@ -4,11 +4,17 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { temporaryDirectory } from '../../support/node-core/temporary-backend.js';
 import { openMembers } from '../../support/program/open-members.js';
-import { childrenOf, gone, temporaryData, temporaryDataGone } from '../../support/program/shell.js';
+import {
+  childrenOf,
+  gone,
+  membersOf,
+  temporaryData,
+  temporaryDataGone,
+} from '../../support/program/shell.js';
 
 test('a local cluster of three shows the loss of a member, and ends without a trace', async (t) => {
   const shell = await openMembers(t);
-  const members = childrenOf(await shell.programPid());
+  const members = membersOf(await shell.programPid());
   assert.equal(members.length, 3);
   const [first = 0] = members;
   process.kill(first, 'SIGKILL');
@@ -29,7 +35,7 @@ test('variables for another etcd in the shell do not change a local cluster', as
     ETCD_CONFIG_FILE: join(other, 'missing.yaml'),
   });
   await shell.see(/local1.*local2.*local3/su);
-  const members = childrenOf(await shell.programPid());
+  const members = membersOf(await shell.programPid());
   assert.equal(members.length, 3);
   for (const pid of members) {
     assert.doesNotMatch(readFileSync(`/proc/${pid}/environ`, 'utf8'), /(^|\0)ETCD_/u);
@@ -68,7 +74,7 @@ test('members are killed, started, paused and cut off from the Members pane', as
 test('a cluster whose inspector is killed leaves nothing behind, not even a paused or a stopped member', async (t) => {
   const shell = await openMembers(t);
   const program = await shell.programPid();
-  const members = childrenOf(program);
+  const members = membersOf(program);
   shell.type(' ');
   await shell.see(/✖ local1 +paused/u);
   shell.type('js');

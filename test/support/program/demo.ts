@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { childrenOf, openShell, type Shell, temporaryData } from './shell.js';
+import { membersOf, openShell, type Shell, temporaryData } from './shell.js';
 
 /** Opens the demo and waits until its tree is loaded. */
 export async function openDemo(t: TestContext): Promise<Shell> {
@@ -10,9 +10,9 @@ export async function openDemo(t: TestContext): Promise<Shell> {
   return shell;
 }
 
-/** Returns the process of the demo's member, which must be the inspector's only child. */
+/** Returns the process of the demo's member, which must be the only member. */
 export async function memberPid(shell: Shell): Promise<number> {
-  const [member = 0, ...others] = childrenOf(await shell.programPid());
+  const [member = 0, ...others] = membersOf(await shell.programPid());
   assert.notEqual(member, 0);
   assert.deepEqual(others, []);
   assert.equal(temporaryData(shell.directory).length, 1);

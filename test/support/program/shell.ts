@@ -82,6 +82,19 @@ export function childrenOf(pid: number): readonly number[] {
   }
 }
 
+/** Returns the children that are local members. Other children come and go, such as the reader of a WAL. */
+export function membersOf(pid: number): readonly number[] {
+  return childrenOf(pid).filter((child) => readVariables(child).includes('ETCDSCOPE_NODE_LIFETIME=stdin'));
+}
+
+function readVariables(pid: number): readonly string[] {
+  try {
+    return readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0');
+  } catch {
+    return [];
+  }
+}
+
 export async function gone(pid: number): Promise<void> {
   await eventually(`process ${pid} is gone`, () => !existsSync(`/proc/${pid}`));
 }
