@@ -1,6 +1,6 @@
 /** Lets a connection fall back on what this host's data directory and earlier runs know about the cluster. */
 
-import type { ConnectOptions, UserCredentials } from '../../etcd/connect/options.js';
+import { type ConnectOptions, type UserCredentials, usesVerifiedTls } from '../../etcd/connect/options.js';
 import type { Resolved } from '../../etcd/connect/resolve-connection.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMembers } from '../../etcd/distributions/known-members.js';
@@ -82,7 +82,7 @@ export async function hasStartFault(
 
 /** Without verified TLS, a guessed address could be any server, which must not get a password. */
 const canGuessMembers = ({ user, endpoints, tls }: ConnectOptions): boolean =>
-  user === undefined || (tls?.skipVerify !== true && endpoints.every((url) => url.startsWith('https:')));
+  user === undefined || endpoints.every((url) => usesVerifiedTls(url, { tls }));
 
 /** Sets the user of options that `addHostKnowledge` has returned. */
 export function withUser(options: ConnectOptions, user: UserCredentials): ConnectOptions {

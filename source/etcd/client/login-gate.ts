@@ -1,6 +1,5 @@
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
-import { parseEndpointUrl } from '../connect/endpoint.js';
-import type { ConnectOptions } from '../connect/options.js';
+import { type ConnectOptions, usesVerifiedTls } from '../connect/options.js';
 import type { Endpoint } from './api.js';
 import { type ListedMember, normalizeUrl } from './cluster-vote.js';
 import type { ClientEnvironment } from './environment.js';
@@ -40,9 +39,8 @@ export class LoginGate {
   /** False if the endpoint may be used without asking `findRefusal`. */
   guards(endpoint: Endpoint): boolean {
     const { user, tls, endpoints, otherMembers = [], socketPath } = this.#parts.options;
-    const isVerified = parseEndpointUrl(endpoint)?.secure === true && tls?.skipVerify !== true;
     const isNamed = socketPath !== undefined || includesUrl([...endpoints, ...otherMembers], endpoint);
-    return user !== undefined && !isVerified && !isNamed;
+    return user !== undefined && !usesVerifiedTls(endpoint, { tls }) && !isNamed;
   }
 
   /** Returns the reason why a guarded endpoint must not be used. It sends credentials only to the named endpoints. */

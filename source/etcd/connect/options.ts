@@ -1,5 +1,6 @@
 import type { CommandFlags } from '../../messages/command-flags.js';
 import type { KnownMembers } from '../distributions/known-members.js';
+import { parseEndpointUrl } from './endpoint.js';
 
 /** The options of a connection, after flags, variables and files were read. */
 export interface ConnectOptions {
@@ -65,3 +66,7 @@ export function localConnection(...endpoints: readonly string[]): ConnectOptions
     keepaliveTimeoutMs: 6_000,
   };
 }
+
+/** Only verified TLS proves which server is at an address that the operator has not named, and so lets a password go there. */
+export const usesVerifiedTls = (url: string, { tls }: Pick<ConnectOptions, 'tls'>): boolean =>
+  parseEndpointUrl(url)?.secure === true && tls?.skipVerify !== true;

@@ -4,7 +4,7 @@ import type { EtcdClient } from '../../../etcd/client/api.js';
 import { createEtcdClient } from '../../../etcd/client/client.js';
 import { systemEnvironment } from '../../../etcd/client/environment.js';
 import { findProbeKey } from '../../../etcd/client/probe-key.js';
-import type { ConnectOptions } from '../../../etcd/connect/options.js';
+import { type ConnectOptions, usesVerifiedTls } from '../../../etcd/connect/options.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import { readRescues } from '../../../etcd/identity/rescue-record.js';
 import type { HostFiles } from '../../../host/host-files.js';
@@ -140,9 +140,8 @@ async function openClient(
   // Anybody may have the address of a former member by now.
   const asked = members.filter((each) => each.isWithheld !== true && hasResponded(each));
   const trusted = [...options.endpoints, ...asked.flatMap((each) => each.endpoint ?? [])];
-  const isVerified = isSecure(endpoint) && options.tls?.skipVerify !== true;
   const alone = { ...options, endpoints: [endpoint], otherMembers: undefined, readKnownMembers: undefined };
-  if (options.user === undefined || isVerified || sharesUrl([endpoint], trusted)) {
+  if (options.user === undefined || usesVerifiedTls(endpoint, options) || sharesUrl([endpoint], trusted)) {
     return { known: true, value: createEtcdClient(alone, systemEnvironment) };
   }
   // A member that lost its data has lost the users too, so it needs no login.
