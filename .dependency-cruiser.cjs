@@ -142,6 +142,11 @@ module.exports = {
       { path: '^source/base/credentials/urls\\.ts$' },
     ),
     forbid(
+      'output is escaped: write it with the functions of output/write.ts',
+      { path: '^source/', pathNot: '^source/commands/shared/(output/write|ask-line)\\.ts$' },
+      { path: '^source/commands/shared/output/unwrap-stream\\.ts$' },
+    ),
+    forbid(
       'pure folders do no I/O',
       {
         path: [

@@ -2,7 +2,6 @@
 
 import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { jsonGateway } from './api/gateway/gateway.js';
 import { controlAccess } from './api/http/access.js';
@@ -17,7 +16,7 @@ import { loadTokenScheme } from './config/auth-token.js';
 import { ConfigError } from './config/errors.js';
 import { helpText } from './config/help.js';
 import { loadSettings } from './config/load-settings.js';
-import { openLogOutputs } from './config/log-outputs.js';
+import { type LogStreams, openLogOutputs } from './config/log-outputs.js';
 import { createLogger } from './config/logger.js';
 import { buildNodeConfig, type NodeConfig } from './config/node-config.js';
 import { openTls } from './config/open-tls.js';
@@ -46,10 +45,7 @@ import { waitForAbort } from './shared/wait-for-abort.js';
 import { saveOrigin } from './storage/import/data-origin.js';
 
 /** Output streams of a member, and the signal that stops it. */
-export interface NodeIo {
-  readonly stdout: Writable;
-  /** Receives log lines, and the message of a failure. */
-  readonly stderr: Writable;
+export interface NodeIo extends LogStreams {
   /** Stops the member when it is aborted. */
   readonly signal: AbortSignal;
   /** Finds members by DNS. The default is this host's resolver. */

@@ -1,5 +1,4 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
-import type { Writable } from 'node:stream';
 import { errorMessage } from '../shared/error-message.js';
 import { ConfigError } from './errors.js';
 
@@ -11,8 +10,8 @@ export interface LogOutputs {
 
 /** The output streams of this process. */
 export interface LogStreams {
-  readonly stdout: Writable;
-  readonly stderr: Writable;
+  readonly stdout: Pick<LogOutputs, 'write'>;
+  readonly stderr: Pick<LogOutputs, 'write'>;
 }
 
 const journal = 'systemd/journal';
@@ -29,9 +28,9 @@ export function openLogOutputs(names: readonly string[], streams: LogStreams): L
       case 'default':
       case 'stderr':
       case journal:
-        return (line: string) => void streams.stderr.write(line);
+        return (line: string) => streams.stderr.write(line);
       case 'stdout':
-        return (line: string) => void streams.stdout.write(line);
+        return (line: string) => streams.stdout.write(line);
       default: {
         const file = openFile(name);
         files.push(file);

@@ -1,7 +1,7 @@
 /** Writes the debug log: one event a line, as `TIME etcdscope[PID] EVENT name=value …`. */
 
 import { maskQuote } from '../credentials/mask-text.js';
-import { safeText } from '../text/safe-text.js';
+import { escapeRow, safeText } from '../text/safe-text.js';
 import { programVersion } from '../version.js';
 import { BoundedFile, type BoundedFileOptions } from './bounded-file.js';
 import type { DebugFields, DebugLog } from './debug-log.js';
@@ -68,7 +68,7 @@ function formatLine(name: string, fields: DebugFields): string {
   const pairs = Object.entries(fields).flatMap(([field, value]) =>
     value === undefined ? [] : ` ${field}=${formatValue(String(value))}`,
   );
-  return `${new Date().toISOString()} etcdscope[${process.pid}] ${name}${pairs.join('')}\n`;
+  return `${new Date().toISOString()} etcdscope[${process.pid}] ${escapeRow(name + pairs.join(''))}\n`;
 }
 
 function formatValue(value: string): string {

@@ -1,7 +1,8 @@
 import { graphemes } from './graphemes.js';
+import { escapeRow } from './safe-text.js';
 import { stringWidth } from './string-width.cjs';
 
-/** Measures, cuts and wraps text. Widths are in terminal cells. Texts must be safe (`safeText`). */
+/** Measures, cuts and wraps text. Widths are in terminal cells. */
 
 /**
  * Texts whose every UTF-16 unit takes exactly one cell: ASCII, borders, bars and the symbols of this program.
@@ -18,9 +19,9 @@ function findListedWidth(text: string): number | undefined {
   return oneCellEach.test(widened) ? widened.length : undefined;
 }
 
-/** The width of a text in cells. CJK characters and emoji take two. */
+/** The width of a text in cells. CJK characters and emoji take two, and a control character takes the cells of its escape. */
 export function cellWidth(text: string): number {
-  return oneCellEach.test(text) ? text.length : (findListedWidth(text) ?? stringWidth(text));
+  return oneCellEach.test(text) ? text.length : (findListedWidth(text) ?? stringWidth(escapeRow(text)));
 }
 
 function takeGraphemes(parts: readonly string[], width: number): readonly string[] {

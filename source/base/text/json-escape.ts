@@ -1,7 +1,7 @@
-import { invisible, marksMax } from './safe-text.js';
+import { forbidden } from './safe-text.js';
 
 /** Valid in JSON, but unsafe on a terminal. JSON text has newlines only in its layout, so they stay. */
-const unsafe = new RegExp(`(?!\\n)(?:${invisible.source})|[\\p{Mn}\\p{Mc}]{${marksMax + 1},}`, 'gu');
+const unsafe = new RegExp(`(?!\\n)(?:${forbidden.source})`, 'gu');
 const plainAscii = /^[\x20-\x7e\n]*$/u;
 
 /** Makes JSON text safe to print on a terminal. It still parses to the same value. */

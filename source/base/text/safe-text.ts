@@ -1,6 +1,6 @@
 /**
- * Makes text from a cluster safe for a terminal. All of it is hostile: keys, values, member names, error
- * texts. Safe text cannot move the cursor, and cannot reorder, hide or imitate the text next to it.
+ * Escapes the characters that can move a terminal's cursor, or reorder, hide or imitate the text next to them. Every
+ * exit of the program applies `escapeLines` or `escapeRow`. Neither changes text that is already escaped.
  */
 
 /** Characters that must be escaped: they control the terminal, are invisible, or are not valid characters. */
@@ -10,7 +10,11 @@ const combining = /[\p{Mn}\p{Mc}]/u;
 const plainAscii = /^[\x20-\x7e]*$/;
 
 /** The maximum number of combining marks on one character. More of them would reach into other rows. */
-export const marksMax = 3;
+const marksMax = 3;
+
+/** Text that no exit lets pass. JSON and YAML write it with their own escapes, so that the exits leave them valid. */
+export const forbidden = new RegExp(`${invisible.source}|${combining.source}{${marksMax + 1},}`, 'u');
+const everyForbidden = new RegExp(forbidden, 'gu');
 
 const namedEscapes: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
 
@@ -106,10 +110,27 @@ function renderBytes(bytes: Uint8Array, render: (text: string) => string): strin
   return out;
 }
 
+const escapeForbidden = (text: string): string =>
+  text.replace(everyForbidden, (found) => Array.from(found, escapeCharacter).join(''));
+
+// The two patterns skip ASCII, borders and bars, because a search by Unicode properties is many times slower.
+const unusualInLines = /[^\n\t\x20-\x7e\u2500-\u25fc]+/g;
+const unusualInRow = /[^\x20-\x7e\u2500-\u25fc]+/g;
+
+/** The check at an exit for text of several lines. Line feeds and tabs stay. */
+export function escapeLines(input: string | Uint8Array): string {
+  return typeof input === 'string'
+    ? input.replace(unusualInLines, escapeForbidden)
+    : renderBytes(input, escapeLines);
+}
+
+/** The check at an exit for text that must stay in its row or cell. */
+export const escapeRow = (text: string): string => text.replace(unusualInRow, escapeForbidden);
+
 /**
- * Makes text safe to print on a terminal. Control and escape characters, bidi overrides, invisible characters
+ * Formats a name or bytes as part of one line. Control and escape characters, bidi overrides, invisible characters
  * and bytes that are not UTF-8 become visible escapes, such as `\n`, `\x1b`, `\u{202e}`, and `\xff` for a
- * byte.
+ * byte. Use it in a command's sentence, where the exit cannot tell a name's line feed from the program's.
  */
 export function safeText(input: string | Uint8Array): string {
   return typeof input === 'string' ? safeString(input) : renderBytes(input, safeString);

@@ -11,6 +11,7 @@ import { ExitError } from '../etcdctl/exit-error.js';
 import { type Command, type Invocation, UsageError } from '../shared/command.js';
 import { parseCountFlag } from '../shared/numbers.js';
 import { etcdctlFormatFlag } from '../shared/output/format.js';
+import { writeWithoutWaiting } from '../shared/output/write.js';
 import { describeEntry, runAsEtcdctl } from './run-as-etcdctl.js';
 import { runWithPlan } from './run-with-plan.js';
 
@@ -31,7 +32,7 @@ export const lockCommand: Command = {
     const happens = `The command waits for the lock, and holds it until ${until}.`;
     return joinQueue('lock', 'Lock', happens, ttl, invocation).catch((error: unknown) => {
       if (error instanceof ExitError && !invocation.io.signal.aborted) {
-        invocation.io.stderr.write(`etcdscope: ${safeText(error.message)}\n`);
+        writeWithoutWaiting(invocation.io.stderr, `etcdscope: ${safeText(error.message)}\n`);
         return error.exitCode;
       }
       throw error;

@@ -5,7 +5,7 @@ import type { Json } from '../../base/text/json-output.js';
 import { createKeyViews } from '../read/get-printer.js';
 import type { Invocation } from '../shared/command.js';
 import { formatFlag, hasEtcdctlFormat } from '../shared/output/format.js';
-import { write } from '../shared/output/write.js';
+import { writeExact } from '../shared/output/write.js';
 
 /** Returns the output of `--prev-kv`: the keys that a run has replaced or deleted, as `get` prints them. */
 export function viewPreviousKeys(
@@ -25,7 +25,7 @@ export function viewPreviousKeys(
     masked: () => kvs.map(views.masked),
     printText: async () => {
       if (invocation.flags.get(formatFlag.name) !== 'json' && !hasEtcdctlFormat(invocation.flags)) {
-        await write(invocation.io.stdout, Buffer.concat(kvs.flatMap(views.text)));
+        await writeExact(invocation.io.stdout, Buffer.concat(kvs.flatMap(views.text)));
       }
     },
   };

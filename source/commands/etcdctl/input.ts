@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import { Writable } from 'node:stream';
 import type { CommandIo } from '../shared/command.js';
+import { writeWithoutWaiting } from '../shared/output/write.js';
 import { ExitError, exitCodes } from './exit-error.js';
 import { writeText } from './printers/output.js';
 
@@ -72,12 +73,12 @@ export async function askPassword(prompt: string, io: CommandIo): Promise<string
   reader.once('close', () => closed.abort());
   try {
     const answer = reader.question('', { signal: AbortSignal.any([io.signal, closed.signal]) });
-    io.stdout.write(prompt.replace(/\p{C}/gu, '?'));
+    writeWithoutWaiting(io.stdout, prompt.replace(/\p{C}/gu, '?'));
     return await answer;
   } catch {
     throw new ExitError(exitCodes.error, 'no password was given, so nothing was sent');
   } finally {
     reader.close();
-    io.stdout.write('\n');
+    writeWithoutWaiting(io.stdout, '\n');
   }
 }

@@ -63,7 +63,6 @@ export function parseGetRequest(
       withLabels: flags.has('show-labels'),
       labelColumns: repeated?.get('label-columns')?.flatMap((names) => names.split(',')) ?? [],
       withKind: flags.has('show-kind'),
-      isTerminal: io.stdout.isTTY === true,
       withTitles: !flags.has('no-headers'),
       showsSecrets: flags.has('show-secrets'),
       showsManagedFields: showsManagedFields(flags),

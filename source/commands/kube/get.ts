@@ -15,12 +15,12 @@ import { type Invocation, UsageError } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 import { writeHint } from '../shared/output/hint.js';
 import { maskedHint } from '../shared/output/stored-value.js';
-import { linesText, write } from '../shared/output/write.js';
+import { linesText } from '../shared/output/write.js';
 import { confirmCost } from '../shared/read-cost.js';
 import { type GetRequest, parseGetRequest, planReading } from './get-request.js';
 import { withDecryptedObjects } from './open-objects.js';
 import { addKubeFlags, formatRollback, isOneObject } from './past/object-command.js';
-import { createPrinter, type ObjectPrinter } from './printers.js';
+import { createPrinter, type ObjectPrinter, writePrinted } from './printers.js';
 import {
   describeUnchecked,
   type ReadObject,
@@ -156,7 +156,7 @@ class Listing {
     }
     const ignoresMissing = flags.has('ignore-not-found');
     const reportsEmpty = missing.length === 0 && !ignoresMissing;
-    await write(io.stdout, this.#printed === 0 && !reportsEmpty ? '' : this.#endOf(printer));
+    await writePrinted(io.stdout, printer, this.#printed === 0 && !reportsEmpty ? '' : this.#endOf(printer));
     await this.#report(ranges, reportsEmpty && !isElsewhere);
     if (missing.length > 0 && !ignoresMissing) {
       throw new ExpectedError(missing.map(({ range }) => describeMissing(range)).join('; '));
@@ -222,7 +222,7 @@ class Listing {
       }
     }
     this.#printed += objects.length;
-    await write(this.#invocation.io.stdout, printer.print(objects));
+    await writePrinted(this.#invocation.io.stdout, printer, printer.print(objects));
   }
 
   #endOf(printer: ObjectPrinter): string {

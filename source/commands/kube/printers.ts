@@ -11,7 +11,9 @@ import { toServedObject } from '../../kubernetes/objects/served-form.js';
 import { isOfNetworkPlugin } from '../../kubernetes/objects/tables/network-plugins.js';
 import { formatLabels } from '../../kubernetes/objects/tables/selector-text.js';
 import { type Cell, type ObjectTable, tableOf } from '../../kubernetes/objects/tables/table.js';
+import type { OutputStream } from '../shared/command.js';
 import { kubectlStyle, TableWriter } from '../shared/output/table.js';
+import { write, writeExact } from '../shared/output/write.js';
 import type { OutputForm } from './output-form.js';
 import type { ReadObject } from './read-objects.js';
 
@@ -25,7 +27,6 @@ export interface PrintOptions {
   /** Rows name their kind, also if there is only one. */
   readonly withKind: boolean;
   readonly withTitles: boolean;
-  readonly isTerminal: boolean;
   readonly showsSecrets: boolean;
   readonly showsManagedFields: boolean;
   /** The number of rows that are buffered and aligned together. */
@@ -33,8 +34,10 @@ export interface PrintOptions {
   readonly nowMs: () => number;
 }
 
-/** Turns objects into text that is safe on a terminal. Objects come in batches, kind by kind. */
+/** Turns objects into text. Objects come in batches, kind by kind. */
 export interface ObjectPrinter {
+  /** True if a pipe or a file gets the text without escapes. */
+  readonly isExact?: true;
   /** The fields that it reads of objects of a kind; undefined: all. */
   selectionOf(kind: ObjectKind): FieldSelection | undefined;
   /** Returns the text that is ready. Rows may wait for others. */
@@ -42,6 +45,12 @@ export interface ObjectPrinter {
   /** Rows that still wait, and what follows the last object. */
   end(): string;
 }
+
+export const writePrinted = (
+  stream: OutputStream,
+  { isExact }: ObjectPrinter,
+  text: string,
+): Promise<void> => (isExact ? writeExact(stream, text) : write(stream, text));
 
 /** The grouping of the output: a single object, a list, or a sequence without an end. */
 export type Arrangement = 'one' | 'list' | 'stream';
@@ -261,8 +270,6 @@ function createTemplatePrinter(
   fill: JsonPathTemplate,
   arrangement: Arrangement,
 ): ObjectPrinter {
-  const showValue = (text: string): string =>
-    options.isTerminal ? text.replace(/[^\n]+/gu, (line) => safeText(line)) : text;
   const items: KubeTree[] = [];
   const list = new Map<string, KubeTree>([
     ['apiVersion', 'v1'],
@@ -271,18 +278,19 @@ function createTemplatePrinter(
     ['metadata', new Map([['resourceVersion', '']])],
   ]);
   return {
+    isExact: true,
     selectionOf: () => undefined,
     print(objects) {
       const trees = objects.map((each) => toShownTree(each, { ...options, showsManagedFields: true }));
       if (arrangement !== 'list') {
-        return trees.map((tree) => fill(tree, showValue)).join('');
+        return trees.map((tree) => fill(tree)).join('');
       }
       for (const tree of trees) {
         items.push(tree);
       }
       return '';
     },
-    end: () => (arrangement === 'list' ? fill(list, showValue) : ''),
+    end: () => (arrangement === 'list' ? fill(list) : ''),
   };
 }
 

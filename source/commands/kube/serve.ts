@@ -20,7 +20,7 @@ import { serveApi } from '../../kubernetes/serve/serve.js';
 import { findSudo } from '../../local/find-sudo.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { parseCountFlag } from '../shared/numbers.js';
-import { write } from '../shared/output/write.js';
+import { write, writeExact, writeWithoutWaiting } from '../shared/output/write.js';
 import { type OpenObjects, withDecryptedObjects } from './open-objects.js';
 
 const portMax = 65_535;
@@ -58,14 +58,14 @@ export async function runServe(invocation: Invocation, operands: readonly string
     );
     const file = typeof wanted === 'string' ? path.resolve(wanted) : temporaryFile(api.url);
     const stopListening = source.onDiscontinuity((found) => {
-      io.stderr.write(`${describeDiscontinuity(found)}; clients are told to list again\n`);
+      writeWithoutWaiting(io.stderr, `${describeDiscontinuity(found)}; clients are told to list again\n`);
     });
     let isWritten = false;
     try {
       const options = typeof wanted === 'string' ? {} : { advice: writableAdvice };
       const isReadable = await writeCallerFile(file, 'replace', [api.kubeconfig], findSudo(io.env), options);
       isWritten = true;
-      await write(io.stdout, `export KUBECONFIG=${file}\n`);
+      await writeExact(io.stdout, `export KUBECONFIG=${file}\n`);
       await write(io.stderr, isReadable ? '' : rootOnlyNotice);
       await write(
         io.stderr,

@@ -10,7 +10,7 @@ import { queueMessages } from '../shared/message-queue.js';
 import { writeHint } from '../shared/output/hint.js';
 import { write } from '../shared/output/write.js';
 import { type GetRequest, type KindReading, planReading } from './get-request.js';
-import { createPrinter, type ObjectPrinter } from './printers.js';
+import { createPrinter, type ObjectPrinter, writePrinted } from './printers.js';
 import {
   describeUnchecked,
   dropExceptions,
@@ -40,8 +40,9 @@ export async function watchObjects(
     const changed = changes.flatMap((change) =>
       readChange(change, range, reading, request.isOnlyUnhealthy, unchecked),
     );
-    await write(
+    await writePrinted(
       io.stdout,
+      printer,
       printer.print(await dropExceptions(source, changed, reading.selectors, io.signal)),
     );
     await write(io.stderr, changes.map((change) => describeBareDeletion(change, source, range)).join(''));
@@ -87,7 +88,7 @@ async function printAll(
   const unchecked = new UnreadableTally();
   for await (const page of readPages(source, range, selection, selectors, unchecked, signal)) {
     ({ revision } = page);
-    await write(stdout, printer.print(page.objects));
+    await writePrinted(stdout, printer, printer.print(page.objects));
   }
   await write(stderr, uncheckedText(unchecked));
   return revision;

@@ -8,10 +8,10 @@ import { explainError } from '../../base/errors/explain-error.js';
 import { cutWord, listenFailureCode } from '../../local/cluster/member-process.js';
 import { removeTemporaryData } from '../../local/temporary-data.js';
 import { exampleSection, exitCodeSection, flagSection } from '../program/help.js';
-import type { Command, CommandIo, FlagSpec, Invocation } from '../shared/command.js';
+import type { Command, CommandIo, FlagSpec, Invocation, OutputStream } from '../shared/command.js';
 import type { FlagName } from '../shared/flag-name.js';
 import { debugFlag } from '../shared/information-flags.js';
-import { write } from '../shared/output/write.js';
+import { write, writeExact } from '../shared/output/write.js';
 import { createConfirm } from './confirm-new-data.js';
 
 /** `etcdscope node`: a member in the foreground, with etcd's own flags. */
@@ -92,6 +92,11 @@ async function runNodeCommand({ rest, io }: Invocation): Promise<number> {
   }
 }
 
+/** A collector of logs gets the exact lines, which are JSON. A failed write stops the member through its signal. */
+const openLog = (stream: OutputStream) => ({
+  write: (text: string) => void writeExact(stream, text).catch(() => undefined),
+});
+
 async function runBundledServer(
   rest: readonly string[],
   io: CommandIo,
@@ -101,9 +106,9 @@ async function runBundledServer(
   // The server's code is loaded only here, so that other commands start fast.
   const { runNode } = await import('../../../node-core/main.js');
   const code = await runNode(rest, io.env, {
-    stderr: io.stderr,
+    stderr: openLog(io.stderr),
     listenFailureCode: io.env['ETCDSCOPE_NODE_LIFETIME'] === 'stdin' ? listenFailureCode : undefined,
-    stdout: io.stdout,
+    stdout: openLog(io.stdout),
     signal,
     links,
     explain: explainError,

@@ -18,7 +18,7 @@ import type { Command, CommandIo, Invocation } from '../shared/command.js';
 import { identityFlag } from '../shared/file-flag.js';
 import { keyringFlags } from '../shared/keyring-flags.js';
 import { formatFlag } from '../shared/output/format.js';
-import { write } from '../shared/output/write.js';
+import { writeExact } from '../shared/output/write.js';
 import { backupsFlag, guessesFlag } from '../shared/salvage-flags.js';
 
 export const openCommand: Command = {
@@ -70,7 +70,7 @@ async function serveForParent(path: string, socket: string, io: CommandIo): Prom
   // The readers of damaged files know only the path of a copy.
   const rename = (_: string, value: unknown) =>
     typeof value === 'string' && name !== path ? value.replaceAll(path, () => name) : value;
-  const report = (message: FileServerReport) => write(io.stdout, `${JSON.stringify(message, rename)}\n`);
+  const report = (message: FileServerReport) => writeExact(io.stdout, `${JSON.stringify(message, rename)}\n`);
   const stop = new AbortController();
   io.signal.addEventListener('abort', () => stop.abort(), { once: true });
   io.stdin.once('close', () => stop.abort());

@@ -1,4 +1,3 @@
-import type { Writable } from 'node:stream';
 import type { RangeResponse } from '../../../proto/generated/etcdserverpb.js';
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';
@@ -17,7 +16,7 @@ import { maskSecrets } from '../../kubernetes/codec/mask.js';
 import { TooLargeError } from '../../kubernetes/codec/print-lines.js';
 import { yamlText } from '../../kubernetes/codec/print-yaml.js';
 import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
-import type { Invocation } from '../shared/command.js';
+import type { Invocation, OutputStream } from '../shared/command.js';
 import { formatFlag, hasEtcdctlFormat } from '../shared/output/format.js';
 import { createPrinter, type ListPrinter, type Printer } from '../shared/output/printer.js';
 import { maskedHint, printValue, showsManagedFields, type ValueForm } from '../shared/output/stored-value.js';
@@ -81,7 +80,7 @@ export class KeyPrinter {
   #list: ListPrinter<KeyValue> | undefined;
   #printed = 0;
   /** Set until the note is written, if a person reads stderr while stored bytes go into a pipe. */
-  #noteTarget: Writable | undefined;
+  #noteTarget: OutputStream | undefined;
 
   constructor({ flags, io }: Pick<Invocation, 'flags' | 'io'>, past: PrintedPast) {
     this.#past = past;
@@ -89,7 +88,7 @@ export class KeyPrinter {
     this.#options = parsePrintOptions({ flags, io });
     this.#kept = hasEtcdctlFormat(flags) ? [] : undefined;
     const isRaw = io.stdout.isTTY !== true && !flags.has(formatFlag.name) && !flags.has('hex');
-    this.#noteTarget = isRaw && 'isTTY' in io.stderr && io.stderr.isTTY === true ? io.stderr : undefined;
+    this.#noteTarget = isRaw && io.stderr.isTTY === true ? io.stderr : undefined;
   }
 
   /** False if the write-ahead log has lacked some keys. */
@@ -142,7 +141,7 @@ export class KeyPrinter {
     this.#list ??= await this.#printer.beginList<KeyValue>({
       name: 'kvs',
       json: (kv) => maskedJson(kv, options, this.remarks),
-      text: createTextView(options, this.remarks),
+      text: { exact: createTextView(options, this.remarks) },
       table: {
         columns: options.keysOnly ? columns : [...columns, rightAligned('SIZE'), 'VALUE'],
         row: (kv) => tableRow(kv, options),

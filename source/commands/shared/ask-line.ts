@@ -1,6 +1,8 @@
 import { createInterface } from 'node:readline/promises';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { escapeLines } from '../../base/text/safe-text.js';
 import type { CommandIo } from './command.js';
+import { unwrapStream } from './output/unwrap-stream.js';
 import { write } from './output/write.js';
 
 /**
@@ -9,12 +11,14 @@ import { write } from './output/write.js';
  * @throws Error with that message; the signal's reason when the command is stopped
  */
 export async function askLine(question: string, declined: string, io: CommandIo): Promise<string> {
-  const prompt = createInterface({ input: io.stdin, output: io.stderr });
+  const prompt = createInterface({ input: io.stdin, output: unwrapStream(io.stderr) });
   // readline leaves a question pending when its input ends.
   const closed = new AbortController();
   prompt.once('close', () => closed.abort());
   try {
-    return await prompt.question(question, { signal: AbortSignal.any([io.signal, closed.signal]) });
+    return await prompt.question(escapeLines(question), {
+      signal: AbortSignal.any([io.signal, closed.signal]),
+    });
   } catch (error) {
     if (io.signal.aborted) {
       throw error;

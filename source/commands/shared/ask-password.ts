@@ -2,6 +2,7 @@ import { Writable } from 'node:stream';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { CommandIo } from './command.js';
+import { writeWithoutWaiting } from './output/write.js';
 
 /** Echo is off before the prompt appears. */
 export async function askPassword(
@@ -15,7 +16,7 @@ export async function askPassword(
   const prompt = createInterface({ input: io.stdin, output: silent, terminal: true });
   try {
     const answer = prompt.question('', { signal: io.signal });
-    io.stderr.write(question);
+    writeWithoutWaiting(io.stderr, question);
     return await answer;
   } catch (error) {
     if (io.signal.aborted) {
@@ -24,7 +25,7 @@ export async function askPassword(
     throw new ExpectedError(`no password was given for ${safeText(user)}, so nothing was sent`);
   } finally {
     prompt.close();
-    io.stderr.write('\n');
+    writeWithoutWaiting(io.stderr, '\n');
   }
 }
 

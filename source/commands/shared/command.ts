@@ -45,11 +45,18 @@ export interface FlagValues extends Iterable<[string, string | boolean]> {
   readonly get: (name: FlagName) => string | boolean | undefined;
 }
 
+/** A `Writable` whose methods are hidden, so that only the functions of `output/write.ts` can write to it. */
+export interface OutputStream extends Pick<Writable, 'writable'> {
+  readonly isTTY?: boolean;
+  readonly columns?: number;
+  readonly rows?: number;
+}
+
 /** The I/O of a command: everything that it reads, writes or waits for. */
 export interface CommandIo {
   readonly stdin: Readable & { readonly isTTY?: boolean };
-  readonly stdout: Writable & { readonly isTTY?: boolean; readonly columns?: number; readonly rows?: number };
-  readonly stderr: Writable & { readonly columns?: number };
+  readonly stdout: OutputStream;
+  readonly stderr: OutputStream;
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Fires when the operator asks the command to stop (Ctrl-C, SIGTERM, SIGHUP, a closed pipe). */
   readonly signal: AbortSignal;

@@ -1,9 +1,11 @@
 import { byteSize } from '../../base/text/quantities.js';
-import { safeText } from '../../base/text/safe-text.js';
+import { escapeRow, safeText } from '../../base/text/safe-text.js';
 import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import type { CommandIo } from './command.js';
+import { type Control, writeWithoutWaiting } from './output/write.js';
 
 const everyMs = 200;
+const restartLine: Control = { control: '\r\x1b[K' };
 
 const screens = new WeakSet<CommandIo>();
 
@@ -20,7 +22,7 @@ export class ProgressLine {
 
   constructor(io: CommandIo) {
     this.#io = io;
-    this.#isShown = 'isTTY' in io.stderr && io.stderr.isTTY === true;
+    this.#isShown = io.stderr.isTTY === true;
   }
 
   showBytes(what: string, done: number, all: number): void {
@@ -32,7 +34,7 @@ export class ProgressLine {
     const nowMs = this.#io.now();
     if (this.#isShown && !screens.has(this.#io) && nowMs - this.#shownAtMs >= everyMs) {
       this.#shownAtMs = nowMs;
-      this.#io.stderr.write(`\r\u001b[K${text}`);
+      writeWithoutWaiting(this.#io.stderr, [restartLine, escapeRow(text)]);
     }
   }
 
@@ -40,7 +42,7 @@ export class ProgressLine {
   announce(line: string): void {
     this.#io.screen?.showNote(safeText(line.trim()));
     if (!screens.has(this.#io)) {
-      this.#io.stderr.write(`${this.#isShown ? '\r\u001b[K' : ''}${line}\n`);
+      writeWithoutWaiting(this.#io.stderr, [this.#isShown ? restartLine : '', `${line}\n`]);
     }
   }
 
@@ -53,7 +55,7 @@ export class ProgressLine {
   /** Also erases a line that another instance has written. */
   erase(): void {
     if (this.#isShown && !screens.has(this.#io)) {
-      this.#io.stderr.write('\r\u001b[K');
+      writeWithoutWaiting(this.#io.stderr, [restartLine]);
     }
   }
 }

@@ -1,5 +1,6 @@
-import { type SuspendTerminal, Text, useApp, useInput, useIsScreenReaderEnabled, usePaste } from 'ink';
+import { type SuspendTerminal, useApp, useInput, useIsScreenReaderEnabled, usePaste } from 'ink';
 import { type ReactNode, useEffect, useMemo } from 'react';
+import { PlainLines } from '../components/line.js';
 import { CaretContext } from '../components/prompt.js';
 import { SkinContext } from '../components/skin-context.js';
 import { batchUpdates, StoreContext, useAppState } from '../components/use-app-state.js';
@@ -53,7 +54,7 @@ function dispatchInput(runtime: Runtime, { presses, isPaste }: Input): void {
 
 function SpokenScreen(): ReactNode {
   const state = useAppState((all) => all);
-  return <Text>{spokenLines(state).join('\n')}</Text>;
+  return <PlainLines lines={spokenLines(state)} />;
 }
 
 function SkinnedScreen({ environment }: Pick<AppProps, 'environment'>): ReactNode {

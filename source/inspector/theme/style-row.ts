@@ -1,5 +1,6 @@
 import { asciiText } from '../../base/text/ascii-text.js';
 import type { Row, Span } from '../../base/text/row.js';
+import { escapeRow } from '../../base/text/safe-text.js';
 import { hideValues } from '../../base/text/value-spans.js';
 import type { Skin, TextStyle } from './skin.js';
 
@@ -28,13 +29,14 @@ const showsOnBlanks = (style: TextStyle | undefined): boolean =>
   style?.underline === true || style?.inverse === true;
 
 /**
- * Applies a skin to a row. Spans that look the same are merged, because each change of style is more text
+ * Escapes a row, and applies a skin to it. Spans that look the same are merged, because each change of style is more text
  * to measure, compare and send to the terminal.
  */
 export function styleRow(row: Row, skin: Skin): readonly StyledText[] {
   const runs: StyledText[] = [];
   for (const part of skin.hidesValues ? hideValues(row) : row) {
-    const text = skin.inAscii ? asciiText(part.text) : part.text;
+    const escaped = escapeRow(part.text);
+    const text = skin.inAscii ? asciiText(escaped) : escaped;
     const style = styleOf(part, skin);
     const last = runs.at(-1);
     const isInvisible = text.trim() === '' && !showsOnBlanks(style) && !showsOnBlanks(last?.style);

@@ -1,4 +1,5 @@
 import { byteSize } from '../../base/text/quantities.js';
+import { escapeLines } from '../../base/text/safe-text.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { onExamined } from '../../messages/typed-command.js';
 
@@ -7,6 +8,9 @@ import { onExamined } from '../../messages/typed-command.js';
  * characters of base64.
  */
 export const clipboardBytesMax = 74_994;
+
+/** Control characters could act where the text is pasted, so they are copied as escapes. Line ends and tabs stay. */
+export const escapeForClipboard = (text: string): string => text.split('\r').map(escapeLines).join('\r');
 
 /**
  * Says why a text is not copied. It is never cut, because half a value in the clipboard looks like a whole

@@ -1,4 +1,4 @@
-import { invisible } from '../../base/text/safe-text.js';
+import { forbidden } from '../../base/text/safe-text.js';
 import { indentation, Lines, sortEntries } from './print-lines.js';
 import { isList, isMap, type KubeMap, type KubeTree } from './tree.js';
 
@@ -38,13 +38,14 @@ function escapeCharacter(character: string): string {
   return codePoint < 0x1_0000 ? `\\u${hex.padStart(4, '0')}` : `\\U${hex.padStart(8, '0')}`;
 }
 
-const escaped = new RegExp(`["\\\\]|${invisible.source}`, 'gu');
+const escaped = new RegExp(`["\\\\]|${forbidden.source}`, 'gu');
 
-const quoteText = (text: string): string => `"${text.replace(escaped, escapeCharacter)}"`;
+const quoteText = (text: string): string =>
+  `"${text.replace(escaped, (found) => Array.from(found, escapeCharacter).join(''))}"`;
 
 /** Prints text on one line, with quotes only if it needs them. */
 function lineText(text: string): string {
-  if (invisible.test(text) || otherThanText.some((pattern) => pattern.test(text))) {
+  if (forbidden.test(text) || otherThanText.some((pattern) => pattern.test(text))) {
     return quoteText(text);
   }
   return needsQuotes.test(text) ? `'${text.replaceAll("'", "''")}'` : text;
@@ -55,7 +56,7 @@ function lineText(text: string): string {
  * is quoted.
  */
 function isBlock(text: string): boolean {
-  return text.includes('\n') && !/ (?:\n|$)/.test(text) && !invisible.test(text.replaceAll('\n', ''));
+  return text.includes('\n') && !/ (?:\n|$)/.test(text) && !forbidden.test(text.replaceAll('\n', ''));
 }
 
 /**

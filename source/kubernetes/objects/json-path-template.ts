@@ -2,8 +2,7 @@ import { goJson } from '../codec/print-json.js';
 import { isList, isMap, type KubeTree } from '../codec/tree.js';
 import { type JsonPath, JsonPathError, parseJsonPath } from './json-path.js';
 
-/** Fills a template. `showValue` gets each text that comes from the tree, and none of the template's own. */
-export type JsonPathTemplate = (tree: KubeTree, showValue: (text: string) => string) => string;
+export type JsonPathTemplate = (tree: KubeTree) => string;
 
 type Part =
   | { readonly kind: 'text'; readonly text: string }
@@ -39,7 +38,7 @@ export function parseJsonPathTemplate(template: string): JsonPathTemplate {
       openRanges.push(part.body);
     }
   }
-  return (tree, showValue) => fill(top, tree, showValue);
+  return (tree) => fill(top, tree);
 }
 
 const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r' };
@@ -55,17 +54,15 @@ function parseAction(action: string): Part {
     : { kind: 'range', find: parseJsonPath(range), body: [] };
 }
 
-function fill(parts: readonly Part[], tree: KubeTree, showValue: (text: string) => string): string {
+function fill(parts: readonly Part[], tree: KubeTree): string {
   const texts = parts.map((part) => {
     if (part.kind === 'text') {
       return part.text;
     }
     const values = part.find(tree);
     return part.kind === 'range'
-      ? values.map((value) => fill(part.body, value, showValue)).join('')
-      : values
-          .map((value) => showValue(isMap(value) || isList(value) ? goJson(value) : String(value)))
-          .join(' ');
+      ? values.map((value) => fill(part.body, value)).join('')
+      : values.map((value) => (isMap(value) || isList(value) ? goJson(value) : String(value))).join(' ');
   });
   return texts.join('');
 }

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
+import { PassThrough } from 'node:stream';
 import { test } from 'node:test';
 import { parseGetRequest } from '../../../source/commands/kube/get-request.js';
-import { createPrinter } from '../../../source/commands/kube/printers.js';
+import { createPrinter, writePrinted } from '../../../source/commands/kube/printers.js';
 import { readObject } from '../../../source/commands/kube/read-objects.js';
 import { type Invocation, UsageError } from '../../../source/commands/shared/command.js';
 import { KindCatalog } from '../../../source/kubernetes/objects/catalog.js';
@@ -19,7 +20,10 @@ function print(template: string, kindName: string, data: object, isTTY: boolean)
   const kind = new KindCatalog().find(kindName.toLowerCase());
   assert.ok(kind);
   const read = readObject(kind, stored, undefined);
-  return createPrinter(request.print, 'one', false).print([read]);
+  const printer = createPrinter(request.print, 'one', false);
+  const stdout = Object.assign(new PassThrough(), { isTTY });
+  void writePrinted(stdout, printer, printer.print([read]));
+  return String(stdout.read() ?? '');
 }
 
 test('a template gives a pipe the exact value, and a terminal no control character but line feeds', () => {

@@ -1,12 +1,9 @@
-import type { Writable } from 'node:stream';
 import { type ByteString, fromBytes, toBytes } from '../../../base/bytes/byte-string.js';
-import { safeText } from '../../../base/text/safe-text.js';
-import { write } from '../../shared/output/write.js';
+import type { OutputStream } from '../../shared/command.js';
+import { writeExact } from '../../shared/output/write.js';
 
 /** Bytes in pieces, because a large response does not fit into one string. No piece ends inside a character. */
 export type Output = readonly ByteString[];
-
-type Stream = Writable & { readonly isTTY?: boolean };
 
 /** Makes a line of output. Text becomes UTF-8, and bytes stay as they are. */
 export function line(...parts: readonly (string | Uint8Array)[]): ByteString {
@@ -18,20 +15,16 @@ export const encodeText = (text: string): ByteString => fromBytes(Buffer.from(te
 const batchBytes = 64 * 1024;
 
 /** Writes exact bytes to a pipe or a file. A terminal gets escapes for all control characters but newline and tab. */
-export async function writeOutput(stream: Stream, output: Output): Promise<void> {
+export async function writeOutput(stream: OutputStream, output: Output): Promise<void> {
   let batch = '';
   for (const [index, piece] of output.entries()) {
     batch += piece;
     if (batch.length >= batchBytes || index === output.length - 1) {
-      const isTerminal = stream.isTTY === true;
-      await write(
-        stream,
-        isTerminal ? batch.replace(/[^\n\t]+/g, (run) => safeText(toBytes(run))) : toBytes(batch),
-      );
+      await writeExact(stream, toBytes(batch));
       batch = '';
     }
   }
 }
 
-export const writeText = (stream: Stream, text: string): Promise<void> =>
+export const writeText = (stream: OutputStream, text: string): Promise<void> =>
   writeOutput(stream, [encodeText(text)]);

@@ -1,20 +1,24 @@
+import { isDeepStrictEqual } from 'node:util';
 import { finishSteps } from '../../../base/steps.js';
 import { asciiText, drawsAsciiOnly } from '../../../base/text/ascii-text.js';
 import { wrap } from '../../../base/text/cells.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import type { Row, Span, Tone } from '../../../base/text/row.js';
 import { cutRow, span } from '../../../base/text/rows.js';
+import { escapeRow } from '../../../base/text/safe-text.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { describeReach, drawPodChanges, headingRow } from '../../../keyspace/watch/rows/pod-changes.js';
 import type { TailPicture } from '../../../kubernetes/tail/tail-picture.js';
 import type { TailLine } from '../../../kubernetes/tail/workload-lines.js';
 import { sumUpWorkloads } from '../../../kubernetes/tail/workload-words.js';
 import type { CommandIo } from '../../shared/command.js';
-import { linesText, write } from '../../shared/output/write.js';
+import { type Control, type Piece, write } from '../../shared/output/write.js';
 import { formatForeignWarning } from '../../shared/warn-of-foreign-cluster.js';
 import type { TailChanges } from './changes.js';
 
-const [home, eraseLine, eraseBelow] = ['\x1b[H', '\x1b[2K', '\x1b[J'];
+const home: Control = { control: '\x1b[H' };
+const eraseLine: Control = { control: '\x1b[2K' };
+const eraseBelow: Control = { control: '\x1b[J' };
 
 /** SGR codes that can be read on dark and light backgrounds. */
 const codes: Partial<Record<Tone, number>> = {
@@ -50,7 +54,7 @@ export class TailScreen {
   readonly #changes: TailChanges | undefined;
   /** The most lines that the workloads have had. Their part never shrinks, so that the changes stay in place. */
   #linesMax = 0;
-  #frame: string | undefined;
+  #frame: readonly Piece[] | undefined;
 
   /** @param changes undefined to print the whole view once, below the earlier output */
   constructor(
@@ -71,7 +75,10 @@ export class TailScreen {
     const [columns, height] = [stdout.columns || 80, stdout.rows || 24];
     if (this.#changes === undefined) {
       const { pinned, lines } = picture.layOut({ columns, rows: Number.POSITIVE_INFINITY });
-      return write(stdout, linesText([...pinned, ...lines].map(({ row }) => this.#paint(row))));
+      return write(
+        stdout,
+        [...pinned, ...lines].flatMap(({ row }) => this.#paintLine(row)),
+      );
     }
     if (!isRead && picture.stream.kind === 'reading' && picture.stream.objects === 0) {
       return;
@@ -99,12 +106,12 @@ export class TailScreen {
       ...Array.from({ length: hasChanges ? upper : workloads.length }, (_, at) => workloads[at] ?? []),
       ...(hasChanges ? this.#drawChanges(this.#changes, rows - upper, columns) : []),
     ];
-    const frame = lines.map((row) => `${eraseLine}${this.#paint(cutRow(row, columns))}\n`).join('');
-    if (frame !== this.#frame) {
+    const frame = lines.flatMap((row) => [eraseLine, ...this.#paintLine(cutRow(row, columns))]);
+    if (!isDeepStrictEqual(frame, this.#frame)) {
       // The first frame moves the earlier output into the scrollback.
       const scroll = this.#frame === undefined ? '\n'.repeat(height - 1) : '';
       this.#frame = frame;
-      await write(stdout, `${scroll}${home}${frame}${eraseBelow}`);
+      await write(stdout, [scroll, home, ...frame, eraseBelow]);
     }
   }
 
@@ -117,14 +124,16 @@ export class TailScreen {
     ];
   }
 
-  #paint(row: Row): string {
+  #paintLine(row: Row): readonly Piece[] {
     const { env } = this.#io;
-    const paintSpan = ({ text, tone = 'plain', bold }: Span): string => {
+    const paintSpan = ({ text, tone = 'plain', bold }: Span): readonly Piece[] => {
       const code = bold === true ? 1 : codes[tone];
-      const shown = drawsAsciiOnly(env) ? asciiText(text) : text;
-      return code === undefined || env['NO_COLOR'] ? shown : `\x1b[${code}m${shown}\x1b[0m`;
+      const shown = drawsAsciiOnly(env) ? asciiText(escapeRow(text)) : escapeRow(text);
+      return code === undefined || env['NO_COLOR']
+        ? [shown]
+        : [{ control: `\x1b[${code}m` }, shown, { control: '\x1b[0m' }];
     };
-    return row.map(paintSpan).join('');
+    return [...row.flatMap(paintSpan), '\n'];
   }
 }
 

@@ -143,13 +143,13 @@ function formatMark(
   const margin = ' '.repeat(timeWidth + 5);
   // The revision stays in one piece.
   const lines = wrap(
-    `${mark.text}, ${mark.isUnplaced ? 'before ' : ''}rev\u00a0${formatNumber(mark.fromRevision)}`,
+    `${mark.text}, ${mark.isUnplaced ? 'before ' : ''}rev_${formatNumber(mark.fromRevision)}`,
     Math.max(20, columns - lead.length),
   );
   const command = formatCommand(mark, commandFlags);
   const commandLines = command === '' ? [] : wrapCommand(command, Math.max(20, columns - margin.length - 2));
   return [
-    ...lines.map((line, index) => (index === 0 ? lead : margin) + line.replace('\u00a0', ' ')),
+    ...lines.map((line, index) => (index === 0 ? lead : margin) + line.replace(/\brev_(?=[\d,]+$)/u, 'rev ')),
     // A line that continues a word must begin in the first column.
     ...commandLines.map((line, index) => (index === 0 || line.startsWith(' ') ? `${margin}  ${line}` : line)),
   ];

@@ -8,11 +8,11 @@ import type { CommandIo, Invocation } from '../command.js';
 import { formatFlag, hasEtcdctlFormat } from './format.js';
 import { writeHint } from './hint.js';
 import { type Column, type Row, type Table, TableWriter, tableText } from './table.js';
-import { write } from './write.js';
+import { write, writeExact } from './write.js';
 
 type JsonFields = { readonly [name: string]: Json | undefined };
 
-/** The views of a result. Only the printed view is built. Text must be safe, and include its line ends. */
+/** The views of a result. Only the printed view is built. Text must include its line ends. */
 export interface Result {
   readonly json: () => Json;
   /** `text` and `table` stand in for each other when one is missing. */
@@ -31,8 +31,8 @@ export interface List<Item> {
   readonly name: string;
   readonly head?: JsonFields;
   readonly json: (item: Item) => Json;
-  /** Returns bytes for values that may not be UTF-8. */
-  readonly text: (item: Item) => string | readonly Uint8Array[];
+  /** With `exact`, a pipe or a file gets the bytes without escapes. */
+  readonly text: ((item: Item) => string) | { readonly exact: (item: Item) => readonly Uint8Array[] };
   readonly table?: {
     readonly columns: readonly Column[];
     readonly row: (item: Item) => Row;
@@ -96,13 +96,13 @@ class SimplePrinter implements Printer {
   }
 
   async beginList<Item>({ text }: List<Item>): Promise<ListPrinter<Item>> {
-    const toChunks = (item: Item): readonly Uint8Array[] => {
-      const view = text(item);
-      return typeof view === 'string' ? [Buffer.from(view)] : view;
-    };
+    const { stdout } = this.io;
     return {
-      add: (items) => write(this.io.stdout, Buffer.concat(items.flatMap(toChunks))),
-      end: (end) => write(this.io.stdout, end.text ?? ''),
+      add: (items) =>
+        'exact' in text
+          ? writeExact(stdout, Buffer.concat(items.flatMap((item) => text.exact(item))))
+          : write(stdout, items.map((item) => text(item)).join('')),
+      end: (end) => write(stdout, end.text ?? ''),
     };
   }
 

@@ -1,9 +1,9 @@
 import { cellWidth } from '../../../base/text/cells.js';
+import { escapeRow } from '../../../base/text/safe-text.js';
 
 /** A column's title. Columns are left-aligned unless they say otherwise. */
 export type Column = string | { readonly title: string; readonly align?: 'right' };
 
-/** Cells must be safe text. */
 export type Row = readonly string[];
 
 export interface Table {
@@ -85,6 +85,7 @@ export class TableWriter {
       line += ' '.repeat(blanks + before) + cell;
       blanks = padding - before + this.#style.gap;
     }
-    return `${this.#style.trimsLines ? line.trimEnd() : line}\n`;
+    const escaped = escapeRow(line);
+    return `${this.#style.trimsLines ? escaped.trimEnd() : escaped}\n`;
   }
 }

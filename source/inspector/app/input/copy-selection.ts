@@ -15,7 +15,7 @@ import { advise, formatRefusal, isRefusal } from '../../keymap/refusal.js';
 import type { AppEvent, AppState } from '../../state/app.js';
 import { listShownCommands } from '../../triage/advice.js';
 import type { TriageState } from '../../triage/reduce.js';
-import { clipboardBytesMax, explainCopyLimit } from '../../ui/clipboard.js';
+import { clipboardBytesMax, escapeForClipboard, explainCopyLimit } from '../../ui/clipboard.js';
 import { isListing, isMasked, shownContent, shownDocument, type ValueState } from '../../value/state.js';
 import { changeText } from '../../watch/view/change-dialog.js';
 import { selectionOf } from './subjects/action.js';
@@ -75,7 +75,7 @@ function documentToCopy(document: ValueDocument, nature: ValueNature): Copyable 
   }
   const text =
     document.kind === 'text'
-      ? escapeLines(restoreTabs(document, nature))
+      ? escapeForClipboard(restoreTabs(document, nature))
       : bufferOf(document.bytes).toString(document.format);
   const what = document.format === 'diff' ? 'diff' : `value as ${formatNames[document.format]}`;
   return { text, notice: `Copied the ${what}, ${byteSize(Buffer.byteLength(text))}.` };
@@ -84,9 +84,6 @@ function documentToCopy(document: ValueDocument, nature: ValueNature): Copyable 
 /** The screen shows the tabs of a stored text as blanks. */
 const restoreTabs = ({ format, text }: TextDocument, nature: ValueNature): string =>
   format === 'text' || (format === 'yaml' && nature.json === undefined) ? (nature.text ?? text) : text;
-
-/** Control characters could act where the text is pasted, so they are copied as the screen shows them. */
-const escapeLines = (text: string): string => text.replaceAll(/[^\t\r\n]+/gu, (part) => safeText(part));
 
 /** Returns the shell commands of the selected finding, one per line. */
 function commandsToCopy(state: TriageState, finding: Finding): Copyable {

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { escapeForClipboard } from '../../ui/clipboard.js';
 import { clipboardSequence } from './sequences.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -11,10 +12,11 @@ const missingSetting = 'tmux set -s set-clipboard on';
  * @returns a sentence for the operator if a setting of tmux may keep the text out of the clipboard
  */
 export async function copyToClipboard(
-  text: string,
+  wanted: string,
   terminal: { write(text: string): unknown },
   environment: Environment,
 ): Promise<string | undefined> {
+  const text = escapeForClipboard(wanted);
   const isInTmux = Boolean(environment['TMUX']);
   if (isInTmux && (await loadBuffer(text, ['-w'], environment))) {
     return undefined;

@@ -1,4 +1,5 @@
 import { cutEnd } from '../../../base/text/cells.js';
+import { escapeRow } from '../../../base/text/safe-text.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
 import type { AppState } from '../../state/app.js';
 import { nameCluster } from '../screen/status-name.js';
@@ -19,8 +20,7 @@ export function windowTitle(state: AppState): string {
 export const keepTitleSequence = '\x1b[22;2t';
 export const restoreTitleSequence = '\x1b[23;2t';
 
-/** `title` must be safe text. */
-export const titleSequence = (title: string): string => `\x1b]2;${title}\x07`;
+export const titleSequence = (title: string): string => `\x1b]2;${escapeRow(title)}\x07`;
 
 /** OSC 52. Base64 keeps control characters of the text away from the terminal. */
 export const clipboardSequence = (text: string): string =>

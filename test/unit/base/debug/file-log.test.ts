@@ -21,6 +21,12 @@ function thrownBy(act: () => unknown): unknown {
   }
 }
 
+test('the names of an event and its fields are escaped too', (t) => {
+  const path = newPath(t);
+  new FileLog(path).event('a\x1b', { 'b\n': 1 });
+  assert.match(readFileSync(path, 'utf8'), /\] a\\x1b b\\n=1\n$/u);
+});
+
 test('a field stays on its line, without control characters or URL credentials', (t) => {
   const path = newPath(t);
   new FileLog(path).event('dial', {
