@@ -37,7 +37,13 @@ export const listCorrectionItems = ({ text, pastes }: Correction): readonly Advi
  * The proposal of `repair` for a finding: a remedy with its steps, or the reason why the operator must choose among
  * options.
  */
-export type RepairAdvice = { readonly finding: Finding } & (
+export type RepairAdvice = {
+  readonly finding: Finding;
+  /** A sentence that says what becomes of this host's unfinished repair. Undefined if there is none. */
+  readonly note?: string;
+  /** The flags of that repair, if the steps need them. */
+  readonly flags?: readonly string[];
+} & (
   | {
       readonly title: string;
       readonly steps: readonly RemedyStep[];
@@ -88,8 +94,9 @@ const listDoubtItems = (doubts: readonly Text[]): readonly AdviceItem[] =>
  */
 export function listRepairItems(advice: RepairAdvice, isBrief = false): readonly AdviceItem[] {
   const correction = advice.finding.change?.correction;
+  const note = advice.note === undefined ? [] : [{ label: '→', text: advice.note, commands: [] }];
   if (correction === undefined) {
-    return listRemedyItems(advice, isBrief);
+    return [...note, ...listRemedyItems(advice, isBrief)];
   }
   if ('reason' in advice) {
     const [, ...options] = listRemedyItems(advice, isBrief);
@@ -125,10 +132,11 @@ function listRemedyItems(advice: RepairAdvice, isBrief: boolean): readonly Advic
       ...options.map((each) => ({ ...each, label: '-' })),
     ];
   }
-  const { title, steps, doubts } = advice;
+  const { title, steps, doubts, note, flags = [] } = advice;
   // Commands that the operator types get none of the waits and checks of `repair`, so they are printed only if none is
-  // needed.
+  // needed. They would not end an unfinished repair either.
   const canBeTyped =
+    note === undefined &&
     doubts.length === 0 &&
     steps.length <= typedMax &&
     steps.every(({ writes }) => !writes) &&
@@ -149,7 +157,7 @@ function listRemedyItems(advice: RepairAdvice, isBrief: boolean): readonly Advic
       label: '→',
       text: `${title}. This command shows its plan, and asks first`,
       remedy: title,
-      commands: [onExamined('repair')],
+      commands: [onExamined('repair', ...flags)],
     },
   ];
   if (isBrief) {

@@ -1,5 +1,6 @@
 /** If `repair` can do the work, a recovery guide prints its remedy or its choices, and no steps of its own. */
 
+import { message } from '../../messages/message.js';
 import { comment, fileLine } from '../../messages/script.js';
 import { onExamined } from '../../messages/typed-command.js';
 import { isKubernetesLink } from '../../triage/chain/links.js';
@@ -19,7 +20,7 @@ export function preferRepair(
   advice: RepairAdvice | undefined,
   evidence: ClusterEvidence,
 ): RecoveryGuide {
-  const preferred = preferRemedy(guide, advice, evidence);
+  const preferred = preferRemedy(mentionUnfinished(guide, advice), advice, evidence);
   const correction = advice?.finding.change?.correction;
   const [procedure, ...others] = preferred.ways;
   if (advice === undefined || correction === undefined || others.length > 0) {
@@ -45,6 +46,16 @@ export function preferRepair(
   };
 }
 
+/** A guide without a procedure is about an etcd that works, and so has not examined what else a repair may concern. */
+function mentionUnfinished(guide: RecoveryGuide, advice: RepairAdvice | undefined): RecoveryGuide {
+  if (advice?.note === undefined || guide.ways.length === 0) {
+    return guide;
+  }
+  const command = onExamined('repair', ...(advice.flags ?? []));
+  const way = 'steps' in advice ? message` For its plan, run ${command}.` : '';
+  return { ...guide, first: [message`${advice.note}.${way}`, ...guide.first] };
+}
+
 function preferRemedy(
   guide: RecoveryGuide,
   advice: RepairAdvice | undefined,
@@ -53,7 +64,9 @@ function preferRemedy(
   if (
     advice?.finding.link === undefined ||
     isKubernetesLink(advice.finding.link) ||
-    guide.ways.length !== 1
+    guide.ways.length !== 1 ||
+    // The other procedures may lose less than the choice of an unfinished repair.
+    advice.flags?.length
   ) {
     return guide;
   }

@@ -24,3 +24,6 @@ export const formatChoices = ({
 /** True if a flag asks to replace the data of this host's member. `--revert` and `--finish-change` do not count. */
 export const hasChoice = (choices: Choices): boolean =>
   formatChoices({ ...choices, change: undefined }).length > 0;
+
+export const isSameChoice = (one: Choices, other: Choices): boolean =>
+  formatChoices(one).join() === formatChoices(other).join();

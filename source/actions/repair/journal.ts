@@ -26,6 +26,13 @@ export interface RunningPrograms extends Programs {
   readonly unknown?: Programs;
 }
 
+/** What is left of an unfinished repair that a new plan has replaced. All text is safe for a terminal. */
+export interface EarlierRepair extends Pick<Remedy, 'title' | 'afterwards' | 'removedMembers'> {
+  /** A sentence that says where it keeps the old data or files. Undefined if it has changed neither. */
+  readonly keeps: string | undefined;
+  readonly undoCommands: readonly TypedCommand[];
+}
+
 export interface Journal {
   readonly remedy: Remedy;
   /** Undefined if a flag such as `--from` started the repair on a cluster without a problem. */
@@ -41,11 +48,15 @@ export interface Journal {
   readonly keptData?: KeptData | undefined;
   /** The programs that ran before the first step. Journals before 0.5.0 lack it. */
   readonly ranBefore?: RunningPrograms | undefined;
+  /** The unfinished repairs that this repair has replaced, the latest first. */
+  readonly earlier?: readonly EarlierRepair[];
   /** The index of the first step that is not known to be done. */
   readonly step: number;
   readonly hasFailed: boolean;
   /** Wall time of the last change, in milliseconds. */
   readonly updatedAtMs: number;
+  /** Wall time in milliseconds at which a run has last ended early. A kill leaves no such record. */
+  readonly interruptedAtMs?: number;
 }
 
 type Environment = RemedyContext['environment'];

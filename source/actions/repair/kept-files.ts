@@ -23,6 +23,31 @@ export const listFilesToKeep = (steps: readonly RemedyStep[], host: HostFiles): 
   filterAsync(listChanged(steps), async (path) => (await dropIfUnread(() => host.exists(path))) !== false);
 
 /**
+ * Returns a file that a remaining step would change, and that differs from its copy although no step has changed it.
+ * The step would overwrite that edit, and no copy would have it.
+ */
+export async function findLaterEdit(
+  { remedy, step, kept, directory }: Journal,
+  remaining: readonly RemedyStep[],
+  host: HostFiles,
+): Promise<string | undefined> {
+  // A step that is not recorded may have run. Its result is known only if it installs a staged text.
+  const begun = remedy.steps.filter(
+    (each, at) => at < step || !remaining.includes(each) || (at === step && each.writes === undefined),
+  );
+  const changed = listChanged(begun);
+  const staged = remedy.steps[step]?.writes?.text;
+  const read = (path: string) => host.read(path).then((content) => Buffer.from(content).toString(), () => undefined);
+  for (const path of listChanged(remaining).filter((each) => kept.includes(each) && !changed.includes(each))) {
+    const [now, copy] = await Promise.all([read(path), read(locateCopy(directory, path))]);
+    if (now !== undefined && copy !== undefined && now !== copy && now !== staged) {
+      return path;
+    }
+  }
+  return undefined;
+}
+
+/**
  * Creates the repair's directory, copies the files that the steps will change, and stages the files that the steps will
  * install. The copies are durable, and keep their owner and mode.
  * @throws WriteError

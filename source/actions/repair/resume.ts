@@ -1,7 +1,7 @@
 /** Decides whether an unfinished repair continues, and with which steps. */
 
 import { hourMs } from '../../base/text/quantities.js';
-import { formatChoices, hasChoice } from './choices.js';
+import { formatChoices, isSameChoice } from './choices.js';
 import type { Journal } from './journal.js';
 import type { Choices, RemedyStep } from './remedy.js';
 import type { RepairPorts } from './run-step.js';
@@ -16,6 +16,16 @@ export const changesMembers = ({ command }: RemedyStep): boolean => command.word
 
 export const changesState = (step: RemedyStep): boolean =>
   replacesData(step) || (step.changes ?? []).length > 0;
+
+/** Leaves out the moves of a manifest that only stop and start etcd. */
+export const changesContent = (step: RemedyStep): boolean => changesState(step) && step.etcd === undefined;
+
+/** The operator must repeat the flags of a repair until the step that they have chosen is done. */
+export const needsChoices = ({ choices }: Journal, remaining: readonly RemedyStep[]): boolean =>
+  remaining.some(choices.change === undefined ? replacesData : changesContent);
+
+export const hasReplacedData = ({ remedy }: Journal, remaining: readonly RemedyStep[]): boolean =>
+  remedy.steps.some(replacesData) && !remaining.some(replacesData);
 
 /**
  * Returns the steps from the first step that is not done. If they need a stopped etcd that runs again, its stop comes
@@ -72,13 +82,11 @@ export function explainStale(
 ): string | undefined {
   // After the clock was set back, the age is not known.
   const ageMs = Math.abs(nowMs - journal.updatedAtMs);
-  const isSame = formatChoices(choices).join() === formatChoices(journal.choices).join();
   const isReplacing = remaining.some(replacesData);
   if (ageMs > 24 * hourMs) {
     return 'it is more than a day old';
   }
-  // The operator must repeat a flag that can lose writes, as long as the data has not been replaced.
-  if (!isSame && (isReplacing || hasChoice(choices))) {
+  if (!isSameChoice(choices, journal.choices) && (needsChoices(journal, remaining) || formatChoices(choices).length > 0)) {
     return 'it was started with other flags';
   }
   if (isReplacing && isServing) {

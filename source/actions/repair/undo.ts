@@ -103,11 +103,14 @@ const listRestarts = (steps: readonly RemedyStep[]): readonly TypedCommand[] =>
 
 /** Moves the new files away first, so that no pod has two manifests. Nothing is lost if the copies were never made. */
 function restoreFiles(
-  { directory, kept }: Journal,
+  { directory, kept, ranBefore }: Journal,
   steps: readonly RemedyStep[],
   existing: ReadonlySet<string>,
 ): readonly TypedCommand[] {
   const changed = listChanged(steps).toReversed();
+  // An earlier repair has parked the manifest, so the copies alone would leave etcd stopped.
+  const [manifest, parked] = steps.find(stopsEtcd)?.changes ?? [];
+  const wasParked = manifest !== undefined && parked !== undefined && !kept.includes(manifest) && kept.includes(parked);
   return [
     ...changed
       .filter((path) => !kept.includes(path) && existing.has(path))
@@ -115,6 +118,7 @@ function restoreFiles(
     ...changed
       .filter((path) => kept.includes(path))
       .map((path) => hostCommand('cp', '-aT', locateCopy(directory, path), path)),
+    ...(wasParked && ranBefore?.hasEtcd ? [hostCommand('mv', '-n', parked, manifest)] : []),
   ];
 }
 

@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import type { RepairJournal } from '../../triage/etcd/host-check-evidence.js';
-import { formatChoices } from './choices.js';
 import { findRunningRepair } from './host-lock.js';
 import { findJournal, readJournal } from './journal.js';
 import type { RemedyContext } from './remedy.js';
@@ -19,7 +18,6 @@ export async function readUnfinishedRepair(
     doneSteps: journal.step,
     steps: journal.remedy.steps.length,
     nextStep: journal.remedy.steps[journal.step]?.text,
-    flags: formatChoices(journal.choices),
     processId: findRunningRepair(),
   };
 }

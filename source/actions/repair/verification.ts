@@ -1,6 +1,7 @@
 /** Judges whether a repair has worked, from a new triage. */
 
 import { safeText } from '../../base/text/safe-text.js';
+import { controlPlane } from '../../etcd/distributions/steps/pods.js';
 import { isKubernetesLink } from '../../triage/chain/links.js';
 import { findDownMember } from '../../triage/etcd/down-member.js';
 import { findMemberOnHost } from '../../triage/etcd/host.js';
@@ -16,7 +17,7 @@ import { hasTrait } from '../../triage/traits.js';
 import { listBreaks } from './choose-remedy.js';
 import type { Journal } from './journal.js';
 import type { RemedyContext, RepairContext } from './remedy.js';
-import { replacesData } from './resume.js';
+import { isEtcdLeftStopped, replacesData } from './resume.js';
 
 /** True if the remedy continues on other hosts, and the cluster cannot work before that. */
 export const awaitsOtherHosts = ({ remedy }: Journal, { etcd }: RemedyContext): boolean =>
@@ -50,6 +51,18 @@ function findSilentKubelet(
 
 export const startsEtcd = ({ remedy }: Journal): boolean =>
   remedy.steps.some(({ etcd }) => etcd === 'starts');
+
+/** False for a program that may end although the repair has worked. */
+export function mustKeepRunning(program: string, journal: Journal, { etcd }: RemedyContext): boolean {
+  if (program === 'etcd') {
+    return !isEtcdLeftStopped({ ...journal, step: journal.remedy.steps.length });
+  }
+  if (!controlPlane.includes(program)) {
+    return true;
+  }
+  // The control plane exits without a quorum, and a controller may have a fault of its own.
+  return hasQuorum(etcd) && (program === 'kube-apiserver' || journal.finding?.link === 'controllers');
+}
 
 /** etcd can serve while systemd still waits for its start, and then ends it at the timeout. */
 function findUnfinishedStart(journal: Journal, { etcd, findings }: RemedyContext): string | undefined {

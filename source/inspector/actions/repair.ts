@@ -3,7 +3,7 @@
 import { failedChecks, listAcceptingFlags, type MaintenancePlan } from '../../actions/plans/plan.js';
 import { capitalize } from '../../base/text/sentence.js';
 import { editProse } from '../../messages/message.js';
-import { canRepairHost, listRepairChoices } from '../../triage/etcd/repairable-host.js';
+import { canRepairHost } from '../../triage/etcd/repairable-host.js';
 import { replacedText } from '../state/session.js';
 import { step } from '../state/step.js';
 import { type ActionsDialog, createConfirmation, type WaysDialog } from './dialog.js';
@@ -28,7 +28,7 @@ export function planRepair(state: ActionsState, repairChoice?: ActionsState['rep
       evidence === undefined ? 'The first check of the cluster has not ended yet.' : otherHostText;
     return step({ ...state, dialog: { kind: 'refused', action: 'repair', reason } });
   }
-  const choices = repairChoice?.flags ?? listRepairChoices(evidence);
+  const choices = repairChoice?.flags ?? state.advice?.flags ?? [];
   return step({ ...state, repairChoice, dialog: { kind: 'planning', action: 'repair' } }, [
     { type: 'plan-repair', flags: [...choices, ...commandFlags.etcdscope], evidence },
   ]);
@@ -41,7 +41,7 @@ function offerAcceptance(state: ActionsState, { checks }: MaintenancePlan): Ways
   if (failed.length === 0 || accepting.length < failed.length) {
     return undefined;
   }
-  const chosen = state.repairChoice?.flags ?? (state.evidence && listRepairChoices(state.evidence)) ?? [];
+  const chosen = state.repairChoice?.flags ?? state.advice?.flags ?? [];
   const way = {
     title: `Accept this loss: ${accepting.join(' ')}`,
     loss: 'The old data is kept.',

@@ -9,14 +9,12 @@ export interface Services {
   readonly causes: readonly StartCause[];
 }
 
-/** A run of `repair` that has begun on this host, and has not ended. Safe text, except for `flags`. */
+/** A run of `repair` that has begun on this host, and has not ended. Safe text. */
 interface UnfinishedRepair {
   readonly title: string;
   readonly doneSteps: number;
   readonly steps: number;
   readonly nextStep: string | undefined;
-  /** The flags with which it was started. */
-  readonly flags: readonly string[];
   /** Set while it runs. */
   readonly processId: number | undefined;
 }

@@ -2,7 +2,6 @@
 
 import type { ClusterEvidence } from './evidence.js';
 import { findHostEtcd } from './host.js';
-import { findValue } from './probe-result.js';
 
 export const isHostOfCluster = (evidence: ClusterEvidence): boolean =>
   evidence.host?.isSource === true || findHostEtcd(evidence) !== undefined;
@@ -10,9 +9,3 @@ export const isHostOfCluster = (evidence: ClusterEvidence): boolean =>
 /** `repair` works only on the etcd that it finds on this host without endpoints. */
 export const canRepairHost = (evidence: ClusterEvidence): boolean =>
   isHostOfCluster(evidence) && !evidence.host?.etcd?.isChosenByEndpoint;
-
-/** Returns the flags that continue this host's unfinished repair. */
-export function listRepairChoices({ host }: ClusterEvidence): readonly string[] {
-  const earlier = findValue(host?.repair);
-  return earlier !== undefined && 'flags' in earlier ? earlier.flags : [];
-}

@@ -6,6 +6,7 @@ import { renderText } from '../../messages/render.js';
 import type { Chain } from '../chain/chain.js';
 import { formatFacts } from '../facts.js';
 import { type Finding, type FindingChange, nextText } from '../finding.js';
+import { onExamined } from '../../messages/typed-command.js';
 import type { AdviceItem, RepairAdvice } from '../repair-advice.js';
 
 export const chainJson = (chain: Chain): Json =>
@@ -58,9 +59,11 @@ const changeJson = ({ path, basis, changedAtMs, lines }: FindingChange): Json =>
 
 export function adviceJson(advice: RepairAdvice, flags: CommandFlags): Json {
   const { code } = advice.finding;
+  const { note } = advice;
   if ('reason' in advice) {
     return {
       code,
+      note,
       reason: renderText(advice.reason, flags),
       choices: advice.options.map((each) => optionJson(each, flags)),
     };
@@ -69,5 +72,6 @@ export function adviceJson(advice: RepairAdvice, flags: CommandFlags): Json {
     text: step.text,
     command: commandText(toCommand(step), flags),
   }));
-  return { code, title: advice.title, steps, doubts: advice.doubts.map((each) => renderText(each, flags)) };
+  const command = commandText(onExamined('repair', ...(advice.flags ?? [])), flags);
+  return { code, note, title: advice.title, command, steps, doubts: advice.doubts.map((each) => renderText(each, flags)) };
 }

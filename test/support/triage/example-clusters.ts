@@ -110,7 +110,6 @@ export const exampleClusters: Readonly<Record<EtcdRule, readonly ClusterEvidence
           doneSteps: 5,
           steps: 6,
           nextStep: 'Promote m1 once it has caught up',
-          flags: [],
           processId: undefined,
         }),
       },

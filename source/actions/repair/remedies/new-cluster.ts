@@ -1,5 +1,6 @@
 /** Makes this host's member a new cluster, from its own data or from a backup. */
 
+import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { capitalize } from '../../../base/text/sentence.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
@@ -16,8 +17,8 @@ import {
   listWalMoveCommands,
 } from '../../../triage/etcd/down-member.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/etcd/evidence.js';
-import { findMemberOnHost, findServingOnHost } from '../../../triage/etcd/host.js';
-import { isRunning, memberLabel, namesOf } from '../../../triage/etcd/responding-members.js';
+import { findMemberOnHost, findServingOnHost, sharesUrl } from '../../../triage/etcd/host.js';
+import { isRunning, memberLabel } from '../../../triage/etcd/responding-members.js';
 import { removalCommand } from '../../../triage/etcd/rules/advised-commands.js';
 import { hasCompetingCluster } from '../../../triage/etcd/rules/down-member.js';
 import { awaitsFirstStart, describeConditionalStart } from '../../../triage/etcd/rules/first-start.js';
@@ -62,8 +63,10 @@ export const findNewClusterRemedy: FindRemedy = (finding, context) => {
 const listOthers = (evidence: ClusterEvidence): readonly MemberEvidence[] =>
   evidence.members.filter((each) => each !== findMemberOnHost(evidence) && each.peerUrls.length > 0);
 
-const nameHosts = (members: readonly MemberEvidence[]): string =>
-  `the ${members.length === 1 ? 'host' : 'hosts'} of ${namesOf(members)}`;
+const describeHosts = (names: readonly string[]): string =>
+  `the ${names.length === 1 ? 'host' : 'hosts'} of ${formatList(names)}`;
+
+const nameHosts = (members: readonly MemberEvidence[]): string => describeHosts(members.map(memberLabel));
 
 /** Offers `--new-cluster` and `--from`. Undefined if a quorum works, or a start of this host's member may bring it back. */
 function offerDataChoices(evidence: ClusterEvidence): Refusal | undefined {
@@ -187,11 +190,14 @@ async function planNewCluster(context: RemedyContext, etcd: HostEtcd): Promise<R
   const name = safeText(etcd.name ?? 'this host’s member');
   const others = listOthers(evidence);
   // An interrupted restore may have removed members, which the cluster then does not list any more.
-  const earlier = await readJournal(context.environment);
-  const isRepeated = backup !== undefined && earlier?.choices.backup === backup;
+  const earlier = (await readJournal(context.environment))?.remedy;
+  const removed = (earlier?.removedMembers ?? []).filter(
+    ({ peerUrls }) => !others.some((each) => sharesUrl(each.peerUrls, peerUrls)),
+  );
+  const otherNames = [...removed.map((each) => safeText(each.name)), ...others.map(memberLabel)];
   const leaving = hasQuorum(evidence) ? others : [];
   const [peerUrl = 'PEER_URL'] = [...etcd.peerUrls, ...(findMemberOnHost(evidence)?.peerUrls ?? [])];
-  const isOnlyMember = others.length === 0 && isListComplete(evidence);
+  const isOnlyMember = otherNames.length === 0 && isListComplete(evidence);
   const text = `Build a new cluster from ${backup === undefined ? 'the data of this host' : 'the backup'}, and move the old data aside`;
   const rescue = [
     'rescue',
@@ -201,9 +207,9 @@ async function planNewCluster(context: RemedyContext, etcd: HostEtcd): Promise<R
   ];
   const joining = {
     text:
-      others.length === 0
+      otherNames.length === 0
         ? 'On each other host of the cluster, if there is any, one host at a time: join the new cluster'
-        : `On ${nameHosts(others)}, one host at a time: join the new cluster. Do not start etcd there on the old data`,
+        : `On ${describeHosts(otherNames)}, one host at a time: join the new cluster. Do not start etcd there on the old data`,
     commands: [buildJoinCommand(peerUrl)],
   };
   const { before, after, clients } = await restartWithControlPlane(context, etcd, { kind: 'member-serves' });
@@ -223,10 +229,11 @@ async function planNewCluster(context: RemedyContext, etcd: HostEtcd): Promise<R
           ]),
       `Restart each client that caches data and does not reload it when its watch fails. Of the clients, repair restarts ${clients === undefined ? 'none' : `only ${clients} of this host`}.`,
     ],
-    removedMembers:
-      (isRepeated ? earlier.remedy.removedMembers : undefined) ??
-      leaving.filter(isRunning).map((member) => ({ name: member.name, peerUrls: member.peerUrls })),
-    afterwards: (isRepeated ? earlier.remedy.afterwards : undefined) ?? (isOnlyMember ? [] : [joining]),
+    removedMembers: [
+      ...removed,
+      ...leaving.filter(isRunning).map((member) => ({ name: member.name, peerUrls: member.peerUrls })),
+    ],
+    afterwards: isOnlyMember ? [] : [joining],
   };
 }
 

@@ -1,21 +1,16 @@
 /** Checks the state of this host. Each check reads the files again, because the steps change them. */
 
-import { existsSync } from 'node:fs';
-import { findRescuedRevision } from '../../../../node-core/formats/membership/rescued-cluster.js';
-import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
+import { checkFiles } from '../../../actions/repair/file-conditions.js';
 import type { Condition } from '../../../actions/repair/remedy.js';
 import { isDatabaseLocked } from '../../../actions/rescue/data-in-use.js';
 import { findConfiguredMember } from '../../../actions/rescue/local-member.js';
-import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { EtcdError, isAccessRefusal, isQuorumRefusal } from '../../../etcd/client/errors.js';
 import { findMember } from '../../../etcd/connect/discovery/discover.js';
 import { type HostFiles, openHost } from '../../../host/host-files.js';
 import { HostReader } from '../../../host/host-reader.js';
 import { readWithQuorum } from '../../../triage/collect/evidence.js';
-import type { ProbeResult } from '../../../triage/etcd/evidence.js';
-import { readHostData } from '../../../triage/host-probes/membership/known-members.js';
-import { observeIds, readIds } from '../../../triage/host-probes/membership/stored-ids.js';
+import { readIds } from '../../../triage/host-probes/membership/stored-ids.js';
 import { readApiAccess } from '../../../triage/kubernetes/host/api-server/access.js';
 import { probeReadiness } from '../../../triage/kubernetes/host/api-server/readiness.js';
 import { readKubernetesHost } from '../../../triage/kubernetes/host/read-host.js';
@@ -33,50 +28,19 @@ export async function checkCondition(condition: Condition, request: ConnectionRe
   switch (condition.kind) {
     case 'file-exists':
     case 'file-missing':
-      return existsSync(await host.actualPath(condition.path)) === (condition.kind === 'file-exists');
+    case 'data-replaced':
+      return checkFiles(condition, host);
     case 'etcd-runs':
     case 'etcd-stopped':
       return (await isEtcdRunning(host)) === (condition.kind === 'etcd-runs');
     case 'member-responds':
     case 'member-serves':
       return askMember(condition.kind === 'member-serves', host, request);
-    case 'data-replaced':
-      return isDataReplaced(condition, host);
     case 'admin-accepted':
       return isAdminAccepted(host, request);
     case 'api-server-ready':
       return isApiServerReady(host, request.io.signal);
   }
-}
-
-/** An etcd that starts without data gets new ids, too. It then votes in a cluster that no rescue has made. */
-async function isDataReplaced(
-  before: Extract<Condition, { kind: 'data-replaced' }>,
-  host: HostFiles,
-): Promise<boolean> {
-  const etcd = await findMember(host);
-  if (etcd === undefined) {
-    throw new ExpectedError('this host’s files describe no member');
-  }
-  const ids = requireKnown(await observeIds(host, etcd));
-  if (
-    ids === undefined ||
-    (hexId(ids.clusterId) === before.clusterId && hexId(ids.memberId) === before.memberId)
-  ) {
-    return false;
-  }
-  if (findRescuedRevision(ids.clusterId) !== undefined) {
-    return true;
-  }
-  const stored = requireKnown(await readHostData(host, etcd));
-  return !stored?.members.some(({ id, isLearner }) => id === ids.memberId && !isLearner);
-}
-
-function requireKnown<T>(result: ProbeResult<T>): T {
-  if (!result.known) {
-    throw new ExpectedError(result.why.message);
-  }
-  return result.value;
 }
 
 async function isEtcdRunning(host: HostFiles): Promise<boolean> {

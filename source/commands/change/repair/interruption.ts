@@ -3,7 +3,7 @@
 import type { RunResult } from '../../../actions/plans/run.js';
 import { formatChoices } from '../../../actions/repair/choices.js';
 import { type Journal, removeJournal } from '../../../actions/repair/journal.js';
-import { changesMembers, replacesData } from '../../../actions/repair/resume.js';
+import { changesMembers, needsChoices } from '../../../actions/repair/resume.js';
 import type { RepairOutcome } from '../../../actions/repair/screen.js';
 import { listBegunSteps } from '../../../actions/repair/start-again.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
@@ -22,9 +22,10 @@ const adviseTriage: Advice = {
   commands: [onExamined('triage')],
 };
 
-function adviseContinuing({ remedy, step, choices }: Journal): Advice {
+function adviseContinuing(journal: Journal): Advice {
+  const { remedy, step, choices } = journal;
   // With the flags, a much later run would replace the data a second time.
-  const flags = remedy.steps.slice(step).some(replacesData) ? formatChoices(choices) : [];
+  const flags = needsChoices(journal, remedy.steps.slice(step)) ? formatChoices(choices) : [];
   return {
     text: 'The repair is unfinished. To continue it',
     runsHere: 'repair',
@@ -51,12 +52,12 @@ export async function reportInterruption(
   // The journal still has the right step if this fails.
   await session
     .createPorts()
-    .record({ ...journal, hasFailed })
+    .record({ ...journal, hasFailed, interruptedAtMs: invocation.io.now() })
     .catch(() => undefined);
   const start = hasFailed ? await startAgain(session, journal, run) : undefined;
   const isStarted = start !== undefined && start.obstacle === undefined;
   // A start does not bring back the members that a restore has removed.
-  const isUndone = isStarted && !listBegunSteps(journal).some(changesMembers);
+  const isUndone = isStarted && !listBegunSteps(journal).some(changesMembers) && !journal.earlier?.length;
   if (isUndone) {
     await removeJournal(invocation.io.env).catch(() => undefined);
   }

@@ -10,7 +10,10 @@ import {
   explainNoRemedy,
   explainNoRepair,
 } from '../../../actions/repair/choose-remedy.js';
-import { type Journal, removeJournal } from '../../../actions/repair/journal.js';
+import { type EarlierRepair, type Journal, removeJournal } from '../../../actions/repair/journal.js';
+import type { Judgement } from '../../../actions/repair/judge-journal.js';
+import { listEarlierRepairs } from '../../../actions/repair/replace-journal.js';
+import { recordAwaitedMembers } from '../../../triage/host-probes/membership/awaited-members.js';
 import { locateCopy } from '../../../actions/repair/kept-files.js';
 import { explainMissingInput } from '../../../actions/repair/missing-input.js';
 import type { Refusal, RemedyContext } from '../../../actions/repair/remedy.js';
@@ -30,11 +33,11 @@ import type { Finding } from '../../../triage/finding.js';
 import { listChangeLines } from '../../../triage/finding-details.js';
 import { findingJson, optionJson } from '../../../triage/report/finding-json.js';
 import { hasTrait } from '../../../triage/traits.js';
-import type { Invocation } from '../../shared/command.js';
+import type { CommandIo, Invocation } from '../../shared/command.js';
 import { findingText, formatTitle } from '../../shared/output/findings.js';
 import { indent } from '../../shared/output/indent.js';
 import { createPrinter } from '../../shared/output/printer.js';
-import { linesText } from '../../shared/output/write.js';
+import { linesText, write } from '../../shared/output/write.js';
 import { describeRunningPrograms } from './running-programs.js';
 import type { RepairSession } from './session.js';
 import { verifyRepair } from './verify.js';
@@ -119,6 +122,22 @@ export async function printOutcome(
     throw new ExpectedError(message);
   }
   return 0;
+}
+
+const listKeptPlaces = (earlier: readonly EarlierRepair[]): Outcome['next'] =>
+  earlier.flatMap(({ keeps }) => (keeps === undefined ? [] : { text: keeps, commands: [] }));
+
+/** Ends an unfinished repair that neither continues nor gets a new plan. */
+export async function dropJournal(
+  judgement: Exclude<Judgement, { kind: 'continues' }>,
+  { etcd }: RemedyContext,
+  io: CommandIo,
+): Promise<void> {
+  const earlier = listEarlierRepairs(judgement);
+  await recordAwaitedMembers(earlier.flatMap(({ removedMembers = [] }) => removedMembers), etcd, io.env);
+  await removeJournal(io.env);
+  const dropped = `The unfinished repair “${judgement.journal.remedy.title}” is dropped: ${judgement.reason}`;
+  await write(io.stderr, linesText([dropped, ...earlier.flatMap(({ keeps }) => keeps ?? [])].map((text) => `${text}.`)));
 }
 
 /** A certificate that will expire breaks no link, but its steps are still worth printing. */
@@ -213,7 +232,13 @@ export async function finishRepair(
   if (session.mayChange) {
     await removeJournal(invocation.io.env);
   }
-  const next = [...session.advice, ...(remedy.afterwards ?? [])];
+  const earlier = journal.earlier ?? [];
+  const next = [
+    ...session.advice,
+    ...[remedy, ...earlier].flatMap(({ afterwards = [] }) => afterwards),
+    // After a failure, the undo names these places.
+    ...(shortfall === undefined ? listKeptPlaces(earlier) : []),
+  ];
   const ofUnit = findings.find((each) => hasTrait(each, 'about-unit-limit'));
   const common = { findings, result, headline: critical ?? ofUnit, next, journal };
   if (shortfall === undefined && critical !== undefined) {

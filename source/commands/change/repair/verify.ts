@@ -3,15 +3,20 @@ import { listAwaitedControllers } from '../../../actions/repair/awaited-controll
 import { listBreaks } from '../../../actions/repair/choose-remedy.js';
 import { explainGaps } from '../../../actions/repair/gaps.js';
 import type { Journal } from '../../../actions/repair/journal.js';
+import { findLastingMs, listStartedPrograms, type StartPorts, StartWatch } from '../../../actions/repair/lasting-start.js';
 import type { RepairContext } from '../../../actions/repair/remedy.js';
 import { WaitFailure, waitUntil } from '../../../actions/repair/run-step.js';
 import {
   awaitsOtherHosts,
   explainUnverified,
   isOfOtherNodes,
+  mustKeepRunning,
   startsEtcd,
 } from '../../../actions/repair/verification.js';
 import { formatList } from '../../../base/text/format-list.js';
+import { openHost } from '../../../host/host-files.js';
+import { listProcesses } from '../../../host/process-start.js';
+import type { CommandIo } from '../../shared/command.js';
 import { isKubernetesLink } from '../../../triage/chain/links.js';
 import { recordAwaitedMembers } from '../../../triage/host-probes/membership/awaited-members.js';
 import { leaseTakeoverMs, retryBackOffMaxMs } from '../../../triage/kubernetes/host-state.js';
@@ -33,7 +38,9 @@ export async function verifyRepair(session: RepairSession, journal: Journal, may
   const line = new ProgressLine(io);
   try {
     const { diagnosis, shortfall, critical, isPartial } = await awaitProof(session, journal, maySettle, line);
-    await recordAwaitedMembers(journal.remedy.removedMembers ?? [], diagnosis.etcd, io.env);
+    // A restore has taken over the members that an earlier restore had removed.
+    const { removedMembers = [] } = [journal.remedy, ...(journal.earlier ?? [])].find((each) => each.removedMembers?.length) ?? {};
+    await recordAwaitedMembers(removedMembers, diagnosis.etcd, io.env);
     const { findings, awaited } =
       maySettle && !isPartial && shortfall === undefined && critical === undefined
         ? await awaitControllers(session, journal, diagnosis, line)
@@ -84,24 +91,62 @@ function canUseKubectl({ kubernetes }: RepairContext): boolean {
   );
 }
 
-/** Waits for the API server, then runs triage until it proves the repair, and the consequences of the fault have passed. */
+function watchStarts(session: RepairSession, journal: Journal, runsEtcd: boolean): StartWatch {
+  const { io } = session.invocation;
+  const isEtcdRunning = () => session.holds({ kind: 'etcd-runs' });
+  return new StartWatch(listStartedPrograms(journal.remedy.steps), journal.plannedAtMs ?? 0, {
+    ...createStartPorts(io),
+    isEtcdRunning: runsEtcd && startsEtcd(journal) ? isEtcdRunning : undefined,
+  });
+}
+
+export const createStartPorts = ({ env, now, signal }: CommandIo): StartPorts => ({
+  listProcesses: (program) => listProcesses(openHost(env), program),
+  nowMs: now,
+  pause: (ms) => pause(ms, undefined, { signal }),
+});
+
+/** Announces each text once, so that a script's log shows the wait too. */
+export function announceOnce(line: ProgressLine): (text: string) => void {
+  const announced = new Set<string>();
+  return (text) => {
+    if (!announced.has(text)) {
+      announced.add(text);
+      line.announce(text);
+    }
+  };
+}
+
+/** Waits for the API server, then runs triage until it proves the repair, and the started programs have lasted. */
 async function awaitProof(session: RepairSession, journal: Journal, maySettle: boolean, line: ProgressLine) {
   const { io } = session.invocation;
+  const starts = watchStarts(session, journal, maySettle);
   let apiWait = await awaitApiServer(session, line);
   line.announce('running triage again …');
   let endMs = io.now() + settleMs;
   for (let isAnnounced = false; ; ) {
     // A slow triage that began before the deadline may describe a state that has passed.
     const isLast = !maySettle || apiWait === 'blocked' || io.now() >= endMs;
+    await starts.sample();
     const examined = await examine(session, journal);
     if (!isAnnounced && canUseKubectl(examined.diagnosis)) {
       isAnnounced = true;
       line.announce('kubectl works');
     }
-    if (examined.waitReason === undefined || isLast) {
+    const isProven = (examined.shortfall ?? examined.critical) === undefined;
+    const mustLast = (program: string) => mustKeepRunning(program, journal, examined.diagnosis);
+    const ending = isProven
+      ? await starts.wait(mustLast, announceOnce(line), findLastingMs(examined.diagnosis.etcd))
+      : undefined;
+    if (ending !== undefined && (ending.isFinal || isLast)) {
+      // A new triage can name the cause.
+      return { ...(await examine(session, journal)), shortfall: ending.text };
+    }
+    const waitReason = ending?.text ?? examined.waitReason;
+    if (waitReason === undefined || isLast) {
       return examined;
     }
-    line.show(`waiting: ${examined.waitReason}`.slice(0, io.stderr.columns));
+    line.show(`waiting: ${waitReason}`.slice(0, io.stderr.columns));
     await pause(pollMs, undefined, { signal: io.signal });
     // A new member can miss one probe, and the kubelet can still restart an API server for its earlier failures.
     if (apiWait === 'skipped') {

@@ -34,6 +34,9 @@ export async function adviseWayBack(session: RepairSession, journal: Journal): P
   if (danger !== undefined) {
     return [{ text: `etcd is stopped on this host. Do not start it, because ${danger}`, commands: [] }];
   }
+  const earlier = (journal.earlier ?? []).flatMap(({ keeps, undoCommands: commands }) =>
+    keeps === undefined ? [] : { text: commands.length === 0 ? keeps : `${keeps}. To undo that repair too, and lose all writes to data that it has built`, commands },
+  );
   const exists = (path: string) => session.holds({ kind: 'file-exists', path });
   const files = new Set(await filterAsync(listChanged(steps), exists));
   const undo = findUndo(journal, {
@@ -42,7 +45,7 @@ export async function adviseWayBack(session: RepairSession, journal: Journal): P
     files,
   });
   if (undo === undefined) {
-    return [];
+    return earlier;
   }
   // Otherwise the next repair would continue with steps whose predecessors are undone.
   const forget = hostCommand('rm', '-f', findJournal(session.invocation.io.env));
@@ -51,5 +54,6 @@ export async function adviseWayBack(session: RepairSession, journal: Journal): P
       text: describeData(hasNewData, journal) + undo.text,
       commands: undo.commands.length === 0 ? [] : [...undo.commands, forget],
     },
+    ...earlier,
   ];
 }

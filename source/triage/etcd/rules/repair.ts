@@ -30,7 +30,7 @@ function judgeRepair(evidence: ClusterEvidence): readonly Verdict<'repair-unfini
       ),
     ];
   }
-  const { title, doneSteps, steps, nextStep, flags, processId } = repair;
+  const { title, doneSteps, steps, nextStep, processId } = repair;
   const isDown = findDownMember(evidence) !== undefined || !evidence.quorumRead.known;
   return [
     {
@@ -42,8 +42,9 @@ function judgeRepair(evidence: ClusterEvidence): readonly Verdict<'repair-unfini
       evidence: [`steps done: ${doneSteps} of ${steps}`, `next: ${nextStep ?? 'the check of the result'}`],
       ...(processId === undefined
         ? {
-            next: 'continue it. If you have fixed the problem by hand, the plan has only the steps that are still needed',
-            commands: [onExamined('repair', ...flags)],
+            // Only `repair` can judge its journal. Without flags, it loses no write in any state.
+            next: 'see whether it can continue. This command asks before it runs a step',
+            commands: [onExamined('repair')],
           }
         : { next: `wait until process ${processId} has exited` }),
     },

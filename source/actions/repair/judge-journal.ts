@@ -1,0 +1,213 @@
+/** The only judge of an unfinished repair. `repair` acts on its result, and triage prints what `repair` will do. */
+
+import { safeText } from '../../base/text/safe-text.js';
+import { listStepEffects } from '../../etcd/distributions/steps/remedy-step.js';
+import { isS3Url } from '../../etcd/s3/location.js';
+import { dropIfUnread } from '../../host/failed-reads.js';
+import { findLastWrite } from '../../host/last-write.js';
+import { findDownMember } from '../../triage/etcd/down-member.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
+import { findValue } from '../../triage/etcd/probe-result.js';
+import { hasRivalQuorum } from '../../triage/etcd/rival-quorum.js';
+import { findLoginRefusal, hasQuorum } from '../../triage/etcd/rules/quorum.js';
+import { readIds } from '../../triage/host-probes/membership/stored-ids.js';
+import { hasChoice } from './choices.js';
+import { listBreaks } from './choose-remedy.js';
+import { checkFiles } from './file-conditions.js';
+import type { Journal } from './journal.js';
+import { findLaterEdit } from './kept-files.js';
+import { omitNeedlessRestarts } from './needless-restarts.js';
+import { isLastingCause } from './remedies/data-steps.js';
+import type { Condition, RemedyContext, RemedyStep } from './remedy.js';
+import {
+  changesContent,
+  changesMembers,
+  createsCluster,
+  explainStale,
+  hasReplacedData,
+  listRemainingSteps,
+  replacesData,
+} from './resume.js';
+
+/** Each reason is a clause that follows "because", as safe text. */
+export type Judgement = {
+  readonly journal: Journal;
+  readonly remaining: readonly RemedyStep[];
+  /** True if a remaining step discards writes, and etcd has written to its data since the interruption. */
+  readonly losesLaterWrites: boolean;
+} & (
+  | { readonly kind: 'continues' }
+  /** The goal of the repair stands, but its next step cannot run. */
+  | { readonly kind: 'blocked'; readonly reason: string }
+  /** The repair was planned for a state that has passed. */
+  | { readonly kind: 'stale'; readonly reason: string }
+);
+
+/** @param context has the flags with which `repair` is run now */
+export async function judgeJournal(
+  journal: Journal,
+  context: RemedyContext,
+  nowMs: number,
+): Promise<Judgement> {
+  const { etcd, choices, findings } = context;
+  const holds = async (condition: Condition) => (await checkCondition(condition, context)) === true;
+  const undone = await listRemainingSteps(journal, { holds });
+  const remaining = await omitNeedlessRestarts(journal, undone, context, nowMs);
+  const losesLaterWrites = remaining.some(discardsWrites) && (await hasWrittenSince(journal, context));
+  const common = { journal, remaining, losesLaterWrites };
+  const stale =
+    explainStale(journal, remaining, {
+      choices,
+      isHealthy: listBreaks(findings).length === 0,
+      isServing: isServing(etcd),
+      hasRival: hasRivalQuorum(etcd),
+      nowMs,
+    }) ?? (await explainOtherState(journal, remaining, context));
+  if (stale !== undefined) {
+    return { ...common, kind: 'stale', reason: stale };
+  }
+  const obstacle = await explainObstacle(journal, remaining, context);
+  return obstacle === undefined
+    ? { ...common, kind: 'continues' }
+    : { ...common, kind: 'blocked', reason: obstacle };
+}
+
+/** Lists the plans that may run. The first plan whose checks pass is the repair. */
+export function orderPlans(
+  judgement: Judgement | undefined,
+  { choices }: RemedyContext,
+): readonly ('new' | 'resumed')[] {
+  if (judgement?.kind !== 'continues') {
+    return ['new'];
+  }
+  // After a failure, the host may have another fault than before. The same choice must not be carried out twice.
+  const prefersNew = judgement.journal.hasFailed && judgement.remaining.length > 0 && !hasChoice(choices);
+  return prefersNew ? ['new', 'resumed'] : ['resumed', 'new'];
+}
+
+/** Without a new plan, a journal stays as long as it may be needed to bring the cluster back. */
+export const canDropJournal = ({ etcd, findings }: RemedyContext): boolean =>
+  findDownMember(etcd) === undefined && !listBreaks(findings).some(({ severity }) => severity === 'critical');
+
+/** Undefined if it is unknown. A step checks its conditions again when it runs. */
+async function checkCondition(
+  condition: Condition,
+  { etcd, host }: RemedyContext,
+): Promise<boolean | undefined> {
+  switch (condition.kind) {
+    case 'file-exists':
+    case 'file-missing':
+    case 'data-replaced':
+      return dropIfUnread(() => checkFiles(condition, host)).catch(() => undefined);
+    case 'etcd-runs':
+    case 'etcd-stopped':
+      return (findDownMember(etcd)?.isRunning !== false) === (condition.kind === 'etcd-runs');
+    case 'member-responds':
+      return isResponding(etcd);
+    case 'member-serves':
+      return isServing(etcd);
+    case 'admin-accepted':
+    case 'api-server-ready':
+      return undefined;
+  }
+}
+
+function isResponding(evidence: ClusterEvidence): boolean {
+  const status = findMemberOnHost(evidence)?.status;
+  return status !== undefined && (status.known || status.why.reason === 'not-permitted');
+}
+
+/** etcd checks a login only after a quorum has responded. */
+const mayHaveQuorum = (evidence: ClusterEvidence): boolean =>
+  hasQuorum(evidence) || findLoginRefusal(evidence) !== undefined;
+
+function isServing(evidence: ClusterEvidence): boolean {
+  const member = findMemberOnHost(evidence);
+  const status = findValue(member?.status);
+  const isCutOff = status !== undefined && status.leader === undefined;
+  return isResponding(evidence) && mayHaveQuorum(evidence) && !member?.isLearner && !isCutOff;
+}
+
+const discardsWrites = (step: RemedyStep): boolean =>
+  listStepEffects(step).some(({ kind }) => kind === 'starts-on-data') || replacesData(step);
+
+async function hasWrittenSince(
+  { updatedAtMs, interruptedAtMs = 0 }: Journal,
+  { etcd, host }: RemedyContext,
+): Promise<boolean> {
+  const { dataDirectory, walDirectory } = findHostEtcd(etcd) ?? {};
+  const writtenAtMs = await findLastWrite(host, `${dataDirectory}/member`, walDirectory);
+  return writtenAtMs === undefined
+    ? findDownMember(etcd)?.data !== 'empty'
+    : Math.floor(writtenAtMs) > Math.max(updatedAtMs, interruptedAtMs);
+}
+
+/** Says what has changed on this host or in its cluster, so that the steps would not do what their plan has shown. */
+async function explainOtherState(
+  journal: Journal,
+  remaining: readonly RemedyStep[],
+  context: RemedyContext,
+): Promise<string | undefined> {
+  const { etcd, host } = context;
+  const { remedy, choices } = journal;
+  if (remaining.some(createsCluster) && hasQuorum(etcd)) {
+    return 'the other members have a quorum';
+  }
+  const backup = remaining.some(createsCluster) ? choices.backup : undefined;
+  if (backup !== undefined && !isS3Url(backup) && (await dropIfUnread(() => host.exists(backup))) === false) {
+    return `${safeText(backup)} is gone`;
+  }
+  const built = hasReplacedData(journal, remaining) ? remedy.steps.find(createsCluster)?.doneIf : undefined;
+  if (built !== undefined && (await checkCondition(built, context)) === false) {
+    return 'the data that it has built is no longer in place';
+  }
+  if (journal.step === 0 && remaining.length === remedy.steps.length && isProblemGone(journal, context)) {
+    return 'its problem is gone';
+  }
+  const edited = await findLaterEdit(journal, remaining, host);
+  return edited && `${safeText(edited)} was changed since`;
+}
+
+/** A program that crashes again and again has another finding in each phase, but its link stays broken. */
+const isProblemGone = ({ finding, choices }: Journal, { findings }: RemedyContext): boolean =>
+  finding !== undefined &&
+  !hasChoice(choices) &&
+  !findings.some(({ code, link }) => code === finding.code || (link !== undefined && link === finding.link));
+
+const needsEtcd = ({ etcd, until }: RemedyStep): boolean =>
+  etcd === 'starts' || ['etcd-runs', 'member-responds', 'member-serves'].includes(until?.kind ?? '');
+
+/** Says why the next step would fail. */
+async function explainObstacle(
+  journal: Journal,
+  remaining: readonly RemedyStep[],
+  { etcd: evidence, host }: RemedyContext,
+): Promise<string | undefined> {
+  const next = remaining.find(({ etcd }) => etcd !== 'stops');
+  if (next === undefined) {
+    return undefined;
+  }
+  // With --join, the quorum of another cluster counts, which only the plan of `rejoin` examines.
+  const isRejoin = replacesData(next) && !hasChoice(journal.choices);
+  if ((changesMembers(next) || isRejoin) && !mayHaveQuorum(evidence)) {
+    return 'its next step needs a quorum, and there is none';
+  }
+  const down = findDownMember(evidence);
+  if (down === undefined || remaining.some(changesContent) || !remaining.some(needsEtcd)) {
+    return undefined;
+  }
+  // After `rejoin`, a member has only a WAL.
+  const isEmpty = down.data === 'empty' && (await readIds(host, down.etcd)) === undefined;
+  if (isEmpty && !remaining.some(({ isFirstStart }) => isFirstStart)) {
+    return 'this host’s member has no data to start on';
+  }
+  if (down.data === 'unlisted' && hasQuorum(evidence)) {
+    return 'this host’s member was removed from the cluster';
+  }
+  // Until a start was tried, the log shows the causes that the repair has removed.
+  const cause = down.causes.find((each) => isLastingCause(each) && !['self-repair', 'unknown'].includes(each.concerns));
+  return journal.hasFailed && needsEtcd(next) && cause !== undefined
+    ? `etcd does not start: ${cause.title}`
+    : undefined;
+}
