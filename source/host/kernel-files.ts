@@ -16,7 +16,7 @@ export const findCounter = (text: string, name: string): number =>
 /** The kernel reports CPU time in hundredths of a second (USER_HZ). */
 const ticksPerSecond = 100;
 
-/** Parses `/proc/PID/stat`. The name may contain spaces and parentheses, and is hostile text. */
+/** Parses `/proc/PID/stat`. The name may contain spaces and parentheses. */
 export function parseProcessStat(text: string) {
   const end = text.lastIndexOf(')');
   const fields = text.slice(end + 2).split(' ');

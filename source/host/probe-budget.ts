@@ -11,7 +11,7 @@ import { safeText } from '../base/text/safe-text.js';
 
 /** A probe without a result. Its silence must not be taken for "nothing found". */
 export interface Gap {
-  /** Such as `reading the log of etcd`, or `/etc/hosts (EIO)` for a failed read. Hostile text. */
+  /** Such as `reading the log of etcd`, or `/etc/hosts (EIO)` for a failed read. */
   readonly probe: string;
   /** The first link of the chain in which it could hide a break. */
   readonly hides: 'host' | 'member' | 'peers' | 'membership' | 'api-server' | 'endpoint' | 'controllers';
@@ -45,7 +45,7 @@ export const ignoreGaps = <T>(probe: () => Promise<T>): Promise<T> =>
 
 export const noteGap = (gap: Gap): void => void scopes.getStore()?.gaps.push(gap);
 
-/** Says what is unknown, as a clause of safe text. Names four probes at most. */
+/** Says what is unknown, as a clause. Names four probes at most. */
 export function describeGaps(gaps: readonly Gap[]): string {
   const named = [...new Map(gaps.map((gap) => [gap.probe, gap])).values()].slice(0, 4);
   const { unread, late } = Object.groupBy(named, (gap) => (gap.isFailedRead ? 'unread' : 'late'));

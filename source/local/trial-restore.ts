@@ -27,7 +27,7 @@ export interface TrialOptions extends Task {
 }
 
 export interface Trial {
-  /** Such as `etcd 3.6.4`. Safe text. */
+  /** Such as `etcd 3.6.4`. */
   readonly server: string;
   readonly restored: Digest;
 }

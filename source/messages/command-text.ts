@@ -6,7 +6,7 @@ import { safeText } from '../base/text/safe-text.js';
 import { type CommandFlags, noCommandFlags } from './command-flags.js';
 import type { EtcdscopeCommand, TypedCommand } from './typed-command.js';
 
-/** The command as one line for the caller's shell. Safe text. */
+/** The command as one line for the caller's shell. */
 export function commandText(command: TypedCommand, flags: CommandFlags): string {
   if (flags.programAsRoot !== undefined && isRepairHere(command)) {
     return flags.programAsRoot + formatForRoot(command, { ...flags, unset: [] }).slice('etcdscope'.length);
@@ -15,7 +15,7 @@ export function commandText(command: TypedCommand, flags: CommandFlags): string 
   return addSudo(formatForRoot(command, { ...flags, sudo }), sudo);
 }
 
-/** The command for a root shell, such as a line of a script that gets its `sudo` as a whole. Safe text. */
+/** The command for a root shell, such as a line of a script that gets its `sudo` as a whole. */
 export function formatForRoot(command: TypedCommand, flags = noCommandFlags): string {
   switch (command.program) {
     case 'etcdscope':

@@ -15,7 +15,7 @@ export const changeWithKubectl = (...words: readonly string[]): TypedCommand => 
 export const addKubeconfig = <T extends TypedCommand>(command: T, path: string): T =>
   command.needsKubeconfig ? { ...command, words: [...command.words, `--kubeconfig=${path}`] } : command;
 
-/** @param which such as `with the node cp1`. Hostile text */
+/** @param which such as `with the node cp1` */
 export const nameKubectlCluster = (which = 'that this data is from', program: Program = 'kubectl'): string =>
   `${program} must point to the cluster ${safeText(which)}`;
 

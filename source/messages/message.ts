@@ -2,13 +2,13 @@
 
 import type { TypedCommand } from './typed-command.js';
 
-/** One of etcd's settings, by the name of its flag. The value is safe text. */
+/** One of etcd's settings, by the name of its flag. */
 interface Setting {
   readonly flag: string;
   readonly value: string | undefined;
 }
 
-/** A string is prose or the user's data, as safe text. No renderer looks into it. */
+/** A string is prose or the user's data. No renderer looks into it. */
 export type Part = string | TypedCommand | Setting;
 
 /**

@@ -7,7 +7,7 @@ import { isCommand, joinTexts, listParts, type Part, type Text } from './message
 import { renderText } from './render.js';
 import type { EtcdscopeCommand, TypedCommand } from './typed-command.js';
 
-/** One command or chain for a root shell, as safe text. It may continue over several lines. */
+/** One command or chain for a root shell. It may continue over several lines. */
 export type ShellCode = Text | TypedCommand;
 
 export type ScriptLine =
@@ -21,10 +21,10 @@ export type Script = readonly ScriptLine[];
 /** A command in a comment does not run when the script is pasted. */
 export const comment = (text: Text | Part): ScriptLine => ({ comment: text });
 
-/** A line of a settings file, as safe text. */
+/** A line of a settings file. */
 export const fileLine = (text: string): ScriptLine => ({ fileLine: text });
 
-/** Lines of safe text that get no sudo, because they need the user's own kubeconfig. */
+/** Lines that get no sudo, because they need the user's own kubeconfig. */
 export const userShell = (lines: readonly string[]): ScriptLine => ({ userShell: lines });
 
 export const isComment = (line: ScriptLine) => hasField(line, 'comment');

@@ -29,7 +29,7 @@ export interface EtcdscopeCommand {
   readonly opens?: 'members' | 'usage' | 'largest-keys' | 'damaged' | ObjectsView;
 }
 
-/** Hostile text. `kind` is a name that kubectl takes. */
+/** `kind` is a name that kubectl takes. */
 export interface ObjectsView {
   readonly kind: string;
   readonly namespace: string;

@@ -4,7 +4,7 @@ import type { CommandFlags } from './command-flags.js';
 import { isCommand, listParts, type Text } from './message.js';
 import { renderText } from './render.js';
 
-/** Marks the spaces of a command. Safe text has no such character. */
+/** Marks the spaces of a command. `safeText` leaves no such character. */
 const boundSpace = '\0';
 
 /**

@@ -1,4 +1,4 @@
-/** The facts in the evidence of a finding. All text is safe for a terminal. */
+/** The facts in the evidence of a finding. */
 
 import { type MaskedText, maskText } from '../base/credentials/mask-text.js';
 import { formatList } from '../base/text/format-list.js';
@@ -46,7 +46,7 @@ export const quoteOwnLog = (line: string, detail = ''): LogLine => ({
   isOwn: true,
 });
 
-/** `"LINE" (SOURCE, 2026-12-26 10:42:07)`. Both arguments may be hostile. */
+/** `"LINE" (SOURCE, 2026-12-26 10:42:07)`. */
 export const citeLine = (source: string, entry: Entry): LogLine => ({
   kind: 'log-line',
   intro: '',

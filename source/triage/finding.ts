@@ -24,10 +24,7 @@ export type FindingCode = CodeLists[keyof CodeLists];
 export type CodeOf<Rules extends readonly { readonly id: string; readonly codes: readonly string[] }[]> =
   Rules[number]['codes'][number] | `${Rules[number]['id']}-${'ok' | 'unknown'}`;
 
-/**
- * One result of a triage rule: what is wrong, why it matters and what to do next. All text is safe for a
- * terminal.
- */
+/** One result of a triage rule: what is wrong, why it matters and what to do next. */
 export interface Finding<Rule extends RuleId = RuleId> {
   readonly rule: Rule;
   /** Names the kind of finding. It never changes, is unique among all rules, and is the anchor in the manual. */
@@ -83,7 +80,7 @@ export interface Finding<Rule extends RuleId = RuleId> {
   readonly commands?: readonly StepCommand[];
 }
 
-/** Hostile text. `kind` is a name that kubectl takes. */
+/** `kind` is a name that kubectl takes. */
 export interface ObjectName {
   readonly kind: string;
   readonly namespace?: string;
@@ -113,7 +110,7 @@ export interface FindingChange {
   readonly correction?: Correction | undefined;
 }
 
-/** Says how to fix a faulty edit of a file without reverting the edit. All text is safe for a terminal. */
+/** Says how to fix a faulty edit of a file without reverting the edit. */
 export interface Correction {
   readonly text: string;
   /** Lines for the file, with their indentation there. */

@@ -8,7 +8,7 @@ import type { Finding } from './finding.js';
 import type { JudgedKubernetes, KubernetesCheck } from './kubernetes/check.js';
 import { essentialRules, findWorstSeverity, isEssential, type Severity } from './severity.js';
 
-/** The verdict about etcd, Kubernetes or backups in a few words. All text is safe for a terminal. */
+/** The verdict about etcd, Kubernetes or backups in a few words. */
 export interface SubjectVerdict {
   readonly severity: Severity;
   /** One or two words: `healthy`, `2 warnings`, `critical`, `checking`, `unknown`. */

@@ -68,7 +68,7 @@ export class AccountReader {
     return (await this.readRoles(roles)).flatMap(({ grants }) => grants);
   }
 
-  /** Names the users of a role. `text` is a safe sentence. */
+  /** Names the users of a role. `text` is a sentence. */
   async findHolders(role: string): Promise<{ readonly names: readonly string[]; readonly text: string }> {
     const all = await this.listUsers();
     const users = await this.readUsers(all.slice(0, accountsMax));

@@ -8,7 +8,7 @@ import { findHostEtcd } from '../../triage/etcd/host.js';
 
 /** The facts about logins by certificate. No RPC reports them. */
 export interface CertificateLogins {
-  /** The common name that this host's API server shows to etcd. Undefined if no file tells it. Not safe text. */
+  /** The common name that this host's API server shows to etcd. Undefined if no file tells it. */
   readonly apiServerName: string | undefined;
   /** True if a member is known to take no user from a certificate. False also if that is unknown. */
   readonly ignoresCertificates: boolean;

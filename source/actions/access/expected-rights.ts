@@ -38,7 +38,7 @@ export async function requireRights(
   return { ...draft, steps };
 }
 
-/** Lists the rights that the change would remove or replace, as safe text. */
+/** Lists the rights that the change would remove or replace. */
 async function listRights(change: AccessChange, accounts: AccountReader): Promise<readonly string[]> {
   if ('user' in change) {
     return ((await accounts.findUser(change.user))?.roles ?? []).map((role) => `role ${safeText(role)}`);

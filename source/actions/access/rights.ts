@@ -1,4 +1,4 @@
-/** Users and roles, and what they allow. Names are not safe text. */
+/** Users and roles, and what they allow. */
 
 import { Permission_Type } from '../../../proto/generated/authpb.js';
 import type { Grant } from '../../etcd/client/errors.js';
@@ -27,11 +27,11 @@ export function namePermission({ mayRead, mayWrite }: Grant): string {
   return `${mayRead ? 'read' : ''}${mayWrite ? 'write' : ''}`;
 }
 
-/** `readwrite /app/…`. Safe text. */
+/** `readwrite /app/…`. */
 export const describeGrant = (grant: Grant): string =>
   `${namePermission(grant)} ${describeSpan(spanOf(grant))}`;
 
-/** Says what these roles allow together, one safe line for each right. */
+/** Says what these roles allow together, one line for each right. */
 export function describeRights(roles: readonly string[], grants: readonly Grant[]): readonly string[] {
   if (roles.includes(rootName)) {
     return ['may read and write every key', 'may manage users, roles and members, and save snapshots'];
@@ -41,7 +41,7 @@ export function describeRights(roles: readonly string[], grants: readonly Grant[
   return [`may read ${list('mayRead')}`, `may write ${list('mayWrite')}`];
 }
 
-/** Safe text, one for each permission. */
+/** One text for each permission. */
 export function describePermissions({ name, grants }: Role): readonly string[] {
   if (name === rootName) {
     return ['allows everything'];

@@ -29,7 +29,7 @@ export interface CopyFacts extends LostSource {
   /** True when an API server keeps its objects there. */
   readonly isKubernetes: boolean;
   readonly target: TargetState;
-  /** Why this user may not write to the target. Safe text. */
+  /** Why this user may not write to the target. */
   readonly writeLimit: string | undefined;
   readonly isOnce: boolean;
   readonly replaces: boolean;

@@ -16,7 +16,7 @@ export function describeExpiry(keys: readonly ExpiringKey[], nowMs: number): str
 
 const listedMax = 20;
 
-/** Lists the keys that expire first, as lines of safe text. */
+/** Lists the keys that expire first. */
 export function listExpiring(keys: readonly ExpiringKey[], nowMs: number): readonly string[] {
   if (keys.length === 0) {
     return [];

@@ -3,7 +3,7 @@ import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
 import type { CopyResult } from './key-copy.js';
 
-/** Says in one sentence what the comparison at the end found. Safe text. */
+/** Says in one sentence what the comparison at the end found. */
 export function describeCopyResult(result: CopyResult): string {
   const { equal, different, sourceRevision, targetRevision } = result;
   const at = `source at revision ${formatNumber(sourceRevision)}, target at ${formatNumber(targetRevision)}`;
@@ -12,7 +12,7 @@ export function describeCopyResult(result: CopyResult): string {
     : `${formatCount(different, 'key')} ${different === 1 ? 'differs' : 'differ'}, ${formatNumber(equal)} equal (${at})`;
 }
 
-/** Lists every key that has lost its lease, as lines of safe text. The locks come last, so they stay on the screen. */
+/** Lists every key that has lost its lease, as lines. The locks come last, so they stay on the screen. */
 export function describeLostLeases({ locks, unleased }: CopyResult): readonly string[] {
   const list = (keys: readonly ByteString[], warning: string) =>
     keys.length === 0 ? [] : [`▲ ${warning}`, ...keys.map((key) => `    ${keyText(toBytes(key))}`)];

@@ -29,7 +29,7 @@ interface Comparison {
 /** The names of the keys that must stay on the target, each with its mod revision there. */
 export type KeptKeys = Map<ByteString, number>;
 
-/** Says why keys stay on the target, and how to delete them. Safe text. */
+/** Says why keys stay on the target, and how to delete them. */
 export function describeKeptKeys(count: number, targetPrefix: ByteString): string {
   return `The target keeps ${formatCount(count, 'key')} that the source may have lost rather than deleted. To delete such keys, end the copy, delete ${keyText(toBytes(targetPrefix + markName))} on the target, and copy again with --replace.`;
 }

@@ -43,9 +43,9 @@ export interface KeyCopyOptions {
 export interface CopyPorts {
   nowMs(): number;
   pause(ms: number): Promise<void>;
-  /** Called with each phase, in one sentence of safe text. */
+  /** Called with each phase, in one sentence. */
   onPhase(text: string): Promise<void>;
-  /** Called often, with the progress in safe text. */
+  /** Called often, with the progress. */
   onProgress(text: string): void;
   readonly checkBatch: CheckBatch;
   /** True after SIGHUP, which stops the copy although the operator has not switched. */

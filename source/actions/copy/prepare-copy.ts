@@ -151,7 +151,7 @@ export async function hasObjects(
   return false;
 }
 
-/** Returns the reason why the target's user may not write there, as safe text. */
+/** Returns the reason why the target's user may not write there. */
 export async function findWriteLimit({ client, prefix }: CopySide): Promise<string | undefined> {
   const key = toBytes(prefix + markName);
   const limits = await client.auth.limits().catch((error: unknown) => {

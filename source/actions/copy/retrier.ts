@@ -7,7 +7,7 @@ import { findDropReason } from '../plans/same-cluster.js';
 export interface RetrierPorts {
   nowMs(): number;
   pause(ms: number): Promise<void>;
-  /** Called with the reason before the first retry of a call. Safe text. */
+  /** Called with the reason before the first retry of a call. */
   readonly onWait: (reason: string) => Promise<void>;
   readonly stop: AbortSignal;
 }

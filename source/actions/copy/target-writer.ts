@@ -34,7 +34,7 @@ export interface KeyWrite {
   readonly mayExpire?: boolean;
 }
 
-/** The copy cannot continue. `message` is one sentence of safe text that says why, and what to do. */
+/** The copy cannot continue. `message` is one sentence that says why, and what to do. */
 export class CopyFailure extends ExpectedError {
   override readonly name = 'CopyFailure';
 }

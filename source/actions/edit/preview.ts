@@ -25,7 +25,7 @@ function shortenLine(line: string): string {
   return line.length > charactersMax ? `${line.slice(0, charactersMax)}…` : line;
 }
 
-/** Returns the change of a value as the lines of a diff: safe text of bounded length. */
+/** Returns the change of a value as the lines of a diff of bounded length. */
 export function previewLines(
   before: Uint8Array | undefined,
   after: Uint8Array | undefined,

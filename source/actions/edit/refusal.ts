@@ -65,7 +65,7 @@ function suggestKubectl(change: Change, { key, value }: Subject): string | undef
 }
 
 export interface Refusal {
-  /** The reason, and what to do instead. Not yet safe text. */
+  /** The reason, and what to do instead. */
   readonly reason: Text;
   /** True when the operator can insist on the change. */
   readonly mayBypass: boolean;

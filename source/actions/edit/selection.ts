@@ -59,7 +59,7 @@ export const findSharedPrefix = ({ kind, from, to }: KeySelection): ByteString =
 
 export const nameKey = (key: ByteString): string => keyText(toBytes(key));
 
-/** Returns safe text that follows a count of keys, such as `with the prefix /app/`. */
+/** Returns the words that follow a count of keys, such as `with the prefix /app/`. */
 export function describeSelection(keys: KeySet): string {
   if (keys.kind === 'marked') {
     return `in ${formatCount(keys.parts.length, 'marked row')}`;

@@ -3,8 +3,8 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { isGranted, mayChange } from '../../etcd/client/granted-keys.js';
 
 /**
- * Returns the reason why this user may not change the key, as a safe sentence. Undefined when they may. It is
- * checked before the operator begins to edit.
+ * Returns the reason why this user may not change the key, as a sentence. Undefined when they may. It is checked
+ * before the operator begins to edit.
  */
 export async function findWriteLimit(client: EtcdClient, key: Uint8Array): Promise<string | undefined> {
   const limits = await client.auth.limits();

@@ -47,7 +47,7 @@ export interface WriteRequest {
   readonly restoredRevision?: number;
   /** True to change keys that Kubernetes manages. */
   readonly bypasses: boolean;
-  /** More facts that the operator should know, one safe sentence each. */
+  /** More facts that the operator should know, one sentence each. */
   readonly remarks?: readonly string[];
 }
 

@@ -158,7 +158,7 @@ function joinRuns(revision: number, lines: readonly Entry[]): LoggedRun {
   };
 }
 
-/** Returns the id of a cluster on which this change was planned at the revision, as safe text. */
+/** Returns the id of a cluster on which this change was planned at the revision. */
 export function findClusterOfRun(
   log: string,
   revision: number,

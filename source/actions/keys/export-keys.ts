@@ -22,7 +22,6 @@ export interface ExportResult {
   readonly revision: number;
   /** The size of the file. */
   readonly bytes: number;
-  /** Safe text. */
   readonly message: string;
 }
 

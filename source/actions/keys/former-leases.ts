@@ -31,9 +31,9 @@ export interface LeaseChoice {
 
 export interface ChosenKeys<Put> {
   readonly puts: readonly Put[];
-  /** Names the keys that are left out, and the flag that writes them. Safe text. */
+  /** Names the keys that are left out, and the flag that writes them. */
   readonly leftOut: Text | undefined;
-  /** Names only those that `drops: 'ended'` would write. Safe text. */
+  /** Names only those that `drops: 'ended'` would write. */
   readonly ended: string | undefined;
   readonly checks: readonly PlanCheck[];
 }

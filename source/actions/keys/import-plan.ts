@@ -23,7 +23,7 @@ import type { PlannedChange } from './undo-plan.js';
 
 export interface ImportRequest {
   readonly file: KeyFile;
-  /** The name of the file, or `-` for standard input. Not safe text. */
+  /** The name of the file, or `-` for standard input. */
   readonly name: string;
   readonly drops: DroppedLeases;
   /** True to replace keys that have another lease than in the file. */

@@ -47,7 +47,7 @@ const isNextVersion = (before: KeyValue | undefined, after: KeyValue): boolean =
     : after.createRevision === before.createRevision && after.version === before.version + 1;
 
 export class LaterChanges {
-  /** Says why the first unproven key is unproven. Safe text that can follow "because". */
+  /** Says why the first unproven key is unproven. The text can follow "because". */
   doubt: string | undefined;
   readonly #ports: Parameters<typeof replayKeys>[0];
   readonly #subject: Subject;

@@ -15,7 +15,7 @@ export interface KeysPorts extends ObservePorts {
   readonly retry?: <T>(read: () => Promise<T>) => Promise<T>;
   /** Returns the end of this host's audit log. */
   readAuditLog(): Promise<string>;
-  /** Reports the reading before a plan. Safe text. */
+  /** Reports the reading before a plan. */
   readonly onProgress?: (text: string) => void;
 }
 

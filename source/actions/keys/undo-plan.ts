@@ -52,7 +52,7 @@ export interface UndoRequest extends PlannedChange<LoggedIdentity> {
   /** The revision of the run's plan. */
   readonly revision: number;
   readonly bypasses: boolean;
-  /** The cluster id that the command names. Not safe text. */
+  /** The cluster id that the command names. */
   readonly cluster?: string | undefined;
   readonly allowsOtherCluster?: boolean;
   /** Without it, the audit log must have the run. */

@@ -34,7 +34,7 @@ export interface AccessStep {
   readonly kind: 'change-access';
   readonly action: AccessAction;
   readonly effects: Effects;
-  /** For the audit log. Safe text. */
+  /** For the audit log. */
   readonly details: Readonly<Record<string, string | number>>;
   /** @throws EtcdError */
   readonly perform: () => Promise<{
@@ -61,7 +61,7 @@ export interface LeasesStep {
   }>;
 }
 
-/** Creates a step that is done when etcd accepts the request. `message` is safe text. */
+/** Creates a step that is done when etcd accepts the request. */
 export function createAccessStep(
   action: AccessAction,
   details: AccessStep['details'],

@@ -19,7 +19,7 @@ import type { NewMember, PlanMember, PlanStep } from './plan.js';
 
 type Step<Kind extends PlanStep['kind']> = Extract<PlanStep, { readonly kind: Kind }>;
 
-/** The result of a step. `message` is one sentence of safe text. */
+/** The result of a step. `message` is one sentence. */
 interface Outcome {
   readonly outcome: 'done' | 'failed';
   readonly message: string;

@@ -54,7 +54,7 @@ export function findHostAlias(
   return findHostMemberName(evidence);
 }
 
-/** Safe text. Undefined if this host has no member, or if the member has etcd's default name. */
+/** Undefined if this host has no member, or if the member has etcd's default name. */
 export function findHostMemberName(evidence: ClusterEvidence): string | undefined {
   const name = findHostEtcd(evidence)?.name;
   return name && name !== unnamed ? safeText(name) : undefined;

@@ -4,7 +4,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { DiffLine } from '../../triage/finding.js';
 
 export interface FileEdit {
-  /** Hostile text. A symbolic link is resolved. */
+  /** A symbolic link is resolved. */
   readonly path: string;
   /** The operator's edit, with the signs of triage: `+` is in the file now, and `-` is not. */
   readonly lines: readonly DiffLine[];

@@ -16,10 +16,7 @@ import type { SpaceEstimate } from './space-estimate.js';
 import type { StepReport } from './step-report.js';
 import type { UndoableChange } from './undoable.js';
 
-/**
- * An action that changes a cluster: its effects, checks and steps. The operator confirms it before anything
- * is done. All text is safe for a terminal.
- */
+/** An action that changes a cluster: its effects, checks and steps. The operator confirms it before anything is done. */
 export interface MaintenancePlan {
   readonly action:
     | 'compact'
@@ -123,7 +120,7 @@ export interface MaintenancePlan {
 export type PlanPreview = readonly PreviewPart[];
 
 export interface PreviewPart {
-  /** Safe text, bounded, without Secrets and credentials. */
+  /** The text is bounded, and has no Secrets or credentials. */
   readonly lines: readonly string[];
   /** True if the lines show a value, which the inspector can hide. */
   readonly isValue?: true;
@@ -131,9 +128,7 @@ export interface PreviewPart {
   readonly revealed?: readonly string[];
 }
 
-/**
- * `caution` lets the plan run, but the operator should know about it. `failed` keeps the plan from running.
- */
+/** `caution` lets the plan run, but the operator should know about it. `failed` keeps the plan from running. */
 export interface PlanCheck {
   readonly result: 'passed' | 'caution' | 'failed';
   readonly text: Text;
@@ -230,7 +225,7 @@ export type StepOf<Kind> = Extract<PlanStep, { readonly kind: Kind }>;
  */
 export interface CopyStep {
   readonly kind: 'copy-keys';
-  /** The copied keys, for the audit log. Safe text. */
+  /** The copied keys, for the audit log. */
   readonly details: Readonly<Record<string, string | number>>;
   readonly effect: KeysEffect;
   /** @param stop ends the copy, with the comparison */
@@ -256,7 +251,7 @@ export interface DataStep {
   /** Identifies the directory and the source of its new data, so that two plans can be compared. */
   readonly signature: string;
   readonly effects: Effects<HostEffect>;
-  /** For the audit log. Safe text. */
+  /** For the audit log. */
   readonly details: Readonly<Record<string, string | number>>;
   /** @param stop ends the step, unless the directories are being swapped */
   readonly perform: (
@@ -278,7 +273,6 @@ export interface KeptData {
 export interface HostStep {
   readonly kind: 'host-command';
   readonly effects: Effects<HostEffect>;
-  /** Both are safe text. */
   readonly text: string;
   readonly command: string;
   /**
@@ -298,7 +292,7 @@ export interface KeysStep {
   readonly seal: string | undefined;
   /** True if the changes need more than one transaction. */
   readonly isBatched: boolean;
-  /** For the audit log. Safe text. */
+  /** For the audit log. */
   readonly details: Readonly<Record<string, string | number>>;
   readonly effect: KeysEffect;
   readonly perform: (run: KeysRun) => Promise<KeysOutcome>;
@@ -343,7 +337,7 @@ export interface RequestStep {
   /** @throws EtcdError, ArchiveError */
   readonly perform: () => Promise<{
     readonly outcome: 'done' | 'failed';
-    /** Safe text, for the audit log, too. */
+    /** The audit log gets this text, too. */
     readonly message: Text;
   }>;
 }
@@ -357,7 +351,7 @@ export interface LoadStep {
   /** The writes that may be under way at the same time. */
   readonly writers: number;
   readonly durationMs: number;
-  /** All keys are below it. Not safe text. */
+  /** All keys are below it. */
   readonly prefix: string;
   readonly members: readonly PlanMember[];
 }
@@ -377,13 +371,13 @@ export interface KeyToRestore {
 }
 
 export interface NewMember {
-  /** The `--name` of the new member, which etcd learns only when the member starts. Not safe text. */
+  /** The `--name` of the new member, which etcd learns only when the member starts. */
   readonly name: string;
-  /** At least one. Not safe text. */
+  /** At least one. */
   readonly peerUrls: readonly string[];
 }
 
-/** A member that is replaced by a new one. Not safe text. */
+/** A member that is replaced by a new one. */
 export interface Replacement {
   readonly old: { readonly id: bigint; readonly name: string };
   readonly member: NewMember;
@@ -394,7 +388,7 @@ export interface Replacement {
 /** Writes or deletes one key, unless it has changed since the plan was made. */
 export interface WriteStep {
   readonly kind: 'write';
-  /** The fields by which `undo` finds the write in the audit log. Safe text. */
+  /** The fields by which `undo` finds the write in the audit log. */
   readonly details?: KeysStep['details'];
   readonly effect: KeysEffect;
   readonly key: Uint8Array;
@@ -419,9 +413,8 @@ export interface StoredBefore {
 
 export interface PlanMember {
   readonly id: bigint;
-  /** Safe text. */
   readonly name: string;
-  /** The URL at which the member is asked. Not safe text. */
+  /** The URL at which the member is asked. */
   readonly endpoint: string;
 }
 

@@ -54,7 +54,7 @@ import {
 export interface ReclaimFacts extends DefragmentFacts {
   /** The oldest revision that can still be read. */
   readonly oldestRevision: ProbeResult<number>;
-  /** The keys that take most of the space, one sentence each. Safe text. Empty when not known. */
+  /** The keys that take most of the space, one sentence each. Empty when not known. */
   readonly usage: readonly Text[];
   /** The estimated size of the current values. */
   readonly liveBytes?: number | undefined;

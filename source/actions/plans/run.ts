@@ -54,7 +54,7 @@ export type StepResult = StepOutcome;
 /** `stopped` means that the run ended on request, between two steps. */
 export interface RunResult {
   readonly outcome: 'done' | 'stopped' | 'failed';
-  /** One sentence, which advice may follow. Safe text. */
+  /** One sentence, which advice may follow. */
   readonly message: string;
   readonly steps: readonly StepResult[];
   readonly auditPath: string;

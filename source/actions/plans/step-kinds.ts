@@ -20,7 +20,7 @@ export type StepEffect =
   | { readonly kind: 'clears-alarm'; readonly alarm: 'NOSPACE' | 'CORRUPT'; readonly isReclaimed: boolean };
 
 interface StepKind<Step> {
-  /** Two or three words. Safe text. */
+  /** Two or three words. */
   readonly name: (step: Step) => string;
   readonly effects: (step: Step, plan: Pick<MaintenancePlan, 'action'>) => Effects<StepEffect>;
   /** @throws EtcdError when the server refuses or does not respond, and ArchiveError when a file cannot be written */

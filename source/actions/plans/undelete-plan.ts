@@ -23,9 +23,9 @@ export interface UndeleteFacts {
   readonly revision: number | undefined;
   /** The number of keys that an API server of Kubernetes keeps. */
   readonly objects: number;
-  /** Objects that were already marked for deletion, by their keys. Safe text. */
+  /** Objects that were already marked for deletion, by their keys. */
   readonly marked: readonly string[];
-  /** The keys of encrypted values that the API server may not, or does not, read. Safe text. */
+  /** The keys of encrypted values that the API server may not, or does not, read. */
   readonly encrypted: { readonly unchecked: readonly string[]; readonly unreadable: readonly string[] };
   /** The namespaces of these objects that Kubernetes is still deleting. */
   readonly terminating: readonly string[];

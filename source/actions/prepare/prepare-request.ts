@@ -5,7 +5,7 @@ import type { RequestStep } from '../plans/plan.js';
 import { type MaintenancePlan, type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
 import { collectHostEvidence } from './prepare-plan.js';
 
-/** A change of one step. All text is safe for a terminal. */
+/** A change of one step. */
 export interface RequestDraft
   extends Pick<MaintenancePlan, 'title' | 'happens' | 'undo'>,
     Pick<RequestStep, 'action' | 'effects' | 'perform'> {

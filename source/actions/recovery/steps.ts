@@ -74,7 +74,6 @@ export const isStartedByKubelet = (etcd: HostEtcd | undefined): boolean =>
   supervisorOf(etcd).manifest !== undefined && etcd?.parkedManifest === undefined;
 
 export interface FormerMember {
-  /** Safe text. */
   readonly label: string;
   readonly name: string;
   readonly peerUrls: readonly string[];

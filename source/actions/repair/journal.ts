@@ -26,7 +26,7 @@ export interface RunningPrograms extends Programs {
   readonly unknown?: Programs;
 }
 
-/** What is left of an unfinished repair that a new plan has replaced. All text is safe for a terminal. */
+/** What is left of an unfinished repair that a new plan has replaced. */
 export interface EarlierRepair extends Pick<Remedy, 'title' | 'afterwards' | 'removedMembers'> {
   /** A sentence that says where it keeps the old data or files. Undefined if it has changed neither. */
   readonly keeps: string | undefined;

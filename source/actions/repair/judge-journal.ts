@@ -30,7 +30,7 @@ import {
   replacesData,
 } from './resume.js';
 
-/** Each reason is a clause that follows "because", as safe text. */
+/** Each reason is a clause that follows "because". */
 export type Judgement = {
   readonly journal: Journal;
   readonly remaining: readonly RemedyStep[];

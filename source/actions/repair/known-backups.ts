@@ -17,7 +17,7 @@ import { LocalEvidence, type LocalEvidenceOptions } from '../../triage/host-prob
 export interface KnownBackups {
   /** Newest first. They may belong to another cluster. */
   readonly files: readonly ListedSnapshot[];
-  /** Sentences about the places that could not be read. Safe text. */
+  /** Sentences about the places that could not be read. */
   readonly problems: readonly string[];
 }
 

@@ -16,7 +16,7 @@ export type { Condition, RemedyStep };
 
 /** The steps that fix one finding on this host. It is plain data, so that an interrupted repair can continue. */
 export interface Remedy {
-  /** Such as `Join m1 to the cluster again`. All text is safe for a terminal. */
+  /** Such as `Join m1 to the cluster again`. */
   readonly title: string;
   readonly steps: readonly RemedyStep[];
   /** The manifests whose lines it changes. */

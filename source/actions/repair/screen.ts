@@ -4,7 +4,6 @@ import type { MaintenancePlan } from '../plans/plan.js';
 import type { RunEvent, RunResult } from '../plans/run.js';
 import type { Refusal } from './remedy.js';
 
-/** All text is safe for a terminal. */
 export interface RepairOutcome {
   readonly outcome: RunResult['outcome'] | 'needless' | 'refused' | 'incomplete';
   readonly message: string;
@@ -24,7 +23,7 @@ export interface RepairScreen {
   /** Resolves with the name that the operator has typed. Rejects if the plan is closed. */
   askName(): Promise<string>;
   showProgress(event: RunEvent): void;
-  /** A line about the work before, within or after the steps. It replaces the last note. Safe text. */
+  /** A line about the work before, within or after the steps. It replaces the last note. */
   showNote(text: string): void;
   showOutcome(outcome: RepairOutcome): void;
 }

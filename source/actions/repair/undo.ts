@@ -85,7 +85,7 @@ export function findUndo(journal: Journal, progress: Progress): Undo | undefined
   };
 }
 
-/** Names the directory to which a replacement moves the old data, as safe text. */
+/** Names the directory to which a replacement moves the old data. */
 export const nameKeptData = ({ keptData }: Journal): string =>
   keptData === undefined
     ? 'a directory before-* in the data directory'

@@ -12,7 +12,7 @@ import type { RemedyContext } from './remedy.js';
 export interface WaitObstacle {
   /** Equal for two findings of the same cause. */
   readonly id: string;
-  /** A clause that follows "because", as safe text. */
+  /** A clause that follows "because". */
   readonly text: string;
 }
 

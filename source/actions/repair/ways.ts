@@ -21,7 +21,7 @@ import { describeData } from '../rescue/source-data.js';
 import type { Refusal } from './remedy.js';
 import type { Forecast } from './salvage-forecast.js';
 
-/** All text but `flags` is safe for a terminal. A way decides nothing: `repair` makes its plan and its checks. */
+/** A way decides nothing: `repair` makes its plan and its checks. */
 export interface RepairWay {
   readonly title: string;
   /** The data that this way loses, as far as it was read. */

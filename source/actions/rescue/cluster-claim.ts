@@ -38,7 +38,6 @@ export const describeRival = (label: string): string =>
   `etcdscope is creating a new cluster on ${label}, and there must never be two: let that run end, and join its cluster. If it has stopped too, run the command again on one host only`;
 
 interface ClaimResponse {
-  /** Safe text. */
   readonly claimant?: string;
   /** True if the connection was accepted, and nothing came in time. A run on a stalled host looks like that, and so does etcd. */
   readonly isSilent?: boolean;

@@ -51,7 +51,7 @@ export interface FoundBackups {
   readonly packed?: readonly CostlyBackup[];
   /** The newest backup that is left out for lack of an identity. */
   readonly locked?: string | undefined;
-  /** Sentences about directories that could not be read. Safe text. */
+  /** Sentences about directories that could not be read. */
   readonly problems: readonly string[];
 }
 

@@ -23,7 +23,7 @@ const presentLacks = {
   users: "etcd's own history does not show the users and roles of that time",
 } as const;
 
-/** Says why a moment cannot be rebuilt, and what to do next. Safe text. */
+/** Says why a moment cannot be rebuilt, and what to do next. */
 export function explainLack(
   lack: LackingMoment,
   { revision, noLog, isDamaged, salvage }: Circumstances,

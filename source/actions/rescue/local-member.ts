@@ -34,7 +34,7 @@ export interface LocalMember {
   readonly etcd: HostEtcd | undefined;
   /** The cluster in its data. Undefined when it has no data, or none that can be read. */
   readonly stored: StoredCluster | undefined;
-  /** The reason why its data cannot be read. Safe text. */
+  /** The reason why its data cannot be read. */
   readonly damage: string | undefined;
 }
 

@@ -20,7 +20,6 @@ export type OwnData =
    * that, too.
    */
   | { readonly kind: 'in-use' }
-  /** `reason` is safe text. */
   | { readonly kind: 'unreadable'; readonly reason: string }
   /** The files are damaged if the facts have a salvage. */
   | { readonly kind: 'read'; readonly facts: DataFacts };

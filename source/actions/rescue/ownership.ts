@@ -10,7 +10,7 @@ import type { HostFiles } from '../../host/host-files.js';
 export interface Ownership {
   readonly uid: number;
   readonly gid: number;
-  /** The owner's name, or else the number. Safe text. */
+  /** The owner's name, or else the number. */
   readonly user: string;
   readonly directoryMode: number;
   readonly fileMode: number;

@@ -94,7 +94,6 @@ async function findAndRebuild(
 export const nameMoment = ({ moment }: RebuiltMoment): string =>
   `the data of revision ${formatNumber(moment.revision)}`;
 
-/** Returns lines of safe text for the plan. */
 export function describeMoment({ moment, saved }: RebuiltMoment, nowMs: number): readonly string[] {
   const data = describeData({ keys: saved.keys, revision: moment.revision });
   return [

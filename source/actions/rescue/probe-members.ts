@@ -27,7 +27,6 @@ export interface CandidateMember extends KnownMember {
 }
 
 export interface ProbedMember {
-  /** Safe text. */
   readonly label: string;
   readonly member: CandidateMember;
   /** `open` for each member that runs. */

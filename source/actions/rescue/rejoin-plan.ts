@@ -46,7 +46,7 @@ export interface RejoinFacts extends PlanFacts {
   readonly clusterData: Amount;
   /** Undefined when the member has no data, or none that can be read now. */
   readonly ownData: Amount | undefined;
-  /** The reason why the member's data cannot be used. Safe text. */
+  /** The reason why the member's data cannot be used. */
   readonly damage: string | undefined;
   readonly relation: RejoinRelation;
   readonly allowsIntactData: boolean;

@@ -7,7 +7,7 @@ import { explainOtherCluster } from '../../etcd/identity/other-cluster.js';
 import { sharesUrl } from '../../triage/etcd/host.js';
 import type { LocalMember } from './local-member.js';
 
-/** The texts are clauses of safe text. */
+/** The texts are clauses. */
 export interface RejoinRelation {
   /** Set if the member is of another cluster. */
   readonly otherCluster: string | undefined;

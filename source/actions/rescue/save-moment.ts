@@ -162,7 +162,7 @@ function createSources(
   };
 }
 
-/** Says where the data of a moment comes from, to follow the word `from`. Safe text. */
+/** Says where the data of a moment comes from, to follow the word `from`. */
 export function describeOrigin({ origin }: SavedMoment): string {
   switch (origin.kind) {
     case 'backup':

@@ -93,7 +93,7 @@ async function checkAuthentication(
     : [];
 }
 
-/** `unknown` is the reason, as safe text. */
+/** `unknown` is the reason. */
 type Authentication = 'on' | 'off' | { readonly unknown: string };
 
 /** The data that was read has the changes of the WAL, too. A partial salvage may lack what the database still says. */
@@ -118,7 +118,6 @@ export async function readAuthentication(snapDirectory: string): Promise<Authent
   }
 }
 
-/** @returns safe text */
 export const describeV2Keys = (key: string, directory: string): string =>
   safeText(`${directory} has keys of the v2 API, such as ${key.slice(0, 60)}`);
 

@@ -64,8 +64,8 @@ export function listTrees(objects: Objects, showsSecrets: boolean): readonly Kub
 }
 
 /**
- * Yields the documents in order, with remarks as comments. The text is safe for a terminal.
- * @param labels says for each key when it was deleted and where its value comes from, as safe text
+ * Yields the documents in order, with remarks as comments.
+ * @param labels says for each key when it was deleted and where its value comes from
  * @throws TooLargeError for an object that no API server would have stored
  */
 export function* printObjects(
@@ -104,7 +104,7 @@ export interface SavedFile {
   readonly isJson?: boolean;
 }
 
-/** Returns one command line that creates the objects of a file again, with all further steps. Not safe text. */
+/** Returns one command line that creates the objects of a file again, with all further steps. */
 export function applyCommand(objects: Objects, { path, isReadable, isJson }: SavedFile): string {
   const [apply, file] = [applyWords(objects), shellWord(path)];
   const applyAll = isReadable ? `${apply} ${file}` : `sudo cat ${file} | ${apply} -`;
@@ -138,7 +138,7 @@ export function describeHelmFields(objects: Objects): readonly string[] {
       ];
 }
 
-/** Names the steps of `applyCommand` that one `kubectl apply` lacks. The texts are safe for a terminal. */
+/** Names the steps of `applyCommand` that one `kubectl apply` lacks. */
 export const describeFurtherSteps = (objects: Objects): readonly string[] => [
   ...(listAwaited(objects).length === 0
     ? []

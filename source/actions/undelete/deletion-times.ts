@@ -1,4 +1,4 @@
-/** Says when restored objects were deleted. All texts are safe for a terminal. */
+/** Says when restored objects were deleted. */
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { formatNumber } from '../../base/text/quantities.js';

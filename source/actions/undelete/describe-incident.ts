@@ -14,7 +14,7 @@ export interface LostIncident {
   readonly keys: readonly ByteString[];
 }
 
-/** `rev 4,711, 10:32:05: 31 keys (/app/a, /app/b, …)`. Safe text. */
+/** `rev 4,711, 10:32:05: 31 keys (/app/a, /app/b, …)`. */
 export function describeLostIncident({ fromRevision, time, keys }: LostIncident, nowMs: number): string {
   const when = time === undefined ? '' : `, ${formatBounds(time, nowMs, nowMs)}`;
   return `rev ${formatNumber(fromRevision)}${when}: ${formatCount(keys.length, 'key')} (${listSome(keys, formatKey)})`;

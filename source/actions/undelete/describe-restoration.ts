@@ -11,7 +11,7 @@ import { countKinds, describeFurtherSteps, describeHelmFields, listDefinitionNam
 import type { FoundKeys } from './find-lost.js';
 import type { Restoration } from './restore-objects.js';
 
-/** Says what a restoration leaves out or changes. All texts are safe for a terminal. */
+/** Says what a restoration leaves out or changes. */
 
 const needlessTexts: Readonly<Record<NeedlessReason, string>> = {
   'made-again': 'Kubernetes recreates them',

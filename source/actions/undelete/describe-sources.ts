@@ -1,4 +1,4 @@
-/** Says where restored values come from, and what no source has. All texts are safe for a terminal. */
+/** Says where restored values come from, and what no source has. */
 
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';

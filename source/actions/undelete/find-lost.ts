@@ -73,7 +73,7 @@ export type FoundKeys =
     }
   /** The search loads etcd so much that the operator should agree first. `cost` is a sentence. */
   | { readonly kind: 'costly'; readonly cost: string }
-  /** `reason` is a safe sentence. `isCompacted` is true if an older history might help. */
+  /** `reason` is a sentence. `isCompacted` is true if an older history might help. */
   | { readonly kind: 'refused'; readonly reason: Text; readonly isCompacted: boolean };
 
 /** The limit for the values that are held in memory. */

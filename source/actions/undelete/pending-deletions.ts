@@ -34,7 +34,7 @@ const namedMax = 10;
 export const hasEndingDefinition = ({ definition }: ObjectKind): boolean =>
   definition !== undefined && isBeingDeleted(definition);
 
-/** Returns safe lines about the Terminating CRDs of restored objects, and the Terminating objects of a namespace. */
+/** Returns lines about the Terminating CRDs of restored objects, and the Terminating objects of a namespace. */
 export async function describePending(
   target: UndeleteTarget,
   { root, objects }: Restoration,
@@ -59,7 +59,7 @@ export async function describePending(
   return describeAll(target.root, kinds, marked, ports);
 }
 
-/** Says what to do instead of undeleting an object that exists. Undefined for any other key. Safe text. */
+/** Says what to do instead of undeleting an object that exists. Undefined for any other key. */
 export async function explainExisting(key: ByteString, ports: UndeletePorts): Promise<Text | undefined> {
   const [stored] = await readNow([key], ports);
   const place = stored && findKeeper(stored) === 'object' ? registryKey(key, stored.content) : undefined;
@@ -125,10 +125,7 @@ const finalizerEnds: ReadonlyMap<string, string> = new Map([
   ['kubernetes.io/pv-protection', ' (until its claim is gone)'],
 ]);
 
-/**
- * Not safe text.
- * @param volume the volume of a claim, or else the object itself
- */
+/** @param volume the volume of a claim, or else the object itself */
 function describeMarked(object: LivingObject, volume: KubeMap): readonly Text[] {
   const holders = listFinalizers(object.tree).map((name) => `${name}${finalizerEnds.get(name) ?? ''}`);
   const held = holders.length === 0 ? '' : `, and is held by ${holders.join(', ')}`;
@@ -143,7 +140,6 @@ function describeMarked(object: LivingObject, volume: KubeMap): readonly Text[] 
   ];
 }
 
-/** Not safe text. */
 function describeEndingDefinition(kind: ObjectKind, remaining: readonly LivingObject[]): readonly Text[] {
   const name = qualifiedPlural(kind);
   const start = `the CRD ${name} is still being deleted, and kubectl creates no such object.`;

@@ -41,7 +41,7 @@ export interface RestoredObject extends Pick<ApplyForm, 'freeingCommand'> {
   readonly object: KubeObject;
   /** True if etcd had it encrypted. */
   readonly isDecrypted: boolean;
-  /** Phrases about differences to the deleted object. Not safe text. */
+  /** Phrases about differences to the deleted object. */
   readonly remarks: readonly string[];
   /** The entries of `managedFields` in which Helm owned fields by server-side apply. */
   readonly helmFields: readonly KubeTree[];
@@ -56,10 +56,7 @@ export interface Restoration {
   readonly objects: readonly RestoredObject[];
   /** Objects that are left out, because nobody misses them. */
   readonly needless: readonly { readonly reason: NeedlessReason; readonly kind: ObjectKind }[];
-  /**
-   * Objects that only their keys can restore, such as objects whose encryption key is missing. `problem` is
-   * not safe text.
-   */
+  /** Objects that only their keys can restore, such as objects whose encryption key is missing. */
   readonly unreadable: readonly { readonly key: ByteString; readonly problem: string }[];
   /** Deleted objects that exist again. `differs` is undefined when they were not compared. */
   readonly again: readonly { readonly key: ByteString; readonly differs: boolean | undefined }[];
@@ -67,9 +64,9 @@ export interface Restoration {
   readonly internal: readonly ByteString[];
   /** Keys that no API server keeps. */
   readonly plain: readonly StoredKey[];
-  /** Namespaces of the objects that are still being deleted. Not safe text. */
+  /** Namespaces of the objects that are still being deleted. */
   readonly terminating: readonly string[];
-  /** Lines of safe text about CRDs and other objects that are still being deleted. */
+  /** Lines about CRDs and other objects that are still being deleted. */
   readonly pending?: readonly Text[];
 }
 
@@ -188,9 +185,7 @@ function describePrintable(value: Uint8Array): KubeValue {
   }
 }
 
-/**
- * Returns the keys to write back in place of the objects: with their old identity, and what cannot be decoded.
- */
+/** Returns the keys to write back in place of the objects: with their old identity, and what cannot be decoded. */
 export function chooseKeys(
   lost: readonly StoredKey[],
   { objects, unreadable, plain }: Restoration,

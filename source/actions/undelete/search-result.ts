@@ -47,7 +47,7 @@ export interface FoundDeletion {
   readonly log?: LogFindings;
   /** The deletions that belong to an incident. */
   readonly times?: ReadonlyMap<ByteString, DeletionTime>;
-  /** Set if the search needed the WAL, and could not read it. A sentence of safe text that says why. */
+  /** Set if the search needed the WAL, and could not read it. A sentence that says why. */
   readonly noLog?: string;
   readonly expiring?: ExpiringKeys | undefined;
 }

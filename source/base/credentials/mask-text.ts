@@ -7,7 +7,7 @@ import { stripUrls } from './urls.js';
 
 declare const isMasked: unique symbol;
 
-/** A text that has passed the recognizer. It is not safe for a terminal for that reason. */
+/** A text that has passed the recognizer. */
 export type MaskedText = string & { readonly [isMasked]: true };
 
 /** For a message of Kubernetes, a cell, or a line of a file. It keeps the number of lines. */

@@ -5,7 +5,7 @@ import { hexLease } from './quantities.js';
 export type Json =
   string | number | boolean | null | readonly Json[] | { readonly [name: string]: Json | undefined };
 
-/** One JSON text, safe to print on a terminal; `indent` 0 gives one line. */
+/** Returns one JSON text. `indent` 0 gives one line. */
 export function jsonText(value: Json, indent = 2): string {
   return safeJson(JSON.stringify(value, undefined, indent));
 }

@@ -10,10 +10,7 @@ const plainWord = /^[("“‘]*(?:\p{L}+(?:[-’']\p{L}+)*|\d[\d,]*(?:\.\d+)?)?(
 /** A word that is not plain, with the punctuation around it. */
 const otherWord = /^([("“‘]*)(.*?)([)"”’,;:?!.…]*)$/u;
 
-/**
- * The text as a part of a paragraph, a list item or a table cell, but not at the beginning of a line. The text
- * must be safe for a terminal.
- */
+/** The text as a part of a paragraph, a list item or a table cell, but not at the beginning of a line. */
 export function markdownText(text: string): string {
   let markdown = '';
   let code: string[] = [];
@@ -41,7 +38,7 @@ export function markdownText(text: string): string {
   return markdown.trimEnd();
 }
 
-/** The text as code. The text must be safe for a terminal. */
+/** The text as code. */
 export function markdownCode(text: string): string {
   if (text.trim() === '') {
     return '';
@@ -59,7 +56,7 @@ export function markdownTable(titles: readonly string[], rows: readonly (readonl
   return [formatRow(titles), formatRow(titles.map(() => '---')), ...rows.map(formatRow)].join('\n');
 }
 
-/** Lines to copy. The lines must be safe for a terminal. */
+/** Lines to copy. */
 export function markdownBlock(lines: readonly string[]): string {
   const longest = Math.max(2, ...(lines.join('\n').match(/`+/gu) ?? []).map(({ length }) => length));
   const fence = '`'.repeat(longest + 1);

@@ -14,7 +14,7 @@ export type Tone =
   | 'number'
   | 'keyword';
 
-/** A piece of text with one look. The text must be safe: no control, escape or bidi characters. */
+/** A piece of text with one look. */
 export interface Span {
   readonly text: string;
   readonly tone?: Tone;

@@ -1,7 +1,6 @@
 import { cellWidth, cutEnd, takeCells } from './cells.js';
 import type { Row, Span, Tone } from './row.js';
 
-/** Creates a span. The text must be safe. */
 export function span(text: string, tone?: Tone, bold?: boolean): Span {
   if (bold === undefined) {
     return tone === undefined ? { text } : { text, tone };

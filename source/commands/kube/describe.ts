@@ -134,7 +134,6 @@ async function describe(
 function formatPart({ title, rows }: DescribedPart): string {
   const indent = title === '' ? '' : '  ';
   const gap = rows.every(([label]) => label === '') ? 0 : 2;
-  // Lines of YAML are safe, and safe text stays as it is.
   const cells = rows.map(([label, text]) => [
     label === '' ? indent : `${indent}${safeText(label)}:`,
     safeText(text),

@@ -23,7 +23,7 @@ export function setTypedLine(line: TypedLine): void {
   findRun().line = line;
 }
 
-/** Returns the command line as it was typed, with some flags changed, and without a password. Safe text. */
+/** Returns the command line as it was typed, with some flags changed, and without a password. */
 export function repeatCommandLine(changes: FlagChanges, env: Environment): string {
   const { command, operands, flags, repeated } = findRun().line;
   const kept = command.flags

@@ -19,7 +19,7 @@ import { parseTextFlag } from './text-flag.js';
 export interface ServedFile extends FileServer {
   /** Absolute, or a URL. */
   readonly path: string;
-  /** The name without directories; safe text. */
+  /** The name without directories. */
   readonly name: string;
 }
 

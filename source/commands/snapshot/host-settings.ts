@@ -43,7 +43,6 @@ export async function findRestoreHost({ flags, io }: Invocation): Promise<Restor
 
 export interface FittedRestore {
   readonly target: RestoreTarget;
-  /** Sentences of safe text. */
   readonly notes: readonly string[];
   /** Gives the restored files to the user of etcd. */
   readonly finish: () => Promise<void>;

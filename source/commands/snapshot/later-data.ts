@@ -41,7 +41,7 @@ interface Restore {
 
 type FoundData = DataDirectory & DataPaths;
 
-/** A reason against the restore, as safe text, and the flags with which it continues. */
+/** A reason against the restore, and the flags with which it continues. */
 interface Objection {
   readonly text: string;
   readonly flags: readonly string[];

@@ -31,7 +31,6 @@ import { withProgress } from '../shared/progress.js';
 /**
  * Checks a restore into another directory on a member's host. It refuses nothing, because the restore may be a trial.
  * But Kubernetes' guide, for example, goes on to swap that directory for the member's.
- * @returns warnings, as safe text
  */
 export async function checkRestoreBesideMember(
   file: SnapshotFile,
@@ -53,7 +52,6 @@ export async function checkRestoreBesideMember(
 
 /**
  * Checks a restore into the data directory of this host's member.
- * @returns warnings, as safe text
  * @throws ExpectedError if a volume is not mounted, the snapshot is of another cluster, or the restore would begin a second cluster
  */
 export function checkRestoreOnHost(

@@ -56,10 +56,7 @@ interface LineView {
   readonly showsCredentials?: boolean;
 }
 
-/**
- * Formats a change as a line that is safe for a terminal:
- * `10:42:05.118  ~ pods default/web-1  status Pending→Running  by kubelet  rev 29,253,467`.
- */
+/** Formats a change as a line: `10:42:05.118 ~ pods default/web-1 status Pending→Running by kubelet rev 29,253,467`. */
 export function eventLine(
   change: LoggedChange,
   { isDecoded, withPrevious, showsCredentials = false }: LineView,

@@ -27,7 +27,7 @@ const refuseUploads = (cause: string): NoUploadError =>
 
 export interface HostStore {
   readonly uploader: Uploader;
-  /** Its URL, or the Secret that has the URL. Hostile text, without credentials. */
+  /** Its URL, or the Secret that has the URL. It has no credentials. */
   readonly name: string;
   /** False for the stores of kops' further etcd clusters, such as `events`. */
   readonly isMain: boolean;

@@ -10,7 +10,6 @@ import { managerFile } from '../snapshots/list-snapshots.js';
 import type { ListedSnapshot } from '../snapshots/listed-file.js';
 
 export interface StoredBackup {
-  /** Hostile text. */
   readonly url: string;
   readonly object: ListedObject;
   /** Wall time in milliseconds: from the name if it has a time, otherwise when the object was stored. */
@@ -49,7 +48,7 @@ export const hasBackupName = ({ object: { key, bytes }, chain }: StoredBackup): 
 export interface StoredDirectory {
   /** Newest first. */
   readonly files: readonly StoredBackup[];
-  /** The URLs of the directories in it, except the directories of k3s, etcd-manager and Gardener. Hostile text. */
+  /** The URLs of the directories in it, except the directories of k3s, etcd-manager and Gardener. */
   readonly directories: readonly string[];
 }
 

@@ -12,7 +12,7 @@ export type OnFetchProgress = (step: FetchStep, share: number) => void;
 export const describeWait = (url: string): string => `waiting for ${safeText(url)}`;
 
 export interface MergeReport extends Pick<Merged, 'clock'> {
-  /** Clauses of safe text, which were announced. */
+  /** Clauses, which were announced. */
   readonly notes: readonly string[];
   readonly warning: string | undefined;
   /** Wall time in milliseconds after which it knows nothing. */
@@ -33,7 +33,7 @@ export interface FetchPorts {
   readonly identity: string | undefined;
   /** Says what to do about an encrypted backup, in a command that takes no identity. */
   readonly identityAdvice?: string | undefined;
-  /** Shows a line of safe text to the operator. */
+  /** Shows a line to the operator. */
   announce(line: string): void;
   withProgress<T>(work: (task: Pick<Task, 'onProgress'>) => Promise<T>): Promise<T>;
 }

@@ -19,9 +19,7 @@ export interface CallOptions {
   readonly endpoint?: Endpoint;
   /** Allows the call even while the endpoints belong to two clusters. Triage needs that to report them. */
   readonly anyCluster?: boolean;
-  /**
-   * Does not ask what the user may do instead when the call is refused. Set this for calls that repeat often.
-   */
+  /** Does not ask what the user may do instead when the call is refused. Set this for calls that repeat often. */
   readonly unexplained?: boolean;
   /**
    * Set for a range that only tests whether its revision can be read. The WAL reader then does not try to
@@ -76,18 +74,14 @@ export interface WatchOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/**
- * The messages of a watch, in order. After an interruption the client resumes at the next revision by itself.
- */
+/** The messages of a watch, in order. After an interruption the client resumes at the next revision by itself. */
 export type WatchMessage =
   /**
    * The server has created the watch. All changes after `revision` will follow. After an interruption without a `reset`,
    * the history is proven to continue, but a `hole` may still follow.
    */
   | { readonly kind: 'created'; readonly revision: number; readonly endpoint: Endpoint }
-  /**
-   * All changes of one or more whole revisions. `revision` is the last of them; `receivedMs` is wall time.
-   */
+  /** All changes of one or more whole revisions. `revision` is the last of them; `receivedMs` is wall time. */
   | {
       readonly kind: 'events';
       readonly revision: number;
@@ -184,7 +178,7 @@ export interface MaintenanceApi {
   snapshot(options?: CallOptions): AsyncIterable<etcd.SnapshotResponse>;
 }
 
-/** The user that a client acts as while authentication is on. The name is not safe text. */
+/** The user that a client acts as while authentication is on. */
 export interface Login {
   readonly name: string;
   /** etcd accepts the common name of a certificate only with `--client-cert-auth`. */
@@ -259,9 +253,7 @@ export interface BulkConnection {
   close(): void;
 }
 
-/**
- * A client of one etcd cluster. Every promise rejects with an EtcdError. `close` ends all calls and watches.
- */
+/** A client of one etcd cluster. Every promise rejects with an EtcdError. `close` ends all calls and watches. */
 export interface EtcdClient {
   readonly endpoints: readonly Endpoint[];
   /** True for a server that has no other clients, such as the server of a file. */

@@ -50,7 +50,7 @@ export class EtcdError extends ExpectedError {
   override readonly name = 'EtcdError';
   readonly kind: EtcdErrorKind;
   readonly endpoint: string | undefined;
-  /** etcd's own text, such as `etcdserver: no leader`; hostile text, escape it before showing. */
+  /** etcd's own text, such as `etcdserver: no leader`. */
   readonly detail: string;
   /** The keys that the user may use, when they are known for a `permission-denied` error. */
   readonly grants: readonly Grant[] | undefined;

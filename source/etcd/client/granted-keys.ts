@@ -92,7 +92,7 @@ export function describeGrants(user: string, grants: readonly Grant[]): string {
   return `${sanitizeText(user)} may ${may}.`;
 }
 
-/** `/app/… and the key /b`. Safe text. */
+/** `/app/… and the key /b`. */
 export function describeSpans(spans: readonly KeySpan[]): string {
   if (spans.length === 0) {
     return 'nothing';
@@ -102,7 +102,7 @@ export function describeSpans(spans: readonly KeySpan[]): string {
   return [...places, ...(more > 0 ? [`${more} more ${more === 1 ? 'place' : 'places'}`] : [])].join(' and ');
 }
 
-/** `/app/…`, `the key /app/a` or `everything`. Safe text. */
+/** `/app/…`, `the key /app/a` or `everything`. */
 export function describeSpan({ from, to }: KeySpan): string {
   const formatKey = (key: ByteString) => keyText(toBytes(key));
   if (to === prefixEnd(from)) {

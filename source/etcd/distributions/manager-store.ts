@@ -5,7 +5,7 @@ import type { ManagerSettings } from './installation.js';
 import { toWord } from './procedures/script.js';
 
 export interface ManagerStore {
-  /** Without a final slash. Hostile text. */
+  /** Without a final slash. */
   readonly url: string;
   /** The `S3_ENDPOINT` of etcd-manager. Undefined for AWS. */
   readonly server?: string | undefined;

@@ -3,7 +3,7 @@
 import { findUrlHost } from '../../host/network/address-syntax.js';
 import type { StatefulSet } from './installation.js';
 
-/** Its names have only the characters of a DNS label, so they are safe text and shell words. */
+/** Its names have only the characters of a DNS label, so they are shell words. */
 export interface Pod {
   readonly name: string;
   readonly ordinal: number;

@@ -14,7 +14,7 @@ import { type HostFiles, hungDiskCode, openHost } from '../../host/host-files.js
 import { type DiskUse, findShortage } from './reserve.js';
 import { findRunningMembers, locateMemberFiles, type MemberDirectories } from './running-members.js';
 
-/** A file could not be written. `message` is a sentence of safe text, and `reason` the clause in it that says why. */
+/** A file could not be written. `message` is a sentence, and `reason` the clause in it that says why. */
 export class WriteError extends ExpectedError {
   override readonly name = 'WriteError';
   readonly reason: string;
@@ -91,7 +91,7 @@ export const describeTemporary = (subject: string) => ({
 export const guardTemporary = (subject: string): Promise<WriteGuard> =>
   guardPath(tmpdir(), describeTemporary(subject));
 
-/** Runs the checks for a plan. @returns the refusal as a sentence of safe text, or undefined */
+/** Runs the checks for a plan. @returns the refusal as a sentence, or undefined */
 export async function checkFileWrite(
   path: string,
   bytes: number,

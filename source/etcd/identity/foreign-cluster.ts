@@ -13,6 +13,6 @@ export interface ForeignCluster {
   readonly isAlone: boolean;
 }
 
-/** Returns safe text without a full stop, in lower case. */
+/** Returns a text without a full stop, in lower case. */
 export const describeForeignCluster = ({ clusterId, ownId, endpoints }: ForeignCluster): string =>
   `another cluster responds at ${formatList(endpoints.map((each) => safeText(each)))}: its id is ${hexId(clusterId)}, not ${hexId(ownId)}`;

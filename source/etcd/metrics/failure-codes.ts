@@ -5,7 +5,7 @@ import type { Load } from './load.js';
 import type { CallCounts } from './reading.js';
 
 export interface CodeRate {
-  /** A gRPC code. Safe text. */
+  /** A gRPC code. */
   readonly code: string;
   readonly rate: number;
 }

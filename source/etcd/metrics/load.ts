@@ -3,7 +3,7 @@ import type { CallCounts, MetricsReading } from './reading.js';
 /** A member's load between two readings. Rates are per second, and undefined if the server lacks the metric. */
 export interface Load {
   readonly seconds: number;
-  /** By gRPC method. The names are hostile text. */
+  /** By gRPC method. */
   readonly calls: ReadonlyMap<string, CallCounts> | undefined;
   readonly clientSentBytes: number | undefined;
   readonly clientReceivedBytes: number | undefined;

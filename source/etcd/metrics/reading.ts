@@ -58,7 +58,7 @@ export interface CallCounts {
   readonly requests: number;
   /** Calls that ended with an error. */
   readonly failures: number;
-  /** The failures by gRPC code, such as `Unauthenticated`. The names are hostile text. Missing without failures. */
+  /** The failures by gRPC code, such as `Unauthenticated`. Missing without failures. */
   readonly codes?: ReadonlyMap<string, number>;
 }
 

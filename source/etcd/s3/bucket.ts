@@ -1,5 +1,4 @@
 export interface ListedObject {
-  /** Hostile text. */
   readonly key: string;
   readonly bytes: number;
   /** When it was stored, by the server's clock. */
@@ -13,7 +12,7 @@ export interface ListedObject {
 export const archiveClasses: ReadonlySet<string> = new Set(['GLACIER', 'DEEP_ARCHIVE']);
 
 export interface StoredObject extends ListedObject {
-  /** By lower-case name, without `x-amz-meta-`. Hostile text. */
+  /** By lower-case name, without `x-amz-meta-`. */
   readonly metadata: Readonly<Record<string, string>>;
 }
 
@@ -45,7 +44,6 @@ export interface UnfinishedUpload {
 }
 
 export interface LifecycleRule {
-  /** Hostile text. */
   readonly id: string;
   readonly isEnabled: boolean;
   readonly prefix: string;

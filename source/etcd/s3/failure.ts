@@ -15,7 +15,6 @@ export interface Failure {
 }
 
 export interface FailureContext {
-  /** Safe text, as are the other texts here. */
   readonly server: string;
   readonly bucket: string;
   readonly proxy: string | undefined;

@@ -9,7 +9,6 @@ import type { BucketOptions } from './store-settings.js';
 type Section = ReadonlyMap<string, string>;
 
 export interface Profile {
-  /** Safe text. */
   readonly name: string;
   /** True if a variable chose it. */
   readonly isChosen: boolean;

@@ -149,7 +149,6 @@ async function askSts(token: string, request: HttpRequest): Promise<string> {
 
 interface Refusal {
   readonly code: string;
-  /** Safe text. */
   readonly reason: string;
 }
 

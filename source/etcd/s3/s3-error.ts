@@ -1,6 +1,6 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 
-/** A request to S3 failed, or could not be made. `message` is one sentence of safe text, without credentials. */
+/** A request to S3 failed, or could not be made. `message` is one sentence, without credentials. */
 export class S3Error extends ExpectedError {
   override readonly name = 'S3Error';
   /** S3's code, such as `AccessDenied` or `NoSuchBucket`. Empty if the server gave none. */

@@ -30,7 +30,7 @@ export interface BucketOptions {
   readonly signal: AbortSignal;
   /** The settings of this host for the bucket. Variables and a chosen profile come first. */
   readonly hostSettings?: StoreSettings | undefined;
-  /** A sentence of safe text that follows the error about missing credentials. */
+  /** A sentence that follows the error about missing credentials. */
   readonly credentialsHint?: string | undefined;
   /** How long a request is retried after its first failure. The default is a minute. */
   readonly retryMs?: number | undefined;

@@ -47,7 +47,7 @@ export type ListedSnapshot =
       readonly revision: number;
       /** Known only for backups that etcdscope saved: a snapshot has no cluster id in it. */
       readonly clusterId: bigint | undefined;
-      /** The names of the members in it. Hostile text. */
+      /** The names of the members in it. */
       readonly members: readonly string[];
       /** True when all of it was read again after it was saved. */
       readonly isChecked: boolean;

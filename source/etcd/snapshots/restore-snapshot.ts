@@ -32,7 +32,7 @@ export interface RestoreTarget {
 /** Long work that can be cancelled, and says what it does. */
 export interface Task {
   readonly signal: AbortSignal;
-  /** @param text a few words, as safe text */
+  /** @param text a few words */
   readonly onProgress: (text: string) => void;
 }
 

@@ -1,6 +1,6 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 
-/** The text of a request is wrong. The message is etcdctl's, and may quote hostile input. */
+/** The text of a request is wrong. The message is etcdctl's. */
 export class RequestTextError extends ExpectedError {
   override readonly name = 'RequestTextError';
   /** etcdctl's exit code: 3 for wrong input, 4 for a wrong value of a flag, 128 for wrong arguments. */

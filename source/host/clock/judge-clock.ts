@@ -31,7 +31,6 @@ type Certificates = readonly CertificateDates[];
 export interface ClockProblem {
   /** `doubtful` if a right clock can leave the same traces, or if the error affects no certificate. */
   readonly state: 'behind' | 'ahead' | 'doubtful';
-  /** Safe text. */
   readonly evidence: string;
   /** The earliest time in `evidence`, if it can be on the same day as the clock. */
   readonly comparedMs?: number;

@@ -1,7 +1,7 @@
 import type { LogSource } from '../logs/log-source.js';
 import type { Variables } from '../shell-words.js';
 
-/** Names a container for its runtime's commands. Hostile text, without secrets. */
+/** Names a container for its runtime's commands. It has no secrets. */
 export interface ContainerHandle {
   readonly runtime: 'docker' | 'podman' | 'nerdctl' | 'ctr';
   readonly name: string;

@@ -15,7 +15,7 @@ export interface PodRun {
   readonly startMs: number;
   readonly endMs: number;
   readonly exitCode: number;
-  /** Such as `OOMKilled`. Hostile text. */
+  /** Such as `OOMKilled`. */
   readonly reason: string;
   readonly limitBytes?: number | undefined;
 }

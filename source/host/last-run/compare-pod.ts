@@ -6,7 +6,7 @@ import { listDifferences, nameItem, type YamlDifference } from '../yaml/differen
 import { itemsOf, type YamlValue } from '../yaml/yaml-value.js';
 import { podSchema, toManifest } from './mirror-pod.js';
 
-/** The values have no secret, and are not safe text. Undefined stands for a field that is not set. */
+/** The values have no secret. Undefined stands for a field that is not set. */
 export interface Difference {
   /** A flag such as `--data-dir`, or a path such as `volumes.etcd-data.hostPath.path`. */
   readonly field: string;

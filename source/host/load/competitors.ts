@@ -4,7 +4,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import { findCounter, listPids, parseProcessStat, readKernelFile } from '../kernel-files.js';
 import type { Resource } from './resources.js';
 
-/** The processes of one program in one pod or unit. All text is safe. */
+/** The processes of one program in one pod or unit. */
 export interface Competitor {
   readonly name: string;
   /** The process that uses the most. */

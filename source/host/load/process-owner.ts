@@ -14,7 +14,7 @@ export const findPodUid = (cgroup: string): string | undefined =>
 
 /**
  * Names what a process belongs to, without an API server: `pod kube-system/etcd-m1`, `container 3f2a9c1b7d4e` or
- * `backup.service`. Returns safe text, or undefined if the cgroup does not show it. Never rejects.
+ * `backup.service`. Returns undefined if the cgroup does not show it. Never rejects.
  */
 export async function findProcessOwner(pid: number, host: HostFiles): Promise<string | undefined> {
   const cgroup = await host.actualPath(`/proc/${pid}/cgroup`).then(readKernelFile, () => '');

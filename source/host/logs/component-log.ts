@@ -34,7 +34,7 @@ export const readComponentLog = oncePerHost<[program: string, unit?: string | un
   (program, unit) => `${program} ${unit}`,
 );
 
-/** The line with which the last run of a program failed, as safe text. Undefined when it has none. */
+/** The line with which the last run of a program failed. Undefined when it has none. */
 export async function findLastFatalLine(
   host: HostFiles,
   program: string,

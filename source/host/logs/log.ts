@@ -1,4 +1,4 @@
-/** One line of a program's output, without the envelope of the container runtime or the journal. Hostile text. */
+/** One line of a program's output, without the envelope of the container runtime or the journal. */
 export interface LogLine {
   readonly text: string;
   /** The wall time in the envelope. */

@@ -18,7 +18,7 @@ const namingFields = [
   'determined-cluster-version',
 ];
 
-/** The message of a line as safe text, without secrets. */
+/** The message of a line, without secrets. */
 export function quoteLine({ message, fields = {} }: Pick<Entry, 'message' | 'fields'>): string {
   const named = namingFields.flatMap((name) => {
     const value = fields[name];

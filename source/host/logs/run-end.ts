@@ -69,7 +69,7 @@ function parseEnd(entry: Entry): RunEnd | undefined {
     : { reason: 'signal', signal: name, entry };
 }
 
-/** Returns a clause such as "it was killed by SIGKILL". Safe text. */
+/** Returns a clause such as "it was killed by SIGKILL". */
 export function describeRunEnd(end: EndReason): string {
   switch (end.reason) {
     case 'planned':

@@ -11,7 +11,7 @@ import { locateWal } from '../../../node-core/shared/wal-location.js';
 import { type Membership, readDatabase, readRaftSnapshot } from './membership.js';
 import { applyChanges, readWalChanges } from './wal.js';
 
-/** The cluster in a member's data directory. Its texts are hostile. */
+/** The cluster in a member's data directory. */
 export interface StoredCluster {
   /** The ids are undefined when the WAL cannot be read, because the database does not hold them. */
   readonly clusterId: bigint | undefined;

@@ -12,7 +12,7 @@ import { readDatabase, readRaftSnapshot } from './membership.js';
 import { readWalChanges, type WalOptions } from './wal.js';
 
 export interface V2Keys {
-  /** Hostile text. A conditional write counts as done, and a conditional deletion as failed. No key expires. */
+  /** A conditional write counts as done, and a conditional deletion as failed. No key expires. */
   readonly keys: readonly string[];
   /** False if a part of the WAL was not read. */
   readonly isComplete: boolean;

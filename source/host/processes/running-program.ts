@@ -11,7 +11,7 @@ import { isWithin } from '../resolve-links.js';
 import { type Settings, settingsFromArguments, settingsFromVariables } from '../settings.js';
 import type { Variables } from '../shell-words.js';
 
-/** Its texts are hostile, and can hold secrets. */
+/** Its texts can hold secrets. */
 export interface RunningProgram {
   readonly pid: number;
   readonly parentPid: number;

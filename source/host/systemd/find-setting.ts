@@ -5,7 +5,7 @@ import { listDropIns, listUnitFiles, unitDirectories } from './read-unit.js';
 const directories = ['/etc/systemd/system.control', '/run/systemd/system.control', ...unitDirectories];
 
 /**
- * Finds the assignment that decides a setting of a unit, such as `MemoryMax=1G in FILE`. Hostile text.
+ * Finds the assignment that decides a setting of a unit, such as `MemoryMax=1G in FILE`.
  * @param names the name of the setting, and its former names
  */
 export async function findUnitSetting(

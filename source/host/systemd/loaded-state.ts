@@ -8,14 +8,14 @@ export interface LoadedState {
   readonly needsReload: boolean;
   /** `restarting`: the program does not run, and systemd starts it after `RestartSec`, or after another unit. */
   readonly activity: 'active' | 'restarting' | 'stopped';
-  /** The time that a start may take, such as `1min 30s`. Undefined if it has no limit. Safe text. */
+  /** The time that a start may take, such as `1min 30s`. Undefined if it has no limit. */
   readonly startTimeout: string | undefined;
   /** `WatchdogSec` and `RuntimeMaxSec`, in the same form. */
   readonly watchdog: string | undefined;
   readonly runtimeMax: string | undefined;
-  /** Such as `start` or `running`. Safe text. */
+  /** Such as `start` or `running`. */
   readonly subState: string | undefined;
-  /** Such as `notify`. Safe text. */
+  /** Such as `notify`. */
   readonly type: string | undefined;
 }
 

@@ -50,7 +50,7 @@ export type Question =
   /** `first` is the first of the two entries. */
   | { readonly kind: 'password'; readonly user: string; readonly isNew: boolean; readonly first?: string };
 
-/** A line below the list. `text` is not safe text. */
+/** A line below the list. */
 export interface Remark {
   /** `unread`: the list could not be read, and may be outdated. */
   readonly kind: 'planning' | 'needless' | 'refused' | 'unread';

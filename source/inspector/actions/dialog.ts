@@ -98,7 +98,7 @@ export interface MemberDialog {
   readonly change: 'add' | 'replace' | 'update';
   /** The selected member. Undefined to add one. */
   readonly id: bigint | undefined;
-  /** The name of the selected member. Safe text. */
+  /** The name of the selected member. */
   readonly name: string;
   readonly text: string;
   readonly problem: string | undefined;

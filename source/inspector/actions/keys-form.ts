@@ -18,9 +18,9 @@ export interface KeysForm {
   /** Undefined when there is nothing to ask. */
   readonly field: KeysField | undefined;
   readonly text: string;
-  /** Safe text. It is set while the cluster is read. */
+  /** It is set while the cluster is read. */
   readonly progress?: string | undefined;
-  /** Safe text above the question. */
+  /** The text above the question. */
   readonly note?: string | undefined;
   readonly problem?: string | undefined;
 }

@@ -13,7 +13,6 @@ interface Compaction {
 export type Forecast =
   | { readonly kind: 'compaction'; readonly compaction: Compaction }
   | { readonly kind: 'little-history' }
-  /** `reason` is safe text. */
   | { readonly kind: 'unknown'; readonly reason: string };
 
 export interface SpaceState {

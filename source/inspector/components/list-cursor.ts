@@ -86,7 +86,7 @@ export function markGone(row: Row, width: number, absence: Absence = 'gone'): Ro
   ];
 }
 
-/** For a dialog, which draws its own cursor. `name` is safe text. */
+/** For a dialog, which draws its own cursor. */
 export const goneNameRow = (name: string, columns: number): Row => [
   span('❯ ', 'accent'),
   ...markGone([span(name)], columns - 2, 'unlisted'),

@@ -23,7 +23,6 @@ export function noticeRows(tone: NoticeTone, text: string, width: number, rowsMa
 
 interface PastNotice {
   readonly tone: NoticeTone;
-  /** Safe text. */
   readonly text: string;
   /** `10:42:07` */
   readonly time: string;

@@ -4,7 +4,7 @@ export interface KeyPress {
   readonly name: string;
   /** The text that the key types; empty if it types none. */
   readonly text: string;
-  /** `text` without its escapes, such as for the joiner in an emoji. It is not safe text. */
+  /** `text` without its escapes, such as for the joiner in an emoji. */
   readonly unescaped?: string;
   /** Set for a paste: its whole text, for a field that takes several lines. */
   readonly pasted?: string;

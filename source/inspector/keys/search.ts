@@ -24,9 +24,7 @@ export interface SearchMatch {
   readonly score: number;
   /** The text next to the name in the tree, if the name alone does not match. */
   readonly detail?: string;
-  /**
-   * Damage in the value, if the search looks for that. The text comes from the cluster and may be hostile.
-   */
+  /** Damage in the value, if the search looks for that. */
   readonly damage?: string | undefined;
 }
 

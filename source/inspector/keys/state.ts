@@ -40,16 +40,15 @@ export type SoughtRow = Extract<Intent, { type: 'row-wanted' }>['row'];
 
 /** A key that differs between two marked rows. */
 export interface Difference {
-  /** Safe text, relative to the marked directories. Empty for two marked keys. */
+  /** The path relative to the marked directories. Empty for two marked keys. */
   readonly name: string;
   /** `-`: only the first side has the key. `+`: only the second. `~`: the values differ. */
   readonly sign: '-' | '+' | '~';
-  /** The diff of the values. Safe text. */
+  /** The diff of the values. */
   readonly lines: readonly string[];
   readonly isSecret: boolean;
 }
 
-/** All texts are safe. */
 export type ComparisonStage =
   | { readonly kind: 'reading'; readonly progress: string }
   | { readonly kind: 'offered'; readonly cost: string }
@@ -68,7 +67,6 @@ export interface Comparison {
   readonly showsSecrets: boolean;
 }
 
-/** All texts are safe. */
 export type SizingStage =
   | { readonly kind: 'reading'; readonly progress: string }
   | { readonly kind: 'offered'; readonly cost: string; readonly extent: SearchExtent }
@@ -98,9 +96,7 @@ export interface KeysState {
   readonly earlyKeys: readonly FoundKey[] | undefined;
   /** The directory that is being read to its end because the cursor is to go there. */
   readonly toEnd: ByteString | undefined;
-  /**
-   * The feed lost changes up to this revision. A directory that was read at an older revision may lack them.
-   */
+  /** The feed lost changes up to this revision. A directory that was read at an older revision may lack them. */
   readonly missedTo: number;
   readonly search: KeysSearch | undefined;
   /** In the order in which they were marked. */
@@ -159,9 +155,7 @@ export type KeysEvent =
   | { readonly type: 'changes-missed'; readonly toRevision: number }
   | { readonly type: 'looked-up'; readonly key: ByteString; readonly found: FoundKey | undefined }
   | { readonly type: 'directory-looked-for'; readonly path: ByteString; readonly isThere: boolean }
-  /**
-   * A look-up or a count failed; `reason` is a sentence. `isGone`: the revision that is shown was compacted.
-   */
+  /** A look-up or a count failed; `reason` is a sentence. `isGone`: the revision that is shown was compacted. */
   | { readonly type: 'read-failed'; readonly reason: string; readonly isGone?: boolean }
   | {
       readonly type: 'directory-counted';

@@ -1,6 +1,5 @@
 /** The state of the page with container logs. */
 
-/** All texts are safe. */
 export interface ShownLogLine {
   /** The pod and the container, as far as the page has several. */
   readonly source: string;

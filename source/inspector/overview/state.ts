@@ -33,7 +33,6 @@ export const weigh = ({ bytes, keys }: Filler): number => bytes ?? keys;
 /** The use of the database's space. It is measured, and then follows the watch. */
 export type Usage =
   | { readonly kind: 'waiting' | 'measuring' }
-  /** `reason` is safe text. */
   | { readonly kind: 'failed'; readonly reason: string }
   /** The largest filler comes first. Either all have bytes, or none. */
   | {
@@ -49,7 +48,7 @@ export type Usage =
 export interface WatchedLog {
   readonly log: WatchLogView;
   readonly prefix: ByteString;
-  /** Safe text that names the watched keys, if the user may not read all keys. */
+  /** Names the watched keys, if the user may not read all keys. */
   readonly only?: string | undefined;
   readonly isLive: boolean;
   /** Why no changes arrive, as a sentence; undefined if they do, or the watch is starting. */

@@ -1,4 +1,4 @@
-/** The bytes of all current keys and values. `reason` is safe text. */
+/** The bytes of all current keys and values. */
 export type CurrentKeys =
   | { readonly kind: 'measuring' }
   | { readonly kind: 'measured'; readonly bytes: number }

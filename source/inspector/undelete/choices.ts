@@ -14,7 +14,6 @@ export interface UndeleteChoice {
   readonly target: UndeleteTarget;
   /** The past revision whose values are wanted. Undefined for the last value of each key. */
   readonly revision: number | undefined;
-  /** Safe text. */
   readonly name: string;
 }
 

@@ -9,9 +9,8 @@ import { storedValue, type ValueState } from './state.js';
  */
 export interface FactLines {
   readonly stored: boolean;
-  /** The key that a decrypted value is stored with. It is not yet safe text. */
+  /** The key that a decrypted value is stored with. */
   readonly storage: string | undefined;
-  /** The `kubectl` command, which is not yet safe text. */
   readonly kubectl: string | undefined;
   readonly owners: boolean;
 }

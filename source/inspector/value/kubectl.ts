@@ -12,10 +12,7 @@ function outputFlags(state: ValueState): readonly string[] {
   return state.view.showsManagedFields ? [...flags, '--show-managed-fields'] : flags;
 }
 
-/**
- * The `kubectl` command for the shown object, or the reason why there is none. The command may contain
- * hostile text.
- */
+/** The `kubectl` command for the shown object, or the reason why there is none. */
 export function kubectlCommand(state: ValueState): { readonly line: string } | string {
   const { key, past, moment } = state;
   const content = shownContent(state);

@@ -28,7 +28,7 @@ export function explainNoOwner(state: ValueState): string | undefined {
   return state.owners !== undefined ? 'Its owners are being read.' : undefined;
 }
 
-/** `ReplicaSet web-7d`; safe for a terminal. */
+/** `ReplicaSet web-7d` */
 export const ownerName = ({ kind, name }: OwnerReference): string => safeText(`${kind} ${name}`);
 
 /** The result for an owner, in words that follow its name. Empty if it is stored. */

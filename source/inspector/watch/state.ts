@@ -18,7 +18,7 @@ import type { TailChanges } from './tail-changes.js';
 
 /** The state of the stream. */
 export type WatchStream = StreamPhase & {
-  /** Safe text that names the watched keys, if the user may not read all keys. */
+  /** Names the watched keys, if the user may not read all keys. */
   readonly only?: string;
 };
 

@@ -13,7 +13,7 @@ export interface KeyScope {
   readonly includes?: (key: ByteString) => boolean;
 }
 
-/** The candidates of a time give different answers. The message is safe text, with a command on some of its lines. */
+/** The candidates of a time give different answers. The message has a command on some of its lines. */
 export class CandidatesError extends ExpectedError {
   override readonly name = 'CandidatesError';
 }

@@ -22,9 +22,8 @@ const unreadValues: Partial<Record<HistoryEnd['kind'], string>> = {
 };
 
 /**
- * Describes in a few words what a step did to the key. The text is as hostile as the values. `older` is the
- * step before it in time, and `end` the reason if there is none. For a secret it says only whether the value
- * changed.
+ * Describes in a few words what a step did to the key. `older` is the step before it in time, and `end` the reason
+ * if there is none. For a secret it says only whether the value changed.
  */
 export function describeStep(
   step: HistoryStep,

@@ -9,7 +9,7 @@ import { isSecretValue } from '../../kubernetes/codec/secret-value.js';
 import { isMap, type KubeTree } from '../../kubernetes/codec/tree.js';
 import { findOwner, findWriter } from '../../kubernetes/codec/writer.js';
 
-/** A field that alternates between two values. All text is safe. */
+/** A field that alternates between two values. */
 export interface FlippedField {
   /** Empty when the whole value alternates. */
   readonly path: string;

@@ -8,7 +8,7 @@ export interface HistoryRow {
   readonly revision: number;
   /** The last known time before the change. */
   readonly writtenAfterMs?: number | undefined;
-  /** A summary of what this revision changed. It quotes values, so it must be escaped for a terminal. */
+  /** A summary of what this revision changed. It quotes values. */
   readonly change: string;
   /** The client that bypassed the API server to write it, if the WAL names the client. */
   readonly bypassUser?: string | undefined;

@@ -23,7 +23,7 @@ export interface ReplayedKeys {
   readonly events: ReadonlyMap<ByteString, readonly KeyEvent[]>;
   /** The puts, and the deletions, of each revision in each range, in etcd's order. */
   readonly batches: readonly { readonly revision: number; readonly keys: readonly ByteString[] }[];
-  /** Says why events may be missing. Safe text that can follow "because". */
+  /** Says why events may be missing. The text can follow "because". */
   readonly lack?: string;
 }
 

@@ -16,7 +16,7 @@ import { findWriter } from '../../kubernetes/codec/writer.js';
 import { type Facet, facetsOf, type Rating } from '../../kubernetes/objects/facets.js';
 import { summariseText } from './summarise-text.js';
 
-/** A change of a Kubernetes object in words. Not safe text: names and values come from the cluster. */
+/** A change of a Kubernetes object in words. */
 export interface ObjectSummary {
   /** Phrases such as `status Pending→Running` or `node none→n2`, to be joined by ` · `. */
   readonly words: readonly string[];

@@ -142,7 +142,7 @@ export interface LinesReplaced {
   readonly added: readonly string[];
 }
 
-/** Describes the first line that changed, and counts the others. The text is as hostile as the lines. */
+/** Describes the first line that changed, and counts the others. */
 export function summariseLines(places: readonly LinesReplaced[]): string {
   const [first] = places;
   if (first === undefined) {
@@ -165,8 +165,7 @@ function firstLine({ removed: [removed], added: [added] }: LinesReplaced): strin
 
 /**
  * Describes in a few words how a text changed: `on→off`. Of a longer text it shows the part that differs
- * (`…/web:1.4.2→1.5.0`), and of several lines the first change and the number of others. The result is as
- * hostile as the texts.
+ * (`…/web:1.4.2→1.5.0`), and of several lines the first change and the number of others.
  */
 export function summariseText(before: string, after: string): string {
   if (!before.includes('\n') && !after.includes('\n')) {

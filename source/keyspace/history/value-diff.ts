@@ -131,9 +131,8 @@ function textHunks(texts: readonly [string, string], isPretty: boolean): readonl
 const prettyText = (text: string): string => prettyJson(text) ?? text;
 
 /**
- * Returns the diff as lines: `path: before → after`, a unified diff, or a summary of the bytes. Changed texts
- * that are longer than `charactersMax` are cut to the part around the difference. The lines are as hostile as
- * the values: escape them before they reach a terminal.
+ * Returns the diff as lines: `path: before → after`, a unified diff, or a summary of the bytes. Changed texts that
+ * are longer than `charactersMax` are cut to the part around the difference.
  */
 export function diffLines(diff: ValueDiff, charactersMax = Number.POSITIVE_INFINITY): readonly string[] {
   const lines = contentLines(diff, charactersMax);
@@ -237,7 +236,7 @@ function hexText(bytes: Uint8Array, length: number): string {
   return bytes.length < length ? `${hex} …` : hex;
 }
 
-/** Describes the difference in a few words, which are as hostile as the values. */
+/** Describes the difference in a few words. */
 export function describeDiff(diff: ValueDiff): string {
   return diff.formats === undefined ? describeContents(diff) : `${diff.formats}: ${describeContents(diff)}`;
 }

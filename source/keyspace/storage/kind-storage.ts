@@ -8,7 +8,7 @@ import type {
 import type { ValueType } from '../../kubernetes/objects/versions/lifetime.js';
 import type { ReadableTypes } from '../../kubernetes/objects/versions/readable-types.js';
 
-/** How an API server has stored its objects. Names come from the cluster, and are hostile text. */
+/** How an API server has stored its objects. */
 export interface StorageSurvey {
   readonly root: ByteString;
   readonly revision: number;

@@ -13,7 +13,7 @@ export interface StepPair {
   readonly end: HistoryEnd | undefined;
 }
 
-/** Says what a revision changed. The text is as hostile as the values. */
+/** Says what a revision changed. */
 export function describeRevision(
   key: ByteString,
   { step, older, end }: StepPair,

@@ -349,7 +349,7 @@ export function lineCount(document: ValueDocument, columns: number): number {
 /** Descriptions contain names from the value, which may be very long. */
 const aboutCharactersMax = 400;
 
-/** Returns the description above the bytes as safe text, wrapped to the width of the pane. */
+/** Returns the description above the bytes, wrapped to the width of the pane. */
 export function wrapDescription({ about }: BytesDocument, columns: number): readonly string[] {
   return about.flatMap((text) => wrap(safeText(text.slice(0, aboutCharactersMax)), columns));
 }

@@ -18,7 +18,7 @@ import { describeStatus } from '../../kubernetes/objects/tables/status-line.js';
 import { isLarge } from './document.js';
 
 export interface ValueSummary {
-  /** Safe for a terminal, and without secrets. */
+  /** It has no secrets. */
   readonly text: string;
   readonly tone: Tone;
   /** `content`: the text is the value, or its beginning. `status`: of a Kubernetes object. `label`: it names a kind of value. */

@@ -16,7 +16,6 @@ export interface KeyFacts {
   readonly lease: bigint;
 }
 
-/** A description of a change, as safe text. */
 export interface ChangeWords {
   /** At least one part, such as `status Pending→Running` or `node none→n2`. */
   readonly parts: readonly string[];

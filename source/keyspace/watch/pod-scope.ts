@@ -21,7 +21,7 @@ export interface PodScope {
   readonly filter?: string;
 }
 
-/** Returns safe text, such as `pods of shop` or `shop/web`. */
+/** Returns words such as `pods of shop` or `shop/web`. */
 export function nameScope({ filter, ...scope }: PodScope): string {
   const { namespace, workload, podKey } = scope;
   if (filter !== undefined) {

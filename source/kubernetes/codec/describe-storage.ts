@@ -1,4 +1,4 @@
-/** Words about the encryption of values that the decrypting client has delivered. They are not safe text. */
+/** Words about the encryption of values that the decrypting client has delivered. */
 
 import { findStoredForm } from './decryption-record.js';
 import { readEncryption } from './envelope.js';

@@ -166,7 +166,7 @@ export function diffObjects(before: KubeTree, after: KubeTree, options: DiffOpti
   return { changes: comparison.changes, isWhole: comparison.isWhole };
 }
 
-/** Returns a path such as `spec.containers[app].image`. Not safe text. */
+/** Returns a path such as `spec.containers[app].image`. */
 export function pathText(path: readonly PathPart[]): string {
   return path
     .map((part, index) => {

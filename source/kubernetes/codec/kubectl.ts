@@ -28,7 +28,7 @@ function resourceWord({ resource }: RegistryKey, object: ObjectType | undefined)
 
 /**
  * Returns the command that does the same through the API server, such as `kubectl -n default edit pod web-1`.
- * Undefined when there is none. Names may be hostile: make the text safe before you show it.
+ * Undefined when there is none.
  */
 export function kubectlLine(
   verb: KubectlVerb,

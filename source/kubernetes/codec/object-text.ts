@@ -3,7 +3,7 @@ import type { KubeObject } from './describe.js';
 import { kubernetesVersions } from './facts.js';
 import { yamlText } from './print-yaml.js';
 
-/** Returns warnings for the reader of an object, one sentence each. Safe text. */
+/** Returns warnings for the reader of an object, one sentence each. */
 export function describeProblems({
   apiVersion,
   objectKind,

@@ -51,8 +51,8 @@ function printValue(lines: Lines, value: KubeTree, depth: number, head: string, 
 }
 
 /**
- * Prints JSON as `kubectl get -o json` does: four spaces a level, sorted names, exact integers. Safe for a
- * terminal: control and invisible characters are written as `\u…`.
+ * Prints JSON as `kubectl get -o json` does: four spaces a level, sorted names, exact integers. Control and
+ * invisible characters are written as `\u…`.
  * @throws TooLargeError
  */
 export function kubectlJson(tree: KubeTree): string {
@@ -61,7 +61,7 @@ export function kubectlJson(tree: KubeTree): string {
   return lines.text();
 }
 
-/** Prints JSON without blanks, for programs: it is not safe for a terminal. */
+/** Prints JSON without blanks, for programs. It escapes only what JSON requires. */
 export function compactJson(tree: KubeTree, isSorted = false): string {
   if (typeof tree === 'string') {
     return JSON.stringify(tree);

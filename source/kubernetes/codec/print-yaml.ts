@@ -147,8 +147,8 @@ class Printer {
 }
 
 /**
- * Prints YAML as `kubectl get -o yaml` does: sorted names, texts of several lines as blocks, and quotes only
- * where they are needed. Safe for a terminal: control and invisible characters are escaped.
+ * Prints YAML as `kubectl get -o yaml` does: sorted names, texts of several lines as blocks, and quotes only where
+ * they are needed. Control and invisible characters are escaped.
  * @throws TooLargeError
  */
 export function yamlText(tree: KubeTree): string {

@@ -14,7 +14,6 @@ import { isStableVersion, listLifetimes } from './versions/lifetime.js';
 
 export interface AppliedVersion {
   readonly tree: KubeMap;
-  /** Not safe text. */
   readonly remarks: readonly string[];
 }
 

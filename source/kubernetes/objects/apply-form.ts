@@ -38,9 +38,9 @@ export interface PresentObjects {
 /** An object as `kubectl apply` takes it. */
 export interface ApplyForm {
   readonly tree: KubeMap;
-  /** Differences from the deleted object that matter, one phrase each. Not safe text. */
+  /** Differences from the deleted object that matter, one phrase each. */
   readonly remarks: readonly string[];
-  /** For a claim: the command that lets its kept volume bind again. Not safe text. */
+  /** For a claim: the command that lets its kept volume bind again. */
   readonly freeingCommand: string | undefined;
 }
 

@@ -11,7 +11,6 @@ import { isOfHelm } from './tables/helm.js';
 import { isSet, numberAt } from './tables/read-fields.js';
 import { tableOf } from './tables/table.js';
 
-/** A part of a description. The texts come from the cluster: make them safe before a terminal gets them. */
 export interface DescribedPart {
   /** Empty for the first part. */
   readonly title: string;

@@ -11,7 +11,7 @@ import { toServedObject } from './served-form.js';
 
 export interface RollbackForm {
   readonly tree: KubeMap;
-  /** The paths of the fields that the rollback changes. Like all texts here, they are not safe text. */
+  /** The paths of the fields that the rollback changes. */
   readonly changedPaths: readonly string[];
   /** The changed fields that the API server does not let anybody update. */
   readonly immutablePaths: readonly string[];

@@ -37,7 +37,7 @@ export function notFound(message: string, details: Readonly<Record<string, strin
 
 const warningMax = 1_000;
 
-/** Adds a warning, which kubectl prints on stderr. The text may be hostile: a header takes printable ASCII. */
+/** Adds a warning, which kubectl prints on stderr. A header takes only printable ASCII. */
 export function addWarning(response: ServerResponse, text: string): void {
   const printable = text
     .slice(0, warningMax)

@@ -5,7 +5,7 @@ import type { KubeMap } from '../codec/tree.js';
 import { type ContainerFacts, type PodFacts, readPod } from './pod-facts.js';
 import { describeExit } from './pod-trouble.js';
 
-/** Its texts are not safe for a terminal. Each is empty if the change has none. */
+/** Each text is empty if the change has none. */
 export interface ChangeCause {
   /** `exit 137 (SIGKILL), restarted` */
   readonly crash: string;

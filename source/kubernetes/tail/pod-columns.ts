@@ -18,7 +18,7 @@ import {
   namePods,
 } from './workload-words.js';
 
-/** The texts about one pod, about pods that fail alike, or about the workload itself. All are safe for a terminal. */
+/** The texts about one pod, about pods that fail alike, or about the workload itself. */
 export interface Cells {
   readonly name: string;
   /** Empty for the workload itself. */

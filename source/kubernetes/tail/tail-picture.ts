@@ -64,7 +64,7 @@ export function* surveyModel(model: TailModel, selection: TailSelection, nowMs: 
 type Followed = Pick<TailFollower, 'model' | 'stream' | 'cost' | 'rereads'> &
   Partial<Pick<TailFollower, 'historyGaps'>>;
 
-/** The tail at one moment. It does not change with the model. All its texts are safe for a terminal. */
+/** The tail at one moment. It does not change with the model. */
 export class TailPicture {
   readonly stream: TailStream;
   /** Undefined until there is a model to show. */

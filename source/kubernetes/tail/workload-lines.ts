@@ -67,7 +67,7 @@ export interface TailMoment {
   readonly nowMs: number;
   /** True if pods were asked for by name. The healthy pods are then listed, too. */
   readonly hasPodNames: boolean;
-  /** The last log line of crashed pods, by `identifyPod`. The texts are safe for a terminal. */
+  /** The last log line of crashed pods, by `identifyPod`. */
   readonly logLines: ReadonlyMap<string, string>;
 }
 

@@ -1,4 +1,4 @@
-/** The phrases of the tail, for screens and for appended lines. All of them are safe for a terminal. */
+/** The phrases of the tail, for screens and for appended lines. */
 
 import { filterInSteps, groupInSteps, mapInSteps, type Steps, sortInSteps } from '../../base/steps.js';
 import {

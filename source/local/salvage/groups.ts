@@ -42,7 +42,7 @@ export function listGroups({ directories }: Salvage): readonly KeyGroup[] {
     );
 }
 
-/** Returns safe text such as `pods in shop`, `nodes` or `/app/`. */
+/** Returns words such as `pods in shop`, `nodes` or `/app/`. */
 export function nameGroup({ directory, resource, namespace }: KeyGroup): string {
   const name = namespace === undefined ? resource : `${resource} in ${namespace}`;
   return keyText(toBytes(name ?? (directory || 'other keys')));

@@ -1,4 +1,4 @@
-/** A salvage in words. All text is safe for a terminal. */
+/** A salvage in words. */
 
 import type { KeyState, Salvage, SalvageSource } from '../../../node-core/offline/open/salvage.js';
 import { toBytes } from '../../base/bytes/byte-string.js';

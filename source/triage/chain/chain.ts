@@ -4,7 +4,6 @@ import type { RuleId } from '../rule-id.js';
 import { isEssential } from '../severity.js';
 import { type LinkId, linkLabels } from './links.js';
 
-/** All text is safe for a terminal. */
 export interface Proof {
   readonly state: 'proven' | 'unchecked' | 'not-applicable';
   /** The observations that prove the link, or why it was not checked. */

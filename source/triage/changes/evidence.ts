@@ -18,7 +18,7 @@ export interface Changes {
   readonly changes: readonly Change[];
   /** The time of the first failure. Undefined if nothing shows it. */
   readonly failedAtMs: number | undefined;
-  /** The kubelet's own reason why a static pod does not run, as safe text. */
+  /** The kubelet's own reason why a static pod does not run. */
   readonly complaints: Readonly<Partial<Record<StaticPod, string>>>;
 }
 
@@ -26,7 +26,6 @@ export type Change = ManifestChange | FileChange | UnloadedFile;
 
 interface ChangedFile {
   readonly part: Part;
-  /** Hostile text. */
   readonly path: string;
   /** Undefined if the file is lost, or if the time of its last change says nothing about the failure. */
   readonly changedAtMs: number | undefined;
@@ -47,8 +46,8 @@ export interface ManifestChange extends ChangedFile {
   /** The state of the changed version. A `starting` version may still become ready. */
   readonly state: 'starting' | 'failed' | 'became-ready';
   /**
-   * The reason, as safe text, why the change may not be the cause, or `restored` may not be the last working version.
-   * With a doubt, the change is only a correlation.
+   * The reason why the change may not be the cause, or `restored` may not be the last working version. With a doubt,
+   * the change is only a correlation.
    */
   readonly doubt?: Facts | undefined;
   /** True if the failure's own error points at another file or part. `doubt` then says so. */
@@ -59,7 +58,7 @@ export interface ManifestChange extends ChangedFile {
    */
   readonly isUpgraded?: boolean;
   readonly correction?: Correction | undefined;
-  /** The reasons why a revert can do harm, as safe text. */
+  /** The reasons why a revert can do harm. */
   readonly risks: readonly string[];
   /** For etcd: its data directory before the change, and now if that is another directory. */
   readonly data?: { readonly earlier: string; readonly present?: string | undefined } | undefined;
@@ -93,7 +92,7 @@ export interface FileChange extends ChangedFile {
   readonly isCause: boolean;
   /** True for a manifest whose earlier state was not found. `detail` has the reason. */
   readonly isUncompared?: boolean;
-  /** Further facts about the edit, as safe text. */
+  /** Further facts about the edit. */
   readonly detail?: Facts | undefined;
   /** The steps that undo it, if they are known. */
   readonly advice?: Advice | undefined;

@@ -8,7 +8,6 @@ import { findStartError } from '../host-probes/start/supervisor/pod-errors.js';
 import type { Comparison, PodFile } from './context.js';
 
 export interface KubeletError {
-  /** Safe text. */
   readonly text: string;
   /** True if waiting does not help. False for a failed probe, because the probes of a starting program fail too. */
   readonly isFinal: boolean;

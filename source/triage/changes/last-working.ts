@@ -14,7 +14,7 @@ import { findLastRenewal } from './parts.js';
 interface LastWorking extends StoredVersion {
   /** True if the present file has a ready mirror pod too. */
   readonly hasWorked: boolean;
-  /** The reason why a later version may have worked. It is not safe text. */
+  /** The reason why a later version may have worked. */
   readonly doubt: string | undefined;
   /** True if a later version is known to have served. */
   readonly isSuperseded: boolean;

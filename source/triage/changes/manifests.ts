@@ -124,7 +124,7 @@ function hasResponded({ kubernetes }: Comparison, { program }: PodFile, runs: re
   return program === 'kube-apiserver' && runs.some((run) => isResponding || hasListened(run));
 }
 
-/** Says that the file cannot be compared, if it may have been changed. @param reason safe text */
+/** Says that the file cannot be compared, if it may have been changed. */
 export function reportUncompared(
   comparison: Comparison,
   { program, manifest, changedAtMs }: PodFile,

@@ -122,7 +122,7 @@ const keyError = /PEM (?:data|block|inputs)|(?:parse|tls:) private key|x509: mal
 /** Flags that name a key or certificate file, or make the program load such a file. */
 const tlsFlag = /tls|cert|key|file|config|urls|server|controllers/u;
 
-/** Returns a sign that the failure has another cause, and that the edit only triggered the restart. It is not safe text. */
+/** Returns a sign that the failure has another cause, and that the edit only triggered the restart. */
 export async function findOtherCause(
   { host }: Comparison,
   { program, manifest }: PodFile,

@@ -28,8 +28,8 @@ function toConfiguration(policy: YamlValue): YamlValue {
 }
 
 /**
- * Names a webhook or a policy that matches the pod's creation, as hostile text. Undefined only if the stored objects
- * show that none matches. `matchConditions` are not evaluated, and count as met.
+ * Names a webhook or a policy that matches the pod's creation. Undefined only if the stored objects show that none
+ * matches. `matchConditions` are not evaluated, and count as met.
  * @param versions the pod before and after admission, because a webhook can change the labels that select it
  */
 export async function findMutator(

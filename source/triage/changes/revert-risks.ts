@@ -28,7 +28,7 @@ type DataRisks = Pick<ManifestChange, 'risks' | 'data' | 'finished'>;
 
 interface RevertAssessment extends DataRisks {
   readonly isOtherMinor: boolean;
-  /** Set if the API server was pointed at other data, which has the mirror pods of all later versions. It is not safe text. */
+  /** Set if the API server was pointed at other data, which has the mirror pods of all later versions. */
   readonly otherData: string | undefined;
 }
 

@@ -6,7 +6,7 @@ import { type CodeRate, sumCodes } from '../../etcd/metrics/failure-codes.js';
 import type { Load } from '../../etcd/metrics/load.js';
 import { type ClientTraffic, compareClients } from './load-evidence.js';
 
-/** The load between two samples. All texts are safe. */
+/** The load between two samples. */
 export interface LoadStep {
   readonly seconds: number;
   readonly members: readonly MemberStep[];

@@ -17,7 +17,7 @@ export function mayBeBlocked(evidence: ClusterEvidence): boolean {
     : host?.isListening === true;
 }
 
-/** Lists the facts which show that a defragmentation blocks this host's member now. Safe text. */
+/** Lists the facts which show that a defragmentation blocks this host's member now. */
 export function listDefragmentationSigns(evidence: ClusterEvidence): readonly string[] {
   // A frozen process keeps its files open, and waiting does not help.
   if (!mayBeBlocked(evidence) || evidence.start?.causes.some(isFrozenOrBlocked)) {

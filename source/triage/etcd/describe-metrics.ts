@@ -7,7 +7,6 @@ import { memberLabel } from './responding-members.js';
 export interface MetricsLine {
   /** One or two words. */
   readonly label: string;
-  /** Safe text. */
   readonly text: string;
 }
 

@@ -24,9 +24,8 @@ import type { StoreEvidence } from './store-evidence.js';
 import type { DatabaseSize, RecentWrites } from './write-evidence.js';
 
 /**
- * Everything that one probe of a cluster found out, and the reasons for what is missing. Triage rules judge only this,
- * and nothing in it is guessed. Names, URLs, versions and messages come from the cluster and are hostile text: escape
- * them before they reach a terminal.
+ * Everything that one probe of a cluster found out, and the reasons for what is missing. Triage rules judge only
+ * this, and nothing in it is guessed.
  *
  * An observation is a `ProbeResult`: either a value, which may say that something is absent, or the reason why it was
  * not read. An observation that is undefined was not requested yet. Undefined never stands for a failure or a timeout.
@@ -64,9 +63,7 @@ export interface ClusterEvidence {
   readonly deadEndpoints: readonly DeadEndpoint[];
   /** The same endpoints, also while a member is silent, so that they may be meant for that member. */
   readonly silentEndpoints?: readonly string[];
-  /**
-   * The reason, in one sentence, why no configured endpoint responds although members respond at other URLs.
-   */
+  /** The reason, in one sentence, why no configured endpoint responds although members respond at other URLs. */
   readonly cutOff?: string | undefined;
   /** The result of a linearizable read. Only a leader with a quorum can serve one. */
   readonly quorumRead: ProbeResult<QuorumRead>;
@@ -168,7 +165,7 @@ export interface SeenCluster {
   readonly lastCopy?: OlderData | undefined;
   /** The directory whose keys a restore has copied into the present cluster. */
   readonly restoredData?: OlderData | undefined;
-  /** The peer URLs of its members that the present cluster does not list, without the scheme. Hostile text. */
+  /** The peer URLs of its members that the present cluster does not list, without the scheme. */
   readonly absentPeers?: readonly string[];
 }
 
@@ -199,7 +196,7 @@ export interface BackupDirectory {
 export interface SalvageTrial {
   /** `complete`: no write is missing. */
   readonly outcome: 'complete' | 'partial' | 'failed';
-  /** The counts of the keys, or the reason of the failure. Safe text, without a final period. */
+  /** The counts of the keys, or the reason of the failure. The text has no final period. */
   readonly summary: string;
   /** The wall time of the last write to the files. */
   readonly writtenAtMs?: number | undefined;
@@ -245,11 +242,11 @@ export interface HostEvidence {
   /** Data directories next to the member's that somebody may be about to use. Searched when `stored` is read. */
   readonly newerData?: ProbeResult<readonly NewerData[]> | undefined;
   /**
-   * The volumes for the member's database and WAL that fstab, a mount unit or a container runtime names, but that are
-   * not mounted. Hostile text.
+   * The volumes for the member's database and WAL that fstab, a mount unit or a container runtime names, but that
+   * are not mounted.
    */
   readonly absentMounts?: ProbeResult<readonly PlannedMount[]> | undefined;
-  /** Set if the member has two WALs, and the WAL in its wal-dir does not belong to the last restore. Hostile text. */
+  /** Set if the member has two WALs, and the WAL in its wal-dir does not belong to the last restore. */
   readonly oldWal?: OldWal | undefined;
   /** True when the member's client port accepts connections. Checked when `stored` is read. */
   readonly isListening?: boolean | undefined;
@@ -336,7 +333,7 @@ export interface DiskEvidence extends Pick<FreeSpace, 'freeBytes' | 'inodes' | '
   readonly pageBytes?: number;
   /** The bytes that etcd can write beyond `freeBytes`, because it runs as root. */
   readonly reservedBytes: number;
-  /** Names the files that fill it. Only searched while it is almost full. Safe text. */
+  /** Names the files that fill it. Only searched while it is almost full. */
   readonly largestFiles?: string | undefined;
 }
 
@@ -436,9 +433,7 @@ export interface MemberStatus {
   readonly dbSizeInUse: number | undefined;
   readonly quota: QuotaEvidence;
   readonly isLearner: boolean;
-  /**
-   * The target version of a downgrade, such as `3.6.0`. Undefined when none is enabled, and before etcd 3.6.
-   */
+  /** The target version of a downgrade, such as `3.6.0`. Undefined when none is enabled, and before etcd 3.6. */
   readonly downgradeTo: string | undefined;
   /** The release whose format the stored data has, such as `3.6.0`. Undefined before etcd 3.6. */
   readonly storageVersion: string | undefined;
@@ -569,9 +564,7 @@ export interface LeaderChange {
   readonly atMs: number;
   readonly from: bigint;
   readonly to: bigint;
-  /**
-   * The number of terms that passed: 1 for a single election, more after split votes or several elections.
-   */
+  /** The number of terms that passed: 1 for a single election, more after split votes or several elections. */
   readonly terms: number;
   /** True when etcdscope itself moved the leadership, before it defragmented the old leader. */
   readonly isOwn?: boolean;

@@ -2,14 +2,14 @@ import type { StartCause } from './start/cause.js';
 
 /** The services that keep etcd running on this host, such as the kubelet and the container runtime. */
 export interface Services {
-  /** The units that are known to run. Safe text. */
+  /** The units that are known to run. */
   readonly running: readonly string[];
-  /** The unit of etcd itself, if systemd says that it is not active. Safe text. */
+  /** The unit of etcd itself, if systemd says that it is not active. */
   readonly inactiveUnit?: string;
   readonly causes: readonly StartCause[];
 }
 
-/** A run of `repair` that has begun on this host, and has not ended. Safe text. */
+/** A run of `repair` that has begun on this host, and has not ended. */
 interface UnfinishedRepair {
   readonly title: string;
   readonly doneSteps: number;
@@ -33,7 +33,7 @@ interface SocketAddress {
   readonly port: number;
 }
 
-/** An endpoint that leads to this host, where etcd listens on that port only at other addresses. Hostile text. */
+/** An endpoint that leads to this host, where etcd listens on that port only at other addresses. */
 export interface MissedListener {
   readonly endpoint: string;
   /** The IP address and the port of the endpoint. */

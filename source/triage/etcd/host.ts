@@ -85,7 +85,7 @@ export const listOwnPeerUrls = ({ peerUrls, settings }: HostEtcd): readonly stri
     (url) => url !== '' && !isLoopbackUrl(url) && !isWildcard(findUrlHost(url)),
   );
 
-/** The peer URLs of `--initial-cluster` by name. The flag repeats a name for each of its URLs. Hostile text. */
+/** The peer URLs of `--initial-cluster` by name. The flag repeats a name for each of its URLs. */
 export function parseInitialCluster({ settings }: HostEtcd): ReadonlyMap<string, readonly string[]> {
   const urlsByName = new Map<string, readonly string[]>();
   for (const pair of (settings?.get('initial-cluster') ?? '').split(',')) {
@@ -105,7 +105,7 @@ export const isManagedCluster = (evidence: ClusterEvidence): boolean =>
 export const findPeerPaths = ({ start, hostChecks }: ClusterEvidence): PeerPaths | undefined =>
   start?.paths ?? hostChecks?.paths;
 
-/** Commands to type on the hosts of this cluster's members. Safe text. */
+/** Commands to type on the hosts of this cluster's members. */
 export const commandsOf = cacheLast(
   (evidence: ClusterEvidence): Supervisor['commands'] & Pick<Distribution, 'renewal' | 'quota'> => {
     const set = findStatefulSet(evidence);

@@ -32,7 +32,7 @@ export interface HostLoad extends ResourceUse {
 }
 
 export interface LimitOrigin {
-  /** Says where the limit is set, for the evidence of a finding. Safe text. */
+  /** Says where the limit is set, for the evidence of a finding. */
   readonly text: string;
   /** Removes the limit until the next boot. */
   readonly lift?: TypedCommand;
@@ -40,9 +40,9 @@ export interface LimitOrigin {
 
 /** The connections of one client to this host's member, over an interval. */
 export interface ClientTraffic {
-  /** Safe text, such as `kube-apiserver (pid 812)` or `10.0.0.7`. */
+  /** Such as `kube-apiserver (pid 812)` or `10.0.0.7`. */
   readonly name: string;
-  /** The pod or systemd unit of a local process. Safe text. */
+  /** The pod or systemd unit of a local process. */
   readonly owner: string | undefined;
   readonly connections: number;
   /** Bytes per second that etcd sent to this client. */

@@ -2,7 +2,7 @@ import type { ManagedCluster } from '../../etcd/distributions/manager-store.js';
 import type { UnitLimit } from '../../host/logs/run-end.js';
 import type { Facts } from '../facts.js';
 
-/** The recent past of this host's running member, from its log. All text is safe, and has no values. */
+/** The recent past of this host's running member, from its log. Its text has no values. */
 export interface LogEvidence {
   /** The runs of the last `failureWindowMs` that failed, the oldest first. */
   readonly failedRuns: readonly FailedRun[];
@@ -65,7 +65,7 @@ export interface LoggedLoss extends ManagedCluster {
 }
 
 export interface RepeatedError {
-  /** Safe text, without secrets. */
+  /** It has no secrets. */
   readonly line: string;
   readonly count: number;
 }

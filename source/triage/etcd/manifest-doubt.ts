@@ -14,7 +14,7 @@ const describeDifference = ({ field, inManifest = 'not set', inMirror = 'not set
 export const mayAdviseMove = (proof: ManifestProof | undefined): boolean =>
   proof === undefined || proof.kind === 'proven' || proof.kind === 'unknown';
 
-/** Says why a file may not be the manifest that ran last. Safe text. Undefined if it is proven. */
+/** Says why a file may not be the manifest that ran last. Undefined if it is proven. */
 export function describeManifestDoubt(
   path: string,
   program: string,

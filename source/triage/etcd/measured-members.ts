@@ -7,7 +7,6 @@ import { memberLabel } from './responding-members.js';
 
 export interface MeasuredMember {
   readonly member: MemberEvidence;
-  /** Safe text. */
   readonly name: string;
   readonly metrics: MemberMetrics;
 }

@@ -21,12 +21,12 @@ export type PathFault =
   | { readonly step: 'scheme'; readonly served: 'http' | 'https' }
   /** The TLS handshake with this host's peer certificate fails with this error code. */
   | { readonly step: 'certificate'; readonly error: string }
-  /** The member responds to this process, but etcd logs this line about it. Safe text. */
+  /** The member responds to this process, but etcd logs this line about it. */
   | { readonly step: 'dial'; readonly line: string; readonly proxy?: PeerProxy | undefined }
   /** The peer port of this host's own member is closed to the others. */
   | { readonly step: 'inbound'; readonly reason: 'blocked' | 'not-listening' | 'no-callers' };
 
-/** The proxy through which etcd calls its peers. Safe text, without secrets. */
+/** The proxy through which etcd calls its peers. It has no secrets. */
 export interface PeerProxy {
   /** The name of the environment variable, such as `HTTPS_PROXY`. */
   readonly name: string;
@@ -37,7 +37,6 @@ export interface PeerProxy {
   readonly place: string | undefined;
 }
 
-/** Names and URLs are hostile text. */
 export interface BrokenPath {
   readonly name: string;
   readonly url: string;
@@ -64,7 +63,6 @@ export interface OwnCalls {
 
 /** A member that was added and has never started, and whose peer URL does not lead to its host. */
 export interface UnreachedMember {
-  /** Hostile text. */
   readonly url: string;
   /** True if a connection to that URL is neither accepted nor refused. */
   readonly isSilent: boolean;
@@ -84,7 +82,7 @@ export interface MemberAccess {
   readonly openings: readonly FirewallOpening[];
 }
 
-/** The member list that another member has returned at its peer port. Hostile text. */
+/** The member list that another member has returned at its peer port. */
 export interface PeerList {
   readonly peerUrls: readonly string[];
   readonly members: readonly KnownMember[];
@@ -96,9 +94,9 @@ export interface PeerPaths {
   /** Only kept while this host's member does not serve. */
   readonly lists?: readonly PeerList[];
   readonly broken: readonly BrokenPath[];
-  /** The other members that have responded at a peer URL as members of this cluster. Hostile text. */
+  /** The other members that have responded at a peer URL as members of this cluster. */
   readonly proven: readonly string[];
-  /** The members whose peer ports accept no connection from this host. Hostile text. */
+  /** The members whose peer ports accept no connection from this host. */
   readonly closed?: readonly string[];
   readonly calls?: OwnCalls | undefined;
   readonly unreached?: readonly UnreachedMember[];

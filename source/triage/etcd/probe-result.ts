@@ -5,7 +5,7 @@ import type { ProbeResult } from './evidence.js';
 export const findValue = <T>(result: ProbeResult<T> | undefined): T | undefined =>
   result?.known === true ? result.value : undefined;
 
-/** Returns the reason of the first observation that failed. Safe text. */
+/** Returns the reason of the first observation that failed. */
 export function findFailure(...results: readonly (ProbeResult<unknown> | undefined)[]): string | undefined {
   const failed = results.find((result) => result?.known === false);
   return failed && safeText(failed.why.message);

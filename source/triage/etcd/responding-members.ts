@@ -63,9 +63,7 @@ export function quorumSize(voterCount: number): number {
   return Math.floor(voterCount / 2) + 1;
 }
 
-/**
- * The member's name for a screen. If it has none: its endpoint, else its peer URL, else its id. Safe text.
- */
+/** The member's name for a screen. If it has none: its endpoint, else its peer URL, else its id. */
 export function memberLabel(member: MemberEvidence): string {
   const place = member.name || member.endpoint || member.peerUrls[0];
   return safeText(place ?? (member.id === undefined ? 'a member' : hexId(member.id)));
@@ -73,7 +71,7 @@ export function memberLabel(member: MemberEvidence): string {
 
 export const namesOf = (members: readonly MemberEvidence[]): string => formatList(members.map(memberLabel));
 
-/** The name of the member with this id, or the id as etcdctl prints it. Safe text. */
+/** The name of the member with this id, or the id as etcdctl prints it. */
 export function labelOf(evidence: ClusterEvidence, id: bigint): string {
   const member = evidence.members.find((each) => each.id === id);
   return member === undefined || evidence.isProxied === true ? hexId(id) : memberLabel(member);
@@ -159,7 +157,7 @@ export function isUnstarted({ status }: MemberEvidence): boolean {
 export const isUnpublished = ({ id, clientUrls, status }: MemberEvidence): boolean =>
   id !== undefined && clientUrls.length === 0 && !status.known;
 
-/** `m2 at https://10.0.0.2:2379 and m3 at https://10.0.0.3:2379`. Safe text. */
+/** `m2 at https://10.0.0.2:2379 and m3 at https://10.0.0.3:2379`. */
 export const formatAddresses = (members: readonly MemberEvidence[]): string =>
   formatList(
     members.map((member) =>
@@ -171,7 +169,7 @@ export const formatAddresses = (members: readonly MemberEvidence[]): string =>
 
 const withheldReason = 'the login may leave a tunnel only over verified TLS';
 
-/** Says why this host has no status of these members. Safe text without a full stop. */
+/** Says why this host has no status of these members. The text has no full stop. */
 export function describeOutOfReach(members: readonly MemberEvidence[]): string {
   return members.some(({ isWithheld }) => isWithheld)
     ? `${formatAddresses(members)} ${members.length === 1 ? 'is' : 'are'} not probed, because ${withheldReason}`
@@ -186,7 +184,7 @@ export const describeDetour = ({ isWithheld }: MemberEvidence): string =>
 
 /**
  * The reason why one of these members does not serve this client although it may run: the network, TLS, or the user.
- * Safe text without a full stop.
+ * The text has no full stop.
  */
 export function describeRefusal(members: readonly MemberEvidence[]): string | undefined {
   const hidden = members.filter(isOutOfReach);
@@ -200,7 +198,7 @@ export function describeRefusal(members: readonly MemberEvidence[]): string | un
   return refused && findFailure(refused.status)?.replace(/\.$/u, '');
 }
 
-/** The reason why nothing can be done to any member. Safe text without a full stop. */
+/** The reason why nothing can be done to any member. The text has no full stop. */
 export function describeMissingMembers({ members }: ClusterEvidence): string {
   return describeRefusal(members) ?? 'no member responds';
 }

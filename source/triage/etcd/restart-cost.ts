@@ -19,7 +19,7 @@ export type RestartCost =
   | { readonly kind: 'spared'; readonly name: string }
   /**
    * The quorum is lost during the restart. `pause`: all voters are healthy, but there are too few. `outage`: other
-   * voters are down. `reason` is safe text.
+   * voters are down.
    */
   | { readonly kind: 'pause' | 'outage'; readonly reason: string };
 

@@ -13,7 +13,7 @@ export interface RunRecord {
 }
 
 export interface RecordedUnit extends Pick<LoadedState, 'subState' | 'type'> {
-  /** Without `.service`. Hostile text. */
+  /** Without `.service`. */
   readonly name: string;
   /** The limits that can still end the present run, with values such as `1min 30s`. */
   readonly limits: { readonly [Limit in UnitLimit]?: string | undefined };
@@ -49,7 +49,6 @@ export interface LoggedLeader {
   readonly hasVoted: boolean;
 }
 
-/** Returns a clause of safe text. */
 export const describeRecordedEnd = (end: RecordedEnd): string =>
   end.reason === 'fatal-error' ? 'it logged a fatal error' : describeRunEnd(end);
 

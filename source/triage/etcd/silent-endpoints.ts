@@ -9,7 +9,7 @@ import { findValue } from './probe-result.js';
 import { namesOf } from './responding-members.js';
 
 export interface SilentEndpoints {
-  /** `nothing responds at URL`. Safe text. */
+  /** `nothing responds at URL`. */
   readonly title: string;
   /** True if this host has a member, and its files name none of the endpoints. False if no member is known here. */
   readonly isForeign: boolean;

@@ -97,7 +97,7 @@ export const listNames = ({ running }: Pick<ClusterSide, 'running'>): readonly s
 
 export const nameSide = (side: Pick<ClusterSide, 'running'>): string => formatList(listNames(side));
 
-/** Returns a sentence about the fork, and one about each side. Safe text. */
+/** Returns a sentence about the fork, and one about each side. */
 export function describeSides({ own, rivals }: SplitBrain): readonly string[] {
   const sentences = rivals.flatMap((rival) => {
     const { fork } = rival;

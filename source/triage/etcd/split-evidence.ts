@@ -1,11 +1,11 @@
-/** Other clusters that present or former members of this cluster run. Names, URLs and keys are hostile text. */
+/** Other clusters that present or former members of this cluster run. */
 export interface SplitEvidence {
   /** Undefined when no other cluster was found, and when the rivals were compared with this host's data directory. */
   readonly own?: ClusterSide;
   readonly rivals: readonly Rival[];
   /** The running cluster whose backup this host has restored. It is no rival if the operator wanted a clone. */
   readonly backupOrigin?: ClusterSide | undefined;
-  /** Names a probe that did not finish, so that there may be more clusters than `rivals`. Safe text. */
+  /** Names a probe that did not finish, so that there may be more clusters than `rivals`. */
   readonly unfinished?: string;
 }
 
@@ -66,6 +66,6 @@ export interface SideWrites {
 
 export interface KeySummary {
   readonly count: number;
-  /** A few keys as safe text, from different directories if possible. */
+  /** A few keys, from different directories if possible. */
   readonly examples: readonly string[];
 }

@@ -1,7 +1,4 @@
-/**
- * Explains why a stopped member might start on the wrong data. Findings and the checks of plans share these texts,
- * which are safe for a terminal.
- */
+/** Explains why a stopped member might start on the wrong data. Findings and the checks of plans share these texts. */
 
 import { formatAge, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';

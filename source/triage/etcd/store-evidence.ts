@@ -1,6 +1,6 @@
 import { minuteMs } from '../../base/text/quantities.js';
 
-/** A remote store of backups, such as an S3 bucket. Names and URLs are hostile text. It holds no credentials. */
+/** A remote store of backups, such as an S3 bucket. It holds no credentials. */
 export interface StoreEvidence {
   /** Its URL, or the Secret that has the URL. */
   readonly name: string;

@@ -2,7 +2,7 @@ import type { ByteString } from '../../base/bytes/byte-string.js';
 import { secondMs } from '../../base/text/quantities.js';
 import type { FlippedField } from '../../keyspace/history/flipped-field.js';
 
-/** A summary of the writes in the newest revisions. Names are safe text. */
+/** A summary of the writes in the newest revisions. */
 export interface RecentWrites {
   /** Says why no revision was replayed. */
   readonly whySkipped?: string | undefined;

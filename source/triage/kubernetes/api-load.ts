@@ -15,7 +15,6 @@ export interface ApiCounters {
   readonly fromUsers: ReadonlyMap<string, number>;
 }
 
-/** Safe text. */
 export interface ApiRequest {
   readonly user: string;
   readonly verb: string;

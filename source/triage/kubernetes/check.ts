@@ -12,11 +12,11 @@ export type KubernetesCheck =
   | { readonly kind: 'reading'; readonly dropsVerdict?: true }
   /** No API server keeps anything here. */
   | { readonly kind: 'absent' }
-  /** `message` is safe text. `isFound` is false if nothing shows that there is a Kubernetes at all. */
+  /** `isFound` is false if nothing shows that there is a Kubernetes at all. */
   | { readonly kind: 'failed'; readonly message: string; readonly isFound: boolean }
   | JudgedKubernetes;
 
-/** @param reason why nothing is known about Kubernetes, as safe text */
+/** @param reason why nothing is known about Kubernetes */
 export const judgeUnread = (reason: string): Judgement => ({
   findings: [toFinding({ id: 'reading' }, reportUnknown('Kubernetes', reason))],
   chain: [],
@@ -49,18 +49,16 @@ export interface Census<Item> {
   readonly superseded?: number;
   /** The first few unhealthy objects, worst first. */
   readonly worst: readonly Item[];
-  /** The reason, as safe text, why not all were read. */
+  /** The reason why not all were read. */
   readonly problem: string | undefined;
 }
 
-/** All text is safe for a terminal. */
 export interface UnhealthyNode {
   readonly name: string;
   /** `NotReady`, `DiskPressure`, or `silent` if its lease is not renewed. */
   readonly status: string;
 }
 
-/** All text is safe for a terminal. */
 export interface UnreadyWorkload extends ObjectName {
   /** Otherwise its pods show why it is not ready. */
   readonly lacksPods: boolean;
@@ -69,7 +67,6 @@ export interface UnreadyWorkload extends ObjectName {
   readonly status: string;
 }
 
-/** All text is safe for a terminal. */
 export interface UnhealthyPod extends ObjectName {
   /** Its key in etcd, as a ByteString. */
   readonly key: string;

@@ -16,13 +16,12 @@ import type { ClusterConfiguration, ControlPlanePod, HostUpgrade } from './upgra
 
 /**
  * Everything that one probe of Kubernetes found out, from etcd and from this host's files. The rules judge only
- * this. Names and messages come from the cluster and are hostile text: escape them before they reach a terminal.
- * Times are wall time in milliseconds, by the clock of the machine that wrote them.
+ * this. Times are wall time in milliseconds, by the clock of the machine that wrote them.
  */
 export interface KubernetesEvidence {
   /** By this machine's clock. */
   readonly probedAtMs: number;
-  /** The reason, as safe text, why no object was read. Only this host was examined then. */
+  /** The reason why no object was read. Only this host was examined then. */
   readonly unread?: string | undefined;
   /** The cost of the probe. */
   readonly objectsRead: number;
@@ -104,7 +103,7 @@ export interface KubernetesEvidence {
 
 /** Settings of this host's kernel that its pod network needs, and that are off. */
 export interface PodNetworkFault {
-  /** The configuration of the CNI plugin. Hostile text. */
+  /** The configuration of the CNI plugin. */
   readonly file: string;
   readonly plugin: string;
   /** The keys of sysctl. If br_netfilter is not loaded, its key comes first. */
@@ -128,7 +127,6 @@ export type ObjectName = Pick<StoredObject, 'namespace' | 'name'>;
 export interface HostComponent {
   readonly program: 'kubelet' | 'kube-controller-manager' | 'kube-scheduler';
   readonly state: 'healthy' | 'unhealthy' | 'down' | 'silent' | 'blocked';
-  /** Safe text. */
   readonly observation: string;
   readonly startedAtMs: number | undefined;
   readonly keepsRestarting?: boolean;
@@ -137,7 +135,7 @@ export interface HostComponent {
   readonly memoryKill?: MemoryKill | undefined;
   /** Wall time. Set if its last finished run has recently ended with the loss of its lease. */
   readonly lostLeaseAtMs?: number | undefined;
-  /** For the kubelet: a fault in a file that was changed after its start. Hostile text. */
+  /** For the kubelet: a fault in a file that was changed after its start. */
   readonly nextStartFault?: string | undefined;
   readonly repeatedError?: RepeatedError | undefined;
 }
@@ -163,15 +161,15 @@ export interface KubeconfigEvidence {
     | ('unreachable' | 'untrusted' | 'unauthenticated' | 'forbidden' | 'works');
   /** The problem of the file as the end of a sentence, or the error of the request. */
   readonly detail: string;
-  /** The names of its contexts, if it selects none of them. Hostile text. */
+  /** The names of its contexts, if it selects none of them. */
   readonly contexts?: readonly string[];
   /** True if a process of this host listens at the server's address, and no connection reaches it. */
   readonly isBlocked?: boolean | undefined;
   /** True if the object that was read does not exist. For the kubelet, that object is its Node. */
   readonly isNotFound?: boolean;
-  /** For the administrator: why the API server cannot pass a request on to the kubelet of this host. Safe text. */
+  /** For the administrator: why the API server cannot pass a request on to the kubelet of this host. */
   readonly kubeletFailure?: string | undefined;
-  /** For the administrator and the caller: why a list request has failed, unless it was forbidden or throttled. Safe text. */
+  /** For the administrator and the caller: why a list request has failed, unless it was forbidden or throttled. */
   readonly listFailure?: string | undefined;
   /** Set if each try of that request got 429: the UID of the FlowSchema, or empty without API Priority and Fairness. */
   readonly throttledBy?: string | undefined;
@@ -179,7 +177,7 @@ export interface KubeconfigEvidence {
 
 /** The requests to the kubelets of other nodes. */
 export interface KubeletRequests {
-  /** `failure` says why the API server cannot pass a request on to the node's kubelet. Safe text. */
+  /** `failure` says why the API server cannot pass a request on to the node's kubelet. */
   readonly asked: readonly { readonly node: string; readonly failure: string | undefined }[];
   /** True if the limit has left nodes out. */
   readonly isPartial: boolean;
@@ -244,7 +242,7 @@ export interface PodTally extends ReadObjects<BlockedGroup> {
 export interface BlockedPod {
   readonly key: string;
   readonly namespace: string;
-  /** `shop/web`, as safe text. */
+  /** `shop/web`. */
   readonly workloadName: string;
   readonly workload: { readonly kind: string; readonly name: string };
   readonly stage: 'pending' | 'starting' | 'failed';
@@ -252,7 +250,7 @@ export interface BlockedPod {
   /** As in the pod tail: `FailedScheduling`, `ImagePullBackOff`, `OutOfcpu`. */
   readonly cause: string;
   readonly message: string;
-  /** Equal for the pods of a group. If the pod waits, it is the part of `message` that is not about this pod, as safe text. */
+  /** Equal for the pods of a group. If the pod waits, it is the part of `message` that is not about this pod. */
   readonly sharedCause: string;
 }
 
@@ -271,7 +269,7 @@ export interface BlockedGroup {
 export interface PodCount {
   readonly pods: number;
   readonly workloads: number;
-  /** The first few, as safe text. */
+  /** The first few. */
   readonly workloadNames: readonly string[];
 }
 
@@ -332,14 +330,14 @@ export interface HostApiServer {
   }[];
   /** Undefined when it is neither a static pod nor a unit of its own. */
   readonly log: ApiServerLog | undefined;
-  /** A socket that it does not find, and that no mount of its manifest covers. Safe text. */
+  /** A socket that it does not find, and that no mount of its manifest covers. */
   readonly unmountedSocket?: string | undefined;
 }
 
 /** The response to `/readyz`. `code` is Node's error code. */
 export type Readiness =
   | { readonly kind: 'ready'; readonly needsCredentials?: true }
-  /** `checks` are the failed checks. `reason` explains the first failure, as safe text; it may be empty. */
+  /** `checks` are the failed checks. `reason` explains the first failure; it may be empty. */
   | {
       readonly kind: 'not-ready';
       readonly status: number;
@@ -359,7 +357,7 @@ export interface ApiServerLog {
   /** An error of the last minutes that keeps a running API server from working. */
   readonly complaint: LoggedFault | undefined;
   readonly repeatedError?: RepeatedError | undefined;
-  /** The resources that it keeps failing to list right now, also while it is ready. `resource` is safe text. */
+  /** The resources that it keeps failing to list right now, also while it is ready. */
   readonly failingLists: readonly (LoggedFault & { readonly resource: string })[];
   /** The reason why the log was not read. */
   readonly problem: string | undefined;
@@ -379,7 +377,7 @@ export type LogCause =
 export interface LoggedFault {
   /** Undefined for a message that is not known. */
   readonly cause: LogCause | undefined;
-  /** Safe text, without secrets. */
+  /** It has no secrets. */
   readonly line: string;
   readonly atMs: number | undefined;
   /** The first flag that the line names, without dashes. */
@@ -643,7 +641,7 @@ export interface KubeadmNode {
   readonly kubeletServer: string | undefined;
   /** True when this host can sign certificates. */
   readonly hasAuthorityKey: boolean;
-  /** Hostile text from flags. The first two are directories. */
+  /** The values of flags. The first two are directories. */
   readonly paths?: {
     readonly certificates: string;
     readonly kubeletCertificates: string | undefined;
@@ -690,7 +688,7 @@ export interface ComponentUnit {
   readonly state: 'active' | 'restarting' | 'stopped' | 'unknown';
   readonly isDisabled: boolean;
   readonly needsReload: boolean;
-  /** The end of its last run, while the unit is down. `text` is a clause, as safe text. */
+  /** The end of its last run, while the unit is down. `text` is a clause. */
   readonly end?: { readonly reason: RunEnd['reason']; readonly text: string } | undefined;
   /** The fatal log line of that run. */
   readonly lastLogLine?: string | undefined;

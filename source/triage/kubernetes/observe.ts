@@ -82,10 +82,7 @@ export async function observeKubernetes(
     : buildProbeFailure(isFound ? 'failed' : 'not-asked', unread);
 }
 
-/**
- * Builds the evidence for a probe that has read no objects.
- * @param unread the reason, as safe text
- */
+/** Builds the evidence for a probe that has read no objects. */
 export function omitObjects(
   hostObservations: HostObservations,
   unread: string,

@@ -23,11 +23,11 @@ export interface RecentEvent {
     | 'restore'
     | 'rollout'
     | 'incident';
-  /** Safe text without a time, which can follow it: `m1 restarted`, `deployment shop/web deleted`. */
+  /** A text without a time, which can follow it: `m1 restarted`, `deployment shop/web deleted`. */
   readonly text: string;
   /** True if the text ends with a duration. `time` is its beginning. */
   readonly hasDuration?: boolean;
-  /** Safe text: why the earlier run ended, if a witness says so. */
+  /** Says why the earlier run ended, if a witness says so. */
   readonly cause?: string | undefined;
   readonly time: TimeBounds;
   /** The member that started or stopped, or the winner of an election if it is known. */
@@ -50,7 +50,6 @@ export interface MemberPeriod {
 export interface MemberPast {
   /** Undefined for an endpoint whose member is not known. */
   readonly id: bigint | undefined;
-  /** Safe text. */
   readonly name: string;
   /** Oldest first, without overlaps. The state between two periods is unknown. */
   readonly periods: readonly MemberPeriod[];

@@ -22,7 +22,7 @@ export interface SeenRun extends Span {
   readonly hasStart: boolean;
   /** True if this source proves an earlier run. */
   readonly isRestart?: boolean | undefined;
-  /** Why the process ended at `toMs`. Safe text. */
+  /** Why the process ended at `toMs`. */
   readonly cause?: string | undefined;
   /** The supervisor's next start, or infinity. Only set if the end is known. */
   readonly downUntilMs?: number | undefined;

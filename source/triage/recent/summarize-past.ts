@@ -130,7 +130,7 @@ function listNews({ events, fromMs, isNew }: RecentPast): readonly RecentEvent[]
 }
 
 /**
- * Returns safe text, oldest first. Each kind of event gets a line before any kind gets a second.
+ * Returns lines, oldest first. Each kind of event gets a line before any kind gets a second.
  * @param width undefined to cut no line
  */
 export function summarizePast(

@@ -1,4 +1,4 @@
-/** Describes a cluster's load for `top`, in the command and in the inspector. All texts are safe. */
+/** Describes a cluster's load for `top`, in the command and in the inspector. */
 
 import { sumOf } from '../../base/collections.js';
 import { byteSize, formatCount, formatNumber, perSecond, unknownText } from '../../base/text/quantities.js';

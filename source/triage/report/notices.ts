@@ -14,7 +14,6 @@ import { labelOf } from '../etcd/responding-members.js';
 export interface Notice {
   readonly atMs: number;
   readonly from: 'etcd' | 'etcdscope' | 'Kubernetes';
-  /** Safe text. */
   readonly text: string;
 }
 

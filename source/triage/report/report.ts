@@ -70,7 +70,7 @@ export interface Sizes extends UsageSum {
 }
 
 export interface SizeOfGroup {
-  /** Safe text. A prefix has only a number, because it may name a customer. */
+  /** A prefix has only a number, because it may name a customer. */
   readonly name: string;
   readonly keys: number;
   readonly bytes: number;

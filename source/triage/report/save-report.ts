@@ -19,7 +19,7 @@ export interface ReportFiles {
 export const listReportPaths = (name: string): readonly string[] =>
   /\.(?:md|json)$/iu.test(name) ? [name] : [`${name}.md`, `${name}.json`];
 
-/** Returns the paths that already exist, as safe text. */
+/** Returns the paths that already exist. */
 export async function findExisting(paths: readonly string[]): Promise<readonly string[]> {
   return (await filterAsync(paths, exists)).map((path) => safeText(path));
 }
@@ -41,7 +41,7 @@ export async function saveReport(report: Report, { paths, isReplacing }: ReportF
   }
 }
 
-/** Says where a report lies and what it holds, in sentences of safe text. */
+/** Says where a report lies and what it holds, in sentences. */
 export function describeReport(
   { evidence, findings, sizes, host, notices }: Report,
   paths: readonly string[],

@@ -10,7 +10,7 @@ export interface Target {
   readonly text: string;
 }
 
-/** Everything that `check upgrade` judges. Names, keys and versions are not escaped for a terminal. */
+/** Everything that `check upgrade` judges. */
 export interface UpgradeEvidence {
   readonly target: Target;
   /** Not known when no connection could be tried. */

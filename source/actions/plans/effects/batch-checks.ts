@@ -12,7 +12,7 @@ import { checkRoom } from './room.js';
 import { checkHistory } from './way-back.js';
 import { addVolumes, noWrites, sumVolumes, type WriteVolume } from './write-volume.js';
 
-/** A check has failed between two batches. `message` is safe text. */
+/** A check has failed between two batches. */
 export class CheckFailure extends ExpectedError {
   override readonly name = 'CheckFailure';
 }

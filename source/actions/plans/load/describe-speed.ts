@@ -1,7 +1,7 @@
 import { shortDuration } from '../../../base/text/quantities.js';
 import type { MemberSpeed } from './find-limit.js';
 
-/** How fast a member was, for any result. Safe text. */
+/** How fast a member was, for any result. */
 export function describeSpeed({
   logMs,
   logBeforeMs,

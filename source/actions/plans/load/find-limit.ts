@@ -14,7 +14,6 @@ import type { LoadFigures } from './load-figures.js';
 
 /** How fast a member was during the test. A figure is undefined when the member does not have it. */
 export interface MemberSpeed {
-  /** Safe text. */
   readonly name: string;
   /** The p99 of WAL fsyncs, in milliseconds. The same holds for the other times. */
   readonly logMs: number | undefined;
@@ -44,7 +43,6 @@ export interface WritePath {
 export interface LoadLimit {
   /** `way` is the network between this host and the members, and `none` means that nothing was at its limit. */
   readonly part: 'disk' | 'network' | 'way' | 'processors' | 'this-host' | 'none' | 'unknown';
-  /** Safe text. */
   readonly text: string;
   /** Advice, most useful first. */
   readonly help: readonly Text[];

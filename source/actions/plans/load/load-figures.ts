@@ -13,7 +13,7 @@ export interface LoadFigures {
   readonly slowestMs: number;
   /** The standard deviation. */
   readonly deviationMs: number;
-  /** The reason why a write failed, which ends the test. Safe text. */
+  /** The reason why a write failed, which ends the test. */
   readonly failure: string | undefined;
   /** The part of the time in which this program was busy, from 0 to 1. Near 1 it may have been the limit. */
   readonly busy: number;

@@ -5,7 +5,7 @@ import { type LoadName, loadNames } from './load-size.js';
 export interface LoadOptions {
   readonly load: LoadName;
   readonly durationMs: number;
-  /** All keys are written below it. Not safe text. */
+  /** All keys are written below it. */
   readonly prefix: string;
 }
 

@@ -88,7 +88,7 @@ export interface Restart {
   readonly before: readonly RemedyStep[];
   /** Starts etcd. */
   readonly after: readonly RemedyStep[];
-  /** The clients that are restarted, as safe text. Undefined if there are none. */
+  /** The clients that are restarted. Undefined if there are none. */
   readonly clients?: string;
 }
 

@@ -40,7 +40,7 @@ export interface BackupValues {
   readonly values: ReadonlyMap<ByteString, BackupValue>;
   /** The paths of the backups that are damaged, unreadable, or not known to be of this cluster. */
   readonly rejected: ReadonlySet<string>;
-  /** Safe sentences about the backups that could not be used or checked. */
+  /** Sentences about the backups that could not be used or checked. */
   readonly problems: readonly string[];
 }
 

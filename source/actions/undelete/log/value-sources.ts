@@ -48,7 +48,7 @@ export interface LogFindings {
   readonly backups: readonly string[];
   /** The file of `--identity`, which these may need. */
   readonly identity?: string | undefined;
-  /** Safe sentences about backups that could not be used. */
+  /** Sentences about backups that could not be used. */
   readonly problems: readonly string[];
 }
 

@@ -95,7 +95,7 @@ const incidentJson = ({ incident, time, text, facts }: IncidentMark, flags: Comm
 /** Older incidents are only counted. */
 const choicesMax = 20;
 
-/** Says that a search has found several incidents, with a command for each and a command for all. Safe text. */
+/** Says that a search has found several incidents, with a command for each and a command for all. */
 export function formatChoices(
   incidents: readonly LostIncident[],
   specs: readonly FlagSpec[],

@@ -23,7 +23,7 @@ import { formatKeys, formatResource, listLiveKinds } from '../../../triage/kuber
 import { saveBefore } from '../../../triage/kubernetes/rules/storage/versions.js';
 import { countPlain, isMeantEncrypted, type StorageReport } from './report.js';
 
-/** Paragraphs, and commands that must not be wrapped. Safe text. */
+/** Paragraphs, and commands that must not be wrapped. */
 export type Answer = readonly (string | { readonly command: string })[];
 
 const formatKinds = (kinds: readonly KindStorage[]): string => formatNames(kinds.map(formatResource));

@@ -17,7 +17,7 @@ export interface ValueForm {
 
 /** The printable form of a stored value. */
 export interface PrintedValue {
-  /** Safe on a terminal, with a line end; empty when nothing of it can be printed. */
+  /** It has a line end, or is empty if nothing of it can be printed. */
   readonly text: string;
   /** Remarks for the reader, such as what is wrong with the value. */
   readonly sentences: readonly string[];

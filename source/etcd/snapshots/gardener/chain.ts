@@ -30,7 +30,7 @@ export interface Route<Part> {
   /** Naming this part opens these steps. */
   readonly last: Part;
   readonly revision: number;
-  /** A clause of safe text that says why later revisions cannot be reached. */
+  /** A clause that says why later revisions cannot be reached. */
   readonly broken: string | undefined;
 }
 

@@ -5,7 +5,7 @@ import { formatNumber } from '../../../base/text/quantities.js';
 import type { PartName } from './part-name.js';
 import type { DeltaEvent } from './read-delta.js';
 
-/** `message` is a clause of safe text. */
+/** `message` is a clause. */
 export class DisagreementError extends ExpectedError {
   override readonly name = 'DisagreementError';
 }

@@ -1,6 +1,5 @@
 /** The name of a file of Gardener's etcd-backup-restore, such as `Incr-00004712-00004790-1767225600.gz`. */
 export interface PartName {
-  /** Safe text. */
   readonly name: string;
   /** False for a delta. */
   readonly isFull: boolean;

@@ -17,7 +17,7 @@ export interface DeltaEvent {
   readonly seenAtMs: number;
 }
 
-/** `message` is a clause of safe text. */
+/** `message` is a clause. */
 export class DamagedDeltaError extends ExpectedError {
   override readonly name = 'DamagedDeltaError';
 }

@@ -9,7 +9,7 @@ import { reasonOf } from '../snapshot-file.js';
 import { isLayoutName, type PartName, parsePartName } from './part-name.js';
 
 export interface BackupPart extends PartName {
-  /** A path or an S3 URL. Hostile text. */
+  /** A path or an S3 URL. */
   readonly path: string;
   readonly bytes: number;
   read(): AsyncIterable<Uint8Array>;

@@ -157,7 +157,7 @@ export class PodFollower {
 export const listContainers = async (host: HostFiles, directory: string): Promise<readonly string[]> =>
   (await unlessGone(host.list(directory))) ?? [];
 
-/** Makes a line safe for a terminal. Tabs stay, and colours are removed, because their escapes would bury the text. */
+/** Escapes a line of a log. Tabs stay, and colours are removed, because their escapes would bury the text. */
 export const safeLogText = (text: string): string =>
   text
     .replaceAll(/\x1b\[[\d;]*m/gu, '')

@@ -18,7 +18,7 @@ import type { ActionItem } from '../list.js';
 import { findCompaction, type SpaceState } from '../space-state.js';
 import type { ActionsState } from '../state.js';
 
-/** All text is safe. The tone `dim` means that the action has nothing to do. */
+/** The tone `dim` means that the action has nothing to do. */
 export interface Outlook {
   readonly gain: string;
   readonly cost?: string;

@@ -3,8 +3,8 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { AppState } from '../../state/app.js';
 
 /**
- * Names the cluster and this host's member, as safe text: `prod (m1)`. A loopback address is the same on every master,
- * so it is shown only while nothing else is known.
+ * Names the cluster and this host's member: `prod (m1)`. A loopback address is the same on every master, so it is
+ * shown only while nothing else is known.
  */
 export function nameCluster({
   ui: { facts },

@@ -14,7 +14,7 @@ type Dates = Omit<CertificateEvidence, 'subject'>;
 
 interface Section {
   readonly title: string;
-  /** `name` is safe text. Without dates, it says why there are none. */
+  /** Without dates, `name` says why there are none. */
   readonly lines: readonly { readonly name: string; readonly dates?: Dates | undefined }[];
 }
 

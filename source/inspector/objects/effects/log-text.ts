@@ -1,4 +1,4 @@
-/** Turns a line of a log into safe text. A line of JSON becomes its level, its message and its fields. */
+/** Formats a line of a log for a row. A line of JSON becomes its level, its message and its fields. */
 
 import { cutEnd } from '../../../base/text/cells.js';
 import { safeLogText } from '../../../host/logs/follow/pod-follower.js';

@@ -21,7 +21,7 @@ const identifyCrash = ({ facts, trouble }: PodView): string =>
 
 /** Reads the last log line of the crashed pods of this host, once for each crash. */
 export class CrashLogs {
-  /** Safe for a terminal, by `identifyPod`. A pod whose log cannot be read has the reason. */
+  /** The lines, by `identifyPod`. A pod whose log cannot be read has the reason. */
   lines: ReadonlyMap<string, string> = new Map();
   readonly #environment: Services['environment'];
   readonly #onChange: () => void;

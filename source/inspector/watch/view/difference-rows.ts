@@ -220,9 +220,9 @@ function parseObject(bytes: Uint8Array | undefined): KubeObject | undefined {
 }
 
 /**
- * Draws every difference between two values as safe text: by field for objects of Kubernetes, else as JSON,
- * text or bytes. With `isMasked` the values of Secrets are hidden. A value that is stored where Secrets are,
- * but is not one, is hidden completely.
+ * Draws every difference between two values: by field for objects of Kubernetes, else as JSON, text or bytes. With
+ * `isMasked` the values of Secrets are hidden. A value that is stored where Secrets are, but is not one, is hidden
+ * completely.
  */
 export function differenceRows(
   { before, after }: ComparedValues,

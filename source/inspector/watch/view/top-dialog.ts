@@ -46,7 +46,7 @@ function rateRow(by: ChangeDimension, row: RateRow, width: number, isSelected: b
   ];
 }
 
-/** @param watched the watched prefix as safe text. Empty if all keys are watched. */
+/** @param watched the watched prefix. Empty if all keys are watched. */
 export function topTitle({ by, seconds, sortBy, table, load, scope }: TopDialog, watched: string): Row {
   const formatSeconds = (covered: number): string =>
     covered < seconds ? `${covered} of ${seconds} s` : `${seconds} s`;

@@ -74,7 +74,7 @@ export class GapTally {
     return this.keyCount + this.#unnamedDeletions === 0;
   }
 
-  /** Returns a sentence of safe text for each kind of gap. */
+  /** Returns a sentence for each kind of gap. */
   describe(namesMax: number): readonly string[] {
     const [withoutValue, undecided] = [this.#withoutValue, this.#undecided];
     const describeKeys = (keys: KeySet, why: string): readonly string[] =>

@@ -16,14 +16,14 @@ export interface StoppedMember {
 
 /**
  * Finds the WAL of a connection's cluster. Nothing is read before the first call, and all calls get the same
- * history. `reason` is a sentence that says why there is no WAL, and what to do. It is safe text.
+ * history. `reason` is a sentence that says why there is no WAL, and what to do.
  */
 export interface OpenHistory {
   /** @param storedClient delivers values as they are stored, so it does not decrypt */
   (storedClient: EtcdClient): Promise<OpenedHistory | { readonly reason: string }>;
   /** Makes the first call faster. It reads nothing, and does not look for the WAL. */
   readonly prepare?: () => void;
-  /** Sets the listener for safe sentences about faults of backups. Without a screen they go to stderr. */
+  /** Sets the listener for sentences about faults of backups. Without a screen they go to stderr. */
   readonly onWarning?: (listener: (sentence: string) => void) => void;
   /** Returns the last discontinuity after which the WAL is read again. */
   readonly getDiscontinuity?: () => Discontinuity | undefined;

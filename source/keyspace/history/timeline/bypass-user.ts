@@ -1,4 +1,4 @@
-/** Stores the name of a client that bypassed the API server in the KeyValue, so that copies keep it. Names are safe text. */
+/** Stores the name of a client that bypassed the API server in the KeyValue, so that copies keep it. */
 
 import type { KeyValue } from '../../../../proto/generated/mvccpb.js';
 

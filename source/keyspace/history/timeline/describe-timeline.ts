@@ -1,4 +1,4 @@
-/** Says where a timeline comes from, and how good its times are. All texts are safe. */
+/** Says where a timeline comes from, and how good its times are. */
 
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';

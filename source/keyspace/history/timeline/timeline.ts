@@ -28,7 +28,7 @@ export interface TimelineClock {
   readonly source: 'leases' | 'objects' | 'files';
   /** The median time between two samples. */
   readonly intervalMs: number;
-  /** The largest difference to another Lease's clock, if it matters. `key` is safe text. */
+  /** The largest difference to another Lease's clock, if it matters. */
   readonly skew: { readonly ms: number; readonly key: string } | undefined;
 }
 
@@ -45,7 +45,7 @@ export type MarkKind =
   | 'election'
   | 'rollout';
 
-/** The parts of a mark's text, for programs. Texts are safe. */
+/** The parts of a mark's text, for programs. */
 export interface MarkFacts {
   readonly count?: number;
   readonly isAtLeast?: boolean;
@@ -65,7 +65,6 @@ export interface MarkFacts {
 /** `fromRevision` is the first revision of the event, or the first after an event that changed no key. */
 export interface UntimedMark extends RevisionRange {
   readonly kind: MarkKind;
-  /** Safe text. */
   readonly text: string;
   readonly facts: MarkFacts;
   /** The workload of a rollout. */
@@ -90,7 +89,7 @@ export interface IncidentMark extends TimelineMark {
   readonly incident: Incident;
 }
 
-/** Everything that one client wrote to the registry, bypassing the API server. Texts are safe. */
+/** Everything that one client wrote to the registry, bypassing the API server. */
 export interface Bypass extends RevisionRange {
   readonly user: string;
   readonly puts: number;
@@ -106,7 +105,7 @@ export type WritersCheck =
   | { readonly kind: 'unknown'; readonly reason: string }
   | {
       readonly kind: 'checked';
-      /** Safe text. An empty name stands for an API server whose requests have no client name. */
+      /** An empty name stands for an API server whose requests have no client name. */
       readonly apiServers: readonly string[];
       readonly bypasses: readonly Bypass[];
       /** Revisions that the WAL does not prove, and whose writer is therefore not known. */

@@ -2,7 +2,7 @@ import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
 import { keyText } from '../../../base/text/safe-text.js';
 import { registryKey } from '../../../kubernetes/codec/registry-key.js';
 
-/** The name of a key on the screen, as safe text. */
+/** The name of a key on the screen. */
 export interface KeyName {
   /** The resource as `kubectl` names it; undefined if the key holds no object of Kubernetes. */
   readonly resource: string | undefined;

@@ -16,7 +16,7 @@ import { readMsgpack } from './msgpack.js';
 import { readProtobuf } from './protobuf.js';
 
 export interface RecognizedValue {
-  /** Such as `GBK` or `gzip → msgpack`. Safe text. */
+  /** Such as `GBK` or `gzip → msgpack`. */
   readonly format: string;
   /** The content, as JSON if it has a structure. It is only for display. Undefined if it cannot be shown. */
   readonly text: string | undefined;

@@ -18,7 +18,6 @@ export interface CallSample {
 
 export interface Refusal {
   readonly method: string;
-  /** Hostile text. */
   readonly code: string;
   /** Undefined if the cluster causes the refusal, or if a correct client can get it. */
   readonly fault: ClientFault | undefined;

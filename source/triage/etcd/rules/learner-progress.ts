@@ -14,7 +14,7 @@ interface LearnerProgress {
   readonly entries: number;
   /** The part of the leader's log that it has. */
   readonly ratio: number;
-  /** Set if it lacks data that the rest of the log cannot bring. A clause of safe text with the proof. */
+  /** Set if it lacks data that the rest of the log cannot bring. A clause with the proof. */
   readonly dataGap: string | undefined;
   /** True when it can be promoted. */
   readonly isReady: boolean;

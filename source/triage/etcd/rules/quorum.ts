@@ -115,7 +115,7 @@ export const isLoginImpossible = ({ quorumRead, members }: ClusterEvidence): boo
   quorumRead.why.reason === 'no-leader' &&
   members.some(({ status }) => !status.known && status.why.reason === 'not-permitted');
 
-/** Returns the refusal if the cluster wants another login. Safe text without a full stop. */
+/** Returns the refusal if the cluster wants another login. The text has no full stop. */
 export function findLoginRefusal(evidence: ClusterEvidence): string | undefined {
   const results = [evidence.quorumRead, ...evidence.members.map(({ status }) => status)];
   const refused = results.find((result) => !result.known && result.why.reason === 'not-permitted');

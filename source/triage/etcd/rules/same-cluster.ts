@@ -228,7 +228,7 @@ function adviseApiStop(evidence: ClusterEvidence, place: Text): Advice {
   );
 }
 
-/** Returns a step that keeps etcd-manager from emptying the cluster again. Safe text, without a final period. */
+/** Returns a step that keeps etcd-manager from emptying the cluster again. The text has no final period. */
 export function explainWipe(evidence: ClusterEvidence, seen: SeenCluster): readonly string[] {
   const [cluster] = distributionOf(findHostEtcd(evidence)?.installation).managedClusters ?? [];
   const isLogged = findValue(evidence.hostLog)?.hasLoggedWipe === true;
@@ -266,7 +266,7 @@ const adviseSearch = ({ host }: ClusterEvidence): Text =>
       : 'this run has found none on this host, so search its other disks and the hosts of other members for a file snap/db'
   }`;
 
-/** Safe text, without a final period. */
+/** The text has no final period. */
 export function describeEarlierBackup({ backup, hasLaterBackup }: EarlierData, nowMs: number): string {
   if (backup === undefined) {
     return 'No backup is known to have the earlier data, and recent backups may lack it';

@@ -51,7 +51,6 @@ export type DiskGrade = (typeof grades)[number];
 export interface DiskDelay {
   readonly member: MemberEvidence;
   readonly grade: DiskGrade;
-  /** Safe text. */
   readonly figures: string;
   /** True if no figure shows that the disk is slow now. */
   readonly isSinceStart?: boolean;

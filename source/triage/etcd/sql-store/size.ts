@@ -3,7 +3,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../evidence.js';
 import { findRespondingMembers } from '../responding-members.js';
 
-/** `4.1 MB in use` and `state.db 5.0 MB, its WAL 4.2 MB`. Undefined while the store does not respond. Safe text. */
+/** `4.1 MB in use` and `state.db 5.0 MB, its WAL 4.2 MB`. Undefined while the store does not respond. */
 export function describeSqlSize(evidence: ClusterEvidence): readonly string[] | undefined {
   const [responding] = findRespondingMembers(evidence);
   const { files, databaseFile = '' } = evidence.host?.sqlStore ?? {};

@@ -70,7 +70,7 @@ export const causeTraits: TraitTable<CauseId> = {
 export const hasCauseTrait = (id: FindingCode | undefined, trait: Trait): boolean =>
   causeTraits[id as CauseId]?.includes(trait) === true;
 
-/** A reason why this host's member does not start, or does not serve. All text is safe for a terminal. */
+/** A reason why this host's member does not start, or does not serve. */
 export type StartCause = {
   /** Names the kind of cause, such as `stale-database`. A file and a log line that show the same kind are one cause. */
   readonly id: CauseId;

@@ -1,4 +1,4 @@
-/** Says what the log shows about a member whose cause is not known. All text is safe for a terminal. */
+/** Says what the log shows about a member whose cause is not known. */
 
 import { type Fact, findLogLine } from '../../facts.js';
 import type { LastRun, StartCause } from './cause.js';

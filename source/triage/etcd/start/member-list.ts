@@ -119,7 +119,7 @@ const wrongState: Correction = {
   isNoFailure: true,
 };
 
-/** Returns the value that etcd accepts, and how the present value differs. Safe text. */
+/** Returns the value that etcd accepts, and how the present value differs. */
 function compareLists({ members }: Addition, etcd: HostEtcd) {
   const entries = [...parseInitialCluster(etcd)];
   const configured = entries.flatMap(([name, urls]) => urls.map((url) => ({ name, url })));

@@ -1,7 +1,4 @@
-/**
- * Texts about volumes that are configured but not mounted. Findings, `recover` and the checks of plans share them. Safe
- * text.
- */
+/** Texts about volumes that are configured but not mounted. Findings, `recover` and the checks of plans share them. */
 
 import { stripUrls } from '../../../base/credentials/urls.js';
 import { safeText } from '../../../base/text/safe-text.js';

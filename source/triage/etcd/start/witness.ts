@@ -18,13 +18,12 @@ export type RequiredFact = FileFact | ServiceFact | PodFact | ClusterFact;
 
 export interface Witness {
   readonly requires: readonly RequiredFact[];
-  /** The message, as safe text. */
   readonly line: string;
   readonly atMs: number | undefined;
 }
 
 export interface Objection {
-  /** A clause that follows "but". Safe text. */
+  /** A clause that follows "but". */
   readonly reason: string;
   /** Set if the line was right, and the host has changed since. A new start then shows the present state. */
   readonly isOutdated?: true;

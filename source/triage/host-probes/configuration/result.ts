@@ -1,6 +1,6 @@
 import type { Correction } from '../../etcd/start/cause.js';
 
-/** A cause, or a text that says what was not checked and why. Neither is safe for a terminal yet. */
+/** A cause, or a text that says what was not checked and why. */
 export type Result = Correction | string;
 
 /** Undefined stands for a part of a check that has found nothing. */

@@ -14,13 +14,13 @@ import {
 import { parseUrls } from '../../../host/network/flag-urls.js';
 import { type AddressFiles, readAddressFiles } from './address-files.js';
 
-/** Both are safe text. `next` is an instruction without a capital or a period. */
+/** `next` is an instruction without a capital or a period. */
 export interface MoveObstacle {
   readonly reason: string;
   readonly next: string;
 }
 
-/** `doubt` says why the host may not have moved after all, as safe text. */
+/** `doubt` says why the host may not have moved after all. */
 export type MoveVerdict = { readonly address: string; readonly doubt: string | undefined } | MoveObstacle;
 
 interface AddressFacts extends AddressFiles, HostNetwork {

@@ -10,7 +10,7 @@ import { isInstalled } from '../../../host/programs.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import { correctBy } from '../../etcd/start/cause.js';
 
-/** The part of a cause that says how a process is frozen. All text is safe. */
+/** The part of a cause that says how a process is frozen. */
 type Freeze = Awaited<ReturnType<typeof findFreeze>>;
 
 /** Examines the main process of a service. Other processes of its cgroup, such as shims, have other names. */
@@ -27,7 +27,7 @@ export async function findFrozenService(host: HostFiles, unit: string, name: str
 
 /**
  * @param root the directory that has `proc` and `sys`, without a slash at its end
- * @param name such as `the kubelet`. Safe text
+ * @param name such as `the kubelet`
  */
 export async function findFreeze(
   root: string,

@@ -1,7 +1,7 @@
 /** The observations of the address at which nodes and kubectl reach the API servers. */
 
 export interface EndpointEvidence {
-  /** A URL. Hostile text. */
+  /** A URL. */
   readonly server: string;
   /** `own`: the endpoint is this host's API server. `unknown`: it was not probed, or the result was inconclusive. */
   readonly state: 'own' | 'works' | 'unknown' | 'broken';
@@ -18,14 +18,14 @@ export interface EndpointOutage {
   readonly isOnHost: boolean;
   /** True if a process of this host listens on its port, and no connection reaches the process. */
   readonly isBlocked: boolean;
-  /** The master that has or had the endpoint's address, if the cluster has no load balancer. Hostile text. */
+  /** The master that has or had the endpoint's address, if the cluster has no load balancer. */
   readonly master: string | undefined;
   readonly balancers: readonly Balancer[];
 }
 
 /** A program of this host that may provide the endpoint. */
 export interface Balancer {
-  /** The name of its unit or its static pod. Safe text. */
+  /** The name of its unit or its static pod. */
   readonly name: string;
   /** keepalived and kube-vip hold the `address`. HAProxy and nginx are a `proxy`. */
   readonly role: 'address' | 'proxy';
@@ -34,6 +34,6 @@ export interface Balancer {
   /** True if the unit's configuration names the endpoint's address or port. */
   readonly isConfigured: boolean;
   readonly isDisabled: boolean;
-  /** The last error or state change in its log, or else the last line. Safe text. */
+  /** The last error or state change in its log, or else the last line. */
   readonly line: string | undefined;
 }

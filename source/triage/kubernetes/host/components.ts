@@ -63,10 +63,7 @@ async function examineKubelet(files: HostFiles, ports: HostProbeOptions): Promis
   );
 }
 
-/**
- * Finds a fault that the kubelet will meet at its next start, in files that were changed after it has read them.
- * Hostile text.
- */
+/** Finds a fault that the kubelet will meet at its next start, in files that were changed after it has read them. */
 async function findNextStartFault(host: HostFiles, startedAtMs: number): Promise<string | undefined> {
   const isChanged = async (path: string): Promise<boolean> =>
     ((await readFileTimes(host, path))?.editedAtMs ?? 0) > startedAtMs;

@@ -30,7 +30,7 @@ export function openKubeconfig(
     });
 }
 
-/** Node's error code, or the status with Kubernetes' message. Safe text. */
+/** Node's error code, or the status with Kubernetes' message. */
 export function describeReply(reply: Reply): string {
   if ('code' in reply) {
     return reply.code;

@@ -64,7 +64,7 @@ export function compareEtcdServers({
   };
 }
 
-/** Finds the etcd of `--etcd-servers-overrides` that a line of the API server's log names. Both fields are safe text. */
+/** Finds the etcd of `--etcd-servers-overrides` that a line of the API server's log names. */
 export function findOtherEtcd({ hostApiServer: server }: KubernetesEvidence, line: string) {
   const named: readonly string[] = line.toLowerCase().match(/[\w.:[\]-]+:\d+/gu) ?? [];
   const main = server?.etcdServers?.urls.map(plainUrl) ?? [];

@@ -55,7 +55,7 @@ function listRejectedByServer(evidence: KubernetesEvidence): readonly Kubeconfig
 }
 
 export interface KubeconfigFault extends KubeconfigEvidence {
-  /** Safe text that begins with the file. */
+  /** The text begins with the file. */
   readonly title: string;
   readonly evidence: string;
   /** Set if the fault is in one line of the file. */

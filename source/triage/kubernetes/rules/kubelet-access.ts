@@ -23,7 +23,6 @@ export const findInManifest = (pattern: string, host: KubernetesEvidence['host']
 interface Failure {
   readonly node: string;
   readonly isOwn: boolean;
-  /** Safe text. */
   readonly failure: string;
 }
 

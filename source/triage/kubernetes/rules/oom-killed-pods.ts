@@ -24,7 +24,6 @@ export function nameOomKill(group: Group<PodEvidence>): string | undefined {
   return `OOMKilled, ${limit === '' ? 'no memory limit' : `memory limit ${limit}`}`;
 }
 
-/** @param node safe text */
 export const adviseOnOomKill = ({ limit }: OomKill, node: string): Advice => ({
   next:
     limit === ''

@@ -30,7 +30,7 @@ interface Pair {
   readonly hosts?: readonly string[];
 }
 
-/** A signing that changes only the dates of a certificate, and adds `addedHosts`. Hostile text. */
+/** A signing that changes only the dates of a certificate, and adds `addedHosts`. */
 export interface Reissue {
   readonly path: string;
   readonly key: string;
@@ -44,7 +44,7 @@ export interface Reissue {
   readonly issuerKey: string | undefined;
 }
 
-/** A certificate that openssl cannot sign again, even with the CA's key. Hostile text. */
+/** A certificate that openssl cannot sign again, even with the CA's key. */
 interface Obstacle {
   readonly path: string;
   /** Follows "because". */

@@ -2,7 +2,6 @@
 
 import { decodeMessage, MalformedMessageError, skipUnknown } from '../../../../../proto/wire.js';
 
-/** Its texts are hostile. */
 export interface ManagerNode {
   readonly name: string;
   readonly peerUrls: readonly string[];

@@ -12,7 +12,7 @@ import { findOperatorsPair, listUsualPairs } from '../usual-clients.js';
 
 /** An etcd that only its process or a container runtime describes. */
 export interface Instance {
-  /** Such as `docker container etcd`. Safe text. */
+  /** Such as `docker container etcd`. */
   readonly label: string;
   readonly isRunning: boolean;
   /** The error says why it cannot be used. */

@@ -11,7 +11,6 @@ import { safeText } from '../../../../base/text/safe-text.js';
 import type { LoadFigures, LoadSample } from '../../../../etcd/metrics/load-history.js';
 
 export interface Graph {
-  /** Safe text. */
   readonly label: string;
   /** When rows run short, the lower rank is shown. */
   readonly rank: number;

@@ -15,7 +15,7 @@ import { gaugeRow } from '../graph.js';
 import { type Link, linkToTriage } from '../links.js';
 import type { Item, Statement, Tile } from '../tile.js';
 
-/** An unhealthy object, or the pods of a workload. Its texts are safe. */
+/** An unhealthy object, or the pods of a workload. */
 interface Listed extends Omit<Item, 'rows'> {
   readonly name: string;
   readonly status: string;

@@ -10,7 +10,7 @@ import type { IncidentMark, Timeline } from '../timeline.js';
 export interface IncidentList extends Pick<Timeline, 'fromRevision' | 'toRevision'> {
   /** The newest first. */
   readonly marks: readonly IncidentMark[];
-  /** Safe sentences about the searched history, and about its gaps. */
+  /** Sentences about the searched history, and about its gaps. */
   readonly extent: readonly string[];
 }
 

@@ -55,7 +55,7 @@ const refusals: Reasons = {
 };
 
 /**
- * Returns a clause for each group of values that the configuration does not read. Safe text.
+ * Returns a clause for each group of values that the configuration does not read.
  * @param reasons replaces the keyring's explanations
  */
 export function describeObstacles(kinds: readonly KindStorage[], reasons: Reasons = {}): readonly string[] {

@@ -74,7 +74,7 @@ interface ObjectPlace {
 export const saveBefore = (change: string, stamp: number): EtcdscopeCommand =>
   onExamined('snapshot', 'save', `before-${change}-${stamp}.db`);
 
-/** Returns a remedy that keeps the object. Safe text. */
+/** Returns a remedy that keeps the object. */
 export function adviseOnType(
   { cause, type }: TypeFault,
   { resource, key, path }: ObjectPlace,
