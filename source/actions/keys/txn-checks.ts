@@ -8,11 +8,14 @@ import {
   TxnRequest,
 } from '../../../proto/generated/etcdserverpb.js';
 import { isDenied } from '../../etcd/client/read-failure.js';
-import type { Effects } from '../plans/effects/effect.js';
+import type { ClusterEffect, Effects } from '../plans/effects/effect.js';
 import { sumVolumes, type WriteVolume } from '../plans/effects/write-volume.js';
 import type { KeysPorts } from './read-keys.js';
 
-export function listTxnEffects(txn: TxnRequest, volumes: ReadonlyMap<RequestOp, WriteVolume>): Effects {
+export function listTxnEffects(
+  txn: TxnRequest,
+  volumes: ReadonlyMap<RequestOp, WriteVolume>,
+): Effects<ClusterEffect> {
   const { compare, success, failure } = txn;
   const branches = [success, failure];
   const bytes = TxnRequest.encode(txn).length;

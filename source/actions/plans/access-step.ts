@@ -1,6 +1,6 @@
 import type { ResponseHeader } from '../../../proto/generated/etcdserverpb.js';
 import type { Text } from '../../messages/message.js';
-import type { CheckBatch, Effects } from './effects/effect.js';
+import type { CheckBatch, ClusterEffect, Effects } from './effects/effect.js';
 
 export type AccessAction =
   | 'grant-lease'
@@ -33,7 +33,7 @@ export interface AccessResponse {
 export interface AccessStep {
   readonly kind: 'change-access';
   readonly action: AccessAction;
-  readonly effects: Effects;
+  readonly effects: Effects<ClusterEffect>;
   /** For the audit log. */
   readonly details: Readonly<Record<string, string | number>>;
   /** @throws EtcdError */
@@ -48,7 +48,7 @@ export interface AccessStep {
 export interface LeasesStep {
   readonly kind: 'revoke-leases';
   readonly count: number;
-  readonly effects: Effects;
+  readonly effects: Effects<ClusterEffect>;
   /** `stop` ends the step after the current batch. */
   readonly perform: (run: {
     readonly stop: AbortSignal;

@@ -3,7 +3,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import { findUrlHost, isLoopback } from '../../host/network/address-syntax.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findHostEtcd } from '../../triage/etcd/host.js';
-import type { MaintenancePlan } from './plan.js';
+import { isMemberRecovery, type MaintenancePlan } from './plan.js';
 
 const hostAndPort = /^(?:\[[^\]]+\]|[^:/]+)(?::(?<port>\d+))?$/u;
 const usualPort = '2379';
@@ -29,14 +29,11 @@ export function confirmationFor(contextName: string, { clusterId, members }: Clu
   return port === usualPort ? name : `${name}:${port}`;
 }
 
-/** These plans ask for the name of this host's member. */
-const hostActions: readonly MaintenancePlan['action'][] = ['repair', 'rescue', 'rejoin'];
-
 /** True if the plan asks for the cluster's name, which the operator could mistake for the member that it changes. That takes two members. */
 export function isNamedLikeMember({ action, confirmation, evidence }: MaintenancePlan): boolean {
   const names = [confirmation, confirmation.replace(/:\d+$/u, '')];
   return (
-    !hostActions.includes(action) &&
+    !isMemberRecovery({ action }) &&
     evidence !== undefined &&
     evidence.members.length > 1 &&
     evidence.members.some(({ name }) => names.includes(safeText(name)))

@@ -15,7 +15,7 @@ import {
 import { reclaimableBytes } from '../../triage/etcd/rules/storage.js';
 import { confirmationFor } from './confirmation.js';
 import { checkDiskSpace } from './disk-checks.js';
-import { type PlanMember, type PlanResult, type PlanStep, refusePlan } from './plan.js';
+import { type ClusterPlan, type PlanMember, type PlanResult, type PlanStep, refusePlan } from './plan.js';
 import { checkDefragment, checkReclaimableSpace } from './plan-checks.js';
 import { defragmentPauseMs, estimateSpace } from './space-estimate.js';
 
@@ -39,7 +39,7 @@ export interface DefragmentFacts {
  * Plans to defragment one member at a time: followers first, and the leader last, after it has handed over
  * the leadership.
  */
-export function planDefragment(facts: DefragmentFacts, members: ChosenMembers): PlanResult {
+export function planDefragment(facts: DefragmentFacts, members: ChosenMembers): PlanResult<ClusterPlan> {
   const { evidence, contextName, limits } = facts;
   if (limits !== undefined) {
     return refusePlan(`only root may defragment: ${limits.inWords}`);

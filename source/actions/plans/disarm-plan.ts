@@ -14,7 +14,7 @@ import { alarmsOf } from '../../triage/etcd/rules/alarms.js';
 import { fullRatio, measureQuotaUse } from '../../triage/etcd/rules/storage.js';
 import { listPlanMembers } from './compact-plan.js';
 import { confirmationFor } from './confirmation.js';
-import { type PlanCheck, type PlanMember, type PlanResult, type PlanStep, refusePlan } from './plan.js';
+import { type ClusterStep, type PlanCheck, type PlanMember, type PlanResult, refusePlan } from './plan.js';
 import {
   cautionCheck,
   checkCorruptAlarm,
@@ -46,7 +46,7 @@ export function planDisarm({ evidence, contextName }: DisarmFacts, kind: AlarmKi
   }
   const members = raised.map((alarm) => memberOf(evidence, alarm));
   const names = formatList(members.map(({ name }) => name));
-  const disarm = members.map((member): PlanStep => ({ kind: 'disarm', alarm: kind, member }));
+  const disarm = members.map((member): ClusterStep => ({ kind: 'disarm', alarm: kind, member }));
   const isAlone = raised.length === alarmsOf(evidence).length;
   return {
     kind: 'plan',
@@ -89,7 +89,7 @@ function corruptSentences(evidence: ClusterEvidence): readonly string[] {
 }
 
 /** The cluster accepts no writes while the alarm is active, so all members have the same newest revision. */
-function compareStep(evidence: ClusterEvidence): PlanStep {
+function compareStep(evidence: ClusterEvidence): ClusterStep {
   const voting = { ...evidence, members: findVoters(evidence) };
   const revision = Math.min(...findRespondingMembers(voting).map(({ status }) => status.revision));
   return { kind: 'compare-data', revision, members: listPlanMembers(voting) };

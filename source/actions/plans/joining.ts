@@ -20,7 +20,7 @@ import {
 } from '../../triage/etcd/responding-members.js';
 import { explainDataGap, learnerProgress, listUnreached } from '../../triage/etcd/rules/learner-progress.js';
 import { findNewMember, findQuotaFlag, hostOf, sharePeerUrl } from './new-member.js';
-import type { NewMember, PlanStep } from './plan.js';
+import type { ClusterStep, NewMember } from './plan.js';
 import { describeForwarding, describeStartedPod } from './pod-start.js';
 import { describeTolerance } from './tolerance.js';
 
@@ -38,7 +38,7 @@ export function findNewPod(evidence: ClusterEvidence, { peerUrls }: NewMember): 
 
 /** The steps that are left until the new member votes, and what they do. */
 export interface Joining {
-  readonly steps: readonly PlanStep[];
+  readonly steps: readonly ClusterStep[];
   readonly happens: readonly string[];
   readonly start: Script;
 }

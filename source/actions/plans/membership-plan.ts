@@ -25,7 +25,7 @@ import { checkLeaderMove, checkMembership } from './membership-checks.js';
 import { findNewMember, guessClientUrls, sharePeerUrl } from './new-member.js';
 import type { RememberedMember } from './new-member-log.js';
 import {
-  type MaintenancePlan,
+  type ClusterPlan,
   type NewMember,
   type PlanCheck,
   type PlanMember,
@@ -275,7 +275,7 @@ const moveCommand = ({ from, to }: LeaderMove): TypedCommand => ({
 
 export function buildPlan(
   { evidence, contextName }: MembershipFacts,
-  parts: Omit<MaintenancePlan, 'confirmation' | 'clusterId' | 'evidence'>,
+  parts: Omit<ClusterPlan, 'confirmation' | 'clusterId' | 'evidence'>,
 ): PlanResult {
   if (evidence.clusterId === undefined) {
     return refusePlan(describeMissingMembers(evidence));

@@ -3,40 +3,72 @@
  * host steps is made again after a wait, and runs only if it is still the plan that the operator has confirmed.
  */
 
+import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import { safeText } from '../../base/text/safe-text.js';
 import { message, type Text } from '../../messages/message.js';
-import { failedChecks, listNewDoubts, type MaintenancePlan, type PlanResult, type PlanStep } from './plan.js';
-import { listEffects, nameStep } from './step-kinds.js';
+import {
+  failedChecks,
+  type HostPlan,
+  listNewDoubts,
+  type PlanDraft,
+  type PlanResult,
+  type PlanStep,
+  refusePlan,
+} from './plan.js';
+import { nameStep } from './step-kinds.js';
 
-export const hasHostSteps = (plan: MaintenancePlan): boolean =>
-  plan.steps.some((step) => listEffects(step, plan).some(({ kind }) => kind === 'changes-host'));
+export type Recheck =
+  /** `plan` is the confirmed plan, with its unordered steps in the order of `latest`. */
+  | { readonly kind: 'holds'; readonly plan: HostPlan; readonly latest: PlanDraft }
+  /** `change` is a clause that says what has changed. */
+  | { readonly kind: 'changed'; readonly change: Text };
 
 /** A plan can differ once because a probe has timed out, or because it has caught another phase of a crash loop. */
 const attemptsMax = 3;
 
 /**
- * Returns a clause that says what has changed, or undefined if the confirmed plan may run. A difference counts if each
- * attempt finds one. `needless` counts at once: no timeout gives that result, and a later timeout could hide it.
+ * A difference counts if each attempt finds one. `needless` counts at once: no timeout gives that result, and a later
+ * timeout could hide it.
  */
-export async function findPlanChange(
-  confirmed: MaintenancePlan,
-  planAgain: () => Promise<PlanResult>,
-): Promise<Text | undefined> {
+export async function recheckPlan(
+  confirmed: HostPlan,
+  planAgain: () => Promise<PlanResult<PlanDraft>>,
+): Promise<Recheck> {
   for (let attempt = 1; ; attempt += 1) {
-    const planned = await planAgain();
-    const change = planned.kind === 'plan' ? comparePlans(confirmed, planned.plan) : planned.reason;
-    if (change === undefined || planned.kind === 'needless' || attempt === attemptsMax) {
-      return change;
+    const planned = await planAgain().catch((error: unknown) =>
+      error instanceof ExpectedError ? refusePlan(safeText(error.message)) : Promise.reject(error),
+    );
+    const recheck = judgePlanned(confirmed, planned);
+    if (recheck.kind === 'holds' || planned.kind === 'needless' || attempt === attemptsMax) {
+      return recheck;
     }
   }
 }
 
-function comparePlans(confirmed: MaintenancePlan, plan: MaintenancePlan): Text | undefined {
+function judgePlanned(confirmed: HostPlan, planned: PlanResult<PlanDraft>): Recheck {
+  if (planned.kind !== 'plan') {
+    return { kind: 'changed', change: planned.reason };
+  }
+  const latest = planned.plan;
+  const change = comparePlans(confirmed, latest);
+  if (change !== undefined) {
+    return { kind: 'changed', change };
+  }
+  const unordered = latest.steps.filter(isUnordered);
+  const steps = confirmed.steps.map((step) => (isUnordered(step) ? (unordered.shift() ?? step) : step));
+  return { kind: 'holds', plan: { ...confirmed, steps }, latest };
+}
+
+const isUnordered = (step: PlanStep): boolean => step.kind === 'host-command' && step.isUnordered === true;
+
+function comparePlans(confirmed: PlanDraft, plan: PlanDraft): Text | undefined {
   const doubts = listNewDoubts(plan, confirmed).filter(({ isInconclusive }) => isInconclusive !== true);
   const [obstacle] = [...failedChecks(plan.checks), ...doubts];
   if (obstacle !== undefined) {
     return obstacle.text;
   }
-  if (plan.title !== confirmed.title) {
+  // The title of a rejoin names the voters, which another join changes. Its step has the cluster's id.
+  if (plan.title !== confirmed.title && plan.action !== 'rejoin') {
     return message`the plan would now be “${plan.title}”`;
   }
   return compareSteps(confirmed.steps.filter(hasSignature), plan.steps.filter(hasSignature));
@@ -60,7 +92,7 @@ function compareSteps(before: readonly PlanStep[], now: readonly PlanStep[]): st
   if (dropped !== undefined) {
     return `the plan would no longer have the step “${nameStep(dropped)}”`;
   }
-  return before.map(readSignature).join() === now.map(readSignature).join()
-    ? undefined
-    : 'the steps would now run in another order';
+  const readOrder = (steps: readonly PlanStep[]) =>
+    steps.map((step) => (isUnordered(step) ? 'unordered' : readSignature(step))).join();
+  return readOrder(before) === readOrder(now) ? undefined : 'the steps would now run in another order';
 }

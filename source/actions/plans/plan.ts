@@ -9,15 +9,29 @@ import type { Script } from '../../messages/script.js';
 import type { TypedCommand } from '../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import type { AccessAction, AccessStep, LeasesStep } from './access-step.js';
-import type { CheckBatch, Effects, KeysEffect, PromisedSnapshot } from './effects/effect.js';
+import type { CheckBatch, ClusterEffect, Effects, KeysEffect, PromisedSnapshot } from './effects/effect.js';
 import type { PlanHost } from './effects/host/context.js';
 import type { FileEdit } from './file-edit.js';
 import type { SpaceEstimate } from './space-estimate.js';
 import type { StepReport } from './step-report.js';
 import type { UndoableChange } from './undoable.js';
 
+/** A plan that the runner accepts. A draft with a step that changes this host becomes one only with `planAgain`. */
+export type MaintenancePlan = ClusterPlan | HostPlan;
+
+export interface ClusterPlan extends PlanDraft {
+  readonly steps: readonly ClusterStep[];
+  readonly planAgain?: undefined;
+}
+
+/** The steps and their checks follow from the host's state, so only a new plan can show that they still hold. */
+export interface HostPlan extends PlanDraft {
+  /** Makes the plan again from the present state. The runner calls it after the confirmation. */
+  readonly planAgain: (task: Task) => Promise<PlanResult<PlanDraft>>;
+}
+
 /** An action that changes a cluster: its effects, checks and steps. The operator confirms it before anything is done. */
-export interface MaintenancePlan {
+export interface PlanDraft {
   readonly action:
     | 'compact'
     | 'defragment'
@@ -99,7 +113,9 @@ export interface MaintenancePlan {
   /** The probe that the plan rests on. Undefined for work on files, which needs no cluster. */
   readonly evidence: ClusterEvidence | undefined;
   /** The host that its steps change. `checkPlan` derives their checks from it. */
-  readonly host?: PlanHost;
+  readonly host?: PlanHost | undefined;
+  /** Wall time at which the checks of `host` were made, in milliseconds. */
+  readonly checkedAtMs?: number;
   /** The cluster's history when the operator was asked. */
   readonly identity?: ClusterIdentity | undefined;
   readonly steps: readonly PlanStep[];
@@ -109,7 +125,7 @@ export interface MaintenancePlan {
    */
   readonly start?: Script;
   /** The commands to type after the plan is done, or instead of the plan if a check fails. */
-  readonly next?: Script;
+  readonly next?: Script | undefined;
   /** The member that is replaced. The audit log keeps it, so that an interrupted replacement can continue. */
   readonly replacement?: Replacement;
   /** The change of a value. Missing when no value changes. */
@@ -147,7 +163,10 @@ export interface PlanCheck {
 export const listAcceptingFlags = (checks: readonly PlanCheck[]): readonly string[] =>
   checks.flatMap(({ acceptedBy }) => acceptedBy ?? []);
 
-export type PlanStep =
+export type PlanStep = ClusterStep | DataStep | HostStep | RequestStep<HostEffect>;
+
+/** A step whose checks the runner can repeat with a probe of the cluster. */
+export type ClusterStep =
   /** Saves a snapshot of the member in a file on this host, and checks it. */
   | {
       readonly kind: 'save-snapshot';
@@ -209,8 +228,6 @@ export type PlanStep =
   | AccessStep
   | LeasesStep
   | CopyStep
-  | DataStep
-  | HostStep
   | KeysStep
   | LoadStep
   | RequestStep
@@ -280,6 +297,8 @@ export interface HostStep {
    * only starts or restarts a program, because a plan has other such steps in each phase of a crash loop.
    */
   readonly signature: string | undefined;
+  /** True if its place among the other such steps follows from passing state. They run in the order of the newest plan. */
+  readonly isUnordered?: boolean;
   /** @param stop ends a wait, but not the command */
   readonly perform: (stop: AbortSignal, onWait: (text: string) => void) => ReturnType<CopyStep['perform']>;
 }
@@ -330,10 +349,10 @@ export interface KeysOutcome {
 export type RequestAction = 'txn' | 'lock' | 'elect' | 'downgrade' | 'check-datascale' | 'defragment-file';
 
 /** A step that carries the function that performs it. */
-export interface RequestStep {
+export interface RequestStep<Each = ClusterEffect> {
   readonly kind: 'request';
   readonly action: RequestAction;
-  readonly effects: Effects;
+  readonly effects: Effects<Each>;
   /** @throws EtcdError, ArchiveError */
   readonly perform: () => Promise<{
     readonly outcome: 'done' | 'failed';
@@ -419,13 +438,8 @@ export interface PlanMember {
 }
 
 /** A plan, or the reason why there is none, in one sentence. */
-export type PlanResult =
-  | {
-      readonly kind: 'plan';
-      readonly plan: MaintenancePlan;
-      /** Makes the plan again from the present state. A plan with host steps needs it to run after a wait. */
-      readonly planAgain?: (task: Task) => Promise<PlanResult>;
-    }
+export type PlanResult<Plan = MaintenancePlan> =
+  | { readonly kind: 'plan'; readonly plan: Plan }
   /** The cluster is already in the wanted state. */
   | { readonly kind: 'needless'; readonly reason: Text }
   | {
@@ -450,23 +464,27 @@ export function refuseFile(reason: Text): RefusedPlan {
   return { kind: 'refused', reason: message`${reason}: name a new file`, needsOtherFile: true };
 }
 
-export const addPlanAgain = (
-  planned: PlanResult,
-  planAgain: (task: Task) => Promise<PlanResult>,
-): PlanResult => (planned.kind === 'plan' ? { ...planned, planAgain } : planned);
+export const addPlanAgain = (planned: PlanResult<PlanDraft>, planAgain: HostPlan['planAgain']): PlanResult =>
+  planned.kind === 'plan' ? { kind: 'plan', plan: { ...planned.plan, planAgain } } : planned;
+
+/** These actions work on this host's member. They ask for its name, and may break the cluster's history on purpose. */
+export const isMemberRecovery = ({ action }: Pick<PlanDraft, 'action'>): boolean =>
+  action === 'repair' || action === 'rescue' || action === 'rejoin';
+
+export const findStep = <Kind extends PlanStep['kind']>(
+  { steps }: Pick<PlanDraft, 'steps'>,
+  kind: Kind,
+): StepOf<Kind> | undefined => steps.find((step): step is StepOf<Kind> => step.kind === kind);
 
 export function failedChecks(checks: readonly PlanCheck[]): readonly PlanCheck[] {
   return checks.filter(({ result }) => result === 'failed');
 }
 
-export const listDoubts = ({ checks }: Pick<MaintenancePlan, 'checks'>): readonly PlanCheck[] =>
+export const listDoubts = ({ checks }: Pick<PlanDraft, 'checks'>): readonly PlanCheck[] =>
   checks.filter(({ doubt }) => doubt !== undefined);
 
 /** Lists the doubts of a plan that the confirmed plan did not have. */
-export function listNewDoubts(
-  plan: MaintenancePlan,
-  confirmed: MaintenancePlan | undefined,
-): readonly PlanCheck[] {
+export function listNewDoubts(plan: PlanDraft, confirmed: PlanDraft | undefined): readonly PlanCheck[] {
   const known = listDoubts(confirmed ?? { checks: [] }).map(({ doubt }) => doubt);
   return listDoubts(plan).filter(({ doubt }) => !known.includes(doubt));
 }
@@ -475,6 +493,6 @@ export function listNewDoubts(
 export const changesCluster = ({ steps }: MaintenancePlan): boolean =>
   steps.some(({ kind }) => kind !== 'save-snapshot');
 
-export function canRun(plan: MaintenancePlan): boolean {
+export function canRun(plan: PlanDraft): boolean {
   return plan.steps.length > 0 && failedChecks(plan.checks).length === 0;
 }

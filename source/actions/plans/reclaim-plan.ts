@@ -26,9 +26,9 @@ import { type DefragmentFacts, describeOrder, planDefragment } from './defragmen
 import { checkDisarm } from './disarm-plan.js';
 import { checkDiskSpace } from './disk-checks.js';
 import {
+  type ClusterStep,
   type PlanCheck,
   type PlanResult,
-  type PlanStep,
   type RefusedPlan,
   refuseFile,
   refusePlan,
@@ -90,9 +90,9 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget | undefined
   // After a revision bump, the newest revision in a complete snapshot can be far below the compaction's revision.
   const promised = snapshot.kind === 'none' ? undefined : { path: snapshot.path, revision: 0 };
   const compact = compaction?.steps.map((step) => ({ ...step, snapshot: promised })) ?? [];
-  const changes: readonly PlanStep[] = [...compact, ...defragment];
+  const changes: readonly ClusterStep[] = [...compact, ...defragment];
   const save = changes.length === 0 ? [] : planSnapshot(evidence, snapshot);
-  const steps: readonly PlanStep[] = [
+  const steps: readonly ClusterStep[] = [
     ...save,
     ...changes,
     ...(isFull
@@ -156,7 +156,7 @@ export function planReclaim(facts: ReclaimFacts, target: DatedTarget | undefined
 const findCurrentBytes = ({ kept, liveBytes }: ReclaimFacts): number | undefined =>
   liveBytes === undefined ? undefined : correctCurrentBytes(kept, liveBytes);
 
-const estimateResult = ({ evidence, kept }: ReclaimFacts, defragment: readonly PlanStep[]) =>
+const estimateResult = ({ evidence, kept }: ReclaimFacts, defragment: readonly ClusterStep[]) =>
   defragment.length === 0 ? undefined : estimateSpace(listStatuses(evidence), kept);
 
 function explainNeedless(evidence: ClusterEvidence, oldest: number): string {
@@ -168,7 +168,7 @@ function explainNeedless(evidence: ClusterEvidence, oldest: number): string {
 interface Compaction {
   /** History before it is dropped. */
   readonly revision: number;
-  readonly steps: readonly PlanStep[];
+  readonly steps: readonly ClusterStep[];
   readonly happens: readonly string[];
 }
 
@@ -203,7 +203,7 @@ const countKeptRevisions = (
   oldest: number,
 ): number => findNewestRevision(evidence) - (compaction?.revision ?? oldest);
 
-type DefragmentSteps = { readonly kind: 'steps'; readonly steps: readonly PlanStep[] } | RefusedPlan;
+type DefragmentSteps = { readonly kind: 'steps'; readonly steps: readonly ClusterStep[] } | RefusedPlan;
 
 /** A compaction leaves free pages in all files. Without a compaction, only some files may have them. */
 function planDefragmentation(facts: ReclaimFacts, isCompacted: boolean): DefragmentSteps {
@@ -253,7 +253,7 @@ function checkKeptHistory(
   return keepsMostHistory(listStatuses(evidence), kept, liveBytes) ? [cautionCheck(text)] : [];
 }
 
-function describeDefragment(evidence: ClusterEvidence, steps: readonly PlanStep[]): readonly string[] {
+function describeDefragment(evidence: ClusterEvidence, steps: readonly ClusterStep[]): readonly string[] {
   const pauses = steps.flatMap((step) => (step.kind === 'defragment' ? [step.pauseMs] : []));
   if (pauses.length === 0) {
     return [];
@@ -289,7 +289,7 @@ function describeHistory(evidence: ClusterEvidence, oldest: number): string {
 function describeProgress(
   evidence: ClusterEvidence,
   isCompacted: boolean,
-  defragment: readonly PlanStep[],
+  defragment: readonly ClusterStep[],
   isFull: boolean,
 ): readonly string[] {
   const left = new Set(defragment.flatMap((step) => (step.kind === 'defragment' ? [step.member.id] : [])));

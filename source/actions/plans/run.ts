@@ -11,10 +11,20 @@ import { commandText } from '../../messages/command-text.js';
 import type { Text } from '../../messages/message.js';
 import { renderText } from '../../messages/render.js';
 import { type Actor, type AuditEntry, AuditError, type AuditLog, auditLine } from './audit.js';
+import { checkPlan } from './effects/check-plan.js';
 import { canResume, restartAdvice } from './interruption.js';
 import { joinSizes } from './join-sizes.js';
 import { replacementDetails } from './new-member-log.js';
-import { canRun, changesCluster, type MaintenancePlan, type PlanStep } from './plan.js';
+import {
+  canRun,
+  changesCluster,
+  findStep,
+  type HostPlan,
+  type MaintenancePlan,
+  type PlanDraft,
+  type PlanStep,
+} from './plan.js';
+import { type Recheck, recheckPlan } from './plan-change.js';
 import { describeRemainingSpace } from './remaining-space.js';
 import { formatRevisions } from './revision-ranges.js';
 import { findDropReason } from './same-cluster.js';
@@ -35,8 +45,15 @@ export interface MaintenancePorts extends GatePorts {
   readonly isReadOnly?: boolean;
 }
 
-/** The progress of a run. `step` counts from 0. */
 export type RunEvent =
+  /** The plan is being made again. Sent at the start, and with each `progress` of that work. */
+  | { readonly type: 'plan-checking'; readonly progress?: string }
+  /** The plan still holds. Later events count these steps, whose order may be new. */
+  | { readonly type: 'plan-checked'; readonly plan: MaintenancePlan }
+  | StepEvent;
+
+/** `step` counts from 0. */
+export type StepEvent =
   /** Sent before each step, and repeated with the obstacle while one keeps the step from starting. */
   | {
       readonly type: 'step-checking';
@@ -60,14 +77,95 @@ export interface RunResult {
   readonly auditPath: string;
   /** True if nothing was done, because the cluster is not proven to be the planned cluster. A new plan may run. */
   readonly isUnproven?: boolean;
+  /** Set if nothing was done, because the plan was made again: a clause that says what has changed. */
+  readonly change?: Text;
+}
+
+export interface RunOptions {
+  /** True if the plan was confirmed before it was made, as with `--yes`, so that it has waited for nobody. */
+  readonly isPreconfirmed?: boolean;
+  /** Takes a lock that the steps need. */
+  readonly waitForTurn?: (() => Promise<void>) | undefined;
+  /** Called before the first audit line, if the plan holds. @param latest the plan that was made last */
+  readonly begin?: (latest: PlanDraft) => Promise<void>;
+}
+
+/** An older plan has waited, whatever its caller says: for a suspended terminal, for example. */
+const freshMaxMs = 10_000;
+
+/**
+ * Runs a confirmed plan. A plan with host steps is made again first, unless it has only just been made, and runs only
+ * if it is still the same. A failure of the cluster is in the result, and does not reject.
+ * @param stop ends the run after the current step
+ */
+export async function runPlan(
+  confirmed: MaintenancePlan,
+  ports: MaintenancePorts,
+  stop: AbortSignal,
+  report: (event: RunEvent) => void,
+  options: RunOptions = {},
+): Promise<RunResult> {
+  const unstarted = { outcome: 'failed', steps: [], auditPath: ports.audit.path } as const;
+  const refusal = explainNoRun(confirmed, ports);
+  if (refusal !== undefined) {
+    return { ...unstarted, message: refusal };
+  }
+  await options.waitForTurn?.();
+  if (confirmed.planAgain === undefined || isFresh(confirmed, options, ports.nowMs())) {
+    await options.begin?.(confirmed);
+    return runSteps(confirmed, ports, stop, report);
+  }
+  const recheck = await checkAgain(confirmed, ports, stop, report);
+  if (recheck.kind === 'stopped') {
+    return { ...unstarted, outcome: 'stopped', message: stoppedText(0, confirmed, stop) };
+  }
+  if (recheck.kind === 'changed') {
+    const clause = dropPeriod(renderText(recheck.change, ports.commandFlags));
+    const message = `nothing was done, because the state has changed since the plan was made: ${clause}`;
+    return { ...unstarted, message, change: recheck.change };
+  }
+  report({ type: 'plan-checked', plan: recheck.plan });
+  await options.begin?.(recheck.latest);
+  return runSteps(recheck.plan, ports, stop, report);
+}
+
+function isFresh({ checkedAtMs }: HostPlan, options: RunOptions, nowMs: number): boolean {
+  if (options.isPreconfirmed !== true || options.waitForTurn !== undefined) {
+    return false;
+  }
+  return checkedAtMs !== undefined && nowMs - checkedAtMs < freshMaxMs;
+}
+
+async function checkAgain(
+  confirmed: HostPlan,
+  ports: MaintenancePorts,
+  signal: AbortSignal,
+  report: (event: RunEvent) => void,
+): Promise<Recheck | { readonly kind: 'stopped' }> {
+  report({ type: 'plan-checking' });
+  const onProgress = (progress: string) => report({ type: 'plan-checking', progress });
+  try {
+    const recheck = await recheckPlan(confirmed, async () => {
+      signal.throwIfAborted();
+      const planned = await confirmed.planAgain({ signal, onProgress });
+      return planned.kind === 'plan'
+        ? { kind: 'plan', plan: await checkPlan(planned.plan, { ...ports, signal }) }
+        : planned;
+    });
+    return signal.aborted ? { kind: 'stopped' } : recheck;
+  } catch (error) {
+    if (signal.aborted) {
+      return { kind: 'stopped' };
+    }
+    throw error;
+  }
 }
 
 /**
- * Runs a confirmed plan step by step. Before each step it probes the cluster again, and the checks of
- * the step's effects must pass. `stop` ends the run after the current step. Every step leaves a line in the audit log, and the
- * run ends when that cannot be written. A failure of the cluster is in the result, and does not reject.
+ * Before each step it probes the cluster again, and the checks of the step's effects must pass. Every step leaves a
+ * line in the audit log, and the run ends when that cannot be written.
  */
-export async function runPlan(
+async function runSteps(
   plan: MaintenancePlan,
   ports: MaintenancePorts,
   stop: AbortSignal,
@@ -99,10 +197,6 @@ export async function runPlan(
     await ports.audit.append(auditLine(ports.actor, unstartedEntry(plan, step, message, ports.nowMs())));
     return endRun(outcome, message, obstacle);
   };
-  const refusal = explainNoRun(plan, ports);
-  if (refusal !== undefined) {
-    return { outcome: 'failed', message: refusal, steps, auditPath: ports.audit.path };
-  }
   const gate = new StepGate(plan, ports, stop);
   try {
     await ports.audit.append(auditLine(ports.actor, confirmationEntry(plan, ports.nowMs())));
@@ -231,7 +325,7 @@ function confirmationEntry(plan: MaintenancePlan, atMs: number): AuditEntry {
       plan: plan.title,
       steps: plan.steps.length,
       // A run that is killed leaves only this line, and its undo needs the revision.
-      ...plan.steps.find((step) => step.kind === 'change-keys' || step.kind === 'write')?.details,
+      ...(findStep(plan, 'change-keys') ?? findStep(plan, 'write'))?.details,
       ...describeUndo(openUndo(plan)),
       ...(plan.replacement === undefined ? {} : replacementDetails(plan.replacement)),
     },

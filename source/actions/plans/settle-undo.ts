@@ -1,7 +1,7 @@
 /** A plan's undo commands exist only for a run: a plan that has not run has nothing to take back. */
 
 import { listStatuses } from '../../triage/etcd/responding-members.js';
-import type { MaintenancePlan } from './plan.js';
+import { findStep, type MaintenancePlan } from './plan.js';
 import { joinRevisions } from './revision-ranges.js';
 import type { StepOutcome } from './steps.js';
 import { fitsInCommand, formatProof, type UndoProof } from './undo-proof.js';
@@ -60,7 +60,7 @@ function addProof(plan: MaintenancePlan, ofRun: UndoProof): MaintenancePlan {
     term: Math.max(0, ...statuses.map(({ term }) => term)),
     index: Math.max(0, ...statuses.map(({ raftIndex }) => raftIndex)),
   };
-  const proof = { ...ofRun, raft, seal: steps.find((step) => step.kind === 'change-keys')?.seal };
+  const proof = { ...ofRun, raft, seal: findStep({ steps }, 'change-keys')?.seal };
   const command = { ...first, words: [...first.words, `--proof=${formatProof(proof)}`] };
   return { ...plan, undoable: { ...undoable, proof, command }, undoCommands: [command, ...others] };
 }

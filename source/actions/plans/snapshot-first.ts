@@ -4,7 +4,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findRespondingMembers } from '../../triage/etcd/responding-members.js';
 import { listPlanMembers } from './compact-plan.js';
-import type { PlanCheck, PlanStep } from './plan.js';
+import type { ClusterStep, PlanCheck } from './plan.js';
 import { cautionCheck, passCheck } from './plan-checks.js';
 import { chooseSnapshotSource } from './snapshot-source.js';
 
@@ -27,7 +27,7 @@ export type SnapshotChoice =
   /** The operator does not want a snapshot. */
   | { readonly kind: 'none' };
 
-export function planSnapshot(evidence: ClusterEvidence, snapshot: SnapshotChoice): readonly PlanStep[] {
+export function planSnapshot(evidence: ClusterEvidence, snapshot: SnapshotChoice): readonly ClusterStep[] {
   if (snapshot.kind !== 'save') {
     return [];
   }
@@ -55,7 +55,10 @@ export function checkSnapshot(snapshot: SnapshotChoice): readonly PlanCheck[] {
   }
 }
 
-export function describeSnapshot(snapshot: SnapshotChoice, [save]: readonly PlanStep[]): readonly string[] {
+export function describeSnapshot(
+  snapshot: SnapshotChoice,
+  [save]: readonly ClusterStep[],
+): readonly string[] {
   return snapshot.kind === 'save' && save?.kind === 'save-snapshot'
     ? [`Saves a snapshot of ${save.member.name} as ${safeText(snapshot.path)}, and verifies its SHA-256.`]
     : snapshot.kind === 'saved'

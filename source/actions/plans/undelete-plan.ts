@@ -3,7 +3,7 @@ import { keyText, safeText } from '../../base/text/safe-text.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
 import { confirmationFor } from './confirmation.js';
-import { type KeyToRestore, type PlanCheck, type PlanResult, type PlanStep, refusePlan } from './plan.js';
+import { type ClusterStep, type KeyToRestore, type PlanCheck, type PlanResult, refusePlan } from './plan.js';
 import { cautionCheck, failCheck } from './plan-checks.js';
 
 interface DeletedKey extends KeyToRestore {
@@ -134,7 +134,7 @@ function checkEncryption({ encrypted: { unchecked, unreadable } }: UndeleteFacts
   ];
 }
 
-function splitKeys(keys: readonly KeyToRestore[]): readonly PlanStep[] {
+function splitKeys(keys: readonly KeyToRestore[]): readonly ClusterStep[] {
   const steps: KeyToRestore[][] = [];
   let bytes = 0;
   for (const each of keys) {

@@ -26,7 +26,7 @@ import { type ChosenMembers, planDefragment } from '../plans/defragment-plan.js'
 import { type AlarmKind, planDisarm } from '../plans/disarm-plan.js';
 import type { MembershipFacts } from '../plans/membership-plan.js';
 import { findRememberedMembers } from '../plans/new-member-log.js';
-import { type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js';
+import { findStep, type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js';
 import { planReclaim } from '../plans/reclaim-plan.js';
 import type { SnapshotChoice } from '../plans/snapshot-first.js';
 import { correctCurrentBytes, type KeptSize, narrowRatio } from '../plans/space-estimate.js';
@@ -64,8 +64,7 @@ async function planWithKeptSize(
   plan: (kept: KeptSize | undefined) => PlanResult,
 ): Promise<PlanResult> {
   const planned = plan(undefined);
-  const step =
-    planned.kind === 'plan' ? planned.plan.steps.find((each) => each.kind === 'compact') : undefined;
+  const step = planned.kind === 'plan' ? findStep(planned.plan, 'compact') : undefined;
   return step === undefined
     ? planned
     : plan(await measureKept(ports, describeCompaction(evidence, step.revision, leases)));

@@ -15,8 +15,8 @@ import {
   type HostStep,
   listAcceptingFlags,
   listNewDoubts,
-  type MaintenancePlan,
   type PlanCheck,
+  type PlanDraft,
   type PlanResult,
 } from '../plans/plan.js';
 import { cautionCheck, failCheck, passCheck } from '../plans/plan-checks.js';
@@ -67,10 +67,7 @@ export function addKeptData(journal: Journal, preview: Repair['preview']): Journ
  * A nested command makes its plan again when its step runs. Returns the risk in that plan that the operator has not
  * confirmed.
  */
-export function explainUnconfirmed(
-  plan: MaintenancePlan,
-  previewed: PlanResult | undefined,
-): Text | undefined {
+export function explainUnconfirmed(plan: PlanDraft, previewed: PlanResult | undefined): Text | undefined {
   const confirmed = previewed?.kind === 'plan' ? previewed.plan : undefined;
   if ((plan.salvage?.keysAtRisk ?? -1) > (confirmed?.salvage?.keysAtRisk ?? -1)) {
     return 'the data has more damage than the confirmed plan has shown, and writes would be lost';
@@ -105,7 +102,7 @@ export function planRepair(
   context: RemedyContext,
   checks: readonly PlanCheck[],
   ports: RepairPorts,
-): MaintenancePlan {
+): PlanDraft {
   const { journal, isResumed, steps, preview } = repair;
   const { remedy, directory } = journal;
   const { etcd } = context;
@@ -163,8 +160,8 @@ export function planRepair(
 
 function describeAcceptance(
   { choices }: Journal,
-  nested: MaintenancePlan | undefined,
-): Pick<MaintenancePlan, 'next'> | undefined {
+  nested: PlanDraft | undefined,
+): Pick<PlanDraft, 'next'> | undefined {
   const flags = listAcceptingFlags(nested?.checks ?? []);
   const command = onExamined('repair', ...formatChoices(choices), ...flags);
   return flags.length === 0 ? undefined : { next: [comment('Only if you accept that loss:'), command] };
@@ -173,8 +170,8 @@ function describeAcceptance(
 function describeFindings(
   { journal: { remedy, finding }, isResumed, steps }: Repair,
   { findings: [first] }: RemedyContext,
-  nested: MaintenancePlan | undefined,
-): Pick<MaintenancePlan, 'found' | 'background'> {
+  nested: PlanDraft | undefined,
+): Pick<PlanDraft, 'found' | 'background'> {
   const isDataReplaced = remedy.steps.some(replacesData) && !steps.some(replacesData);
   const problems = [
     ...(isResumed || first === undefined || first.code === finding?.code
@@ -212,8 +209,8 @@ function describeCorrection({ journal: { remedy, finding }, isResumed }: Repair)
 
 function describeUndo(
   journal: Journal,
-  nested: MaintenancePlan | undefined,
-): Pick<MaintenancePlan, 'undo' | 'undoCommands'> {
+  nested: PlanDraft | undefined,
+): Pick<PlanDraft, 'undo' | 'undoCommands'> {
   const { text, commands = [] } = findUndo(journal, predictProgress(journal)) ?? {};
   const sentences = [
     !journal.remedy.steps.some(replacesData) && nested?.undo,
@@ -252,7 +249,7 @@ function checkPreview({ journal, steps, preview }: Repair): readonly PlanCheck[]
 }
 
 /** The flags of `rejoin` follow from the member's log, which differs between two crashes. Its plan does not. */
-function signStep(step: RemedyStep, nested: MaintenancePlan | undefined): string | undefined {
+function signStep(step: RemedyStep, nested: PlanDraft | undefined): string | undefined {
   if (isRestart(step)) {
     return undefined;
   }
@@ -267,7 +264,7 @@ function createStep(
   step: RemedyStep,
   journal: Journal,
   ports: RepairPorts,
-  nested: MaintenancePlan | undefined,
+  nested: PlanDraft | undefined,
 ): HostStep {
   // A resumed repair may stop etcd again, with an earlier step. That must not move the journal back.
   const next = Math.max(journal.step, journal.remedy.steps.indexOf(step) + 1);

@@ -1,6 +1,6 @@
 import { safeText } from '../../base/text/safe-text.js';
 import { message, type Text } from '../../messages/message.js';
-import { type MaintenancePlan, type PlanResult, refusePlan } from '../plans/plan.js';
+import { type PlanDraft, type PlanResult, refusePlan } from '../plans/plan.js';
 import { passCheck } from '../plans/plan-checks.js';
 import { formatSteps, startLines } from '../recovery/steps.js';
 import type { LocalMember } from './local-member.js';
@@ -8,10 +8,10 @@ import { createFinishingStep } from './replace-data.js';
 
 /** Plans the rest of a swap that a crash of the host interrupted. The new data was already verified and confirmed. */
 export function planInterruptedSwap(
-  action: Extract<MaintenancePlan['action'], 'rescue' | 'rejoin'>,
+  action: Extract<PlanDraft['action'], 'rescue' | 'rejoin'>,
   member: LocalMember,
   obstacle: Text | undefined,
-): PlanResult {
+): PlanResult<PlanDraft> {
   const { name, directories, etcd } = member;
   const data = safeText(directories.data);
   if (obstacle !== undefined) {

@@ -17,7 +17,7 @@ import { probeCluster } from '../../triage/collect/probe-cluster.js';
 import { sharesUrl } from '../../triage/etcd/host.js';
 import { isUnstarted, newestRevision } from '../../triage/etcd/responding-members.js';
 import { omitSecededMembers } from '../../triage/etcd/split-brain.js';
-import type { DataStep, PlanResult } from '../plans/plan.js';
+import type { DataStep, PlanDraft, PlanResult } from '../plans/plan.js';
 import { RescueError } from './errors.js';
 import { checkDisk } from './host-checks.js';
 import { planInterruptedSwap } from './interrupted-plan.js';
@@ -144,7 +144,7 @@ export async function prepareRejoin(
   request: RejoinRequest,
   ports: RescuePorts,
   checked: CheckedData,
-): Promise<PlanResult> {
+): Promise<PlanResult<PlanDraft>> {
   const { client, nowMs, signal } = ports;
   const { member } = situation;
   if (await isSwapInterrupted(member.directories)) {

@@ -23,7 +23,14 @@ import { findLackOfSpace } from '../../local/trial-restore.js';
 import { joinTexts, message, type Text } from '../../messages/message.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import { explainAbsentMounts } from '../../triage/etcd/start/mount-cause.js';
-import { addPlanAgain, type DataStep, type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
+import {
+  addPlanAgain,
+  type DataStep,
+  type PlanCheck,
+  type PlanDraft,
+  type PlanResult,
+  refusePlan,
+} from '../plans/plan.js';
 import { failCheck } from '../plans/plan-checks.js';
 import { checkRescueSource, readBackupIdentity } from './backup-origin.js';
 import { buildRescuedData } from './build-rescued.js';
@@ -201,15 +208,12 @@ async function collectAndPlan(
   };
   const inputs = { known, reader, identity: snapshot?.identity, keys: snapshot?.keys };
   const step = createRescueStep(facts, request, inputs, ports);
-  return {
-    ...completePlan(facts, step, ports),
-    async planAgain(task) {
-      const now = await refreshFacts(facts, request, known, { ...ports, ...task });
-      return now === undefined
-        ? refusePlan('the name, the peer URLs or the data directory of this host’s member have changed')
-        : completePlan(now, step, ports);
-    },
-  };
+  return addPlanAgain(completePlan(facts, step, ports), async (task) => {
+    const now = await refreshFacts(facts, request, known, { ...ports, ...task });
+    return now === undefined
+      ? refusePlan('the name, the peer URLs or the data directory of this host’s member have changed')
+      : completePlan(now, step, ports);
+  });
 }
 
 function completePlan(facts: RescueFacts, step: DataStep, ports: RescuePorts) {
@@ -267,7 +271,7 @@ function chooseProbe({
 const listSalvagedMembers = ({ stored }: LocalMember, read: DataFacts | undefined): readonly KnownMember[] =>
   stored?.members.length ? [] : (read?.members ?? []);
 
-async function planFinishing(member: LocalMember, ports: RescuePorts): Promise<PlanResult> {
+async function planFinishing(member: LocalMember, ports: RescuePorts): Promise<PlanResult<PlanDraft>> {
   const { others } = await probeSituation(member, await listKnownMembers(member, ports), ports);
   const running = others.find(isRunning);
   const rival = others.find(({ claimant }) => claimant !== undefined);

@@ -15,13 +15,7 @@ import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence
 import { sharesUrl } from '../../triage/etcd/host.js';
 import { findVoters, isUnstarted, memberLabel } from '../../triage/etcd/responding-members.js';
 import { checkMembership, findSilentVoter } from '../plans/membership-checks.js';
-import {
-  type DataStep,
-  failedChecks,
-  type MaintenancePlan,
-  type PlanCheck,
-  type PlanStep,
-} from '../plans/plan.js';
+import { type DataStep, failedChecks, type PlanCheck, type PlanDraft, type PlanStep } from '../plans/plan.js';
 import { cautionCheck, checkQuorum, failCheck, passCheck } from '../plans/plan-checks.js';
 import { formatSteps, runWhileStopped, startLines } from '../recovery/steps.js';
 import { checkStopped, forcesNewCluster } from './host-checks.js';
@@ -60,7 +54,7 @@ export const findListed = (
   { peerUrls }: LocalMember,
 ): MemberEvidence | undefined => members.find((each) => sharesUrl(each.peerUrls, peerUrls));
 
-export function planRejoin(facts: RejoinFacts, step: DataStep): MaintenancePlan {
+export function planRejoin(facts: RejoinFacts, step: DataStep): PlanDraft {
   const { situation, evidence, keptName } = facts;
   const { member, own } = situation;
   const listed = findListed(evidence, member);

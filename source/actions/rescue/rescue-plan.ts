@@ -11,8 +11,8 @@ import {
   type DataStep,
   failedChecks,
   listAcceptingFlags,
-  type MaintenancePlan,
   type PlanCheck,
+  type PlanDraft,
 } from '../plans/plan.js';
 import { cautionCheck, failCheck } from '../plans/plan-checks.js';
 import { describeRejoining, formatSteps, runWhileStopped, startLines } from '../recovery/steps.js';
@@ -41,7 +41,7 @@ export function mayLackWrites(situation: Situation, isSnapshot: boolean, source?
   );
 }
 
-export function planRescue(facts: RescueFacts, step: DataStep): MaintenancePlan {
+export function planRescue(facts: RescueFacts, step: DataStep): PlanDraft {
   const { situation, obstacle, keptName } = facts;
   const { member, own } = situation;
   const salvage = obstacle === undefined ? facts.source?.salvage : undefined;

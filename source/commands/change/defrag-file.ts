@@ -2,7 +2,7 @@ import { stat } from 'node:fs/promises';
 import { basename, resolve } from 'node:path';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { findLockHolder } from '../../../node-core/shared/file-lock.js';
-import { addPlanAgain, type MaintenancePlan, type PlanResult } from '../../actions/plans/plan.js';
+import { addPlanAgain, type PlanDraft, type PlanResult } from '../../actions/plans/plan.js';
 import { failCheck, passCheck } from '../../actions/plans/plan-checks.js';
 import { byteSize } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
@@ -31,7 +31,7 @@ export async function defragFile(directory: string, invocation: Invocation): Pro
   ).finally(() => client.close());
 }
 
-async function planDefragFile(directory: string, invocation: Invocation): Promise<PlanResult> {
+async function planDefragFile(directory: string, invocation: Invocation): Promise<PlanResult<PlanDraft>> {
   const path = resolve(databasePathOf(directory));
   const name = safeText(path);
   const { size } = await stat(path).catch((error: unknown) => {
@@ -44,7 +44,7 @@ async function planDefragFile(directory: string, invocation: Invocation): Promis
     ).catch((error: unknown) => Promise.reject(toReadableError(error, path)));
     return { outcome: 'done', message: `${name}: ${byteSize(before)} → ${byteSize(after)}` } as const;
   };
-  const plan: MaintenancePlan = {
+  const plan: PlanDraft = {
     action: 'defragment-file',
     title: `Defragment ${name}`,
     happens: [

@@ -7,12 +7,19 @@ import { joinSizes } from '../../actions/plans/join-sizes.js';
 import {
   canRun,
   failedChecks,
+  isMemberRecovery,
   type MaintenancePlan,
   type NoPlan,
   type PlanResult,
 } from '../../actions/plans/plan.js';
 import { listUndoCommands, sizeText } from '../../actions/plans/plan-sections.js';
-import { type MaintenancePorts, type RunEvent, type RunResult, runPlan } from '../../actions/plans/run.js';
+import {
+  type MaintenancePorts,
+  type RunEvent,
+  type RunOptions,
+  type RunResult,
+  runPlan,
+} from '../../actions/plans/run.js';
 import { addIdentity, findDropReason, PlanDroppedError } from '../../actions/plans/same-cluster.js';
 import { settleUndo, withholdUndoCommands } from '../../actions/plans/settle-undo.js';
 import { nameStep } from '../../actions/plans/step-kinds.js';
@@ -37,7 +44,7 @@ import { createPrinter, type Printer } from '../shared/output/printer.js';
 import { write } from '../shared/output/write.js';
 import { ProgressLine } from '../shared/progress.js';
 import { UnprovenPlanError } from '../shared/replan.js';
-import { confirmPlan, isConfirmedByFlags, refuseIfChanged } from './confirmation.js';
+import { confirmPlan, isConfirmedByFlags } from './confirmation.js';
 import { earlyUndoText, planText, undoText } from './plan-text.js';
 
 /** The flags of every command that changes a cluster. */
@@ -86,9 +93,7 @@ export const changeFlags: readonly FlagSpec[] = [
 ];
 
 /** The work of a command around the run of its plan. */
-export interface RunFrame {
-  /** Called after the confirmation. @returns true if it may have waited, so that the plan must be made again */
-  waitForTurn?(): Promise<boolean>;
+export interface RunFrame extends Pick<RunOptions, 'waitForTurn'> {
   /** Called right before the first step. */
   begin?(): Promise<void>;
   /** Shows the result of a run that was done, in place of the usual text. @returns the exit code */
@@ -159,17 +164,26 @@ export async function confirmAndRunPlan(
     await confirmPlan(plan, io);
   }
   refuseIfDropped(dropped);
-  if ((await frame?.waitForTurn?.()) === true || !isConfirmed) {
-    await refuseIfChanged(plan, planned.planAgain, check, invocation);
+  const progress = followRun(plan, { prose, io, commandFlags });
+  let hasBegun = false;
+  const report = (event: RunEvent): void => {
+    isWaiting &&= event.type !== 'step-started';
+    progress.show(event);
+  };
+  const result = await runPlan(identified, ports, AbortSignal.any([dropped, io.signal]), report, {
+    isPreconfirmed: isConfirmed,
+    waitForTurn: frame?.waitForTurn,
+    async begin(latest) {
+      // With --yes, nobody has accepted that the evidence of a new plan may be incomplete.
+      isConfirmedByFlags(latest, flags);
+      await frame?.begin?.();
+      await write(prose, earlyUndoText(plan, view));
+      hasBegun = true;
+    },
+  }).finally(progress.end);
+  if (!hasBegun) {
+    throw explainNoStart(result, io);
   }
-  await frame?.begin?.();
-  await write(prose, earlyUndoText(plan, view));
-  const line = new ProgressLine(io);
-  const result = await runPlan(identified, ports, AbortSignal.any([dropped, io.signal]), (event) => {
-    isWaiting &&= event.type === 'step-checking';
-    // Lost output aborts the signal, so the run stops between two steps and audits that.
-    void showProgress(event, plan, line, { prose, io, commandFlags }).catch(() => undefined);
-  });
   const settled = settleUndo(plan, result.steps);
   if (settled !== undefined && plan.action !== 'repair') {
     // The result may go to another stream, which still works.
@@ -211,6 +225,12 @@ export async function confirmAndRunPlan(
   return 0;
 }
 
+function explainNoStart({ message }: RunResult, io: CommandIo): ExpectedError {
+  io.signal.throwIfAborted();
+  const next = io.screen === undefined ? 'run the command again for a new plan' : 'plan again';
+  return new ExpectedError(`${message}; ${next}`);
+}
+
 /** @returns 0 for a needless plan @throws ExpectedError for a refusal */
 async function reportNoPlan(
   planned: NoPlan,
@@ -235,9 +255,9 @@ async function reportNoPlan(
  * then, because a step that is stopped still finishes its batch and cleans up.
  * @param isWaiting true until the first step. An unknown history then drops the plan too
  */
-function dropAtBreak(client: EtcdClient, { action }: MaintenancePlan, isWaiting: () => boolean): AbortSignal {
+function dropAtBreak(client: EtcdClient, plan: MaintenancePlan, isWaiting: () => boolean): AbortSignal {
   const dropped = new AbortController();
-  if (action !== 'repair' && action !== 'rescue' && action !== 'rejoin') {
+  if (!isMemberRecovery(plan)) {
     client.onDiscontinuity((found) => {
       if (found.kind === 'broken' || isWaiting()) {
         dropped.abort(new PlanDroppedError(found));
@@ -298,17 +318,39 @@ function showReport(step: string, progress: StepReport, line: ProgressLine): voi
   }
 }
 
+function followRun(confirmed: MaintenancePlan, output: ProgressOutput) {
+  const line = new ProgressLine(output.io);
+  let plan = confirmed;
+  return {
+    show(event: RunEvent): void {
+      plan = event.type === 'plan-checked' ? event.plan : plan;
+      // Lost output aborts the signal, so the run stops between two steps and audits that.
+      void showProgress(event, plan, line, output).catch(() => undefined);
+    },
+    end: () => line.end(),
+  };
+}
+
+type ProgressOutput = Pick<Printer, 'prose'> & {
+  readonly io: CommandIo;
+  readonly commandFlags: CommandFlags;
+};
+
 async function showProgress(
   event: RunEvent,
   plan: MaintenancePlan,
   line: ProgressLine,
-  {
-    prose,
-    io,
-    commandFlags,
-  }: Pick<Printer, 'prose'> & { readonly io: CommandIo; readonly commandFlags: CommandFlags },
+  { prose, io, commandFlags }: ProgressOutput,
 ): Promise<void> {
   io.screen?.showProgress(event);
+  if (event.type === 'plan-checking') {
+    return event.progress === undefined
+      ? line.announce('checking that the plan still holds …')
+      : line.show(event.progress);
+  }
+  if (event.type === 'plan-checked') {
+    return line.end();
+  }
   const step = `step ${event.step + 1} of ${plan.steps.length}`;
   const current = plan.steps[event.step];
   switch (event.type) {

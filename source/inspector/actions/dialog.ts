@@ -72,6 +72,8 @@ export type ActionsDialog =
       readonly title: string;
       readonly reason: Text;
       readonly isNeedless: boolean;
+      /** The command whose action makes a new plan. */
+      readonly command?: string;
     }
   | WaysDialog
   | WayFieldDialog
@@ -132,11 +134,13 @@ export interface RunningDialog {
   readonly steps: readonly StepProgress[];
   /** True after the operator pressed esc: the run ends after the current step. */
   readonly isStopping: boolean;
+  /** True while the runner makes the plan again, before the first step. */
+  readonly isCheckingPlan?: boolean;
   /** Wall time at which the first step began, in milliseconds. */
   readonly startedAtMs?: number;
   /** True if the history was reset during the run. */
   readonly isOfLostHistory?: boolean;
-  /** The latest line of a repair's progress. */
+  /** The latest line of progress that belongs to no step. */
   readonly note?: string | undefined;
   readonly request?: KeysRequest | undefined;
 }

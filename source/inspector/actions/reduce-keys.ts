@@ -1,3 +1,4 @@
+import { findStep } from '../../actions/plans/plan.js';
 import { formatRefusal } from '../keymap/refusal.js';
 import { explainNoPlan } from '../state/session.js';
 import { step } from '../state/step.js';
@@ -94,7 +95,7 @@ export function undoResult(state: ActionsState): ActionsStep {
     return undoChange(closed, state.past[0]);
   }
   const { key, isPrefix: isDirectory } = dialog.request;
-  const wayBack = dialog.plan.steps.find((each) => each.kind === 'change-keys')?.effect.wayBack;
+  const wayBack = findStep(dialog.plan, 'change-keys')?.effect.wayBack;
   const revision = wayBack === 'none' ? undefined : wayBack?.revision;
   return step(
     closed,

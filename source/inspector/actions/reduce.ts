@@ -1,5 +1,5 @@
-import type { MaintenancePlan, PlanResult } from '../../actions/plans/plan.js';
-import type { RunEvent, RunResult } from '../../actions/plans/run.js';
+import { isMemberRecovery, type MaintenancePlan, type PlanResult } from '../../actions/plans/plan.js';
+import type { RunEvent, RunResult, StepEvent } from '../../actions/plans/run.js';
 import type { JudgedLoad } from '../../actions/prepare/measure-load.js';
 import { listRecoverySteps } from '../../actions/recovery/outline.js';
 import { clampIndex } from '../../base/text/list-window.js';
@@ -117,7 +117,7 @@ export const reduceActions: Reduce<ActionsState, ActionsEvent, ActionsEffect> = 
       return refreshPlan({ ...state, isWritable: true });
     case 'write-revoked':
       return step({ ...state, isWritable: false });
-    case 'planned-again':
+    case 'plan-renewed':
       return showFreshPlan(state, event.planned);
     case 'run-progressed':
       return step(
@@ -193,7 +193,8 @@ function noteAdvice(state: ActionsState, advice: ActionsState['advice']): Action
 }
 
 function openAction(state: ActionsState, command: string): ActionsStep {
-  const dialog = state.dialog?.kind === 'repaired' ? undefined : state.dialog;
+  const hasEnded = state.dialog?.kind === 'repaired' || state.dialog?.kind === 'outdated';
+  const dialog = hasEnded ? undefined : state.dialog;
   return chooseAction(selectAction({ ...state, dialog }, [command]).state);
 }
 
@@ -265,7 +266,7 @@ function refreshPlan(state: ActionsState): ActionsStep {
     return planRepair(state, state.repairChoice);
   }
   return dialog?.kind === 'confirm'
-    ? step({ ...state, dialog: { ...dialog, isStale: true } }, [{ type: 'plan-again', plan: dialog.plan }])
+    ? step({ ...state, dialog: { ...dialog, isStale: true } }, [{ type: 'renew-plan', plan: dialog.plan }])
     : step(state);
 }
 
@@ -329,6 +330,12 @@ function applyProgress(dialog: ActionsDialog | undefined, event: RunEvent): Acti
   if (dialog?.kind !== 'running') {
     return dialog;
   }
+  if (event.type === 'plan-checking') {
+    return { ...dialog, isCheckingPlan: true, note: event.progress };
+  }
+  if (event.type === 'plan-checked') {
+    return { ...dialog, isCheckingPlan: false, plan: event.plan, note: undefined };
+  }
   const steps = dialog.steps.map((each, index) => (index === event.step ? progressOf(each, event) : each));
   if (event.type === 'step-started') {
     return { startedAtMs: event.atMs, ...dialog, steps };
@@ -343,13 +350,14 @@ function applyProgress(dialog: ActionsDialog | undefined, event: RunEvent): Acti
  * trouble.
  */
 function findLeaderMove(dialog: ActionsDialog | undefined, event: RunEvent): readonly Intent[] {
-  const begun = dialog?.kind === 'running' ? dialog.plan.steps[event.step] : undefined;
-  return event.type === 'step-started' && begun?.kind === 'move-leader'
-    ? [{ type: 'leader-moved', to: begun.to.id }]
-    : [];
+  if (dialog?.kind !== 'running' || event.type !== 'step-started') {
+    return [];
+  }
+  const begun = dialog.plan.steps[event.step];
+  return begun?.kind === 'move-leader' ? [{ type: 'leader-moved', to: begun.to.id }] : [];
 }
 
-function progressOf(before: StepProgress, event: RunEvent): StepProgress {
+function progressOf(before: StepProgress, event: StepEvent): StepProgress {
   switch (event.type) {
     case 'step-progressed':
       return before.kind === 'working' ? { ...before, report: event.progress } : before;
@@ -366,6 +374,12 @@ function endRun(state: ActionsState, result: RunResult, load: JudgedLoad | undef
   const { dialog: before } = state;
   if (before?.kind !== 'running') {
     return step(state, [], [{ type: 'refresh-members' }]);
+  }
+  if (result.change !== undefined) {
+    const { title, action: command } = before.plan;
+    const reason = message`The state has changed since the plan was made: ${result.change}`;
+    const dialog = { kind: 'outdated', title, reason, isNeedless: false, command } as const;
+    return step({ ...state, dialog }, [], [{ type: 'refresh-members' }]);
   }
   if (!isWrite(before.plan)) {
     const changesKeys = before.plan.steps.some(({ kind }) => kind === 'change-keys');
@@ -420,22 +434,18 @@ function leaveDialog(state: ActionsState): ActionsStep {
   }
 }
 
-/** These actions break the history on purpose. */
-const replacesData = ({ action }: MaintenancePlan): boolean =>
-  ['repair', 'rescue', 'rejoin'].includes(action);
-
 /** After a break of the history, ends whatever was planned for the earlier data, and the offer to undo it. */
 function dropPlan(state: ActionsState, found: Discontinuity): ActionsStep {
   const { dialog } = state;
   switch (dialog?.kind) {
     case 'running': {
       const running = { ...dialog, request: undefined };
-      return replacesData(dialog.plan)
+      return isMemberRecovery(dialog.plan)
         ? step(state)
         : stopRun({ ...state, dialog: running }, running, { found });
     }
     case 'ended':
-      return replacesData(dialog.plan) ? step(state) : leaveDialog(state);
+      return isMemberRecovery(dialog.plan) ? step(state) : leaveDialog(state);
     // The operator may be following the guide, whose restore is this break.
     case 'recovery':
     case 'repaired':
@@ -497,8 +507,6 @@ function stopRun(
     return step(state);
   }
   return step({ ...state, dialog: { ...dialog, isStopping: true } }, [
-    isOfRepair(dialog)
-      ? { type: 'stop-repair', ...cause }
-      : { type: 'stop-run', plan: dialog.plan, ...cause },
+    isOfRepair(dialog) ? { type: 'stop-repair', ...cause } : { type: 'stop-run', ...cause },
   ]);
 }

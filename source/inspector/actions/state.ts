@@ -136,7 +136,7 @@ export type ActionsEvent =
   | { readonly type: 'commands-copied' }
   | { readonly type: 'recovery-described'; readonly guide: RecoveryGuide }
   | { readonly type: 'planned'; readonly action: PlannedId; readonly planned: PlanResult }
-  | { readonly type: 'planned-again'; readonly planned: PlanResult }
+  | { readonly type: 'plan-renewed'; readonly planned: PlanResult }
   | { readonly type: 'keys-progressed'; readonly text: string }
   /** The reading has raised another question. `text` is the suggested answer. */
   | { readonly type: 'keys-asked'; readonly field: KeysField; readonly note: string; readonly text: string }
@@ -211,12 +211,11 @@ export type ActionsEffect =
         readonly evidence: ClusterEvidence;
       };
     }
-  | { readonly type: 'plan-again'; readonly plan: MaintenancePlan }
+  | { readonly type: 'renew-plan'; readonly plan: MaintenancePlan }
   | { readonly type: 'run-plan'; readonly plan: MaintenancePlan }
-  /** Ends the run of the plan after its current step. */
+  /** Ends the run after its current step. */
   | {
       readonly type: 'stop-run';
-      readonly plan: MaintenancePlan;
       readonly found?: Discontinuity;
       readonly isHangup?: boolean;
     };

@@ -43,8 +43,8 @@ async function planOnce<Result extends Planned>(
   return { ...planned, plan: await addIdentity(await checkPlan(planned.plan, services), services) };
 }
 
-/** Repeats the planning of `checkPlanned` on the present state of the cluster. Never rejects. */
-export async function planAgain({ steps }: MaintenancePlan): Promise<PlanResult> {
+/** Repeats the planning of `checkPlanned`, so that the operator confirms a plan of the present state. Never rejects. */
+export async function renewPlan({ steps }: MaintenancePlan): Promise<PlanResult> {
   try {
     const planned = await planners.get(steps)?.();
     return planned?.plan === undefined

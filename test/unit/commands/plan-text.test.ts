@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatPatch } from '../../../source/actions/plans/file-edit.js';
-import type { MaintenancePlan } from '../../../source/actions/plans/plan.js';
+import type { ClusterPlan } from '../../../source/actions/plans/plan.js';
 import { cautionCheck, doubtCheck, passCheck } from '../../../source/actions/plans/plan-checks.js';
 import { type PlanView, planText } from '../../../source/commands/change/plan-text.js';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
@@ -17,7 +17,7 @@ const editOf = (count: number) => ({
   hunks: [`@@ -1,${count} +0,0 @@`, ...Array.from({ length: count }, (_, at) => `-  - --f${at}`)],
 });
 
-const repair: MaintenancePlan = {
+const repair: ClusterPlan = {
   action: 'repair',
   title: 'The title',
   found: ['The finding.', 'evidence '.repeat(40)],
@@ -32,7 +32,7 @@ const repair: MaintenancePlan = {
   steps: [],
 };
 
-const print = (plan: Partial<MaintenancePlan>, view: Partial<PlanView> = {}): string =>
+const print = (plan: Partial<ClusterPlan>, view: Partial<PlanView> = {}): string =>
   planText(
     { ...repair, ...plan },
     { flags: noCommandFlags, showsSecrets: false, isDryRun: false, columns: 80, rows: 24, ...view },

@@ -157,7 +157,7 @@ for (const name of ['manifest-typo', 'api-unknown-flag', 'api-etcd-port', 'sched
     const recording = recordings.get(name) ?? assert.fail();
     const examined = explainDiagnosis(diagnose(recording.observations, machineRules));
     const { plan = assert.fail() } = await planOnFiles(t, examined, recording);
-    const text = assertPlanFits(plan);
+    const text = assertPlanFits({ ...plan, planAgain: () => assert.fail() });
     assert.match(text, /^Changes to .*\n-.*Steps.*Undo/su);
     assert.doesNotMatch(text, /pkill|systemctl/u);
   });

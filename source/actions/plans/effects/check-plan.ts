@@ -2,14 +2,14 @@ import { placeSettings } from '../../../messages/render.js';
 import { addHostReport } from '../../../triage/collect/host-report.js';
 import { MetricsReader } from '../../../triage/collect/metrics-reader.js';
 import { findHostEtcd } from '../../../triage/etcd/host.js';
-import { canRun, failedChecks, type MaintenancePlan, type PlanCheck } from '../plan.js';
+import { canRun, failedChecks, type PlanCheck, type PlanDraft } from '../plan.js';
 import { listEffects, type StepEffect } from '../step-kinds.js';
 import { addNeededMetrics, type CheckPorts, deriveChecks, deriveHostChecks } from './derive-checks.js';
 import type { KeysEffect } from './effect.js';
 import { sumVolumes } from './write-volume.js';
 
 /** Adds the checks that follow from the effects of the steps. Every plan passes through here before it is shown. */
-export async function checkPlan(given: MaintenancePlan, ports: CheckPorts): Promise<MaintenancePlan> {
+export async function checkPlan<Plan extends PlanDraft>(given: Plan, ports: CheckPorts): Promise<Plan> {
   const plan = await checkHostSteps(given, ports);
   const [first] = plan.steps;
   if (first === undefined || plan.evidence === undefined) {
@@ -32,10 +32,11 @@ export async function checkPlan(given: MaintenancePlan, ports: CheckPorts): Prom
 }
 
 /** The part of `checkPlan` that needs no cluster. The result has no `host`, so these checks are made once. */
-export async function checkHostSteps(
-  { host, ...plan }: MaintenancePlan,
+export async function checkHostSteps<Plan extends PlanDraft>(
+  plan: Plan,
   ports: Pick<CheckPorts, 'signal' | 'nowMs'>,
-): Promise<MaintenancePlan> {
+): Promise<Plan> {
+  const { host } = plan;
   if (host === undefined) {
     return plan;
   }
@@ -44,20 +45,20 @@ export async function checkHostSteps(
   );
   const signal = ports.signal ?? new AbortController().signal;
   const derived = await deriveHostChecks({ ...host, effects, signal, nowMs: ports.nowMs() });
-  return addChecks(plan, derived, [...plan.checks, ...derived]);
+  const checked = { ...plan, host: undefined, checkedAtMs: ports.nowMs() };
+  return addChecks(checked, derived, [...plan.checks, ...derived]);
 }
 
-function addChecks(
-  plan: MaintenancePlan,
+function addChecks<Plan extends PlanDraft>(
+  plan: Plan,
   derived: readonly PlanCheck[],
   all: readonly PlanCheck[],
-): MaintenancePlan {
+): Plan {
   // A plan of several steps also predicts the state for the later steps, partly with the same checks.
   const checks = new Map(all.map((check) => [JSON.stringify(check.text), check]));
-  const { next: _, ...withoutNext } = plan;
   // The lines that follow a successful run must not be taken for the remedy of a failed check.
   const isRefusedHere = canRun(plan) && failedChecks(derived).length > 0;
-  return { ...(isRefusedHere ? withoutNext : plan), checks: [...checks.values()] };
+  return { ...plan, ...(isRefusedHere && { next: undefined }), checks: [...checks.values()] };
 }
 
 /** The keys that several steps create must fit together. */

@@ -2,13 +2,14 @@ import type { HostEffect } from '../../../etcd/distributions/steps/host-effect.j
 import type { WriteVolume } from './write-volume.js';
 
 /** Something that a step does. The runner derives its checks from this, so that no command chooses its own. */
-export type Effect =
+export type Effect = ClusterEffect | HostEffect;
+
+export type ClusterEffect =
   | KeysEffect
   /** A change that goes through Raft and stores no keys, such as a new role. */
   | { readonly kind: 'proposes' }
   | { readonly kind: 'involves-all-members' }
   | { readonly kind: 'writes-file'; readonly path: string; readonly bytes: number }
-  | HostEffect
   /** A request that some releases of etcd carry out wrongly. */
   | { readonly kind: 'reads-revision-and-writes' }
   | { readonly kind: 'only-waits' };

@@ -1,6 +1,6 @@
 /** The loads of `etcdctl check perf` (etcd: etcdctl/ctlv3/command/check.go), and how it judges them. */
 
-import { createKeys, type Effects } from '../effects/effect.js';
+import { type ClusterEffect, createKeys, type Effects } from '../effects/effect.js';
 import { addVolumes, measureWrites, type WriteVolume } from '../effects/write-volume.js';
 
 export const loadNames = ['s', 'm', 'l', 'xl'] as const;
@@ -40,7 +40,7 @@ export const measureLoad = (writes: number): WriteVolume =>
   addVolumes(measureWrites(writes, keyBytes + valueBytes), measureWrites(writes, keyBytes));
 
 /** The space is checked only before the test starts, and not between its writes. */
-export const describeLoadEffects = (writes: number): Effects => [
+export const describeLoadEffects = (writes: number): Effects<ClusterEffect> => [
   { ...createKeys(measureLoad(writes)), isTestLoad: true },
   { kind: 'involves-all-members' },
 ];

@@ -122,7 +122,9 @@ export class NestedCommands {
     const limit = plan.steps.some(({ kind }) => kind === 'await-member')
       ? [AbortSignal.timeout(catchUpMaxMs)]
       : [];
-    const result = await runPlan(plan, ports, AbortSignal.any([stop, ...limit]), report);
+    const result = await runPlan(plan, ports, AbortSignal.any([stop, ...limit]), report, {
+      isPreconfirmed: true,
+    });
     if (result.outcome !== 'done') {
       stop.throwIfAborted();
       const isLate = limit.some(({ aborted }) => aborted);

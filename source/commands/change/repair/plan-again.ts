@@ -1,6 +1,6 @@
 /** Makes the plan of a repair again after its confirmation, from a new diagnosis. */
 
-import type { PlanResult } from '../../../actions/plans/plan.js';
+import type { HostPlan } from '../../../actions/plans/plan.js';
 import { chooseAgain, explainRecovery } from '../../../actions/repair/choose-again.js';
 import { chooseRemedy } from '../../../actions/repair/choose-remedy.js';
 import { explainFileChange, hashFiles } from '../../../actions/repair/file-hashes.js';
@@ -16,7 +16,7 @@ export async function preparePlanAgain(
   session: RepairSession,
   { journal, isResumed, steps }: Repair,
   before: RepairContext,
-): Promise<() => Promise<PlanResult>> {
+): Promise<HostPlan['planAgain']> {
   const hashes = await hashFiles(steps, before.host);
   return async () => {
     const now = { ...(await session.diagnose()), directory: journal.directory };

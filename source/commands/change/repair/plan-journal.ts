@@ -1,6 +1,6 @@
 /** Makes the plan of a new or an unfinished repair. */
 
-import type { MaintenancePlan, PlanCheck } from '../../../actions/plans/plan.js';
+import type { PlanCheck, PlanDraft } from '../../../actions/plans/plan.js';
 import { listBreaks } from '../../../actions/repair/choose-remedy.js';
 import type { Journal } from '../../../actions/repair/journal.js';
 import { omitNeedlessRestarts } from '../../../actions/repair/needless-restarts.js';
@@ -10,7 +10,7 @@ import { explainStale, listRemainingSteps } from '../../../actions/repair/resume
 import { hasRivalQuorum } from '../../../triage/etcd/rival-quorum.js';
 import type { RepairSession } from './session.js';
 
-export type PlannedRepair = Repair & { readonly plan: MaintenancePlan };
+export type PlannedRepair = Repair & { readonly plan: PlanDraft };
 
 /** @returns the steps that are left, and the reason why they must not run any more, if there is one */
 export async function examineUnfinished(

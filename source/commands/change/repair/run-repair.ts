@@ -128,26 +128,31 @@ async function confirmAndRun(
   const planAgain = await preparePlanAgain(session, repair, diagnosis);
   session.confirmedGaps = listOpenGaps(diagnosis);
   let releaseLock: (() => Promise<void>) | undefined;
+  const takeLock = async () => {
+    releaseLock = await waitForClusterLock(client, invocation);
+  };
   try {
-    return await confirmAndRunPlan(client, { kind: 'plan', plan, planAgain }, target, invocation, {
-      async waitForTurn() {
-        const needsLock = needsClusterLock(steps, diagnosis);
-        releaseLock = needsLock ? await waitForClusterLock(client, invocation) : undefined;
-        return needsLock;
+    return await confirmAndRunPlan(
+      client,
+      { kind: 'plan', plan: { ...plan, planAgain } },
+      target,
+      invocation,
+      {
+        waitForTurn: needsClusterLock(steps, diagnosis) ? takeLock : undefined,
+        async begin() {
+          if (isNewClusterPending(journal, steps)) {
+            await claimAgain(session, journal.choices);
+          }
+          await (isResumed || keepFiles(journal));
+          const ranBefore = journal.ranBefore ?? (await readRunningPrograms(session, journal));
+          const updatedAtMs = invocation.io.now();
+          await session.createPorts().record({ ...journal, ranBefore, hasFailed: false, updatedAtMs });
+        },
+        end: (result) => finishRepair(session, journal, result, commandFlags),
+        fail: (result, ports) =>
+          reportInterruption(session, session.journal ?? journal, result, { plan, diagnosis, ports }),
       },
-      async begin() {
-        if (isNewClusterPending(journal, steps)) {
-          await claimAgain(session, journal.choices);
-        }
-        await (isResumed || keepFiles(journal));
-        const ranBefore = journal.ranBefore ?? (await readRunningPrograms(session, journal));
-        const updatedAtMs = invocation.io.now();
-        await session.createPorts().record({ ...journal, ranBefore, hasFailed: false, updatedAtMs });
-      },
-      end: (result) => finishRepair(session, journal, result, commandFlags),
-      fail: (result, ports) =>
-        reportInterruption(session, session.journal ?? journal, result, { plan, diagnosis, ports }),
-    });
+    );
   } finally {
     await releaseLock?.();
   }

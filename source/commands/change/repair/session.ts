@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { makeDirectory } from '../../../../node-core/shared/make-directory.js';
 import { checkHostSteps } from '../../../actions/plans/effects/check-plan.js';
 import { checkRootRole } from '../../../actions/plans/effects/root-role.js';
-import type { MaintenancePlan, PlanCheck } from '../../../actions/plans/plan.js';
+import type { PlanCheck, PlanDraft } from '../../../actions/plans/plan.js';
 import type { SpaceAdvice } from '../../../actions/plans/remaining-space.js';
 import { runProgram } from '../../../actions/plans/run-program.js';
 import { type Journal, nameRepairDirectory, writeJournal } from '../../../actions/repair/journal.js';
@@ -112,11 +112,7 @@ export class RepairSession {
   }
 
   /** Returns the plan with the checks of its steps. */
-  async plan(
-    repair: Repair,
-    diagnosis: RemedyContext,
-    checks: readonly PlanCheck[],
-  ): Promise<MaintenancePlan> {
+  async plan(repair: Repair, diagnosis: RemedyContext, checks: readonly PlanCheck[]): Promise<PlanDraft> {
     const { signal, now: nowMs } = this.invocation.io;
     return checkHostSteps(planRepair(repair, diagnosis, checks, this.createPorts(repair.preview)), {
       signal,

@@ -1,8 +1,15 @@
 /** Starts the programs again that a failed repair has stopped. The confirmed plan has announced this. */
 
 import { checkHostSteps } from '../../../actions/plans/effects/check-plan.js';
-import { failedChecks, listDoubts, type MaintenancePlan } from '../../../actions/plans/plan.js';
-import { type MaintenancePorts, runPlan } from '../../../actions/plans/run.js';
+import {
+  failedChecks,
+  listDoubts,
+  type PlanDraft,
+  type PlanResult,
+  refusePlan,
+} from '../../../actions/plans/plan.js';
+import { type MaintenancePorts, type RunEvent, runPlan } from '../../../actions/plans/run.js';
+import { nameStep } from '../../../actions/plans/step-kinds.js';
 import type { Journal, Programs } from '../../../actions/repair/journal.js';
 import type { RemedyContext } from '../../../actions/repair/remedy.js';
 import { describeDiagnosedHost, toHostStep } from '../../../actions/repair/repair-plan.js';
@@ -29,7 +36,7 @@ import { isDataReplaced, unknownData } from './way-back.js';
 
 /** The plan that has failed, with the diagnosis that it was made from. */
 export interface FailedRun {
-  readonly plan: MaintenancePlan;
+  readonly plan: PlanDraft;
   readonly diagnosis: RemedyContext;
   readonly ports: MaintenancePorts;
 }
@@ -72,41 +79,27 @@ async function checkAndStart(
   session: RepairSession,
   journal: Journal,
   stopped: Programs,
-  { plan: failed, diagnosis: planned, ports }: FailedRun,
+  run: FailedRun,
   line: ProgressLine,
 ): Promise<string | undefined> {
   if (session.hasFoundDamage) {
     return 'the data of etcd is damaged';
   }
   const { signal, now: nowMs } = session.invocation.io;
-  const stepPorts = session.createPorts();
-  const [diagnosis, rival] = await Promise.all([session.diagnose(), findRival(session, journal)]);
-  const obstacle =
-    rival ?? explainNoStart(journal, stopped, diagnosis.etcd) ?? (await stepPorts.findStartObstacle());
-  if (obstacle !== undefined) {
-    return obstacle;
+  const planAgain = () => planStart(session, journal, stopped, run);
+  const planned = await planAgain();
+  if (planned.kind !== 'plan') {
+    return renderForCaller(planned.reason);
   }
-  const steps = listStartSteps(stopped, planned.etcd).map((step) =>
-    toHostStep(step, undefined, (task) => runStep(step, stepPorts, task)),
-  );
-  const { action, confirmation, clusterId } = failed;
-  const title = `Start again what “${journal.remedy.title}” has stopped`;
-  const plan = await checkHostSteps(
-    {
-      ...{ action, title, confirmation, clusterId, steps, host: describeDiagnosedHost(diagnosis) },
-      ...{ happens: [], sameAs: [], checks: [], undo: '', evidence: undefined },
-    },
-    { signal, nowMs },
-  );
-  const [objection] = [...failedChecks(plan.checks), ...listDoubts(plan)];
-  if (objection !== undefined) {
-    return renderForCaller(objection.text);
-  }
-  const result = await runPlan(plan, ports, signal, ({ type, step }) => {
-    if (type === 'step-started') {
-      line.announce(`${steps[step]?.text} …`);
+  const { ports } = run;
+  const plan = { ...planned.plan, planAgain };
+  const report = (event: RunEvent): void => {
+    const started = event.type === 'step-started' ? plan.steps[event.step] : undefined;
+    if (started !== undefined) {
+      line.announce(`${nameStep(started)} …`);
     }
-  });
+  };
+  const result = await runPlan(plan, ports, signal, report, { isPreconfirmed: true });
   if (result.outcome !== 'done') {
     return result.message;
   }
@@ -120,6 +113,36 @@ async function checkAndStart(
     await ports.pause(500);
   }
   return undefined;
+}
+
+async function planStart(
+  session: RepairSession,
+  journal: Journal,
+  stopped: Programs,
+  { plan: failed, diagnosis: planned }: FailedRun,
+): Promise<PlanResult<PlanDraft>> {
+  const { signal, now: nowMs } = session.invocation.io;
+  const stepPorts = session.createPorts();
+  const [diagnosis, rival] = await Promise.all([session.diagnose(), findRival(session, journal)]);
+  const obstacle =
+    rival ?? explainNoStart(journal, stopped, diagnosis.etcd) ?? (await stepPorts.findStartObstacle());
+  if (obstacle !== undefined) {
+    return refusePlan(obstacle);
+  }
+  const steps = listStartSteps(stopped, planned.etcd).map((step) =>
+    toHostStep(step, undefined, (task) => runStep(step, stepPorts, task)),
+  );
+  const { action, confirmation, clusterId } = failed;
+  const title = `Start again what “${journal.remedy.title}” has stopped`;
+  const plan = await checkHostSteps<PlanDraft>(
+    {
+      ...{ action, title, confirmation, clusterId, steps, host: describeDiagnosedHost(diagnosis) },
+      ...{ happens: [], sameAs: [], checks: [], undo: '', evidence: undefined },
+    },
+    { signal, nowMs },
+  );
+  const [objection] = [...failedChecks(plan.checks), ...listDoubts(plan)];
+  return objection === undefined ? { kind: 'plan', plan } : refusePlan(objection.text);
 }
 
 /** Triage knows neither a rescue that runs on another host, nor a cluster that only `--join` names. */

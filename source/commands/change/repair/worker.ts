@@ -3,7 +3,7 @@
 import { devNull, hostname } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import { checkHostSteps } from '../../../actions/plans/effects/check-plan.js';
-import type { MaintenancePlan, PlanCheck, PlanResult } from '../../../actions/plans/plan.js';
+import type { PlanCheck, PlanDraft, PlanResult } from '../../../actions/plans/plan.js';
 import { runProgram } from '../../../actions/plans/run-program.js';
 import { planServiceStart } from '../../../actions/repair/remedies/services.js';
 import { toHostStep } from '../../../actions/repair/repair-plan.js';
@@ -51,7 +51,7 @@ export async function repairWorker(
   }
   // A run needs a client. This client leads nowhere, and the steps send no request.
   const client = await openClient({ ...localConnection(devNull), socketPath: devNull });
-  const planAgain = async (): Promise<PlanResult> => {
+  const planAgain = async (): Promise<PlanResult<PlanDraft>> => {
     const now = await examine();
     // A timeout hides a stopped service too.
     const again = runsServices(now) ? undefined : ((await planStart(now, check, io)) ?? plan);
@@ -59,26 +59,32 @@ export async function repairWorker(
       ? { kind: 'needless', reason: 'the services run again' }
       : { kind: 'plan', plan: again };
   };
-  return confirmAndRunPlan(client, { kind: 'plan', plan, planAgain }, { commandFlags }, invocation, {
-    async end(result) {
-      const after = await awaitServices(examine, io);
-      const { headline } = after.diagnosis;
-      const [outcome, message] = !runsServices(after)
-        ? (['failed', 'all steps are done, but the repair is not proven'] as const)
-        : headline?.severity === 'critical'
-          ? ([
-              'incomplete',
-              `“${plan.title}” is done, but another problem is left: ${headline.title}`,
-            ] as const)
-          : (['done', `repaired: ${plan.title}`] as const);
-      const findings = listProblems(after);
-      return printOutcome(
-        { outcome, message, findings, headline, next: [], result },
-        commandFlags,
-        invocation,
-      );
+  return confirmAndRunPlan(
+    client,
+    { kind: 'plan', plan: { ...plan, planAgain } },
+    { commandFlags },
+    invocation,
+    {
+      async end(result) {
+        const after = await awaitServices(examine, io);
+        const { headline } = after.diagnosis;
+        const [outcome, message] = !runsServices(after)
+          ? (['failed', 'all steps are done, but the repair is not proven'] as const)
+          : headline?.severity === 'critical'
+            ? ([
+                'incomplete',
+                `“${plan.title}” is done, but another problem is left: ${headline.title}`,
+              ] as const)
+            : (['done', `repaired: ${plan.title}`] as const);
+        const findings = listProblems(after);
+        return printOutcome(
+          { outcome, message, findings, headline, next: [], result },
+          commandFlags,
+          invocation,
+        );
+      },
     },
-  }).finally(() => client.close());
+  ).finally(() => client.close());
 }
 
 const runsServices = ({ diagnosis }: Examined): boolean =>
@@ -108,13 +114,13 @@ async function planStart(
   { evidence: { kubernetes }, diagnosis }: Examined,
   check: PlanCheck,
   { env, now, signal }: CommandIo,
-): Promise<MaintenancePlan | undefined> {
+): Promise<PlanDraft | undefined> {
   const remedy = planServiceStart(kubernetes.downServices ?? []);
   if (remedy === undefined) {
     return undefined;
   }
   const { title, steps } = remedy;
-  const plan: MaintenancePlan = {
+  const plan: PlanDraft = {
     action: 'repair',
     title,
     found: diagnosis.findings

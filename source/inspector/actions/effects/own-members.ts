@@ -5,6 +5,7 @@ import { sharePeerUrl } from '../../../actions/plans/new-member.js';
 import {
   type MaintenancePlan,
   type NewMember,
+  type PlanDraft,
   type PlanResult,
   refusePlan,
 } from '../../../actions/plans/plan.js';
@@ -28,7 +29,7 @@ const isOwn = (own: OwnMembers | undefined, name: string): boolean =>
 const usableName = /^(?!member$|local$)\w[\w-]*$/u;
 
 /** Undefined if the operator has to start the new member, or if it has run before. */
-function findStart({ steps, evidence }: MaintenancePlan, own: OwnMembers | undefined): Order | undefined {
+function findStart({ steps, evidence }: PlanDraft, own: OwnMembers | undefined): Order | undefined {
   const member = steps.find((step) => step.kind === 'await-member')?.member;
   const port = /^http:\/\/127\.0\.0\.1:(\d+)$/u.exec(member?.peerUrls.join() ?? '')?.[1];
   if (own?.canGrow !== true || member === undefined || port === undefined || !usableName.test(member.name)) {
@@ -45,7 +46,7 @@ const addsSecondMember = ({ action }: MaintenancePlan, own: OwnMembers | undefin
   action === 'add-member' && own?.list().length === 1;
 
 export function describeOwnStart(planned: PlanResult, own: OwnMembers | undefined): PlanResult {
-  if (planned.kind !== 'plan') {
+  if (planned.kind !== 'plan' || planned.plan.planAgain !== undefined) {
     return planned;
   }
   const isSecond = addsSecondMember(planned.plan, own);
@@ -80,7 +81,7 @@ function findOwnOrder(
   event: RunEvent,
   own: OwnMembers | undefined,
 ): Order | undefined {
-  const step = plan.steps[event.step];
+  const step = 'step' in event ? plan.steps[event.step] : undefined;
   if (step?.kind === 'await-member' && event.type === 'step-started') {
     return findStart(plan, own);
   }

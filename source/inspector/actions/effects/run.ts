@@ -16,14 +16,16 @@ import {
 } from '../../../actions/prepare/prepare-plan.js';
 import { prepareSnapshot } from '../../../actions/prepare/prepare-snapshot.js';
 import { describeRecovery } from '../../../actions/recovery/guide.js';
+import { explainError } from '../../../base/errors/explain-error.js';
 import { HangupError } from '../../../base/errors/hangup.js';
+import { safeText } from '../../../base/text/safe-text.js';
 import { findProvenRevision } from '../../../etcd/client/continuity/check.js';
 import type { RevisionClock } from '../../../keyspace/history/revision-clock.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { noCommandFlags } from '../../../messages/command-flags.js';
 import { LocalEvidence } from '../../../triage/host-probes/backups/local-evidence.js';
 import { rememberSnapshot } from '../../../triage/host-probes/backups/saved-snapshots.js';
-import { checkPlanned, planAgain } from '../../effects/check-planned.js';
+import { checkPlanned, renewPlan } from '../../effects/check-planned.js';
 import { findAuditLog } from '../../effects/find-audit-log.js';
 import type { Services } from '../../effects/services.js';
 import { resolveSnapshotPath } from '../../effects/user-path.js';
@@ -35,8 +37,8 @@ import { chooseOwnMember, describeOwnStart, runWithOwnMembers } from './own-memb
 import { runRepairEffect } from './repair.js';
 import { getStoredReads } from './stored-reads.js';
 
-/** Stops the run of a plan. Each run has an entry while it continues. */
-const stops = new WeakMap<MaintenancePlan, AbortController>();
+/** Stops the latest run of a session. */
+const stops = new WeakMap<Services, AbortController>();
 
 /** Stops the reads of a session for an action on keys, or for a report. */
 const reads = new WeakMap<Services, AbortController>();
@@ -61,7 +63,7 @@ export const actionsSlots: EffectSlots<ActionsEffect> = {
   'plan-rescue': 'plan',
   'plan-keys': 'plan',
   'plan-repair': 'plan',
-  'plan-again': 'plan',
+  'renew-plan': 'plan',
   'plan-undo': 'plan',
   'measure-space': 'space',
 };
@@ -136,8 +138,8 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
         .then((provenRevision) => dispatch({ ...effect, type: 'history-checked', provenRevision }));
       return;
     }
-    case 'plan-again':
-      void planAgain(effect.plan).then((planned) => dispatch({ type: 'planned-again', planned }));
+    case 'renew-plan':
+      void renewPlan(effect.plan).then((planned) => dispatch({ type: 'plan-renewed', planned }));
       return;
     case 'describe-recovery':
       dispatch({
@@ -165,7 +167,7 @@ export const runActionsEffect: RunEffect<ActionsEffect, ActionsEvent, Services> 
       return;
     case 'stop-run':
       stops
-        .get(effect.plan)
+        .get(services)
         ?.abort(effect.isHangup ? new HangupError() : effect.found && new PlanDroppedError(effect.found));
   }
 };
@@ -217,16 +219,22 @@ async function planRescue(services: Services): Promise<PlanResult> {
 /** Runs a plan. If the inspector ends, the run ends after the current step. */
 async function executePlan(plan: MaintenancePlan, services: Services, dispatch: Dispatch): Promise<void> {
   const stop = new AbortController();
-  stops.set(plan, stop);
+  stops.set(services, stop);
   const either = AbortSignal.any([stop.signal, services.signal]);
   const [step] = plan.steps;
   const meter = step?.kind === 'load-test' ? new LoadMeter(services) : undefined;
   await meter?.begin();
+  const ports = createPorts(services);
   const result = await runWithOwnMembers(plan, services.ownMembers, stop, (onEvent) =>
-    runPlan(plan, createPorts(services), either, (event) => {
+    runPlan(plan, ports, either, (event) => {
       dispatch({ type: 'run-progressed', event });
       onEvent(event);
-    }),
+    }).catch((error: unknown) => ({
+      outcome: 'failed',
+      message: safeText(explainError(error)),
+      steps: [],
+      auditPath: ports.audit.path,
+    })),
   );
   const figures = result.outcome === 'done' ? result.steps[0]?.load : undefined;
   const load =

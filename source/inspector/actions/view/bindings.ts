@@ -42,9 +42,5 @@ export const closeDetails = {
   keys: ['escape', detailsKey],
 };
 export const undoResult = createBinding('u', 'undo', { type: 'undo-wanted' }, 'undo');
-export const repairAgain = createBinding(
-  'R',
-  'repair',
-  { type: 'repair-wanted', command: 'repair' },
-  'plan again',
-);
+export const createPlanBinding = (command: string) =>
+  createBinding('R', 'repair', { type: 'repair-wanted', command }, 'plan again');

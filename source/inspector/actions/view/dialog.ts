@@ -13,7 +13,15 @@ import type { ActionsDialog } from '../dialog.js';
 import { actionItems, type PlannedId } from '../list.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
 import { asksForName } from '../submit.js';
-import { cancel, close, copy, createEnterBinding, openDetails, reveal } from './bindings.js';
+import {
+  cancel,
+  close,
+  copy,
+  createEnterBinding,
+  createPlanBinding,
+  openDetails,
+  reveal,
+} from './bindings.js';
 import { nextRows } from './command-rows.js';
 import { detailsView } from './details.js';
 import { loadView, memberView, reportFileView, snapshotView, targetView } from './fields.js';
@@ -21,7 +29,7 @@ import { keysFormView } from './keys-form.js';
 import { detailRows, hasMasks, planRows, problemRows } from './plan.js';
 import { recoveryView } from './recovery.js';
 import { repairedView, repairingView } from './repair.js';
-import { endedView, runningView } from './run.js';
+import { endedView, recheckingView, runningView } from './run.js';
 import { wayFieldView, waysView } from './ways.js';
 
 type ActionsDialogView = DialogModel<ActionsState, ActionsEvent>;
@@ -68,6 +76,9 @@ export function dialogView(
     case 'confirm':
       return dialog.isStale === true ? planningView(dialog.plan.title) : confirmView(dialog, state, columns);
     case 'running':
+      if (dialog.isCheckingPlan === true) {
+        return recheckingView(dialog, columns);
+      }
       return dialog.plan.action === 'repair'
         ? repairingView(dialog, { columns, rows }, nowMs)
         : runningView(dialog, state, columns, nowMs);
@@ -109,7 +120,11 @@ function reportWrittenView(texts: readonly string[], width: number): ActionsDial
 
 function refusedView(
   title: string,
-  { reason, isNeedless }: Extract<ActionsDialog, { kind: 'refused' | 'outdated' }>,
+  {
+    reason,
+    isNeedless,
+    command,
+  }: Extract<ActionsDialog, { kind: 'refused' | 'outdated' }> & { readonly command?: string },
   flags: CommandFlags,
   width: number,
 ): ActionsDialogView {
@@ -118,7 +133,7 @@ function refusedView(
     title: [span(`${title}: ${isNeedless === true ? 'not needed' : 'not possible now'}`)],
     tone,
     lines: [...messageRows(reason, flags, width, tone), [], [span('Nothing was done.', 'dim')]],
-    bindings: [close],
+    bindings: command === undefined ? [close] : [createPlanBinding(command), close],
   };
 }
 

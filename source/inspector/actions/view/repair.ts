@@ -16,7 +16,7 @@ import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { labelledRows, messageRows, paragraph, stepSign } from '../../components/plan-rows.js';
 import type { ActionsDialog, RunningDialog, StepProgress } from '../dialog.js';
 import type { ActionsEvent, ActionsState } from '../state.js';
-import { close, copy, createLeaveBinding, repairAgain } from './bindings.js';
+import { close, copy, createLeaveBinding, createPlanBinding } from './bindings.js';
 import { joinBlocks } from './plan.js';
 
 type RepairView = DialogModel<ActionsState, ActionsEvent>;
@@ -118,7 +118,7 @@ export function repairedView(
     tone: tone === 'ok' ? 'plain' : tone,
     lines: joinBlocks(parts),
     bindings: [
-      ...(tone === 'ok' ? [] : [repairAgain]),
+      ...(tone === 'ok' ? [] : [createPlanBinding('repair')]),
       ...(hasCommands ? [copy] : []),
       { ...close, keys: ['escape', 'return'] },
     ],

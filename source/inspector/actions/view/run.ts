@@ -11,6 +11,7 @@ import { byteSize, duration } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { startSentence } from '../../../triage/finding.js';
 import type { DialogModel } from '../../components/pane-model.js';
 import {
   labelledMessages,
@@ -38,6 +39,19 @@ const stopAfterStep = createLeaveBinding('stop after this step', 'stop after the
 const stopNow = createLeaveBinding('stop', 'stop now; nothing is half done');
 
 const barWidth = 24;
+
+export function recheckingView({ plan, isStopping, note }: RunningDialog, width: number): RunView {
+  return {
+    title: [span(plan.title, 'plain', true), span(isStopping ? ' ─ stopping' : ' ─ checking again', 'dim')],
+    tone: 'plain',
+    lines: [
+      ...paragraph('Checking that the plan still holds. Nothing has been changed yet.', width),
+      [],
+      ...paragraph(startSentence(safeText(note ?? 'working')), width, 'dim'),
+    ],
+    bindings: isStopping ? [] : [stopNow],
+  };
+}
 
 export function runningView(
   { plan, steps, isStopping }: RunningDialog,

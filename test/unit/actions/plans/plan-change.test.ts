@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type MaintenancePlan, type PlanResult, refusePlan } from '../../../../source/actions/plans/plan.js';
-import { findPlanChange } from '../../../../source/actions/plans/plan-change.js';
+import { type PlanDraft, type PlanResult, refusePlan } from '../../../../source/actions/plans/plan.js';
+import { recheckPlan } from '../../../../source/actions/plans/plan-change.js';
 import {
   cautionCheck,
   doubtCheck,
@@ -29,7 +29,7 @@ const install = (text: string): RemedyStep => ({
 });
 
 /** @param source the signature of the new data in the plan of `rescue` */
-function planOf(steps: readonly RemedyStep[], change: Partial<MaintenancePlan> = {}, source = 'own data') {
+function planOf(steps: readonly RemedyStep[], change: Partial<PlanDraft> = {}, source = 'own data') {
   const nested = { checks: [], happens: [], steps: [{ kind: 'replace-data', signature: source }] };
   const preview = { step: rescue, planned: { kind: 'plan', plan: nested } as unknown as PlanResult };
   const repair = { journal: journalOf(steps), isResumed: false, steps, preview };
@@ -41,13 +41,13 @@ const steps = [stop, rescue, start];
 const confirmed = planOf(steps);
 
 /** The last result repeats. */
-async function findChange({ plan }: typeof confirmed, ...results: readonly PlanResult[]) {
+async function findChange({ plan }: typeof confirmed, ...results: readonly PlanResult<PlanDraft>[]) {
   let attempt = 0;
-  const change = await findPlanChange(
-    plan,
+  const recheck = await recheckPlan(
+    { ...plan, planAgain: () => assert.fail() },
     async () => results[attempt++] ?? results.at(-1) ?? assert.fail(),
   );
-  return change && renderPlain(change);
+  return recheck.kind === 'changed' ? renderPlain(recheck.change) : undefined;
 }
 
 test('a plan runs if it is made again with other warnings, other restarts, or evidence that timed out', async () => {

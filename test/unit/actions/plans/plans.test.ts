@@ -3,7 +3,12 @@ import { test } from 'node:test';
 import { planCompact } from '../../../../source/actions/plans/compact-plan.js';
 import { planDefragment } from '../../../../source/actions/plans/defragment-plan.js';
 import { checkLeaderMove, checkMembership } from '../../../../source/actions/plans/membership-checks.js';
-import { canRun, type MaintenancePlan, type PlanResult } from '../../../../source/actions/plans/plan.js';
+import {
+  canRun,
+  findStep,
+  type MaintenancePlan,
+  type PlanResult,
+} from '../../../../source/actions/plans/plan.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
 import { renderPlain } from '../../../../source/messages/render.js';
@@ -102,7 +107,7 @@ test('leadership goes to the follower with the most complete log; a learner neit
     { ...withStatus(4, { ...fragmented, isLearner: true }), isLearner: true },
   ];
   const plan = planIn(defragment(clusterOf(members)));
-  const move = plan.steps.find((step) => step.kind === 'move-leader');
+  const move = findStep(plan, 'move-leader');
   assert.equal(move?.to.name, 'm3');
   const names = plan.steps.flatMap((step) => (step.kind === 'defragment' ? step.member.name : []));
   assert.deepEqual(names, ['m2', 'm3', 'm1']);

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { DatedTarget } from '../../../../source/actions/plans/compact-target.js';
-import { canRun, type MaintenancePlan, type PlanResult } from '../../../../source/actions/plans/plan.js';
+import {
+  canRun,
+  findStep,
+  type MaintenancePlan,
+  type PlanResult,
+} from '../../../../source/actions/plans/plan.js';
 import { planReclaim } from '../../../../source/actions/plans/reclaim-plan.js';
 import { runPlan } from '../../../../source/actions/plans/run.js';
 import type { SnapshotChoice } from '../../../../source/actions/plans/snapshot-first.js';
@@ -179,8 +184,7 @@ test('the plan warns when current values take most of the quota, and keeps its s
 test('a short history is cut to a tenth if it takes much space, unless the operator says what to keep', () => {
   const keptBy = (status: Partial<MemberStatus>, more: Case) => {
     const planned = plan(three(status), { oldest: newest - 2_000, ...more });
-    const step =
-      planned.kind === 'plan' ? planned.plan.steps.find((each) => each.kind === 'compact') : undefined;
+    const step = planned.kind === 'plan' ? findStep(planned.plan, 'compact') : undefined;
     return step && newest - step.revision;
   };
   assert.equal(keptBy(full, { liveBytes: 1e9 }), 200);

@@ -331,7 +331,12 @@ test('read-only ports refuse every kind of step but a snapshot, before any reque
   for (const kind of Object.keys(kinds)) {
     const steps = [{ kind: 'save-snapshot' }, { kind }] as PlanStep[];
     const ports = fakePorts({ probes: [three(1)] });
-    const plan = { ...defragmentPlan(three(1)), action: 'snapshot', steps } as const;
+    const plan = {
+      ...defragmentPlan(three(1)),
+      action: 'snapshot',
+      steps,
+      planAgain: () => assert.fail(),
+    } as const;
     const result = await runPlan(plan, { ...ports, isReadOnly: true }, never, ignore);
     assert.match(result.message, /read-only.*:write/u, kind);
     assert.deepEqual([result.outcome, result.steps, ports.calls], ['failed', [], []], kind);

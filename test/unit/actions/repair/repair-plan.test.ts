@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { hostname } from 'node:os';
 import { test } from 'node:test';
-import type { MaintenancePlan, PlanResult } from '../../../../source/actions/plans/plan.js';
+import type { PlanDraft, PlanResult } from '../../../../source/actions/plans/plan.js';
 import { failCheck, passCheck } from '../../../../source/actions/plans/plan-checks.js';
 import { clusterLockName } from '../../../../source/actions/repair/cluster-lock.js';
 import type { Journal } from '../../../../source/actions/repair/journal.js';
@@ -34,7 +34,7 @@ const start: RemedyStep = { text: 'Start', command: hostCommand('start'), etcd: 
 const reclaim: RemedyStep = { text: 'Reclaim', command: onExamined('reclaim') };
 const restore = journalOf([stop, rescue, start]);
 
-const previewOf = (change: Partial<MaintenancePlan>, step = rescue) => ({
+const previewOf = (change: Partial<PlanDraft>, step = rescue) => ({
   step,
   planned: { kind: 'plan', plan: { checks: [], happens: [], steps: [], ...change } } as PlanResult,
 });
@@ -51,7 +51,7 @@ const plan = (
     [],
     ports as RepairPorts,
   );
-const listResults = ({ checks }: MaintenancePlan) => checks.map(({ result }) => result);
+const listResults = ({ checks }: PlanDraft) => checks.map(({ result }) => result);
 
 test('a salvage that lacks writes fails the plan unless the operator has chosen it', () => {
   const salvage = { sections: [], json: null, keysAtRisk: 0 };
@@ -100,7 +100,7 @@ test('the journal learns the place of the old data from the preview, and keeps i
   const steps = [
     { kind: 'test-write', members: [] },
     { kind: 'replace-data', kept },
-  ] as unknown as MaintenancePlan['steps'];
+  ] as unknown as PlanDraft['steps'];
   const journal = addKeptData(restore, previewOf({ steps }));
   assert.equal(journal.keptData, kept);
   assert.equal(addKeptData(journal, undefined).keptData, kept);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { findStep } from '../../../../source/actions/plans/plan.js';
 import { prepareRescue } from '../../../../source/actions/rescue/prepare-rescue.js';
 import { startRun } from '../../../../source/base/current-run.js';
 import { renderPlain } from '../../../../source/messages/render.js';
@@ -28,7 +29,7 @@ test('a restore serves a raised revision, and the next restore goes above that',
   const planStep = async (bumpRevision?: number) => {
     const planned = await prepareRescue({ ...request, bumpRevision }, ports);
     assert.ok(planned.kind === 'plan', renderPlain(planned.kind === 'plan' ? '' : planned.reason));
-    return planned.plan.steps.find((step) => step.kind === 'replace-data') ?? assert.fail();
+    return findStep(planned.plan, 'replace-data') ?? assert.fail();
   };
   await mkdir(request.dataDirectory);
   await startRun({ environment: ports.environment, program: bundle }, async () => {

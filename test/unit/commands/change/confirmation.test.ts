@@ -2,7 +2,12 @@ import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
 import type { TestContext } from 'node:test';
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
-import { type MaintenancePlan, type PlanResult, refusePlan } from '../../../../source/actions/plans/plan.js';
+import {
+  type MaintenancePlan,
+  type PlanDraft,
+  type PlanResult,
+  refusePlan,
+} from '../../../../source/actions/plans/plan.js';
 import { cautionCheck, doubtCheck, unreadCheck } from '../../../../source/actions/plans/plan-checks.js';
 import type { RepairScreen } from '../../../../source/actions/repair/screen.js';
 import { confirmPlan } from '../../../../source/commands/change/confirmation.js';
@@ -32,11 +37,12 @@ const createScreen = (name: string): RepairScreen => ({
 });
 
 interface Wait {
-  /** Makes the second plan from the first. `null` for a plan that cannot be made again. */
-  readonly planAgain?: ((plan: MaintenancePlan) => PlanResult) | null;
+  /** Makes the second plan from the first. */
+  readonly planAgain?: (plan: PlanDraft) => PlanResult<PlanDraft>;
   /** True if the run waits for a lock after its confirmation. */
   readonly hasLock?: boolean;
-  readonly changesHost?: boolean;
+  /** The age of the plan's checks. */
+  readonly ageMs?: number;
 }
 
 /** Returns `ran` if the step of a plan for m1 has run, and otherwise the error. */
@@ -44,11 +50,11 @@ async function runWith(
   t: TestContext,
   doubts: number,
   { typed, onScreen, ...flags }: Answer,
-  { planAgain = (plan) => ({ kind: 'plan', plan }), hasLock = false, changesHost = true }: Wait = {},
+  { planAgain = (plan) => ({ kind: 'plan', plan }), hasLock = false, ageMs = 0 }: Wait = {},
 ): Promise<string> {
   const { client, environment: env, signal } = createPorts(await emptyFolder(t));
   const perform = t.mock.fn(async () => ({ outcome: 'done', message: 'done' }) as const);
-  const plan: MaintenancePlan = {
+  const plan: PlanDraft = {
     action: 'rescue',
     title: 'Rescue m1',
     happens: [],
@@ -61,13 +67,14 @@ async function runWith(
     confirmation: 'm1',
     clusterId: 0n,
     evidence: undefined,
-    steps: [{ ...dataStep, perform, effects: [{ kind: changesHost ? 'changes-host' : 'ends-pod' }] }],
+    checkedAtMs: Date.now() - ageMs,
+    steps: [{ ...dataStep, perform }],
   };
   const stdin = Object.assign(new PassThrough(), { isTTY: typed !== undefined });
   stdin.write(`${typed ?? 'm1'}\n`);
   const error = await confirmAndRunPlan(
     client,
-    { kind: 'plan', plan, ...(planAgain && { planAgain: async () => planAgain(plan) }) },
+    { kind: 'plan', plan: { ...plan, planAgain: async () => planAgain(plan) } },
     { commandFlags: noCommandFlags },
     {
       operands: [],
@@ -83,7 +90,7 @@ async function runWith(
         ...(onScreen !== undefined && { screen: createScreen(onScreen) }),
       },
     },
-    { waitForTurn: async () => hasLock, end: async () => 0 },
+    { waitForTurn: hasLock ? async () => {} : undefined, end: async () => 0 },
   ).then(String, String);
   return perform.mock.callCount() > 0 ? 'ran' : error;
 }
@@ -143,10 +150,11 @@ test('a plan with host steps is made again after a prompt or a lock, and does no
   assert.match(await runWith(t, 0, { typed: 'm1' }, { planAgain }), refused);
   assert.match(await runWith(t, 0, { onScreen: 'm1' }, { planAgain }), refused);
   assert.match(await runWith(t, 0, { yes: true }, { planAgain, hasLock: true }), refused);
+  assert.match(await runWith(t, 0, { yes: true }, { planAgain, ageMs: 60_000 }), refused);
   assert.equal(await runWith(t, 0, { yes: true }, { planAgain }), 'ran');
 });
 
-test('nothing runs if the second plan fails, or cannot be made for host steps', async (t) => {
+test('nothing runs if the second plan fails', async (t) => {
   const failWith = (error: Error) => ({
     planAgain: () => {
       throw error;
@@ -158,8 +166,6 @@ test('nothing runs if the second plan fails, or cannot be made for host steps', 
     /nothing was done.*no leader/u,
   );
   assert.match(await runWith(t, 0, typed, failWith(new TypeError('a bug'))), /^TypeError/u);
-  assert.match(await runWith(t, 0, typed, { planAgain: null }), /^InvariantError/u);
-  assert.equal(await runWith(t, 0, typed, { planAgain: null, changesHost: false }), 'ran');
 });
 
 test('incomplete evidence in the second plan stops only a run that nobody has confirmed by name', async (t) => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { planWrite, type WriteFacts, type WriteRequest } from '../../../../source/actions/edit/write-plan.js';
-import type { MaintenancePlan } from '../../../../source/actions/plans/plan.js';
+import type { ClusterPlan, MaintenancePlan } from '../../../../source/actions/plans/plan.js';
 import { cautionCheck, failCheck, passCheck } from '../../../../source/actions/plans/plan-checks.js';
 import { createConfirmation } from '../../../../source/inspector/actions/dialog.js';
 import { initialActions } from '../../../../source/inspector/actions/state.js';
@@ -18,13 +18,13 @@ const key = Buffer.from('/config/limit');
 const stored = KeyValue.create({ key, value: Buffer.from('100'), modRevision: 7, version: 1 });
 const leased = { current: { ...stored, lease: 9n } };
 
-function planOf(request: Partial<WriteRequest> = {}, facts: Partial<WriteFacts> = {}): MaintenancePlan {
+function planOf(request: Partial<WriteRequest> = {}, facts: Partial<WriteFacts> = {}): ClusterPlan {
   const write = { key, value: Buffer.from('200'), expected: undefined, bypasses: false };
   const planned = planWrite(
     { ...write, change: 'put', lease: 'keep', ...request },
     { evidence: clusterOf(membersOf(3)), current: stored, revision: 8, contextName: 'yak', ...facts },
   );
-  assert.ok(planned.kind === 'plan');
+  assert.ok(planned.kind === 'plan' && planned.plan.planAgain === undefined);
   return planned.plan;
 }
 

@@ -1,9 +1,6 @@
-import type { MaintenancePlan, PlanCheck } from '../../../../source/actions/plans/plan.js';
+import type { HostPlan, PlanCheck } from '../../../../source/actions/plans/plan.js';
 
-export function createPlan(
-  checks: readonly PlanCheck[],
-  perform: (text: string) => Promise<void>,
-): MaintenancePlan {
+export function createPlan(checks: readonly PlanCheck[], perform: (text: string) => Promise<void>): HostPlan {
   return {
     action: 'repair',
     title: 'Put the manifest back',
@@ -15,6 +12,7 @@ export function createPlan(
     confirmation: 'm1',
     clusterId: 0n,
     evidence: undefined,
+    planAgain: async () => ({ kind: 'plan', plan: createPlan(checks, perform) }),
     steps: ['Stop etcd', 'Start etcd'].map((text) => ({
       kind: 'host-command',
       effects: [{ kind: 'changes-host' }],

@@ -74,7 +74,7 @@ async function openRepair(
     const planAgain = async () => replanned ?? ({ kind: 'plan', plan } as const);
     return confirmAndRunPlan(
       client,
-      { kind: 'plan', plan, planAgain },
+      { kind: 'plan', plan: { ...plan, planAgain } },
       { commandFlags: noCommandFlags },
       invocation,
       {

@@ -145,7 +145,7 @@ test('a run tells its steps; escape stops it once, and the dialog stays until it
     ['over', 'working', 'waiting', 'waiting'],
   );
   const { state: stopping, effects } = after([leave, leave], state);
-  assert.deepEqual(effects, [{ type: 'stop-run', plan }]);
+  assert.deepEqual(effects, [{ type: 'stop-run' }]);
   assert.ok(stopping.dialog?.kind === 'running' && stopping.dialog.isStopping);
   const ended = reduceActions(stopping, { type: 'run-ended', result: runDone });
   assert.equal(ended.state.dialog?.kind, 'ended');

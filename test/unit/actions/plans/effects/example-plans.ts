@@ -10,6 +10,7 @@ import { noWrites, type WriteVolume } from '../../../../../source/actions/plans/
 import type {
   MaintenancePlan,
   PlanCheck,
+  PlanDraft,
   PlanMember,
   PlanStep,
 } from '../../../../../source/actions/plans/plan.js';
@@ -71,10 +72,7 @@ export function portsOf({
   };
 }
 
-export const planOf = (
-  steps: readonly PlanStep[],
-  change: Partial<MaintenancePlan> = {},
-): MaintenancePlan => ({
+export const planOf = (steps: readonly PlanStep[], change: Partial<PlanDraft> = {}): MaintenancePlan => ({
   action: 'txn',
   title: 'Change the cluster',
   happens: [],
@@ -85,6 +83,7 @@ export const planOf = (
   clusterId,
   evidence: healthy,
   steps,
+  planAgain: async () => ({ kind: 'plan', plan: planOf(steps, change) }),
   ...change,
 });
 
@@ -106,7 +105,7 @@ export function checkAsStep(step: PlanStep, scene: Scene = {}): Promise<readonly
 export const stepWith = (...effects: Effects): PlanStep => ({
   kind: 'request',
   action: 'txn',
-  effects,
+  effects: effects as Effects<never>,
   perform: () => assert.fail('A check must not perform the step.'),
 });
 
