@@ -1,15 +1,18 @@
-import { distributionOf } from '../../etcd/distributions/registry.js';
+import { distributionOf, supervisorOf } from '../../etcd/distributions/registry.js';
 import { linkIds } from '../../triage/chain/links.js';
 import { offersRevert } from '../../triage/changes/finding-text.js';
 import { isDefragmenting } from '../../triage/etcd/defragmentation.js';
+import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import { findHostEtcd } from '../../triage/etcd/host.js';
 import { findValue } from '../../triage/etcd/probe-result.js';
+import { needsStop } from '../../triage/etcd/stop-first.js';
 import type { Finding } from '../../triage/finding.js';
 import { type Examined, findKubernetes } from '../../triage/observations.js';
 import { isProblem, sortWorstFirst } from '../../triage/severity.js';
 import { formatChoices, hasChoice } from './choices.js';
 import { remedyFinders } from './find-remedy.js';
 import { adviseOnContainer } from './remedies/container.js';
-import type { Refusal, Remedy, RemedyContext, RepairContext } from './remedy.js';
+import type { Refusal, Remedy, RemedyContext, RemedyStep, RepairContext } from './remedy.js';
 import { replacesData } from './resume.js';
 
 export interface ChosenRemedy {
@@ -68,7 +71,8 @@ export async function chooseRemedy(context: RemedyContext, finders = remedyFinde
     for (const find of finders) {
       const proposal = await find(finding, context);
       if (proposal !== undefined && !(hasChoice(choices) && ignoresChoice(proposal))) {
-        return { finding, proposal };
+        const mustStop = finding !== undefined && needsStop(finding, context.etcd);
+        return { finding, proposal: mustStop ? stopFirst(proposal, context.etcd) : proposal };
       }
     }
   }
@@ -77,6 +81,31 @@ export async function chooseRemedy(context: RemedyContext, finders = remedyFinde
     proposal: explainNoRepair(context) === undefined ? adviseOnContainer(context) : undefined,
   };
 }
+
+/** Keeps the supervisor from starting etcd after a correction of the host, such as its clock. */
+function stopFirst(proposal: Remedy | Refusal, evidence: ClusterEvidence): Remedy | Refusal {
+  if ('reason' in proposal) {
+    const commands = proposal.options.flatMap((option) => option.commands);
+    // Without options, the finding keeps its own steps, which begin with the stop.
+    return commands.every(({ program }) => program === 'etcdscope') ? proposal : { ...proposal, options: [] };
+  }
+  const { isRepairable, stop } = supervisorOf(findHostEtcd(evidence));
+  if (!isRepairable || proposal.steps.some(controlsEtcd)) {
+    return proposal;
+  }
+  return {
+    ...proposal,
+    steps: [...stop(), ...proposal.steps],
+    cautions: [
+      ...(proposal.cautions ?? []),
+      'etcd has another fault, so it stays stopped: run triage afterwards',
+    ],
+  };
+}
+
+/** The plan checks the data of each start that a step declares. */
+const controlsEtcd = ({ etcd, effects = [] }: RemedyStep): boolean =>
+  etcd !== undefined || effects.some(({ kind }) => kind === 'starts-on-data');
 
 /** If the operator has asked for other data, the success of a remedy that replaces no data would look like a restore. */
 const ignoresChoice = (proposal: Remedy | Refusal): boolean =>

@@ -8,6 +8,7 @@ import { joinTexts, listParts, message } from '../../messages/message.js';
 import { hostCommand, onThisHost, repairCommand, type TypedCommand } from '../../messages/typed-command.js';
 import { findDownMember } from '../etcd/down-member.js';
 import { findServingOnHost } from '../etcd/host.js';
+import { needsStop, restoreStop } from '../etcd/stop-first.js';
 import { chainFacts, citeFile, type Fact, type Facts, formatFact, listFacts, nameOwnLog } from '../facts.js';
 import {
   type Advice,
@@ -46,9 +47,14 @@ const locate = (change: Change): string => formatFact(cite(change));
 export function addChange(finding: Finding, change: Change, context: Context): Finding {
   switch (change.kind) {
     case 'manifest':
-      return explainByManifest(finding, change, context);
+      // A correction in place would let etcd start. A revert is safe, because `repair` checks the data first.
+      return explainByManifest(
+        finding,
+        needsStop(finding, context.etcd) ? { ...change, correction: undefined } : change,
+        context,
+      );
     case 'file':
-      return explainByFile(finding, change, context);
+      return restoreStop(explainByFile(finding, change, context), context.etcd);
     case 'unloaded':
       return explainByUnloaded(finding, change, context);
   }
@@ -163,7 +169,9 @@ function explainByManifest(finding: Finding, change: ManifestChange, context: Co
       [repairCommand],
     ) ?? {
       ...blamed,
-      next: describeRevert(change),
+      next: needsStop(finding, context.etcd)
+        ? 'let repair take the edit out, because it checks the data before etcd starts'
+        : describeRevert(change),
       commands: [repairCommand],
     }
   );
@@ -229,7 +237,9 @@ function offerRevert(finding: Finding, change: ManifestChange, context: Context,
   if (verdict === 'upgraded' || verdict === 'outranked') {
     return verdict === 'upgraded' ? keepSteps(correlated, change, context) : correlated;
   }
-  const note = message`if the edit is the cause, take it out with: ${revertCommand}`;
+  // `repair` cannot revert a manifest that the steps have parked.
+  const instead = needsStop(finding, context.etcd) ? 'skip all these steps, and ' : '';
+  const note = message`if the edit is the cause, ${instead}take it out with: ${revertCommand}`;
   const second = message`or, if the edit was a mistake, take it out with: ${revertCommand}`;
   return (
     (change.part === context.part ? putCorrectionFirst(correlated, change, second, []) : undefined) ?? {

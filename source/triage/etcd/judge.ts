@@ -46,6 +46,7 @@ import { versionsRule } from './rules/versions.js';
 import { explainSymptoms } from './slowness/explain-symptoms.js';
 import { omitOtherSides } from './split-brain.js';
 import { sqlStoreRules } from './sql-store/judge.js';
+import { stopMemberFirst } from './stop-first.js';
 
 const links = [hostLink, memberLink, peersLink, membershipLink, consensusLink];
 
@@ -116,9 +117,10 @@ export function judgeCluster(evidence: ClusterEvidence): readonly Finding<EtcdRu
     ...risks.flatMap((rule) => runRule<ClusterEvidence, EtcdRule>(rule, ofRaft)),
   ].map((finding) => adviseClockFirst(downgradeJoinWarning(evidence, finding), clock));
   const findings = found.toSorted((a, b) => rankFinding(a, found) - rankFinding(b, found));
-  return putMountFirst(
+  const ordered = putMountFirst(
     sortWorstFirst(explainSymptoms(ofRaft, hasResponse ? findings : findings.map(shortenUnknown))),
-  ).map((finding) =>
+  );
+  return stopMemberFirst(ordered, ofRaft).map((finding) =>
     placeAdvice(adviseForPods(addSuspects(finding, evidence), ofRaft), findHostEtcd(evidence)?.settingPlace),
   );
 }

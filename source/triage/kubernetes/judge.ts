@@ -1,6 +1,7 @@
 import { type Chain, findFaults, judgeLink } from '../chain/chain.js';
 import { rankLink } from '../chain/links.js';
 import { adviseClockFirst, findClockProblem } from '../clock.js';
+import { stopMemberFirst } from '../etcd/stop-first.js';
 import { type CodeOf, type Finding, runRule } from '../finding.js';
 import {
   essentialRules,
@@ -81,9 +82,8 @@ export function judgeKubernetes(evidence: KubernetesEvidence): readonly Kubernet
     })
     .toSorted((a, b) => a.rank - b.rank || a.place - b.place)
     .map(({ finding }) => addKubectlTarget(addSuspects(finding, evidence), evidence));
-  return sortWorstFirst(
-    findings.filter(({ rule }) => evidence.unread === undefined || hostRules.includes(rule)),
-  );
+  const judged = findings.filter(({ rule }) => evidence.unread === undefined || hostRules.includes(rule));
+  return stopMemberFirst(sortWorstFirst(judged), evidence.etcd, true);
 }
 
 export const buildKubernetesChain = (evidence: KubernetesEvidence, findings: readonly Finding[]): Chain =>

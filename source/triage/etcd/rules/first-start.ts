@@ -23,26 +23,30 @@ export const canJoinByStart = ({ past, etcd, isRunning, manifestProof }: DownMem
 
 /**
  * Returns the start commands in a sentence with their condition, which only the operator can check. Undefined unless the
- * settings or the log suggest a first start. The kubelet needs no command, because it keeps starting etcd.
+ * settings or the log suggest a first start. The kubelet needs no command while it has the manifest.
  */
 export function describeConditionalStart(
   evidence: ClusterEvidence,
-  { past, etcd, isRunning }: DownMember,
+  { past, etcd, isRunning, manifestProof }: DownMember,
 ): Text | undefined {
-  const isAttempted =
-    isSetToJoin(etcd) ||
-    (evidence.start?.lastRun?.fatal !== undefined && findAddition(evidence) === undefined);
+  const isParked = etcd.parkedManifest !== undefined;
+  // The kubelet deletes the log of a pod whose manifest is parked.
+  const hasFailed = isParked || evidence.start?.lastRun?.fatal !== undefined;
+  const isAttempted = isSetToJoin(etcd) || (hasFailed && findAddition(evidence) === undefined);
+  const commands =
+    isParked || supervisorOf(etcd).manifest === undefined ? listStartCommands(etcd, 'down') : [];
   const mayBeNew = past === 'never-started' || (past === 'unknown' && isAttempted);
   if (
     !mayBeNew ||
     isRunning ||
     etcd.forceNewClusterIn !== undefined ||
-    supervisorOf(etcd).etcdUnit === undefined
+    commands.length === 0 ||
+    !mayAdviseMove(manifestProof)
   ) {
     return undefined;
   }
   const condition = isSetToJoin(etcd)
     ? 'this member was added and has not run since'
     : 'this cluster is new and has never had data';
-  return message`only if ${condition}, start the member: ${joinTexts(listStartCommands(etcd, 'down'), '; ')}`;
+  return message`only if ${condition}, start the member: ${joinTexts(commands, '; ')}`;
 }

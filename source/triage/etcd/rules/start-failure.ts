@@ -64,6 +64,7 @@ import { findCauseLink } from '../start/cause-link.js';
 import { checkAgainstCluster } from '../start/cluster-facts.js';
 import { describeLog } from '../start/last-lines.js';
 import { listStartDoubts } from '../start-doubt.js';
+import { afterStop, findMemberToStop } from '../stop-first.js';
 import { suggestRecover } from './advised-commands.js';
 import {
   describeImpact,
@@ -118,18 +119,16 @@ function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>
   if (causes.length === 0) {
     return [reportObservations(evidence, down, start)];
   }
+  // `stopMemberFirst` puts the stop before these steps.
+  const toStop = causes.some((cause) => 'next' in cause) ? findMemberToStop(evidence) : undefined;
+  const corrected = toStop === undefined ? down : afterStop(toStop);
   return causes.map((cause, index): Verdict<CauseId> => {
     const isLast = index === causes.length - 1;
-    // etcd must be stopped first. Otherwise the correction would let it start on damaged files, or a mount would hide
-    // the files of a running etcd.
-    const stop =
-      (index === 0 && !isLast && 'next' in cause && isDamaged(down)) || isUnmounted(cause)
-        ? { next: 'stop etcd', commands: listStopCommands(down.etcd) }
-        : undefined;
-    const doubts = index === 0 && !causes.some(isUnmounted) ? listStartDoubts(evidence, down) : [];
-    const correction = 'next' in cause ? cause : undefined;
-    const remedy = isLast ? suggestRemedy(evidence, down) : undefined;
-    const { next, commands } = joinAdvice(doubts, stop, correction, remedy);
+    const doubts = index === 0 && !causes.some(isUnmounted) ? listStartDoubts(evidence, corrected) : [];
+    const own = 'next' in cause ? cause : undefined;
+    const correction = toStop && startsSupervisor(cause, down) ? describeStart(evidence, corrected) : own;
+    const remedy = isLast ? suggestRemedy(evidence, corrected) : undefined;
+    const { next, commands } = joinAdvice(doubts, correction, remedy);
     const steps = addNote(next, remedy?.note ?? '');
     return {
       ...describeCause(cause.id, name),
@@ -175,6 +174,10 @@ function addListedUrls(evidence: ClusterEvidence, cause: StartCause): Facts {
 
 const describeCause = (id: CauseId, subject: string) =>
   ({ severity: 'critical', subject, code: id, cause: id }) as const;
+
+/** RKE2's unit runs both the kubelet and etcd, so the start of that unit is the start of the member. */
+const startsSupervisor = (cause: StartCause, { etcd }: DownMember): boolean =>
+  cause.id === 'kubelet-down' && 'steps' in cause && supervisorOf(etcd).stopsApiServer === true;
 
 const isUnmounted = ({ id }: StartCause): boolean => id === 'unmounted-directory';
 
@@ -385,7 +388,8 @@ function suggestRemedy(
   const isOfKubelet = down.causes.some(
     ({ id }) => hasCauseTrait(id, 'about-kubelet') || hasCauseTrait(id, 'about-runtime'),
   );
-  if (isOfKubelet && (down.isRunning || distributionOf(down.etcd.installation).isManaged)) {
+  const isStartedByKubelet = down.isRunning || distributionOf(down.etcd.installation).isManaged;
+  if (isOfKubelet && isStartedByKubelet && findMemberToStop(evidence) === undefined) {
     return { next: `restart the kubelet, which starts ${nameOf(down)}` };
   }
   if (down.etcd.parkedManifest === undefined && down.causes.every(includesStart)) {

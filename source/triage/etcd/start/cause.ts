@@ -109,6 +109,8 @@ export type StartCause = {
       readonly isOutOfConnections?: true;
       /** Set if etcd finds existing data after the correction, although its present directory has none. */
       readonly leadsToData?: true;
+      /** Moves the other manifests of etcd's pod out of the kubelet's directory. */
+      readonly copyMoves?: readonly TypedCommand[];
       /** Set for an ignored key. It is a cause only if a failure follows from the flag that it leaves unset. */
       readonly remark?: { readonly unsetFlag: string | undefined; readonly key?: string };
     }

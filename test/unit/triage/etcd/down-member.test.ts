@@ -168,10 +168,9 @@ test('whatever this host shows, a member gets one remedy, and none that the quor
       assert.ok(!isRejoined, about);
     }
     if (causes.includes(wrongOwner)) {
-      const isStoppedFirst =
-        causes.includes(staleDatabase) &&
-        host !== 'parked' &&
-        findings.some(({ cause }) => cause === 'stale-database');
+      const isStoppedFirst = /^(?:systemctl stop etcd|mv \S+ \S+\.stopped)$/u.test(lines[0] ?? '');
+      const isDamaged = findings.some(({ cause }) => cause === 'stale-database');
+      assert.ok(isStoppedFirst || !isDamaged || host === 'parked', about);
       assert.equal(lines[Number(isStoppedFirst)], 'chown -R etcd: /var/lib/etcd', about);
       assert.equal(triageExitCode(evidence, findings), 2, about);
     }

@@ -99,7 +99,7 @@ export const podMessages = {
     requires: [],
     title: 'the kubelet rejects its manifest',
     concerns: 'configuration',
-    next: 'correct the manifest. The kubelet reads it again by itself',
+    next: 'correct the manifest',
   },
   'image-missing': {
     texts: ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName'],

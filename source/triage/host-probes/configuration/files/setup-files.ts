@@ -107,6 +107,9 @@ function findCopies(own: Manifest, files: readonly Manifest[]): Correction | und
     ['data-dir', 'wal-dir'].map((flag) => findFlagPath(findProgram(file, 'etcd'), flag)).join();
   // Without the copy, etcd would start on other data.
   const hasSameData = files.every((file) => !copies.includes(file.path) || listData(file) === listData(own));
+  const copyMoves = copies.map((path) =>
+    hostCommand('mv', '--backup=numbered', path, `${parking.directory}/${baseName(path)}.copy`),
+  );
   return copies.length === 0
     ? undefined
     : configurationCause('duplicate-manifest', {
@@ -116,12 +119,8 @@ function findCopies(own: Manifest, files: readonly Manifest[]): Correction | und
           'the kubelet reads every name that does not begin with a dot',
         ],
         next: 'move all but the correct manifest out of that directory',
-        ...(baseName(own.path) === 'etcd.yaml' &&
-          hasSameData && {
-            commands: copies.map((path) =>
-              hostCommand('mv', '--backup=numbered', path, `${parking.directory}/${baseName(path)}.copy`),
-            ),
-          }),
+        copyMoves,
+        ...(baseName(own.path) === 'etcd.yaml' && hasSameData && { commands: copyMoves }),
       });
 }
 
