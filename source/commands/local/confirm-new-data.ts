@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { safeText } from '../../base/text/safe-text.js';
 import type { CommandIo } from '../shared/command.js';
 import { linesText, write } from '../shared/output/write.js';
 
@@ -15,7 +14,7 @@ export function createConfirm(io: CommandIo): ((text: string) => Promise<void>) 
 }
 
 async function confirm(text: string, io: CommandIo): Promise<void> {
-  const lines = [...text.split('\n').map(safeText), 'Without an answer, the member starts in a minute.'];
+  const lines = [text, 'Without an answer, the member starts in a minute.'];
   await write(io.stderr, linesText(lines));
   // Loaded only here, because few starts ask.
   const { requireYes } = await import('../shared/ask-line.js');

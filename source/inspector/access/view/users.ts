@@ -48,13 +48,13 @@ export function accountRow(row: AccountRow | undefined): Row {
     case undefined:
       return [];
     case 'user':
-      return [span('user ', 'dim'), span(safeText(row.user.name), 'plain', true)];
+      return [span('user ', 'dim'), span(row.user.name, 'plain', true)];
     case 'role-of-user':
-      return [span('  has role ', 'dim'), span(safeText(row.name))];
+      return [span('  has role ', 'dim'), span(row.name)];
     case 'role':
       return [
         span('role ', 'dim'),
-        span(safeText(row.role.name), 'plain', true),
+        span(row.role.name, 'plain', true),
         span(row.role.grants.length === 0 ? `  ${describePermissions(row.role).join()}` : '', 'dim'),
       ];
     case 'permission':

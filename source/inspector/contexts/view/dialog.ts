@@ -97,7 +97,7 @@ export function contextsDialog(state: ContextsState, size: PaneSize): ContextsDi
 const noCertificateText =
   'A URL is opened without certificates. To use certificates, save a context: see etcdscope context save --help';
 
-const titleOf = ({ name }: ClusterChoice): Row => [span('Cluster '), span(safeText(name), 'plain', true)];
+const titleOf = ({ name }: ClusterChoice): Row => [span('Cluster '), span(name, 'plain', true)];
 
 const detailRows = ({ detail }: ClusterChoice, columns: number): readonly Row[] =>
   paragraph(safeText(detail), columns, 'dim');
@@ -170,7 +170,7 @@ function permissionView(
   const text =
     'This allows changes until you quit, log in or switch clusters. Each change still shows its plan, and asks for your confirmation.';
   return {
-    title: [span('Allow changes to '), span(safeText(name), 'plain', true)],
+    title: [span('Allow changes to '), span(name, 'plain', true)],
     tone: 'warning',
     lines: [
       ...paragraph(safeText(endpoints.join(', ')), columns, 'dim'),

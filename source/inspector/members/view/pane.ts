@@ -116,7 +116,7 @@ function describePeriod(member: MemberEvidence | undefined): string {
 function fileLines({ members }: ShownFile, events: readonly Row[]): readonly PaneLine[] {
   const names = members.map(({ name, peerUrls }) => [
     span(`  ${safeText(name === '' ? unknownText : name)}  `),
-    span(safeText(peerUrls.join(', ')), 'dim'),
+    span(peerUrls.join(', '), 'dim'),
   ]);
   const text =
     members.length === 0 ? 'A file has no members to query.' : 'The cluster of this file had these members:';

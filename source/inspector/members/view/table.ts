@@ -8,7 +8,6 @@ import {
 } from '../../../base/text/quantities.js';
 import type { Span } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
-import { safeText } from '../../../base/text/safe-text.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
 import type { MemberMetrics, Timing } from '../../../etcd/metrics/member-metrics.js';
 import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../../../triage/etcd/evidence.js';
@@ -256,7 +255,7 @@ function lagText(entries: number): string {
 }
 
 function versionCell(status: MemberStatus | undefined): Span {
-  return status === undefined ? nothing : span(safeText(status.version));
+  return status === undefined ? nothing : span(status.version);
 }
 
 function latencyCell(status: MemberStatus | undefined): Span {

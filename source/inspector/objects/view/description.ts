@@ -26,7 +26,7 @@ export function partRows({ title, rows }: Description['parts'][number], columns:
       ? [...wrap(label, columns - indent).map((line) => [head, span(line, 'dim')]), first, ...more]
       : [[head, span(fit(label, textAt - indent), 'dim'), ...first.slice(1)], ...more];
   });
-  return title === '' ? lines : [[], [span(safeText(title), 'plain', true)], ...lines];
+  return title === '' ? lines : [[], [span(title, 'plain', true)], ...lines];
 }
 
 /**

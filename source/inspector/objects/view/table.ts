@@ -69,7 +69,7 @@ export function objectRow(open: OpenTable, layout: ColumnChoice, row: ObjectRow,
   const shown = layout.columns.map((column) =>
     drawCell(open, column, current, layout.isNameJoined, ageMs < loudMs),
   );
-  const problem = row.problem === undefined ? [] : [gap, span(safeText(row.problem), 'warning')];
+  const problem = row.problem === undefined ? [] : [gap, span(row.problem, 'warning')];
   return [
     sign,
     ...joinCells(row.problem === undefined ? shown : shown.slice(0, nameEnd(layout))),
