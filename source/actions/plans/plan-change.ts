@@ -54,9 +54,18 @@ function judgePlanned(confirmed: HostPlan, planned: PlanResult<PlanDraft>): Rech
   if (change !== undefined) {
     return { kind: 'changed', change };
   }
-  const unordered = latest.steps.filter(isUnordered);
-  const steps = confirmed.steps.map((step) => (isUnordered(step) ? (unordered.shift() ?? step) : step));
+  const steps = adoptOrder(confirmed.steps, latest.steps, isUnordered);
   return { kind: 'holds', plan: { ...confirmed, steps }, latest };
+}
+
+/** Puts the movable steps of `latest`, in their order, into the places of the movable steps of `confirmed`. */
+export function adoptOrder<Step>(
+  confirmed: readonly Step[],
+  latest: readonly Step[],
+  isMovable: (step: Step) => boolean,
+): readonly Step[] {
+  const movable = latest.filter(isMovable);
+  return confirmed.map((step) => (isMovable(step) ? (movable.shift() ?? step) : step));
 }
 
 const isUnordered = (step: PlanStep): boolean => step.kind === 'host-command' && step.isUnordered === true;

@@ -19,11 +19,12 @@ import {
   type PlanDraft,
   type PlanResult,
 } from '../plans/plan.js';
+import { adoptOrder } from '../plans/plan-change.js';
 import { cautionCheck, failCheck, passCheck } from '../plans/plan-checks.js';
 import { formatChoices, hasChoice } from './choices.js';
 import { clusterLockName, needsClusterLock } from './cluster-lock.js';
 import type { Journal } from './journal.js';
-import type { RemedyContext, RemedyStep } from './remedy.js';
+import type { Remedy, RemedyContext, RemedyStep } from './remedy.js';
 import { replacesData } from './resume.js';
 import { describeCondition, type RepairPorts, runStep, type StepTask } from './run-step.js';
 import { findUndo, isRestart, predictProgress } from './undo.js';
@@ -275,6 +276,17 @@ function createStep(
   });
 }
 
+/** Members that are down are removed first, so the order of the removals changes when a member flaps. */
+const isRemoval = ({ command: { words } }: RemedyStep): boolean =>
+  words[0] === 'member' && words[1] === 'remove';
+
+/** The runner removes the members in the order of the newest plan, and the journal must record what runs. */
+export function adoptRemovals(journal: Journal, latest: Remedy): Journal {
+  const steps = adoptOrder(journal.remedy.steps, latest.steps, isRemoval);
+  const { removedMembers } = latest;
+  return { ...journal, remedy: { ...journal.remedy, steps, ...(removedMembers && { removedMembers }) } };
+}
+
 /** @param run returns a sentence about the result */
 export const toHostStep = (
   step: RemedyStep,
@@ -286,5 +298,6 @@ export const toHostStep = (
   text: capitalize(step.text),
   command: formatForRoot(step.command),
   signature,
+  isUnordered: isRemoval(step),
   perform: async (stop, onWait) => ({ outcome: 'done', message: await run({ stop, onWait }) }),
 });

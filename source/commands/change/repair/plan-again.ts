@@ -5,17 +5,21 @@ import { chooseAgain, explainRecovery } from '../../../actions/repair/choose-aga
 import { chooseRemedy } from '../../../actions/repair/choose-remedy.js';
 import { explainFileChange, hashFiles } from '../../../actions/repair/file-hashes.js';
 import { checkGaps } from '../../../actions/repair/gaps.js';
-import type { RepairContext } from '../../../actions/repair/remedy.js';
+import type { Remedy, RepairContext } from '../../../actions/repair/remedy.js';
 import type { Repair } from '../../../actions/repair/repair-plan.js';
 import { collectFailedReads } from '../../../host/failed-reads.js';
 import { examineUnfinished, planJournal } from './plan-journal.js';
 import type { RepairSession } from './session.js';
 
-/** Call this before the plan is shown, because it notes the state of the files that the steps change. */
+/**
+ * Call this before the plan is shown, because it notes the state of the files that the steps change.
+ * @param onRemedy gets the remedy of each new plan
+ */
 export async function preparePlanAgain(
   session: RepairSession,
   { journal, isResumed, steps }: Repair,
   before: RepairContext,
+  onRemedy: (remedy: Remedy) => void,
 ): Promise<HostPlan['planAgain']> {
   const hashes = await hashFiles(steps, before.host);
   return async () => {
@@ -40,6 +44,7 @@ export async function preparePlanAgain(
       return remedy;
     }
     const { plan } = await planJournal(session, { ...journal, remedy }, unfinished?.remaining, now, gaps);
+    onRemedy(remedy);
     return { kind: 'plan', plan };
   };
 }

@@ -10,6 +10,7 @@ import { lockRepairs } from '../../../actions/repair/host-lock.js';
 import { type Journal, readJournal, removeJournal } from '../../../actions/repair/journal.js';
 import { keepFiles, listFilesToKeep } from '../../../actions/repair/kept-files.js';
 import type { Choices, RemedyContext, RemedyStep, RepairContext } from '../../../actions/repair/remedy.js';
+import { adoptRemovals } from '../../../actions/repair/repair-plan.js';
 import { isNewClusterPending } from '../../../actions/repair/resume.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { isOnWorker } from '../../../etcd/connect/connection-error.js';
@@ -123,9 +124,12 @@ async function confirmAndRun(
   { client, target, diagnosis }: { client: EtcdClient; target: ConnectionTarget; diagnosis: RepairContext },
 ): Promise<number> {
   const { invocation } = session;
-  const { journal, isResumed, steps } = repair;
+  const { isResumed, steps } = repair;
+  let { journal } = repair;
   const { commandFlags } = target;
-  const planAgain = await preparePlanAgain(session, repair, diagnosis);
+  const planAgain = await preparePlanAgain(session, repair, diagnosis, (latest) => {
+    journal = adoptRemovals(repair.journal, latest);
+  });
   session.confirmedGaps = listOpenGaps(diagnosis);
   let releaseLock: (() => Promise<void>) | undefined;
   const takeLock = async () => {

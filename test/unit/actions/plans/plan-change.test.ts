@@ -8,12 +8,14 @@ import {
   failCheck,
   unreadCheck,
 } from '../../../../source/actions/plans/plan-checks.js';
+import { runPlan } from '../../../../source/actions/plans/run.js';
 import type { RemedyStep } from '../../../../source/actions/repair/remedy.js';
-import { planRepair } from '../../../../source/actions/repair/repair-plan.js';
+import { adoptRemovals, planRepair } from '../../../../source/actions/repair/repair-plan.js';
 import type { RepairPorts } from '../../../../source/actions/repair/run-step.js';
 import { renderPlain } from '../../../../source/messages/render.js';
 import { hostCommand, onExamined } from '../../../../source/messages/typed-command.js';
 import { diagnosisOf, healthy, journalOf } from '../../../support/repair/diagnoses.js';
+import { fakePorts } from './fake-ports.js';
 
 const stop: RemedyStep = { text: 'Stop', command: hostCommand('systemctl', 'stop', 'etcd'), etcd: 'stops' };
 const rescue: RemedyStep = { text: 'Rescue', command: onExamined('rescue') };
@@ -73,7 +75,9 @@ test('a plan does not run after a new failure, a new doubt or another step, and 
     [confirmed, planOf(steps, { title: 'Join m1' }), /Join m1/u],
     [confirmed, planOf([remove('2'), ...steps]), /now have the step “Remove m2”/u],
     [planOf([remove('2'), ...steps]), confirmed, /no longer have the step “Remove m2”/u],
-    [planOf([remove('2'), remove('3')]), planOf([remove('3'), remove('2')]), /order/u],
+    [planOf([remove('2'), remove('3')]), planOf([remove('2'), remove('4')]), /“Remove m4”/u],
+    [planOf([remove('2'), stop]), planOf([stop, remove('2')]), /order/u],
+    [planOf([stop, rescue]), planOf([rescue, stop]), /order/u],
     [confirmed, planOf(steps, {}, 'another backup'), /“Rescue”/u],
     [planOf([install('token: one')]), planOf([install('token: two')]), /^(?!.*token).*“Write the manifest”/u],
   ] as const) {
@@ -87,5 +91,41 @@ test('a difference that one probe has caused does not count, but a cluster that 
   assert.equal(
     await findChange(confirmed, { kind: 'needless', reason: 'it serves' }, confirmed),
     'it serves',
+  );
+});
+
+test('a rejoin is not held up by another member that joins meanwhile', async () => {
+  const joining = (voters: string) => planOf(steps, { action: 'rejoin', title: `Join m3 to ${voters}` });
+  assert.equal(await findChange(joining('m1'), joining('m1 and m2')), undefined);
+});
+
+test('the runner removes members in the order of the new plan, and the journal has that order', async () => {
+  const ran: string[] = [];
+  const ports = {
+    runCommand: async ({ text }: RemedyStep) => void ran.push(text),
+    record: async () => {},
+    nowMs: Date.now,
+  } as unknown as RepairPorts;
+  const planWith = (planned: readonly RemedyStep[]) => {
+    const repair = { journal: journalOf(planned), isResumed: false, steps: planned, preview: undefined };
+    return { ...planRepair(repair, diagnosisOf(healthy), [], ports), host: undefined };
+  };
+  const before = [remove('2'), remove('3'), rescue];
+  // The operator has not seen the restart, so it must not run.
+  const now = [remove('3'), remove('2'), rescue, start];
+  const planAgain = async () => ({ kind: 'plan', plan: planWith(now) }) as const;
+  const runPorts = fakePorts({ probes: [healthy] });
+  const result = await runPlan(
+    { ...planWith(before), planAgain },
+    runPorts,
+    new AbortController().signal,
+    () => {},
+  );
+  const expected = ['Remove m3', 'Remove m2', 'Rescue'];
+  assert.deepEqual([result.outcome, ran], ['done', expected]);
+  const { remedy } = adoptRemovals(journalOf(before), journalOf(now).remedy);
+  assert.deepEqual(
+    remedy.steps.map(({ text }) => text),
+    expected,
   );
 });
