@@ -148,7 +148,12 @@ export const clusterShapes: readonly Shape[] = [
         '`repair` has a remedy or a choice on this host',
       ],
       ['remedy.code', 'string', 'code of the finding that it is about'],
-      ['remedy.note', 'prose', 'what becomes of the unfinished repair', 'a repair of this host is unfinished'],
+      [
+        'remedy.note',
+        'prose',
+        'what becomes of the unfinished repair',
+        'a repair of this host is unfinished',
+      ],
       ['remedy.title', 'prose', 'name of the remedy', 'there is a remedy'],
       ['remedy.command', 'string', 'the `repair` command that runs it', 'there is a remedy'],
       ['remedy.steps', 'object[]', 'its steps, in their order', 'there is a remedy'],

@@ -18,9 +18,9 @@ import { explainGaps } from './gaps.js';
 import { type Journal, nameRepairDirectory, readJournal } from './journal.js';
 import { canDropJournal, type Judgement, judgeJournal, orderPlans } from './judge-journal.js';
 import { explainMissingInput } from './missing-input.js';
-import { needsChoices } from './resume.js';
 import type { Remedy, RemedyContext, RepairContext } from './remedy.js';
 import { describeDiagnosedHost } from './repair-plan.js';
+import { needsChoices } from './resume.js';
 
 /** This is enough for a host that is short of CPU. The limit keeps a hung disk from blocking the output of the findings. */
 const timeoutMs = 15_000;
@@ -71,7 +71,9 @@ async function adviseOnJournal(
   const needsFlags = formatChoices(journal.choices).length > 0 && needsChoices(journal, ofFlags.remaining);
   if (!needsFlags) {
     const judgement = await judgeJournal(journal, context, nowMs);
-    return (await advisePlan(judgement, finding, context, nowMs)) ?? adviseWithoutPlan(judgement, finding, context);
+    return (
+      (await advisePlan(judgement, finding, context, nowMs)) ?? adviseWithoutPlan(judgement, finding, context)
+    );
   }
   const mayRepeat = ofFlags.kind !== 'stale' && !ofFlags.losesLaterWrites;
   const advice = mayRepeat ? await advisePlan(ofFlags, finding, repeated, nowMs) : undefined;
@@ -80,7 +82,9 @@ async function adviseOnJournal(
   }
   // Without the flags, the journal is stale.
   const abandoned = { ...ofFlags, kind: 'stale', reason: explainAbandonment(ofFlags) } as const;
-  return (await advisePlan(abandoned, finding, context, nowMs)) ?? adviseWithoutPlan(abandoned, finding, context);
+  return (
+    (await advisePlan(abandoned, finding, context, nowMs)) ?? adviseWithoutPlan(abandoned, finding, context)
+  );
 }
 
 function explainAbandonment(judgement: Judgement): string {
@@ -145,7 +149,11 @@ function adviseWithoutPlan(
   const text = canDropJournal(context)
     ? 'Here: drop it. This changes neither etcd nor its data'
     : 'Here: see the problem that is left, and its steps';
-  return { finding, reason: describeJudgement(judgement), options: [{ text, commands: [onExamined('repair')] }] };
+  return {
+    finding,
+    reason: describeJudgement(judgement),
+    options: [{ text, commands: [onExamined('repair')] }],
+  };
 }
 
 async function adviseRemedy(context: RepairContext, nowMs: number): Promise<RepairAdvice | undefined> {

@@ -206,7 +206,9 @@ async function explainObstacle(
     return 'this host’s member was removed from the cluster';
   }
   // Until a start was tried, the log shows the causes that the repair has removed.
-  const cause = down.causes.find((each) => isLastingCause(each) && !['self-repair', 'unknown'].includes(each.concerns));
+  const cause = down.causes.find(
+    (each) => isLastingCause(each) && !['self-repair', 'unknown'].includes(each.concerns),
+  );
   return journal.hasFailed && needsEtcd(next) && cause !== undefined
     ? `etcd does not start: ${cause.title}`
     : undefined;

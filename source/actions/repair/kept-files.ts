@@ -37,8 +37,14 @@ export async function findLaterEdit(
   );
   const changed = listChanged(begun);
   const staged = remedy.steps[step]?.writes?.text;
-  const read = (path: string) => host.read(path).then((content) => Buffer.from(content).toString(), () => undefined);
-  for (const path of listChanged(remaining).filter((each) => kept.includes(each) && !changed.includes(each))) {
+  const read = (path: string) =>
+    host.read(path).then(
+      (content) => Buffer.from(content).toString(),
+      () => undefined,
+    );
+  for (const path of listChanged(remaining).filter(
+    (each) => kept.includes(each) && !changed.includes(each),
+  )) {
     const [now, copy] = await Promise.all([read(path), read(locateCopy(directory, path))]);
     if (now !== undefined && copy !== undefined && now !== copy && now !== staged) {
       return path;

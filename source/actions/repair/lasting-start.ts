@@ -14,13 +14,25 @@ import { isRestart } from './undo.js';
 const lastingMs = { usual: 10_000, margin: 5_000, max: minuteMs };
 const pollMs = 500;
 
-/** Lists the programs that the steps may start, directly or through the kubelet. A unit counts as a program of its name. */
+const startVerbs = ['start', 'restart', 'try-restart'];
+
+/** A unit counts as a program of its name. */
+export const listStartedUnits = (steps: readonly RemedyStep[]): readonly string[] =>
+  steps.flatMap(
+    ({
+      command: {
+        words: [program, verb = '', ...rest],
+      },
+    }) =>
+      program === 'systemctl' && startVerbs.includes(verb)
+        ? rest.filter((word) => !word.startsWith('-'))
+        : [],
+  );
+
+/** Lists the programs that the steps may start, directly or through the kubelet. */
 export function listStartedPrograms(steps: readonly RemedyStep[]): readonly string[] {
-  const units = steps
-    .filter(({ command: { words } }) => words[0] === 'systemctl' && ['start', 'restart', 'try-restart'].includes(words[1] ?? ''))
-    .flatMap(({ command }) => command.words.slice(2).filter((word) => !word.startsWith('-')));
   const mayStartPods = steps.some((step) => isRestart(step) || step.changes !== undefined);
-  return [...new Set([...units, ...(mayStartPods ? ['etcd', ...controlPlane] : [])])];
+  return [...new Set([...listStartedUnits(steps), ...(mayStartPods ? ['etcd', ...controlPlane] : [])])];
 }
 
 const hasCrashed = ({ end }: RecordedRun): boolean =>
@@ -110,7 +122,10 @@ export class StartWatch {
       if (failed !== undefined) {
         // A supervisor may restart a program once for its earlier failures.
         const isFinal = (this.#ends.get(failed) ?? 0) > 1;
-        return { text: `${safeText(failed)} ${isFinal ? 'ends after each start' : 'has not kept running'}`, isFinal };
+        return {
+          text: `${safeText(failed)} ${isFinal ? 'ends after each start' : 'has not kept running'}`,
+          isFinal,
+        };
       }
       const [young] = runs
         .map(([program, run]) => {
@@ -122,7 +137,9 @@ export class StartWatch {
       if (young === undefined) {
         return undefined;
       }
-      onWait(`waiting until ${safeText(young.program)} has run for ${duration(Math.round(young.neededMs / 1_000) * 1_000)} …`);
+      onWait(
+        `waiting until ${safeText(young.program)} has run for ${duration(Math.round(young.neededMs / 1_000) * 1_000)} …`,
+      );
       await this.#ports.pause(Math.min(pollMs, young.leftMs));
     }
   }

@@ -9,7 +9,13 @@ import { cautionCheck, doubtCheck } from '../plans/plan-checks.js';
 import { formatChoices, hasChoice, isSameChoice } from './choices.js';
 import type { EarlierRepair, Journal } from './journal.js';
 import type { Judgement } from './judge-journal.js';
-import { changesContent, changesMembers, hasReplacedData, isEtcdLeftStopped, replacesData } from './resume.js';
+import {
+  changesContent,
+  changesMembers,
+  hasReplacedData,
+  isEtcdLeftStopped,
+  replacesData,
+} from './resume.js';
 import { listBegunSteps } from './start-again.js';
 import { findUndo, nameKeptData, predictProgress } from './undo.js';
 
@@ -50,19 +56,27 @@ export function replaceJournal(fresh: Journal, judgement: Judgement): Journal {
 /** Returns the warnings that a plan needs because of the unfinished repair, which it continues or replaces. */
 export function checkUnfinished(planned: Journal, judgement: Judgement): readonly PlanCheck[] {
   const { journal, remaining, losesLaterWrites } = judgement;
-  const isRepeated = formatChoices(planned.choices).length > 0 && isSameChoice(planned.choices, journal.choices);
+  const isRepeated =
+    formatChoices(planned.choices).length > 0 && isSameChoice(planned.choices, journal.choices);
   const laterWrites =
     isRepeated && losesLaterWrites
-      ? [cautionCheck('etcd has run since the repair was interrupted, and may have taken writes that the earlier plan did not know of')]
+      ? [
+          cautionCheck(
+            'etcd has run since the repair was interrupted, and may have taken writes that the earlier plan did not know of',
+          ),
+        ]
       : [];
   if (planned === journal) {
     return laterWrites;
   }
   const command = onExamined('repair', ...formatChoices(journal.choices));
   const reason = judgement.kind === 'continues' ? '' : `: ${judgement.reason}`;
-  const replaces = cautionCheck(message`this replaces the unfinished repair “${journal.remedy.title}” (${command})${reason}`);
+  const replaces = cautionCheck(
+    message`this replaces the unfinished repair “${journal.remedy.title}” (${command})${reason}`,
+  );
   if (isRepeated && hasChoice(planned.choices) && hasReplacedData(journal, remaining)) {
-    const text = 'the unfinished repair has already replaced the data of this host. This plan replaces it a second time, and gives up the writes since then';
+    const text =
+      'the unfinished repair has already replaced the data of this host. This plan replaces it a second time, and gives up the writes since then';
     return [replaces, doubtCheck('data-replaced-twice', text)];
   }
   return [replaces, ...laterWrites];

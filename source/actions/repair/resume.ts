@@ -86,7 +86,10 @@ export function explainStale(
   if (ageMs > 24 * hourMs) {
     return 'it is more than a day old';
   }
-  if (!isSameChoice(choices, journal.choices) && (needsChoices(journal, remaining) || formatChoices(choices).length > 0)) {
+  if (
+    !isSameChoice(choices, journal.choices) &&
+    (needsChoices(journal, remaining) || formatChoices(choices).length > 0)
+  ) {
     return 'it was started with other flags';
   }
   if (isReplacing && isServing) {

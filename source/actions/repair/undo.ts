@@ -110,7 +110,8 @@ function restoreFiles(
   const changed = listChanged(steps).toReversed();
   // An earlier repair has parked the manifest, so the copies alone would leave etcd stopped.
   const [manifest, parked] = steps.find(stopsEtcd)?.changes ?? [];
-  const wasParked = manifest !== undefined && parked !== undefined && !kept.includes(manifest) && kept.includes(parked);
+  const wasParked =
+    manifest !== undefined && parked !== undefined && !kept.includes(manifest) && kept.includes(parked);
   return [
     ...changed
       .filter((path) => !kept.includes(path) && existing.has(path))

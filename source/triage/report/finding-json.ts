@@ -3,10 +3,10 @@ import { toCommand } from '../../etcd/distributions/steps/remedy-step.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
 import { commandText } from '../../messages/command-text.js';
 import { renderText } from '../../messages/render.js';
+import { onExamined } from '../../messages/typed-command.js';
 import type { Chain } from '../chain/chain.js';
 import { formatFacts } from '../facts.js';
 import { type Finding, type FindingChange, nextText } from '../finding.js';
-import { onExamined } from '../../messages/typed-command.js';
 import type { AdviceItem, RepairAdvice } from '../repair-advice.js';
 
 export const chainJson = (chain: Chain): Json =>
@@ -73,5 +73,12 @@ export function adviceJson(advice: RepairAdvice, flags: CommandFlags): Json {
     command: commandText(toCommand(step), flags),
   }));
   const command = commandText(onExamined('repair', ...(advice.flags ?? [])), flags);
-  return { code, note, title: advice.title, command, steps, doubts: advice.doubts.map((each) => renderText(each, flags)) };
+  return {
+    code,
+    note,
+    title: advice.title,
+    command,
+    steps,
+    doubts: advice.doubts.map((each) => renderText(each, flags)),
+  };
 }

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { chmodSync } from 'node:fs';
-import { noChoices } from '../../../source/actions/repair/choices.js';
+import { formatChoices, noChoices } from '../../../source/actions/repair/choices.js';
 import { readJournal } from '../../../source/actions/repair/journal.js';
 import {
   explainStale,
@@ -24,11 +24,11 @@ export const checkRepairJournal: Check = async (release, file) => {
   assert.partialDeepStrictEqual(await readUnfinishedRepair(env), {
     doneSteps: 3,
     steps: 4,
-    flags: ['--from', '/root/b.db'],
   });
 
   // Only the start is left, with its checks. The data must not be replaced a second time.
   const journal = (await readJournal(env)) ?? assert.fail();
+  assert.deepEqual(formatChoices(journal.choices), ['--from', '/root/b.db']);
   const remaining = await listRemainingSteps(journal, { holds: async () => false });
   assert.deepEqual(
     remaining.map(({ command }) => formatForRoot(command)),

@@ -12,11 +12,10 @@ import {
 } from '../../../actions/repair/choose-remedy.js';
 import { type EarlierRepair, type Journal, removeJournal } from '../../../actions/repair/journal.js';
 import type { Judgement } from '../../../actions/repair/judge-journal.js';
-import { listEarlierRepairs } from '../../../actions/repair/replace-journal.js';
-import { recordAwaitedMembers } from '../../../triage/host-probes/membership/awaited-members.js';
 import { locateCopy } from '../../../actions/repair/kept-files.js';
 import { explainMissingInput } from '../../../actions/repair/missing-input.js';
 import type { Refusal, RemedyContext } from '../../../actions/repair/remedy.js';
+import { listEarlierRepairs } from '../../../actions/repair/replace-journal.js';
 import { isEtcdLeftStopped } from '../../../actions/repair/resume.js';
 import type { RepairOutcome } from '../../../actions/repair/screen.js';
 import { formatList } from '../../../base/text/format-list.js';
@@ -31,6 +30,7 @@ import { listConsequences } from '../../../triage/chain/consequences.js';
 import { hasQuorum } from '../../../triage/etcd/rules/quorum.js';
 import type { Finding } from '../../../triage/finding.js';
 import { listChangeLines } from '../../../triage/finding-details.js';
+import { recordAwaitedMembers } from '../../../triage/host-probes/membership/awaited-members.js';
 import { findingJson, optionJson } from '../../../triage/report/finding-json.js';
 import { hasTrait } from '../../../triage/traits.js';
 import type { CommandIo, Invocation } from '../../shared/command.js';
@@ -134,10 +134,17 @@ export async function dropJournal(
   io: CommandIo,
 ): Promise<void> {
   const earlier = listEarlierRepairs(judgement);
-  await recordAwaitedMembers(earlier.flatMap(({ removedMembers = [] }) => removedMembers), etcd, io.env);
+  await recordAwaitedMembers(
+    earlier.flatMap(({ removedMembers = [] }) => removedMembers),
+    etcd,
+    io.env,
+  );
   await removeJournal(io.env);
   const dropped = `The unfinished repair “${judgement.journal.remedy.title}” is dropped: ${judgement.reason}`;
-  await write(io.stderr, linesText([dropped, ...earlier.flatMap(({ keeps }) => keeps ?? [])].map((text) => `${text}.`)));
+  await write(
+    io.stderr,
+    linesText([dropped, ...earlier.flatMap(({ keeps }) => keeps ?? [])].map((text) => `${text}.`)),
+  );
 }
 
 /** A certificate that will expire breaks no link, but its steps are still worth printing. */

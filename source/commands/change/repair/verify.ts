@@ -3,7 +3,12 @@ import { listAwaitedControllers } from '../../../actions/repair/awaited-controll
 import { listBreaks } from '../../../actions/repair/choose-remedy.js';
 import { explainGaps } from '../../../actions/repair/gaps.js';
 import type { Journal } from '../../../actions/repair/journal.js';
-import { findLastingMs, listStartedPrograms, type StartPorts, StartWatch } from '../../../actions/repair/lasting-start.js';
+import {
+  findLastingMs,
+  listStartedPrograms,
+  type StartPorts,
+  StartWatch,
+} from '../../../actions/repair/lasting-start.js';
 import type { RepairContext } from '../../../actions/repair/remedy.js';
 import { WaitFailure, waitUntil } from '../../../actions/repair/run-step.js';
 import {
@@ -16,11 +21,11 @@ import {
 import { formatList } from '../../../base/text/format-list.js';
 import { openHost } from '../../../host/host-files.js';
 import { listProcesses } from '../../../host/process-start.js';
-import type { CommandIo } from '../../shared/command.js';
 import { isKubernetesLink } from '../../../triage/chain/links.js';
 import { recordAwaitedMembers } from '../../../triage/host-probes/membership/awaited-members.js';
 import { leaseTakeoverMs, retryBackOffMaxMs } from '../../../triage/kubernetes/host-state.js';
 import { hasTrait } from '../../../triage/traits.js';
+import type { CommandIo } from '../../shared/command.js';
 import { ProgressLine } from '../../shared/progress.js';
 import type { RepairSession } from './session.js';
 
@@ -39,7 +44,8 @@ export async function verifyRepair(session: RepairSession, journal: Journal, may
   try {
     const { diagnosis, shortfall, critical, isPartial } = await awaitProof(session, journal, maySettle, line);
     // A restore has taken over the members that an earlier restore had removed.
-    const { removedMembers = [] } = [journal.remedy, ...(journal.earlier ?? [])].find((each) => each.removedMembers?.length) ?? {};
+    const { removedMembers = [] } =
+      [journal.remedy, ...(journal.earlier ?? [])].find((each) => each.removedMembers?.length) ?? {};
     await recordAwaitedMembers(removedMembers, diagnosis.etcd, io.env);
     const { findings, awaited } =
       maySettle && !isPartial && shortfall === undefined && critical === undefined
@@ -117,6 +123,19 @@ export function announceOnce(line: ProgressLine): (text: string) => void {
   };
 }
 
+/** Does not wait if the repair fails anyway. */
+async function awaitLasting(
+  starts: StartWatch,
+  journal: Journal,
+  { diagnosis, shortfall, critical }: Awaited<ReturnType<typeof examine>>,
+  line: ProgressLine,
+) {
+  const mustLast = (program: string) => mustKeepRunning(program, journal, diagnosis);
+  return (shortfall ?? critical) === undefined
+    ? starts.wait(mustLast, announceOnce(line), findLastingMs(diagnosis.etcd))
+    : undefined;
+}
+
 /** Waits for the API server, then runs triage until it proves the repair, and the started programs have lasted. */
 async function awaitProof(session: RepairSession, journal: Journal, maySettle: boolean, line: ProgressLine) {
   const { io } = session.invocation;
@@ -133,11 +152,7 @@ async function awaitProof(session: RepairSession, journal: Journal, maySettle: b
       isAnnounced = true;
       line.announce('kubectl works');
     }
-    const isProven = (examined.shortfall ?? examined.critical) === undefined;
-    const mustLast = (program: string) => mustKeepRunning(program, journal, examined.diagnosis);
-    const ending = isProven
-      ? await starts.wait(mustLast, announceOnce(line), findLastingMs(examined.diagnosis.etcd))
-      : undefined;
+    const ending = await awaitLasting(starts, journal, examined, line);
     if (ending !== undefined && (ending.isFinal || isLast)) {
       // A new triage can name the cause.
       return { ...(await examine(session, journal)), shortfall: ending.text };

@@ -35,7 +35,15 @@ export async function adviseWayBack(session: RepairSession, journal: Journal): P
     return [{ text: `etcd is stopped on this host. Do not start it, because ${danger}`, commands: [] }];
   }
   const earlier = (journal.earlier ?? []).flatMap(({ keeps, undoCommands: commands }) =>
-    keeps === undefined ? [] : { text: commands.length === 0 ? keeps : `${keeps}. To undo that repair too, and lose all writes to data that it has built`, commands },
+    keeps === undefined
+      ? []
+      : {
+          text:
+            commands.length === 0
+              ? keeps
+              : `${keeps}. To undo that repair too, and lose all writes to data that it has built`,
+          commands,
+        },
   );
   const exists = (path: string) => session.holds({ kind: 'file-exists', path });
   const files = new Set(await filterAsync(listChanged(steps), exists));

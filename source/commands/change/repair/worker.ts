@@ -5,6 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { checkHostSteps } from '../../../actions/plans/effects/check-plan.js';
 import type { PlanCheck, PlanDraft, PlanResult } from '../../../actions/plans/plan.js';
 import { runProgram } from '../../../actions/plans/run-program.js';
+import { listStartedUnits, StartWatch } from '../../../actions/repair/lasting-start.js';
 import { planServiceStart } from '../../../actions/repair/remedies/services.js';
 import { toHostStep } from '../../../actions/repair/repair-plan.js';
 import { safeText } from '../../../base/text/safe-text.js';
@@ -18,8 +19,10 @@ import { isProblem } from '../../../triage/severity.js';
 import { examineWorker } from '../../diagnose/triage-worker.js';
 import type { CommandIo, Invocation } from '../../shared/command.js';
 import { openClient } from '../../shared/connection.js';
+import { ProgressLine } from '../../shared/progress.js';
 import { confirmAndRunPlan } from '../run-maintenance.js';
 import { printOutcome } from './outcome.js';
+import { announceOnce, createStartPorts } from './verify.js';
 
 type Examined = Awaited<ReturnType<typeof examineWorker>>;
 
@@ -49,6 +52,8 @@ export async function repairWorker(
     const findings = listProblems(examined);
     return printOutcome({ outcome, message, findings, headline, next: [] }, commandFlags, invocation);
   }
+  const { steps = [] } = planServiceStart(examined.evidence.kubernetes.downServices ?? []) ?? {};
+  const starts = new StartWatch(listStartedUnits(steps), io.now(), createStartPorts(io));
   // A run needs a client. This client leads nowhere, and the steps send no request.
   const client = await openClient({ ...localConnection(devNull), socketPath: devNull });
   const planAgain = async (): Promise<PlanResult<PlanDraft>> => {
@@ -66,16 +71,14 @@ export async function repairWorker(
     invocation,
     {
       async end(result) {
-        const after = await awaitServices(examine, io);
+        const { after, hasLasted, ending } = await awaitServices(examine, starts, io);
         const { headline } = after.diagnosis;
-        const [outcome, message] = !runsServices(after)
-          ? (['failed', 'all steps are done, but the repair is not proven'] as const)
-          : headline?.severity === 'critical'
-            ? ([
-                'incomplete',
-                `“${plan.title}” is done, but another problem is left: ${headline.title}`,
-              ] as const)
-            : (['done', `repaired: ${plan.title}`] as const);
+        const [outcome, message] = hasLasted
+          ? describeSuccess(plan, after)
+          : ([
+              'failed',
+              `all steps are done, but the repair is not proven${ending ? `: ${ending.text}` : ''}`,
+            ] as const);
         const findings = listProblems(after);
         return printOutcome(
           { outcome, message, findings, headline, next: [], result },
@@ -87,6 +90,11 @@ export async function repairWorker(
   ).finally(() => client.close());
 }
 
+const describeSuccess = ({ title }: PlanDraft, { diagnosis: { headline } }: Examined) =>
+  headline?.severity === 'critical'
+    ? (['incomplete', `“${title}” is done, but another problem is left: ${headline.title}`] as const)
+    : (['done', `repaired: ${title}`] as const);
+
 const runsServices = ({ diagnosis }: Examined): boolean =>
   diagnosis.findings.some(({ code }) => code === 'host-services-ok');
 
@@ -94,19 +102,21 @@ const runsServices = ({ diagnosis }: Examined): boolean =>
 const startMaxMs = 40_000;
 const pollMs = 2_000;
 
-/** A kubelet with another fault responds for a moment before it exits, so it has to pass twice. */
-async function awaitServices(
-  examine: () => Promise<Examined>,
-  { now, signal }: CommandIo,
-): Promise<Examined> {
+/** A kubelet with another fault responds for a moment before it exits, so it must pass again after it has lasted. */
+async function awaitServices(examine: () => Promise<Examined>, starts: StartWatch, io: CommandIo) {
+  const { now, signal } = io;
+  const onWait = announceOnce(new ProgressLine(io));
   const endMs = now() + startMaxMs;
   for (let hasPassed = false; ; ) {
     await pause(pollMs, undefined, { signal });
+    await starts.sample();
     const examined = await examine();
-    if ((hasPassed && runsServices(examined)) || now() > endMs) {
-      return examined;
+    const ending = runsServices(examined) ? await starts.wait(() => true, onWait) : undefined;
+    const hasLasted = runsServices(examined) && ending === undefined;
+    if ((hasPassed && hasLasted) || ending?.isFinal || now() > endMs) {
+      return { after: examined, hasLasted, ending };
     }
-    hasPassed = runsServices(examined);
+    hasPassed = hasLasted;
   }
 }
 

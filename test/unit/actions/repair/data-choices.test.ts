@@ -11,7 +11,6 @@ import { findMemberRemedy } from '../../../../source/actions/repair/remedies/mem
 import { findNewClusterRemedy } from '../../../../source/actions/repair/remedies/new-cluster.js';
 import type { Choices } from '../../../../source/actions/repair/remedy.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
-import { hostCommand } from '../../../../source/messages/typed-command.js';
 import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
 import {
@@ -280,18 +279,18 @@ test('other hosts are told to join unless the member is known to be the only one
   assert.match(stepsText(unknown.afterwards?.[0]?.text), /each other host/u);
 
   const environment = { XDG_STATE_HOME: await emptyFolder(t) };
-  const remedy = { title: '', steps: [], afterwards: [{ text: '', commands: [hostCommand('join')] }] };
-  const repeat = async (earlier: Partial<Choices>, choice: Partial<Choices>) => {
-    await writeJournal(environment, journalOf([], { remedy, ...choosing(earlier) }));
-    return listAfterwards(await rescue(aloneAndDown, choice, { environment }));
-  };
-  assert.deepEqual(
-    await repeat(fromBackup, fromBackup),
-    ['join'],
-    'the interrupted restore has removed the members',
-  );
-  assert.deepEqual(await repeat(fromBackup, { backup: '/other.db' }), []);
-  assert.deepEqual(await repeat(newCluster, newCluster), []);
+  const removedMembers = [{ name: 'm2', peerUrls: [peerUrlOf(2)] }];
+  const remedy = { title: '', steps: [], removedMembers };
+  await writeJournal(environment, journalOf([], { remedy, ...choosing(fromBackup) }));
+  for (const choice of [fromBackup, { backup: '/other.db' }, newCluster]) {
+    const again = toRemedy(await rescue(aloneAndDown, choice, { environment }));
+    assert.match(
+      stepsText(again.afterwards?.[0]?.text),
+      /host of m2/u,
+      'an interrupted restore has removed m2',
+    );
+    assert.deepEqual(again.removedMembers, removedMembers);
+  }
 });
 
 test('the ids in the WAL, and not the ids of the cluster, show whether the swap is done', async (t) => {

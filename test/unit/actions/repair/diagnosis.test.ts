@@ -152,11 +152,12 @@ const advise = (findings: readonly Finding[], etcd = healthy, environment = {}) 
     probedAtMs,
   );
 
-test('triage gets no advice during an unfinished repair, for a mounted host, or without a remedy', async () => {
+test('triage gets no advice while a repair runs, for a mounted host, or without a remedy', async () => {
   const advice = await advise([alarm]);
   assert.ok(advice !== undefined && 'steps' in advice);
   assert.deepEqual([advice.finding, outline(advice), advice.doubts], [alarm, ['disarm NOSPACE'], []]);
-  assert.equal(await advise([problemOf('unfinished', { rule: 'repair' }), alarm]), undefined);
+  const repair = observed({ title: '', doneSteps: 0, steps: 1, nextStep: '', processId: 7 });
+  assert.equal(await advise([alarm], withHost(healthy, { repair })), undefined);
   assert.equal(await advise([alarm], healthy, { ETCDSCOPE_ROOT: '/mnt' }), undefined);
   assert.equal(await advise([problemOf('other', { link: 'consensus' })]), undefined);
   const refusal = await advise([problemOf('quorum-lost', { link: 'consensus' })], quorumLost);

@@ -101,7 +101,7 @@ test('only one repair runs at a time', { skip: process.platform !== 'linux' }, a
   await (await lockRepairs(path)).release();
 });
 
-test('triage reads the progress and the flags from a journal of this format only', async (t) => {
+test('triage reads the progress from a journal of this format only', async (t) => {
   const folder = makeFolder(t);
   const environment = { XDG_STATE_HOME: folder };
   const steps = ['Stop', 'Restore'].map((text) => ({ text, command: hostCommand('true') }));
@@ -111,7 +111,6 @@ test('triage reads the progress and the flags from a journal of this format only
     doneSteps: 1,
     steps: 2,
     nextStep: 'Restore',
-    flags: ['--from', '/b.db'],
   });
   const path = join(folder, 'etcdscope/repairs/journal.json');
   for (const stored of [
