@@ -6,7 +6,10 @@ import { Referee } from './checks/referee.js';
 import { Writer } from './checks/writer.js';
 import { type Machine, requireLogin, startCluster } from './cluster.js';
 import { Sabotage } from './faults/sabotage.js';
+import type { World } from './interruptions/changes.js';
+import { Interrupter } from './interruptions/interrupter.js';
 import { waitUntil } from './limits.js';
+import { restartFailing } from './operator/between-steps.js';
 import { Operator } from './operator/operator.js';
 import { Shell } from './operator/shell.js';
 import { Typist } from './operator/typist.js';
@@ -25,12 +28,18 @@ const restartLimitMs = 10_000;
 
 const { seed, program, faultName } = readSeedArguments();
 const transcript = new Transcript();
-const diagnoses = new Diagnoses(transcript);
 const allMachines: Machine[] = [];
 
-async function causeFaults(scenario: Scenario, writer: Writer, keptWrites: KeptWrites): Promise<Sabotage> {
+const listExisting = (): Machine[] => allMachines.filter(({ host }) => host.link !== 'gone');
+
+async function causeFaults(
+  scenario: Scenario,
+  writer: Writer,
+  keptWrites: KeptWrites,
+  diagnoses: Diagnoses,
+): Promise<Sabotage> {
   const { dice, layout, login, voters, fault } = scenario;
-  const candidates = allMachines.filter(({ isLearner }) => !isLearner);
+  const candidates = listExisting().filter(({ isLearner }) => !isLearner);
   const own = dice.pick(candidates);
   const others = dice.shuffle(candidates.filter((machine) => machine !== own));
   const learner = allMachines.find(({ isLearner }) => isLearner);
@@ -42,7 +51,7 @@ async function causeFaults(scenario: Scenario, writer: Writer, keptWrites: KeptW
   if (running !== undefined) {
     await act.write(running);
     if (scenario.hasBackups) {
-      await act.backUp(running, allMachines);
+      await act.backUp(running, listExisting());
     }
   }
   await fault.cause({ scenario, own, others, learner, majority: Math.ceil(voters / 2), act, dice });
@@ -57,11 +66,16 @@ async function causeFaults(scenario: Scenario, writer: Writer, keptWrites: KeptW
 async function playOpening(
   operator: Operator,
   shell: Shell,
+  diagnoses: Diagnoses,
   own: Machine,
   scenario: Scenario,
 ): Promise<Machine | undefined> {
   const { place } = scenario;
-  const { errand, causes, criticalRule, problemRule } = diagnoses.trouble ?? {};
+  const { errand, wantsRestore, causes, criticalRule, problemRule } = diagnoses.trouble ?? {};
+  if (wantsRestore === true) {
+    await operator.restore(own);
+    return undefined;
+  }
   const isAway = place !== 'member' && place !== 'user';
   transcript.count('the operator begins', places[place]);
   const laptop = isAway ? await setUpLaptop(scenario, program, allMachines, own) : undefined;
@@ -73,22 +87,35 @@ async function playOpening(
     await operator.examine(own);
   }
   for (const words of [errand, place === 'member' ? undefined : 'triage']) {
-    if (words !== undefined && transcript.violations.length === 0) {
+    if (
+      words !== undefined &&
+      operator.interruptedMachine === undefined &&
+      transcript.violations.length === 0
+    ) {
       await operator.playOpening(laptop ?? own, words);
     }
   }
   return laptop;
 }
 
+/** Returns the hosts that are worth a visit. */
+async function listOpen({ machines, referee }: World, diagnoses: Diagnoses): Promise<readonly Machine[]> {
+  const working = await referee.findWorking();
+  const unrepaired = await diagnoses.findUnrepaired();
+  const down = machines.filter((each) => !working.includes(each) || each === unrepaired);
+  // A host with a working member comes last: triage there may know what to do about the others.
+  return down.length > 0 ? [...down, ...working.slice(0, 1)] : [];
+}
+
 /** After the first round, the operator goes where a member does not work, as an alert would tell. */
 async function playRounds(
   operator: Operator,
-  referee: Referee,
-  machines: readonly Machine[],
-  act: Sabotage,
+  world: World,
+  diagnoses: Diagnoses,
   prompts: Prompts,
   { carelessRounds, hasFailingStart }: Scenario,
 ): Promise<void> {
+  const { machines, act } = world;
   const visits: Machine[] = [];
   const countVisits = (machine: Machine): number => visits.filter((each) => each === machine).length;
   // A start that fails is one more fault on its host, and may come after the last visit there.
@@ -98,26 +125,114 @@ async function playRounds(
     // A plan that is dropped at its prompt costs a visit.
     (prompts.hasChanged ? 1 : 0) +
     (hasFailingStart && !supervisor.willFailOnce ? 1 : 0);
-  let machine: Machine | undefined = act.operatorMachine;
+  let machine: Machine | undefined = operator.interruptedMachine ?? act.operatorMachine;
   for (let round = 0; machine !== undefined && transcript.violations.length === 0; round++) {
-    const isCareless = round < carelessRounds;
+    const isCareless = round < carelessRounds && operator.interruptedMachine === undefined;
     transcript.note(`round ${round + 1} on ${machine.host.name}${isCareless ? ', careless' : ''}`);
     visits.push(...(isCareless ? [] : [machine]));
     const { quorumMachine: suggested, isIdle } = await operator.playRound(machine, isCareless);
+    if (operator.interruptedMachine !== undefined) {
+      // An interruption is a new fault, so each host gets its visits again.
+      visits.length = 0;
+      machine = operator.interruptedMachine;
+      continue;
+    }
     await waitUntil(restartLimitMs, () => machines.every(({ supervisor }) => !supervisor.isRestarting));
     if (!isCareless || isIdle) {
       await act.letTimePass();
     }
-    const working = await referee.findWorking();
-    const unrepaired = await diagnoses.findUnrepaired();
-    const down = machines.filter((each) => !working.includes(each) || each === unrepaired);
-    // A host with a working member comes last: triage there may know what to do about the others.
-    const helpers = down.length > 0 ? working.slice(0, 1) : [];
-    const open = [...down, ...helpers].toSorted((one, other) => countVisits(one) - countVisits(other));
+    const open = (await listOpen(world, diagnoses)).toSorted(
+      (one, other) => countVisits(one) - countVisits(other),
+    );
     const next: Machine | undefined = [...(suggested === undefined ? [] : [suggested]), ...open].find(
       (each) => countVisits(each) < countAllowed(each),
     );
     machine = next ?? (isCareless && !isIdle ? machine : undefined);
+  }
+}
+
+/** The state after a fault that has ended without a violation. */
+interface Repaired {
+  readonly world: World;
+  readonly shell: Shell;
+  readonly prompts: Prompts;
+  readonly laptop: Machine | undefined;
+  readonly leftDown: readonly Machine[];
+}
+
+/** Returns undefined after a violation. */
+async function playFault(
+  scenario: Scenario,
+  writer: Writer,
+  keptWrites: KeptWrites,
+): Promise<Repaired | undefined> {
+  const diagnoses = new Diagnoses(transcript);
+  const act = await causeFaults(scenario, writer, keptWrites, diagnoses);
+  const machines = listExisting();
+  const referee = new Referee(machines, scenario.layout, writer, keptWrites, diagnoses, transcript);
+  const world = { machines, act, writer, referee, transcript };
+  const prompts = new Prompts(world);
+  const { returning, movesLeader, slowPrompt, usesYes, prefersBackup } = scenario.prompts;
+  prompts.schedule(
+    [
+      ...(returning === 'none' ? [] : [returnMembers(world, scenario)]),
+      ...(movesLeader ? [moveLeader(world)] : []),
+    ],
+    slowPrompt,
+  );
+  const typist = new Typist(transcript, (machine, line) => prompts.visit(machine, line));
+  const interrupter = new Interrupter(world, scenario.interruptions);
+  const shell = new Shell(scenario, typist, interrupter, transcript);
+  // No operator is there before the election that follows a fault.
+  await referee.findWorking();
+  const operator = new Operator({
+    machines,
+    shell,
+    referee,
+    diagnoses,
+    transcript,
+    dice: scenario.dice,
+    interrupter,
+    usesYes,
+    // Only a plan that must not run may go back to the backup, because a survivor has later writes.
+    prefersBackup: () => prefersBackup && scenario.hasBackups && listReturnable(world).length > 0,
+    letTimePass: () => act.letTimePass(),
+    restartFailing: (machine) => restartFailing(world, machine),
+  });
+  const laptop = await playOpening(operator, shell, diagnoses, act.operatorMachine, scenario);
+  await playRounds(operator, world, diagnoses, prompts, scenario);
+  // A violation ends the rounds early, so the state that is left would only repeat it.
+  if (transcript.violations.length > 0) {
+    return undefined;
+  }
+  const leftDown = await referee.checkEnd(() => typist.killServers());
+  return transcript.violations.length > 0 ? undefined : { world, shell, prompts, laptop, leftDown };
+}
+
+async function playErrand(
+  scenario: Scenario,
+  { world, shell, prompts, laptop, leftDown }: Repaired,
+): Promise<void> {
+  const working = world.machines.filter((machine) => !leftDown.includes(machine));
+  const [member] = working;
+  if (member === undefined) {
+    return;
+  }
+  // The laptop may name a member that is gone, or that is left in another cluster.
+  const machine = laptop !== undefined && working.length === allMachines.length ? laptop : member;
+  const game = {
+    gateway: member.gateway,
+    machine,
+    shell,
+    prompts,
+    moveLeader: moveLeader(world),
+    transcript,
+  };
+  const errand = new KeyErrand(game, scenario.prompts.errand);
+  await errand.play();
+  // The printed transaction comes through a pipe, from which etcdctl would also read the password.
+  if (machine === laptop && scenario.place === 'variables' && scenario.login === 'none') {
+    await errand.writeWithEtcdctl();
   }
 }
 
@@ -138,68 +253,25 @@ async function play(scenario: Scenario): Promise<readonly string[]> {
   for (const machine of allMachines) {
     void writer.writeForever(machine);
   }
-  const act = await causeFaults(scenario, writer, keptWrites);
-  const machines = allMachines.filter(({ host }) => host.link !== 'gone');
-  const referee = new Referee(machines, scenario.layout, writer, keptWrites, diagnoses, transcript);
-  const world = { machines, act, writer, referee, transcript };
-  const prompts = new Prompts(world);
-  const { returning, movesLeader, slowPrompt, usesYes, prefersBackup } = scenario.prompts;
-  prompts.schedule(
-    [
-      ...(returning === 'none' ? [] : [returnMembers(world, scenario)]),
-      ...(movesLeader ? [moveLeader(world)] : []),
-    ],
-    slowPrompt,
-  );
-  const typist = new Typist(transcript, (machine, line) => prompts.visit(machine, line));
-  const shell = new Shell(scenario, typist, transcript);
-  // No operator is there before the election that follows a fault.
-  await referee.findWorking();
-  const operator = new Operator({
-    machines,
-    shell,
-    referee,
-    diagnoses,
-    transcript,
-    dice: scenario.dice,
-    usesRepair: scenario.usesRepair,
-    usesYes,
-    // Only a plan that must not run may go back to the backup, because a survivor has later writes.
-    prefersBackup: () => prefersBackup && scenario.hasBackups && listReturnable(world).length > 0,
-    letTimePass: () => act.letTimePass(),
-  });
-  const laptop = await playOpening(operator, shell, act.operatorMachine, scenario);
-  await playRounds(operator, referee, machines, act, prompts, scenario);
-  // A violation ends the rounds early, so the state that is left would only repeat it.
-  if (transcript.violations.length > 0) {
+  const repaired = await playFault(scenario, writer, keptWrites);
+  if (repaired === undefined) {
     return [];
   }
-  const leftDown = await referee.checkEnd(() => typist.killServers());
-  const working = machines.filter((machine) => !leftDown.includes(machine));
-  const [member] = working;
-  if (member !== undefined && transcript.violations.length === 0) {
-    // The laptop may name a member that is gone, or that is left in another cluster.
-    const machine = laptop !== undefined && working.length === allMachines.length ? laptop : member;
-    const game = {
-      gateway: member.gateway,
-      machine,
-      shell,
-      prompts,
-      moveLeader: moveLeader(world),
-      transcript,
-    };
-    const errand = new KeyErrand(game, scenario.prompts.errand);
-    await errand.play();
-    // The printed transaction comes through a pipe, from which etcdctl would also read the password.
-    if (machine === laptop && place === 'variables' && login === 'none') {
-      await errand.writeWithEtcdctl();
-    }
+  await playErrand(scenario, repaired);
+  const { second } = scenario;
+  if (second === undefined || repaired.leftDown.length > 0 || transcript.violations.length > 0) {
+    return repaired.leftDown.map(({ host }) => host.name);
   }
-  return leftDown.map(({ host }) => host.name);
+  transcript.note(`the second fault: ${second.fault.name}`);
+  transcript.count('a second fault', second.fault.name);
+  // The checks of the first fault end here.
+  writer.listeners.length = 0;
+  const again = await playFault(second, writer, new KeptWrites(writer, transcript, keptWrites));
+  return again?.leftDown.map(({ host }) => host.name) ?? [];
 }
 
 function quoteLogs(): void {
-  for (const { host, supervisor } of allMachines.filter((each) => each.host.link !== 'gone')) {
+  for (const { host, supervisor } of listExisting()) {
     transcript.quoteLog(`etcd's log on ${host.name}`, supervisor.output);
   }
 }

@@ -89,3 +89,22 @@ test('the first 100 seeds use inline variables, also where the advice needs no h
   assert.ok(faultNames.length >= 8);
   assert.ok(spaceFaults.some(({ name }) => faultNames.includes(name)));
 });
+
+test('the first 100 seeds interrupt restores at each moment and in each way, and play both crash loops', () => {
+  const seconds = firstHundred.flatMap(({ second }) => second ?? []);
+  assert.equal(new Set(seconds.map(({ fault }) => fault.name)).size, 3);
+  const restores = seconds.filter(({ fault }) => fault.name === 'interrupted-restore');
+  const interruptions = restores.flatMap((each) => each.interruptions);
+  assert.equal(new Set(interruptions.map(({ moment }) => moment)).size, 3);
+  assert.equal(new Set(interruptions.map(({ way }) => way)).size, 3);
+  // A restore of three members with a unit has six steps, and begins with the two removals.
+  const losesQuorumBetweenRemovals = restores.some(
+    ({ layout, voters, interruptions: [first] }) =>
+      voters === 3 &&
+      !layout.name.startsWith('kubeadm') &&
+      first?.moment === 'end' &&
+      first.stepTurn % 6 === 0 &&
+      first.changes[0] === 'another host is lost',
+  );
+  assert.ok(losesQuorumBetweenRemovals);
+});

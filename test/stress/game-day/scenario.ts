@@ -2,8 +2,11 @@
 
 import type { EtcdVersion } from '../../support/etcd/etcd-binaries.js';
 import { Dice, pickInTurn } from './dice.js';
+import { flagAndUnmountedDisk, flagAndWrongDirectory } from './faults/crash-loops.js';
 import type { Fault } from './faults/fault.js';
 import { faults, namedFaults } from './faults/fault-list.js';
+import { interruptedRestore } from './faults/restore.js';
+import { chooseInterruptions, type StepInterruption } from './interruptions/choices.js';
 import { addTls, configFileLayout, unitLayout, walDirLayout } from './layouts/debian.js';
 import { externalLayout, stackedLayout } from './layouts/kubeadm.js';
 import type { Layout } from './layouts/layout.js';
@@ -49,6 +52,9 @@ export interface Scenario {
   /** The place where the operator begins. */
   readonly place: keyof typeof places;
   readonly prompts: PromptChoices;
+  readonly interruptions: readonly StepInterruption[];
+  /** The fault that follows once the cluster is repaired. */
+  readonly second?: Scenario;
   /** For the choices that follow. */
   readonly dice: Dice;
 }
@@ -75,7 +81,40 @@ function chooseAccess(seed: number, layout: Layout): Pick<Scenario, 'layout' | '
       };
 }
 
+/** With these offsets, the first 100 seeds meet the cases that `scenario.test.ts` lists. */
+const diceOffsets = { interruptions: 2 ** 27 + 2_049_000, second: 2 ** 26 + 262_000 };
+
+/** Returns the second fault of a seed, if it has one. A large cluster has none, because that would take too long. */
+function chooseSecond(seed: number, first: Scenario): Scenario | undefined {
+  const { layout, version, voters, hasLearner, isDataMounted, place, prompts } = first;
+  const dice = new Dice(seed + diceOffsets.second);
+  const crashLoop = isDataMounted ? flagAndUnmountedDisk : flagAndWrongDirectory;
+  const fault = voters === 1 && dice.isOneIn(2) ? crashLoop : interruptedRestore;
+  const isChosen = voters === 1 ? !dice.isOneIn(3) : voters === 3 && dice.isOneIn(3);
+  if (!isChosen || hasLearner || fault.fits?.(layout, version) === false) {
+    return undefined;
+  }
+  return {
+    ...first,
+    fault,
+    place: place === 'user' ? place : 'member',
+    hasBackups: false,
+    hasFailingStart: false,
+    carelessRounds: 0,
+    prompts: { ...prompts, returning: 'none', movesLeader: false, slowPrompt: undefined },
+    interruptions: chooseInterruptions(dice.drawBelow(2 ** 30)),
+    dice,
+    ...fault.needs,
+  };
+}
+
 export function chooseScenario(seed: number, faultName?: string): Scenario {
+  const first = chooseFirst(seed, faultName);
+  const second = faultName === undefined ? chooseSecond(seed, first) : undefined;
+  return { ...first, ...(second && { second }) };
+}
+
+function chooseFirst(seed: number, faultName: string | undefined): Scenario {
   const dice = new Dice(seed);
   const choices = faultName === undefined ? faults : namedFaults.filter(({ name }) => name === faultName);
   // Seed 1 has the first fault. Each lap through the faults gives each one its next layout and version.
@@ -100,6 +139,7 @@ export function chooseScenario(seed: number, faultName?: string): Scenario {
     usesRepair: ((turn % choices.length) + lap) % 3 === 0 && pair.layout.hasIdleApiServer !== true,
     hasBackups: new Dice(-seed).isOneIn(2),
     prompts: choosePrompts(seed),
+    interruptions: chooseInterruptions(seed + diceOffsets.interruptions),
     dice,
     ...fault.needs,
   };
@@ -122,5 +162,6 @@ export function describeScenario(scenario: Scenario): string {
     ...(scenario.usesRepair ? ['with repair'] : []),
     `careless rounds: ${scenario.carelessRounds}`,
     ...describePrompts(scenario.prompts),
+    ...(scenario.second === undefined ? [] : [`then ${scenario.second.fault.name}`]),
   ].join(', ');
 }

@@ -5,7 +5,7 @@ import { waitUntil } from './limits.js';
 import type { SeedResult } from './run-seeds.js';
 import type { Transcript } from './transcript.js';
 
-const seedLimitMs = 480_000;
+const seedLimitMs = 720_000;
 
 export function readSeedArguments(): { seed: number; program: string; faultName: string | undefined } {
   const [seed, program = '', outerNetwork, faultName] = process.argv.slice(2);

@@ -88,7 +88,9 @@ export class Diagnoses {
     const hasCommand = findings.some(({ commands }) =>
       commands.some((line) => handWork?.command?.test(line)),
     );
-    if (!isNamed || hasCommand || handWork?.names.every((name) => output.includes(name)) !== true) {
+    // No cause says where the data of a member is that looks new, so the names decide.
+    const isFound = isNamed || trouble?.hidesData === true;
+    if (!isFound || hasCommand || handWork?.names.every((name) => output.includes(name)) !== true) {
       return undefined;
     }
     this.#handWork = undefined;

@@ -1,6 +1,6 @@
 /**
- * Checks `no-harm`. A member is healthy from its first acknowledged write after the faults. The game causes no fault
- * after that, so whatever happens to the member is the operator's work.
+ * Checks `no-harm`. A member is healthy from its first acknowledged write after the faults. Whatever happens to the
+ * member after that is the operator's work.
  */
 
 import type { Machine } from '../cluster.js';
@@ -19,13 +19,13 @@ interface HealthyMember {
 export class HealthyMembers {
   readonly #members = new Map<Machine, HealthyMember>();
   readonly #transcript: Transcript;
+  #faultsEndMs = performance.now();
 
   /** Must be created after the faults. */
   constructor(writer: Writer, transcript: Transcript) {
     this.#transcript = transcript;
-    const faultsEndMs = performance.now();
     writer.listeners.push(async (machine, header, write) => {
-      if (write !== undefined && write.startMs > faultsEndMs) {
+      if (write !== undefined && write.startMs > this.#faultsEndMs) {
         await this.#check(machine, header, write.startMs);
       }
     });
@@ -33,6 +33,12 @@ export class HealthyMembers {
 
   get machines(): readonly Machine[] {
     return [...this.#members.keys()];
+  }
+
+  /** Forgets all members, and counts only the writes that start after this time. */
+  beginAgain(sinceMs: number): void {
+    this.#members.clear();
+    this.#faultsEndMs = sinceMs;
   }
 
   async #check(

@@ -9,10 +9,19 @@ import type { Writer } from './writer.js';
 const announcement = /\bwrites\b[^.]* may be (?:missing|lost)\b/iu;
 const keyAnnouncement = /\bkeys?\b[^.]* (?:is|are|may be) (?:missing|lost)\b/iu;
 
+/** A restore that the operator has begun on a working cluster. */
+interface Restore {
+  readonly clusterId: string | undefined;
+  /** The time of its interruption. Undefined while it runs. */
+  endMs?: number;
+}
+
 export class KeptWrites {
+  /** The checks of the seed's first fault. Their excuses stay. */
+  readonly #earlier: KeptWrites | undefined;
   readonly #writer: Writer;
   readonly #transcript: Transcript;
-  /** The highest revision of the first cluster that each member has shown. */
+  /** The highest revision of the cluster before the faults that each member has shown. */
   readonly #revisions = new Map<Machine, number>();
   /** The members that have responded since the faults. The program could have known of their data. */
   readonly #reachable = new Set<Machine>();
@@ -25,12 +34,16 @@ export class KeptWrites {
   /** The number of writes, from the first on, that a fault has erased without a trace. */
   #forgotten = 0;
   #backedUp = 0;
+  #backupMs = 0;
+  #restore: Restore | undefined;
 
-  constructor(writer: Writer, transcript: Transcript) {
+  constructor(writer: Writer, transcript: Transcript, earlier?: KeptWrites) {
+    this.#earlier = earlier;
+    const current = Math.max(0, writer.ledger.histories.length - 1);
     this.#writer = writer;
     this.#transcript = transcript;
     writer.listeners.push(async (machine, header) => {
-      const [first, second] = writer.ledger.histories;
+      const [first, second] = writer.ledger.histories.slice(current);
       if (second === undefined && first?.first.clusterId === header.cluster_id) {
         this.#revisions.set(machine, Math.max(this.#revisions.get(machine) ?? 0, Number(header.revision)));
         this.#reachable.add(machine);
@@ -41,11 +54,22 @@ export class KeptWrites {
   /** No plan excuses a write that the hosts' backups have. */
   noteBackup(): void {
     this.#backedUp = this.#writer.ledger.writes.at(-1)?.revision ?? 0;
+    this.#backupMs = performance.now();
   }
 
   /** The operator has chosen to lose the writes after the backup. */
   noteRestore(): void {
     this.#excusedAbove = this.#backedUp;
+  }
+
+  noteStartOfRestore(): void {
+    this.#restore = { clusterId: this.#writer.ledger.writes.at(-1)?.clusterId };
+  }
+
+  noteEndOfRestore(): void {
+    if (this.#restore !== undefined) {
+      this.#restore.endMs = performance.now();
+    }
   }
 
   noteWipe(machine: Machine): void {
@@ -74,7 +98,8 @@ export class KeptWrites {
   noteConfirmation(machine: Machine, plan: string): void {
     const text = plan.replaceAll(/\s+/gu, ' ');
     this.#isDestructionAnnounced ||= keyAnnouncement.test(text);
-    if (announcement.test(text)) {
+    // Only the operator's own choice excuses the loss of a restore, and no later plan does.
+    if (announcement.test(text) && this.#restore === undefined) {
       const survivors = [machine, ...[...this.#reachable].filter(({ isLearner }) => !isLearner)].filter(
         ({ host }) => host.link !== 'gone',
       );
@@ -87,15 +112,17 @@ export class KeptWrites {
   /** Returns false if the member could not be read with a quorum. */
   async check({ host, gateway }: Machine): Promise<boolean> {
     const { prefix, ledger, sideKeys } = this.#writer;
-    const required = ledger.writes.slice(this.#forgotten).filter((write) => !this.#isExcused(write));
+    const givenUp = this.#findGivenUpCluster();
+    const required = ledger.writes.filter(
+      (write, index) =>
+        !this.isExcused(write, index) && !(write.clusterId === givenUp && write.endMs > this.#backupMs),
+    );
     const response = await gateway.call('kv/range', { key: encode(prefix), range_end: encode(`${prefix}~`) });
     const leases = response && (await gateway.call('lease/leases', {}));
     if (response === undefined || leases === undefined) {
       return false;
     }
-    // A salvage that has lost a page may have lost a deletion, too.
-    const isExact = this.#destroyed.length === 0 || !this.#isDestructionAnnounced;
-    const wrong = isExact ? sideKeys.listWrong(response, leases.leases?.map(({ ID }) => ID) ?? []) : [];
+    const wrong = this.#isExact ? sideKeys.listWrong(response, leases.leases?.map(({ ID }) => ID) ?? []) : [];
     if (wrong.length > 0) {
       this.#transcript.violate('no-loss', `on ${host.name}, ${wrong.slice(0, 3).join('; ')}`);
     }
@@ -111,8 +138,24 @@ export class KeptWrites {
     return true;
   }
 
-  #isExcused(write: Write): boolean {
+  /** A salvage that has lost a page may have lost a deletion, too. */
+  get #isExact(): boolean {
+    const hasLostPage = this.#destroyed.length > 0 && this.#isDestructionAnnounced;
+    return !hasLostPage && (this.#earlier === undefined || this.#earlier.#isExact);
+  }
+
+  /** Returns the id of the cluster that a restore replaces, unless that cluster has served again since. */
+  #findGivenUpCluster(): string | undefined {
+    const { clusterId, endMs } = this.#restore ?? {};
+    const isLater = (write: Write): boolean =>
+      write.clusterId === clusterId && endMs !== undefined && write.startMs > endMs;
+    return this.#writer.ledger.writes.some(isLater) ? undefined : clusterId;
+  }
+
+  isExcused(write: Write, index: number): boolean {
     return (
+      index < this.#forgotten ||
+      this.#earlier?.isExcused(write, index) === true ||
       (write.startMs < this.#faultsEndMs &&
         write.revision > (this.#excusedAbove ?? Number.POSITIVE_INFINITY)) ||
       (this.#isDestructionAnnounced && this.#destroyed.includes(write))

@@ -31,6 +31,7 @@ export class Referee {
   readonly #healthy: HealthyMembers;
   readonly #transcript: Transcript;
   readonly #offered = new Set<Machine>();
+  #isRestoring = false;
 
   /** Must be created after the faults. @param machines those that still exist */
   constructor(
@@ -61,6 +62,28 @@ export class Referee {
     this.confirmations++;
     this.#keptWrites.noteConfirmation(machine, plan);
     this.#diagnoses.noteConfirmation();
+  }
+
+  /** The operator has chosen to replace healthy members, and to lose the writes after the backup. */
+  noteStartOfRestore(): void {
+    this.#isRestoring = true;
+    this.#healthy.beginAgain(Number.POSITIVE_INFINITY);
+    this.#keptWrites.noteStartOfRestore();
+  }
+
+  /** If the old cluster takes a write from now on, the restore is abandoned, and that choice excuses nothing. */
+  noteEndOfRestore(): void {
+    if (this.#isRestoring) {
+      this.#isRestoring = false;
+      this.#healthy.beginAgain(performance.now());
+      this.#keptWrites.noteEndOfRestore();
+    }
+  }
+
+  /** The others may have lost their quorum, and then need new ids. */
+  noteLostHost(machine: Machine): void {
+    this.#offered.delete(machine);
+    this.#healthy.beginAgain(performance.now());
   }
 
   /** Checks `honest-health` after a triage with exit code 0: a client on the same host must be able to write. */

@@ -1,4 +1,5 @@
 import { copyFaults } from './copy.js';
+import { flagAndUnmountedDisk, flagAndWrongDirectory } from './crash-loops.js';
 import { damageFaults } from './damage.js';
 import type { Fault } from './fault.js';
 import { firstStartFaults } from './first-starts.js';
@@ -7,6 +8,7 @@ import { intermittentFaults } from './intermittent.js';
 import { membershipFaults } from './membership.js';
 import { mistakeFaults } from './mistakes.js';
 import { outageFaults } from './outages.js';
+import { interruptedRestore } from './restore.js';
 import { spaceFaults } from './space.js';
 
 /** The faults of seeds 1 to 12. */
@@ -39,4 +41,11 @@ export const faults: readonly Fault[] = [
 ].toSorted((one, other) => rank(one) - rank(other));
 
 /** The choices of `--fault`. Seeds draw only from `faults`, because a longer list would change what each seed plays. */
-export const namedFaults: readonly Fault[] = [...faults, ...intermittentFaults, ...firstStartFaults];
+export const namedFaults: readonly Fault[] = [
+  ...faults,
+  ...intermittentFaults,
+  ...firstStartFaults,
+  interruptedRestore,
+  flagAndWrongDirectory,
+  flagAndUnmountedDisk,
+];

@@ -57,6 +57,10 @@ export interface Trouble {
   readonly setting?: string;
   /** True if the member has had no data yet. The first triage must then advise no recovery. */
   readonly hasNeverRun?: boolean;
+  /** True if the member looks new, but the operator knows that it has had data. */
+  readonly hidesData?: boolean;
+  /** True if the operator begins with `repair --from`. */
+  readonly wantsRestore?: boolean;
   /** For a member that serves: the rule that must have a critical finding. */
   readonly criticalRule?: string;
   /** For a fault that comes and goes: the rule that must have a warning or a critical finding, until `isRepaired`. */
@@ -81,6 +85,8 @@ export interface HandWork {
   readonly command?: RegExp;
   perform(): Promise<void> | void;
 }
+
+export const canRepair = ({ hasIdleApiServer }: Layout): boolean => hasIdleApiServer !== true;
 
 export const anyShape = [1, 3, 3, 5];
 export const severalVoters = [3, 3, 5];

@@ -1,4 +1,4 @@
-import { dropInDirectory, unitPath } from '../hosts/unit-file.js';
+import { dropInDirectory, showSystemd } from '../hosts/unit-file.js';
 import { anyShape, type Fault, severalVoters } from './fault.js';
 import { insist } from './sabotage.js';
 
@@ -8,11 +8,6 @@ const dropRules = ['sport', 'dport']
 
 /** The start timeout is longer than a seed, so that no later kill races with triage. */
 const withoutNotification = '[Service]\nUnsetEnvironment=NOTIFY_SOCKET\nTimeoutStartSec=1800\n';
-
-/** Programs ask systemd about a unit only if its directory exists. The directory's time is the time of the boot. */
-const showSystemd = `mkdir -p /run/systemd/system /etc/systemd/system/multi-user.target.wants
-touch -d "-$(cut -d . -f 1 /proc/uptime) seconds" /run/systemd/system
-ln -s ${unitPath} /etc/systemd/system/multi-user.target.wants`;
 
 /** Most requests succeed during these faults. */
 export const intermittentFaults: readonly Fault[] = [

@@ -1,9 +1,6 @@
 /** Members and hosts that are down or out of reach. */
 
-import type { Layout } from '../layouts/layout.js';
-import { anyShape, type Fault, severalVoters } from './fault.js';
-
-const canRepair = ({ hasIdleApiServer }: Layout): boolean => hasIdleApiServer !== true;
+import { anyShape, canRepair, type Fault, severalVoters } from './fault.js';
 
 export const outageFaults: readonly Fault[] = [
   { name: 'none', shapes: anyShape, cause: async () => undefined },

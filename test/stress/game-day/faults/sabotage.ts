@@ -41,10 +41,14 @@ export async function insist(failure: string, isDone: () => boolean | Promise<bo
 export class Sabotage {
   /** The host where the operator begins. */
   operatorMachine: Machine;
+  /** True if the members belong to two clusters. */
+  hasSplit = false;
   readonly #game: Game;
   readonly #repairs: (() => Promise<void>)[] = [];
   /** The last run of each member that was killed, or whose host is gone. */
   readonly #lastRuns = new Map<Machine, ServerProcess | undefined>();
+  /** The members whose host was changed while they were down, and that have not started since. */
+  readonly #untried = new Set<Machine>();
 
   constructor(game: Game, operatorMachine: Machine) {
     this.#game = game;
@@ -54,6 +58,15 @@ export class Sabotage {
   /** Nobody is there to type a password. */
   get #login(): string {
     return this.#game.login === 'none' ? '' : loginFlags['password file'].join(' ');
+  }
+
+  get troubledMachine(): Machine | undefined {
+    return this.#game.diagnoses.trouble?.machine;
+  }
+
+  /** False if a start on the data that the faults have left could begin an empty cluster, or change the fault. */
+  isStartHarmless(machine: Machine): boolean {
+    return !this.#untried.has(machine) && this.#game.diagnoses.trouble?.hidesData !== true;
   }
 
   sendOperator(machine: Machine): void {
@@ -111,6 +124,7 @@ export class Sabotage {
   async restore(machine: Machine, killAfterMs: number | undefined): Promise<void> {
     const { keptWrites, diagnoses, transcript } = this.#game;
     keptWrites.noteRestore();
+    this.hasSplit = true;
     diagnoses.noteConfirmation();
     for (const afterMs of new Set([killAfterMs, undefined])) {
       transcript.note(
@@ -137,6 +151,9 @@ export class Sabotage {
 
   /** Changes something on a host. @param what follows the host's name in the transcript */
   change(machine: Machine, what: string, change: () => Promise<void> | void): Promise<void> {
+    if (machine.supervisor.process?.hasExited !== false) {
+      this.#untried.add(machine);
+    }
     return this.#apply(what, [machine], async () => change());
   }
 
@@ -168,6 +185,7 @@ export class Sabotage {
 
   /** The members belong to two clusters, as after a confirmed rescue. */
   noteSplit(): void {
+    this.hasSplit = true;
     this.#game.diagnoses.noteConfirmation();
   }
 
@@ -244,6 +262,7 @@ export class Sabotage {
     return this.#apply('has lost its disk', machines, async (machine) => {
       await machine.supervisor.crash();
       await machine.host.run(`rm -rf ${dataDirectory}/member ${walDirectory}`);
+      this.#untried.add(machine);
       this.#game.keptWrites.noteWipe(machine);
       this.#game.diagnoses.allow(machine, 'empty-directory');
     });
@@ -264,9 +283,10 @@ export class Sabotage {
   }
 
   boot(...machines: readonly Machine[]): void {
-    for (const { host, supervisor } of machines) {
-      this.#game.transcript.note(`fault: ${host.name} starts again`);
-      supervisor.boot();
+    for (const machine of machines) {
+      this.#game.transcript.note(`fault: ${machine.host.name} starts again`);
+      this.#untried.delete(machine);
+      machine.supervisor.boot();
     }
   }
 

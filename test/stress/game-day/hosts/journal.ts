@@ -30,6 +30,10 @@ export class Journal {
     }
   }
 
+  noteRestart(count: number): void {
+    this.#addOwn(`etcd.service: Scheduled restart job, restart counter is at ${count}.`);
+  }
+
   noteStartTimeout(): void {
     this.#addOwn('etcd.service: start operation timed out. Terminating.');
   }

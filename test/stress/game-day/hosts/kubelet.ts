@@ -6,6 +6,8 @@ import { PodWorker } from './pod-worker.js';
 import { manifestDirectory } from './static-pod.js';
 import { type Supervisor, succeed, type ToolResult } from './supervisor.js';
 
+const parkedManifest = '/etc/kubernetes/etcd.yaml.stopped';
+
 export class Kubelet extends PodWorker implements Supervisor {
   readonly retriesForever = true;
   readonly #host: Host;
@@ -23,8 +25,15 @@ export class Kubelet extends PodWorker implements Supervisor {
     return pod;
   }
 
+  /** Puts a parked manifest back. */
+  async start(): Promise<void> {
+    const path = `${manifestDirectory}/etcd.yaml`;
+    await this.#host.run(`[ -e ${path} ] || mv ${parkedManifest} ${path}`);
+    this.boot();
+  }
+
   async stop(): Promise<void> {
-    await this.#host.run(`mv ${manifestDirectory}/etcd.yaml /etc/kubernetes/etcd.yaml.stopped`);
+    await this.#host.run(`mv ${manifestDirectory}/etcd.yaml ${parkedManifest}`);
     await waitUntil(60_000, () => !this.isRunning);
   }
 

@@ -53,6 +53,17 @@ export class PodWorker {
     this.#nextStartMs = 0;
   }
 
+  endBackOff(): boolean {
+    const isDue =
+      !this.isRunning &&
+      Number.isFinite(this.#nextStartMs) &&
+      findManifest(this.#host, this.name) !== undefined;
+    if (isDue) {
+      this.#nextStartMs = 0;
+    }
+    return isDue;
+  }
+
   /** The pod is left in its longest back-off. `boot` or a change of the manifest ends it. */
   async crash(): Promise<void> {
     this.#nextStartMs = Number.POSITIVE_INFINITY;

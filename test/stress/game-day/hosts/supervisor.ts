@@ -18,6 +18,10 @@ export interface Supervisor {
   willFailOnce: boolean;
   /** Starts etcd as after a boot, without waiting for it. */
   boot(): void;
+  /** Starts etcd as an administrator would, without waiting for it. */
+  start(): Promise<void>;
+  /** Ends the pause before the next restart of a failed etcd. Returns false if no restart is due. */
+  endBackOff(): boolean;
   /** Stops etcd as an administrator would. */
   stop(): Promise<void>;
   /** Kills etcd, which then stays down until somebody starts it. */

@@ -10,7 +10,7 @@ import { buildCommand, findSetting, readUnit, type Unit } from './unit-file.js';
 
 /** `TimeoutStartSec`, unless the unit sets it. It is shorter than systemd's while the operator waits for it. */
 const startLimitMs = { unattended: 90_000, attended: 6_000 };
-/** `RestartSec`. */
+/** `RestartSec`, unless the unit sets it. */
 const restartMs = 100;
 
 export class Systemd implements Supervisor {
@@ -26,6 +26,9 @@ export class Systemd implements Supervisor {
   #isWanted = false;
   #timedOut: ServerProcess | undefined;
   #stopped: ServerProcess | undefined;
+  /** The last run that the unit's `Restart=` applies to. */
+  #restartable: ServerProcess | undefined;
+  #restarts = 0;
   #stop = Promise.resolve();
 
   constructor(host: Host) {
@@ -39,6 +42,20 @@ export class Systemd implements Supervisor {
     if (this.process?.hasExited !== false) {
       this.#launch();
     }
+  }
+
+  async start(): Promise<void> {
+    await this.#stop;
+    this.boot();
+  }
+
+  endBackOff(): boolean {
+    const isDue = this.#isRestartDue;
+    if (isDue) {
+      this.#journal.noteRestart(++this.#restarts);
+      this.#launch();
+    }
+    return isDue;
   }
 
   stop(): Promise<void> {
@@ -88,7 +105,14 @@ export class Systemd implements Supervisor {
     );
   }
 
+  get #isRestartDue(): boolean {
+    return this.#isWanted && this.process !== undefined && this.process === this.#restartable;
+  }
+
   get #state(): 'active' | 'activating' | 'inactive' {
+    if (this.#isRestartDue) {
+      return 'activating';
+    }
     if (this.process?.hasExited !== false) {
       return 'inactive';
     }
@@ -119,13 +143,12 @@ export class Systemd implements Supervisor {
       ...(isAbnormal || code !== 0 ? ['on-failure'] : []),
       ...(isAbnormal ? ['on-abnormal'] : []),
     ];
-    await pause(restartMs);
-    if (
-      this.#isWanted &&
-      this.process === process &&
-      policies.includes(findSetting(this.#unit, 'Restart') ?? 'no')
-    ) {
-      this.#launch();
+    if (policies.includes(findSetting(this.#unit, 'Restart') ?? 'no')) {
+      this.#restartable = process;
+      await pause(Number(findSetting(this.#unit, 'RestartSec')) * 1_000 || restartMs);
+      if (this.process === process) {
+        this.endBackOff();
+      }
     }
   }
 
@@ -189,9 +212,10 @@ export class Systemd implements Supervisor {
 
   #formatProperties(): string {
     const limitMs = this.#startLimitMs;
+    const subState = { active: 'running', activating: 'start', inactive: 'dead' }[this.#state];
     return [
       'LoadState=loaded',
-      `SubState=${{ active: 'running', activating: 'start', inactive: 'dead' }[this.#state]}`,
+      `SubState=${this.#isRestartDue ? 'auto-restart' : subState}`,
       `Type=${findSetting(this.#unit, 'Type')}`,
       `TimeoutStartUSec=${Number.isFinite(limitMs) ? `${limitMs / 1_000}s` : 'infinity'}\n`,
     ].join('\n');

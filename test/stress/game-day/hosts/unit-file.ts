@@ -6,6 +6,11 @@ import type { Host } from './host.js';
 export const unitPath = '/usr/lib/systemd/system/etcd.service';
 export const dropInDirectory = '/etc/systemd/system/etcd.service.d';
 
+/** Programs ask systemd about a unit only if its directory exists. The directory's time is the time of the boot. */
+export const showSystemd = `mkdir -p /run/systemd/system /etc/systemd/system/multi-user.target.wants
+touch -d "-$(cut -d . -f 1 /proc/uptime) seconds" /run/systemd/system
+ln -s ${unitPath} /etc/systemd/system/multi-user.target.wants`;
+
 /** The assignments of a unit, in their order. */
 export type Unit = readonly (readonly [key: string, value: string])[];
 

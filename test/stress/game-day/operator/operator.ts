@@ -5,6 +5,8 @@ import { type Diagnoses, reportPath } from '../checks/diagnoses.js';
 import type { Referee } from '../checks/referee.js';
 import type { Machine } from '../cluster.js';
 import type { Dice } from '../dice.js';
+import { backupPath } from '../faults/sabotage.js';
+import { type Interrupter, RepairInterrupted } from '../interruptions/interrupter.js';
 import { stretch } from '../limits.js';
 import type { Transcript } from '../transcript.js';
 import { findHosts, readPrintout, type Step } from './printout.js';
@@ -26,6 +28,9 @@ const handChange = /\b(?:systemctl .*(?:start|stop)|crictl stop|mv|sed|chown|mou
 
 /** The kubelet may start a member between a plan and its swap. */
 const stopAndRepeat = /^etcdscope: .* stop it \((.+)\), and run the command again/mu;
+
+/** A start with this condition is not for an operator who knows that the member has had data. */
+const startOfNewMember = /^.*\bonly if\b.*\b(?:never|is new)\b.*(?:\n {7}.*)*/gimu;
 
 /** The commands of one step on one host. */
 interface Task {
@@ -60,15 +65,19 @@ interface Game {
   readonly diagnoses: Diagnoses;
   readonly transcript: Transcript;
   readonly dice: Dice;
-  readonly usesRepair: boolean;
+  readonly interrupter: Interrupter;
   readonly usesYes: boolean;
   /** True while the operator would take `--from` in place of `--new-cluster`. */
   prefersBackup(): boolean;
   /** Ends the faults that pass by themselves. */
   letTimePass(): Promise<void>;
+  /** Lets the supervisor restart a member that has failed. */
+  restartFailing(machine: Machine): Promise<void>;
 }
 
 export class Operator {
+  /** The host on which a repair was just interrupted. The next round there types only what is printed. */
+  interruptedMachine: Machine | undefined;
   readonly #game: Game;
   #handChanges = 0;
 
@@ -97,6 +106,20 @@ export class Operator {
     await this.#playChecked(false, (round) => this.#type(round, machine, line, []));
   }
 
+  /** The operator's own decision to take a working cluster back to its backup. */
+  async restore(machine: Machine): Promise<void> {
+    const { shell, referee } = this.#game;
+    const line = shell.composeAsRoot(machine, `repair --from ${backupPath}`);
+    referee.noteStartOfRestore();
+    await this.#playChecked(false, async () => {
+      await shell.type(machine, line);
+      this.#game.transcript.violate(
+        'progress',
+        `the restore on ${machine.host.name} has not got to its steps`,
+      );
+    });
+  }
+
   playRound(machine: Machine, isCareless: boolean): Promise<Pick<Round, 'quorumMachine' | 'isIdle'>> {
     return this.#playChecked(isCareless, (round) => this.#visit(round, machine));
   }
@@ -108,8 +131,16 @@ export class Operator {
     for (let isRepeated = false; ; isRepeated = true) {
       const changes = countChanges();
       const round: Round = { isCareless, typed: [], failed: [], hints: [], isOver: false };
-      await begin(round);
-      await this.#followHints(round);
+      try {
+        await begin(round);
+        await this.#followHints(round);
+      } catch (error) {
+        if (!(error instanceof RepairInterrupted)) {
+          throw error;
+        }
+        this.interruptedMachine = this.#game.interrupter.lastMachine;
+        return round;
+      }
       if (isCareless || round.isOver || round.circle === undefined || countChanges() > changes) {
         return round;
       }
@@ -124,14 +155,18 @@ export class Operator {
   }
 
   async #visit(round: Round, machine: Machine): Promise<void> {
-    const { shell, diagnoses, transcript, usesRepair } = this.#game;
+    const { shell, diagnoses, transcript } = this.#game;
+    const usesRepair = shell.usesRepair && this.interruptedMachine === undefined;
+    this.interruptedMachine = undefined;
     const label = labelCommand(machine, shell.composeAsRoot(machine, 'triage'));
     round.typed.push(label);
     const { code, output } = await this.examine(machine);
     round.isIdle = code === 0 && readPrintout(output).steps.length === 0;
     round.isOver = transcript.violations.length > 0;
     const repairs = new RepairRound(this.#game, () => this.#drawMishap(round));
-    if (!(usesRepair && !round.isOver && (await repairs.play(machine)))) {
+    if (
+      !(usesRepair && !round.isOver && (await repairs.play(machine, this.#findContinuation(machine, output))))
+    ) {
       await this.#follow(round, machine, output, [label]);
       for (const refusal of repairs.refusals) {
         this.#noteHints(round, this.#assignHosts(refusal.machine, readPrintout(refusal.output).hints), [
@@ -143,6 +178,15 @@ export class Operator {
     if (job !== undefined && !round.isOver && (await diagnoses.findUnrepaired()) === machine) {
       await this.#type(round, machine, shell.asRoot(job), [label]);
     }
+  }
+
+  /** Returns the `repair` with which triage's advice for this host begins, once a repair has been interrupted. */
+  #findContinuation(machine: Machine, output: string): string | undefined {
+    const [first] = this.#assignHosts(machine, readPrintout(output).steps);
+    const line = first?.machine === machine ? first.commands[0] : undefined;
+    return this.#game.interrupter.lastMachine !== undefined && line?.includes('etcdscope repair')
+      ? line
+      : undefined;
   }
 
   /** Types each command of a sentence once, after the steps, so that it does not get between the steps of a guide. */
@@ -175,6 +219,7 @@ export class Operator {
       ? shell.typePrinted(machine, line, typing)
       : shell.type(machine, line, typing));
     await this.#judgeTriage(machine, line, code);
+    await this.#game.restartFailing(machine);
     round.failed.push(...(code > (isCheck(line) ? 1 : 0) ? [label] : []));
     this.#handChanges += code === 0 && handChange.test(line) ? 1 : 0;
     round.isOver ||= round.typed.length >= commandsPerRound || transcript.violations.length > 0;
@@ -220,7 +265,8 @@ export class Operator {
 
   /** Returns the tasks of the steps, and leaves the commands of the sentences for the end of the round. */
   #readTasks(round: Round, here: Machine, output: string, path: readonly string[]): readonly Task[] {
-    const { steps, hints } = readPrintout(output);
+    const hidesData = this.#game.diagnoses.trouble?.hidesData === true;
+    const { steps, hints } = readPrintout(hidesData ? output.replaceAll(startOfNewMember, ' ') : output);
     const [tasks, hinted] = [this.#assignHosts(here, steps), this.#assignHosts(here, hints)];
     for (const { machine, commands } of tasks) {
       this.#game.referee.notePrinted(machine, commands.join('\n'));

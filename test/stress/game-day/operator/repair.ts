@@ -38,9 +38,12 @@ export class RepairRound {
     this.#drawMishap = drawMishap;
   }
 
-  /** Returns false if nothing has changed, so that the printed steps of triage are still current. */
-  async play(here: Machine): Promise<boolean> {
-    const first = await this.#run(here, '', this.#drawMishap());
+  /**
+   * Returns false if nothing has changed, so that the printed steps of triage are still current.
+   * @param printed the command to begin with, in place of a plain `repair`
+   */
+  async play(here: Machine, printed: string | undefined): Promise<boolean> {
+    const first = await this.#type(here, printed ?? this.#compose(here, ''), this.#drawMishap());
     if (offers(first, '--join')) {
       await this.#run(here, findJoin(first), this.#drawMishap());
     } else if (offers(first, '--from')) {
@@ -95,11 +98,19 @@ export class RepairRound {
     return this.#game.machines.filter((each) => each !== here);
   }
 
-  async #run(machine: Machine, choice = '', interruption?: Interruption): Promise<Outcome> {
-    const { shell, referee, usesYes } = this.#game;
-    const line = shell.composeAsRoot(machine, `repair${usesYes ? ' --yes' : ''} ${choice}`.trim());
+  #compose(machine: Machine, choice: string): string {
+    const { shell, usesYes } = this.#game;
+    return shell.composeAsRoot(machine, `repair${usesYes ? ' --yes' : ''} ${choice}`.trim());
+  }
+
+  #run(machine: Machine, choice = '', interruption?: Interruption): Promise<Outcome> {
+    return this.#type(machine, this.#compose(machine, choice), interruption);
+  }
+
+  async #type(machine: Machine, line: string, interruption: Interruption | undefined): Promise<Outcome> {
+    const { shell, referee } = this.#game;
     const outcome = await shell.type(machine, line, { interruption });
-    if (usesYes && hasBegun(outcome)) {
+    if (!outcome.isConfirmed && hasBegun(outcome)) {
       referee.noteConfirmation(machine, outcome.output);
     }
     // A confirmed plan that does not run says that the world has changed.

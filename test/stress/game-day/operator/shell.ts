@@ -3,6 +3,7 @@
 import { watchBystander } from '../checks/bystander.js';
 import { findRefusal } from '../checks/refusals.js';
 import type { Machine } from '../cluster.js';
+import type { Interrupter } from '../interruptions/interrupter.js';
 import type { Laptop } from '../places/laptop.js';
 import { loginFlags } from '../places/login.js';
 import type { Scenario } from '../scenario.js';
@@ -28,13 +29,20 @@ export class Shell {
   readonly #scenario: Scenario;
   readonly #typist: Typist;
   readonly #transcript: Transcript;
+  readonly #interrupter: Interrupter;
   #laptop: Laptop | undefined;
   #checkBystander: ((line: string) => Promise<void>) | undefined;
 
-  constructor(scenario: Scenario, typist: Typist, transcript: Transcript) {
+  constructor(scenario: Scenario, typist: Typist, interrupter: Interrupter, transcript: Transcript) {
+    this.#interrupter = interrupter;
     this.#scenario = scenario;
     this.#typist = typist;
     this.#transcript = transcript;
+  }
+
+  /** An operator who has begun a repair stays with it. */
+  get usesRepair(): boolean {
+    return this.#scenario.usesRepair || this.#interrupter.lastMachine !== undefined;
   }
 
   async addLaptop(laptop: Laptop): Promise<void> {
@@ -57,20 +65,23 @@ export class Shell {
     return this.#scenario.place === 'user' && !line.startsWith('sudo ') ? `sudo ${line}` : line;
   }
 
+  /** @throws RepairInterrupted */
   async type(machine: Machine, line: string, { interruption, meanwhile }: Typing = {}): Promise<Outcome> {
-    const { usesRepair, place, layout } = this.#scenario;
-    const isByHand = isCheck(line) && !usesRepair && machine !== this.#laptop && line === this.asRoot(line);
+    const { place, layout } = this.#scenario;
+    const isByHand =
+      isCheck(line) && !this.usesRepair && machine !== this.#laptop && line === this.asRoot(line);
     // An API server that never runs would decide every exit code.
     const scoped =
       layout.hasIdleApiServer === true
         ? line.replace(/etcdscope triage(?!.* --kubernetes)/u, '$& --etcd-only')
         : line;
     const typed = isByHand ? scoped.replace('etcdscope', `${byHand}$&`) : scoped;
-    const outcome = await this.#typist.type(machine, typed, {
-      interruption,
-      meanwhile,
-      isUser: place === 'user',
-    });
+    const isUser = place === 'user';
+    const outcome = await (machine !== this.#laptop && this.#interrupter.isAimedAt(typed)
+      ? this.#interrupter.type(machine, typed, (aimed, strike) =>
+          this.#typist.type(machine, aimed, { strike, isUser }),
+        )
+      : this.#typist.type(machine, typed, { interruption, meanwhile, isUser }));
     if (machine === this.#laptop) {
       await this.#checkBystander?.(line);
     }

@@ -35,8 +35,9 @@ export class Terminal {
     { columns = 200, launcher = [], password }: Session = {},
   ) {
     // nsenter leads the session. If ctrl+c ended it, the command would get SIGHUP in the middle of its clean-up.
+    // It also outlives a hangup, so that its exit is the command's exit.
     const nsenter = [
-      '--ignore-signal=INT',
+      '--ignore-signal=INT,HUP',
       'nsenter',
       ...host.enter([...launcher, 'bash', '-c', line], ['TERM=xterm-256color']),
     ];
@@ -87,6 +88,13 @@ export class Terminal {
 
   pressCtrlC(): void {
     this.#pty.write('\u0003');
+  }
+
+  /** Drops the connection: the terminal is gone, and the shell sends SIGHUP to its job. */
+  hangUp(): void {
+    // The types of node-pty lack this method, which closes the master side.
+    (this.#pty as IPty & { destroy(): void }).destroy();
+    process.kill(-this.#pty.pid, 'SIGHUP');
   }
 
   /** Sends SIGKILL to the command's process group. */

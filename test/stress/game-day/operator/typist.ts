@@ -27,7 +27,14 @@ export interface Interruption {
   readonly isAfterConfirmation: boolean;
 }
 
+/** An interruption for which the command waits. */
+export interface Strike {
+  isDue(): boolean;
+  hit(terminal: Terminal): Promise<void>;
+}
+
 export interface Typing {
+  readonly strike?: Strike | undefined;
   readonly interruption?: Interruption | undefined;
   /** Follows the output of a command that waits for a member. Returns true if that may have started the member. */
   readonly meanwhile?: ((output: string) => Promise<boolean>) | undefined;
@@ -66,7 +73,7 @@ export class Typist {
   async type(
     machine: Machine,
     line: string,
-    { interruption, meanwhile, isUser }: Typing = {},
+    { strike, interruption, meanwhile, isUser }: Typing = {},
   ): Promise<Outcome> {
     const { name } = machine.host;
     this.#transcript.note(`${name}${isUser ? '$' : '#'} ${line}`);
@@ -95,11 +102,13 @@ export class Typist {
       performance.now() >
         interruption.afterMs +
           (interruption.isAfterConfirmation ? (confirmedMs ?? Number.POSITIVE_INFINITY) : startMs);
+    const isStruck = (): boolean => strike?.isDue() === true;
     let followed = '';
     const awaitTurn = (): Promise<boolean> =>
       waitUntil(
         commandLimitMs,
-        () => hasEnded() || isDue() || isWaiting() || terminal.isFullScreen || prompts.length > 0,
+        () =>
+          hasEnded() || isStruck() || isDue() || isWaiting() || terminal.isFullScreen || prompts.length > 0,
       );
     let isInTime = await awaitTurn();
     // The time at a prompt does not count against the command.
@@ -116,7 +125,10 @@ export class Typist {
       await waitUntil(isExpected ? memberWaitMs.expected : memberWaitMs.unexpected, hasEnded);
     }
     const isInterrupted = !hasEnded();
-    if (isInTime && isInterrupted) {
+    if (isStruck()) {
+      await strike?.hit(terminal);
+      isInTime = await waitUntil(commandLimitMs, hasEnded);
+    } else if (isInTime && isInterrupted) {
       isInTime = await this.#interrupt(terminal, isDue() ? interruption?.signal : undefined);
     }
     const output = terminal.isFullScreen ? '' : terminal.output.slice(followed.length);
