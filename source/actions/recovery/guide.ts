@@ -52,6 +52,7 @@ import {
 } from '../../triage/etcd/split-brain.js';
 import { isMisdirected, isPending } from '../../triage/etcd/start/cause.js';
 import { explainAbsentMounts } from '../../triage/etcd/start/mount-cause.js';
+import { describeDataElsewhere } from '../../triage/etcd/start-doubt.js';
 import { formatFacts } from '../../triage/facts.js';
 import { joinSteps, type Verdict } from '../../triage/finding.js';
 import type { RepairAdvice } from '../../triage/repair-advice.js';
@@ -409,6 +410,7 @@ function describeUnknownMembers(
     restore: describeDistributionRestore(evidence),
     first: [
       ...(unreadable === undefined ? [] : [`On this host, ${unreadable}`]),
+      ...describeDataElsewhere(evidence, findDownMember(evidence)).map((text) => `${capitalize(text)}.`),
       message`Other members may have a quorum. Run ${onOtherHost('triage')} as root on each other host of the cluster, or name them with --endpoints.`,
       message`Only if no host has data, ${backup}`,
     ],

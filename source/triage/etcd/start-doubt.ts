@@ -1,5 +1,6 @@
 /** Explains why a stopped member might start on the wrong data. Findings and the checks of plans share these texts. */
 
+import { formatList } from '../../base/text/format-list.js';
 import { formatAge, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { PlannedMount } from '../../host/mount-tables.js';
@@ -23,6 +24,19 @@ const signs = {
 export function explainNewerData(newer: readonly NewerData[], nowMs: number): string {
   const found = newer.map((data) => `${describeDirectory(data, nowMs)} ${signs[data.sign]}`);
   return `${found.join('; ')}. Somebody may be restoring or moving the data: first find out which directory is right`;
+}
+
+/** Names the data on this host that a member with an empty directory may have lost sight of. It beats any backup. */
+export function describeDataElsewhere(
+  { host, probedAtMs }: ClusterEvidence,
+  down: DownMember | undefined,
+): readonly string[] {
+  const found = (findValue(host?.newerData) ?? []).map((data) => describeDirectory(data, probedAtMs));
+  return down?.data !== 'empty' || found.length === 0
+    ? []
+    : [
+        `the member’s directory ${safeText(down.etcd.dataDirectory ?? '')} is empty, but this host has data in ${formatList(found)}. If that is the member’s data, correct its data directory and start it, and restore nothing`,
+      ];
 }
 
 export const explainMountDoubt = (absent: readonly PlannedMount[]): string =>

@@ -28,6 +28,7 @@ import {
   listRequiredUnstartedVoters,
 } from '../../../triage/etcd/rules/silent-members.js';
 import { needsReplacementData } from '../../../triage/etcd/start/cause.js';
+import { describeDataElsewhere } from '../../../triage/etcd/start-doubt.js';
 import { readJournal } from '../journal.js';
 import {
   type FindRemedy,
@@ -145,9 +146,14 @@ function describeEmptyChoices(
 ): Refusal {
   const start = describeConditionalStart(evidence, down);
   const doubt = down.past === 'unknown' ? '. It is unknown whether the member has run before' : '';
+  const elsewhere = describeDataElsewhere(evidence, down).map((text) => ({
+    text: `Here, ${text}`,
+    commands: [],
+  }));
+  const firstStart = start === undefined ? [] : [{ text: message`Here, ${start}`, commands: [] }];
   return {
     reason: `this host’s member has no data, and ${reason}${doubt}`,
-    options: start === undefined ? options : [...options, { text: message`Here, ${start}`, commands: [] }],
+    options: [...elsewhere, ...options, ...firstStart],
   };
 }
 
@@ -221,6 +227,7 @@ async function planNewCluster(context: RemedyContext, etcd: HostEtcd): Promise<R
     steps: [...removeMembers(leaving), ...before, ...(await swapData(context, etcd, text, rescue)), ...after],
     cautions: [
       ...(backup === undefined ? [] : ['All writes after the backup are lost.']),
+      ...describeDataElsewhere(evidence, findDownMember(evidence)).map((text) => `${capitalize(text)}.`),
       ...(leaving.length === 0
         ? []
         : [

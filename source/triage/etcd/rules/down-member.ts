@@ -45,7 +45,7 @@ import {
 import { findRivalOfData } from '../split-brain.js';
 import { isPending } from '../start/cause.js';
 import { describeEnding } from '../start/last-lines.js';
-import { listStartDoubts } from '../start-doubt.js';
+import { describeDataElsewhere, listStartDoubts } from '../start-doubt.js';
 import { describeReplacement, replacementCommand, suggestRecover } from './advised-commands.js';
 import { awaitsFirstStart, describeConditionalStart } from './first-start.js';
 
@@ -319,7 +319,10 @@ export function judgeUnknownMembers(evidence: ClusterEvidence): readonly Verdict
       title: 'the members of the cluster are not known',
       why: 'members that this host does not know may be healthy, and have a quorum',
       evidence: [why, `the other files of this host name ${namesOf(members)}, but there may be more members`],
-      next: 'run triage on another host of the cluster, or name another member with --endpoints',
+      next: listSteps(
+        describeDataElsewhere(evidence, findDownMember(evidence)),
+        'run triage on another host of the cluster, or name another member with --endpoints',
+      ),
     },
   ];
 }

@@ -143,3 +143,23 @@ test('different lists are blamed on the first start only if no side has had a le
     assert.doesNotMatch(advice, /first start/u);
   }
 });
+
+test('data next to an empty data directory is named before any backup', async () => {
+  const empty = withData({ ...allDown, knownFrom: ['configuration'] }, undefined);
+  const data = { path: '/var/lib/etcd-old', revision: 29, writtenAtMs: 0, sign: 'later-write' } as const;
+  const evidence: ClusterEvidence = {
+    ...empty,
+    host: empty.host && { ...empty.host, newerData: { known: true, value: [data] } },
+  };
+  const named = /\/var\/lib\/etcd-old \(revision 29/u;
+  assert.match(printAdvice(evidence), named);
+  const choices = await findNewClusterRemedy(noQuorum, diagnosisOf(evidence));
+  assert.ok(choices !== undefined && 'options' in choices);
+  assert.match(JSON.stringify(choices.options[0]), named);
+  const restore = await findNewClusterRemedy(
+    noQuorum,
+    diagnosisOf(evidence, choosing({ backup: '/backup.db' })),
+  );
+  assert.ok(restore !== undefined && 'steps' in restore);
+  assert.match(JSON.stringify(restore.cautions), named);
+});
