@@ -133,7 +133,7 @@ async function advisePlan(
     if (advice !== undefined && 'steps' in advice) {
       return advice;
     }
-    refusal ??= judgement.kind === 'continues' ? undefined : advice;
+    refusal ??= judgement.kind === 'continues' || canDropJournal(context) ? undefined : advice;
   }
   return refusal;
 }

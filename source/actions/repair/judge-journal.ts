@@ -12,7 +12,7 @@ import { findValue } from '../../triage/etcd/probe-result.js';
 import { hasRivalQuorum } from '../../triage/etcd/rival-quorum.js';
 import { findLoginRefusal, hasQuorum } from '../../triage/etcd/rules/quorum.js';
 import { readIds } from '../../triage/host-probes/membership/stored-ids.js';
-import { hasChoice } from './choices.js';
+import { formatChoices, hasChoice } from './choices.js';
 import { listBreaks } from './choose-remedy.js';
 import { checkFiles } from './file-conditions.js';
 import type { Journal } from './journal.js';
@@ -87,8 +87,10 @@ export function orderPlans(
 }
 
 /** Without a new plan, a journal stays as long as it may be needed to bring the cluster back. */
-export const canDropJournal = ({ etcd, findings }: RemedyContext): boolean =>
-  findDownMember(etcd) === undefined && !listBreaks(findings).some(({ severity }) => severity === 'critical');
+export const canDropJournal = ({ etcd, findings, choices }: RemedyContext): boolean =>
+  formatChoices(choices).length === 0 &&
+  findDownMember(etcd) === undefined &&
+  !listBreaks(findings).some(({ severity }) => severity === 'critical');
 
 /** Undefined if it is unknown. A step checks its conditions again when it runs. */
 async function checkCondition(

@@ -25,7 +25,7 @@ import { formatChoices, hasChoice } from './choices.js';
 import { clusterLockName, needsClusterLock } from './cluster-lock.js';
 import type { Journal } from './journal.js';
 import type { Remedy, RemedyContext, RemedyStep } from './remedy.js';
-import { replacesData } from './resume.js';
+import { hasReplacedData, replacesData } from './resume.js';
 import { describeCondition, type RepairPorts, runStep, type StepTask } from './run-step.js';
 import { findUndo, isRestart, predictProgress } from './undo.js';
 
@@ -169,11 +169,12 @@ function describeAcceptance(
 }
 
 function describeFindings(
-  { journal: { remedy, finding }, isResumed, steps }: Repair,
+  { journal, isResumed, steps }: Repair,
   { findings: [first] }: RemedyContext,
   nested: PlanDraft | undefined,
 ): Pick<PlanDraft, 'found' | 'background'> {
-  const isDataReplaced = remedy.steps.some(replacesData) && !steps.some(replacesData);
+  const { remedy, finding } = journal;
+  const isDataReplaced = hasReplacedData(journal, steps);
   const problems = [
     ...(isResumed || first === undefined || first.code === finding?.code
       ? []
@@ -216,6 +217,7 @@ function describeUndo(
   const sentences = [
     !journal.remedy.steps.some(replacesData) && nested?.undo,
     journal.kept.length > 0 && 'Each file is copied before it is changed.',
+    ...(journal.earlier ?? []).map(({ keeps }) => keeps && `${keeps}.`),
     text && `${text}${commands.length > 0 ? ':' : '.'}`,
   ];
   return {

@@ -5,10 +5,11 @@ import { chooseAgain, explainRecovery } from '../../../actions/repair/choose-aga
 import { chooseRemedy } from '../../../actions/repair/choose-remedy.js';
 import { explainFileChange, hashFiles } from '../../../actions/repair/file-hashes.js';
 import { checkGaps } from '../../../actions/repair/gaps.js';
+import { judgeJournal } from '../../../actions/repair/judge-journal.js';
 import type { Remedy, RepairContext } from '../../../actions/repair/remedy.js';
 import type { Repair } from '../../../actions/repair/repair-plan.js';
 import { collectFailedReads } from '../../../host/failed-reads.js';
-import { examineUnfinished, planJournal } from './plan-journal.js';
+import { planJournal } from './plan-journal.js';
 import type { RepairSession } from './session.js';
 
 /**
@@ -24,11 +25,11 @@ export async function preparePlanAgain(
   const hashes = await hashFiles(steps, before.host);
   return async () => {
     const now = { ...(await session.diagnose()), directory: journal.directory };
-    const unfinished = isResumed ? await examineUnfinished(session, journal, now) : undefined;
+    const unfinished = isResumed ? await judgeJournal(journal, now, session.invocation.io.now()) : undefined;
     const reason =
       explainRecovery(steps, before, now) ??
       explainFileChange(hashes, await hashFiles(steps, now.host)) ??
-      unfinished?.stale;
+      (unfinished?.kind === 'continues' ? undefined : unfinished?.reason);
     if (reason !== undefined) {
       return { kind: 'needless', reason };
     }

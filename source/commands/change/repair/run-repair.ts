@@ -2,21 +2,21 @@
 
 import { canRun, type PlanCheck } from '../../../actions/plans/plan.js';
 import { cautionCheck, failCheck, passCheck } from '../../../actions/plans/plan-checks.js';
-import { formatChoices, hasChoice } from '../../../actions/repair/choices.js';
+import { hasChoice } from '../../../actions/repair/choices.js';
 import { type ChosenRemedy, chooseRemedy } from '../../../actions/repair/choose-remedy.js';
 import { needsClusterLock } from '../../../actions/repair/cluster-lock.js';
 import { checkGaps, listOpenGaps, refuseGaps } from '../../../actions/repair/gaps.js';
 import { lockRepairs } from '../../../actions/repair/host-lock.js';
-import { type Journal, readJournal, removeJournal } from '../../../actions/repair/journal.js';
+import { type Journal, readJournal } from '../../../actions/repair/journal.js';
+import { canDropJournal, judgeJournal, orderPlans } from '../../../actions/repair/judge-journal.js';
 import { keepFiles, listFilesToKeep } from '../../../actions/repair/kept-files.js';
 import type { Choices, RemedyContext, RemedyStep, RepairContext } from '../../../actions/repair/remedy.js';
 import { adoptRemovals } from '../../../actions/repair/repair-plan.js';
+import { checkUnfinished, replaceJournal } from '../../../actions/repair/replace-journal.js';
 import { isNewClusterPending } from '../../../actions/repair/resume.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { isOnWorker } from '../../../etcd/connect/connection-error.js';
 import { collectFailedReads } from '../../../host/failed-reads.js';
-import { commandText } from '../../../messages/command-text.js';
-import { onExamined } from '../../../messages/typed-command.js';
 import type { ProgramCommands } from '../../program/program-commands.js';
 import type { Invocation } from '../../shared/command.js';
 import { type ConnectionTarget, withClient } from '../../shared/connection.js';
@@ -25,10 +25,10 @@ import { write } from '../../shared/output/write.js';
 import { confirmAndRunPlan } from '../run-maintenance.js';
 import { reportInterruption } from './interruption.js';
 import { claimAgain, waitForClusterLock } from './last-check.js';
-import { finishRepair, reportNoRemedy } from './outcome.js';
+import { dropJournal, finishRepair, reportNoRemedy } from './outcome.js';
 import { findProcessObstacle, requireOwnCluster } from './own-cluster.js';
 import { preparePlanAgain } from './plan-again.js';
-import { examineUnfinished, type PlannedRepair, planJournal } from './plan-journal.js';
+import { type PlannedRepair, planJournal } from './plan-journal.js';
 import { readRunningPrograms } from './running-programs.js';
 import { RepairSession } from './session.js';
 
@@ -78,27 +78,21 @@ async function repair(
   });
   const { chosen, fresh, earlier } = value;
   const doubts = checkGaps(diagnosis, failed);
-  const { remaining = [], stale } =
-    earlier === undefined ? {} : await examineUnfinished(session, earlier, diagnosis);
-  const resumed = stale === undefined ? earlier : undefined;
-  if (resumed !== undefined && remaining.length === 0) {
-    await write(io.stderr, `The unfinished repair needs no further step: ${resumed.remedy.title}\n`);
-    return finishRepair(session, resumed, undefined, commandFlags);
+  const judgement = earlier && (await judgeJournal(earlier, diagnosis, io.now()));
+  if (judgement?.kind === 'continues' && judgement.remaining.length === 0) {
+    await write(
+      io.stderr,
+      `The unfinished repair needs no further step: ${judgement.journal.remedy.title}\n`,
+    );
+    return finishRepair(session, judgement.journal, undefined, commandFlags);
   }
-  const again = earlier && commandText(onExamined('repair', ...formatChoices(earlier.choices)), commandFlags);
-  const replaces = `this replaces the unfinished repair “${earlier?.remedy.title}” (${again})${stale === undefined ? '' : `: ${stale}`}`;
-  // After a failure, the host may have another fault than before. The same choice must not be carried out twice.
-  const order =
-    resumed?.hasFailed === true && !hasChoice(diagnosis.choices) ? [fresh, resumed] : [resumed, fresh];
+  const journals = { resumed: earlier, new: fresh && judgement ? replaceJournal(fresh, judgement) : fresh };
   const planned = await planFirst(
     session,
     diagnosis,
-    order.filter((each) => each !== undefined),
-    (journal) => [
-      ...doubts,
-      ...(earlier === undefined || journal === earlier ? [] : [cautionCheck(replaces)]),
-    ],
-    (journal) => (journal === resumed ? remaining : undefined),
+    orderPlans(judgement, diagnosis).flatMap((kind) => journals[kind] ?? []),
+    (journal) => [...doubts, ...(judgement === undefined ? [] : checkUnfinished(journal, judgement))],
+    (journal) => (journal === earlier ? judgement?.remaining : undefined),
   );
   const refusal = refuseGaps(diagnosis, planned?.plan.confirmation);
   // With gaps, "nothing to repair" is not proven. Scripts with --yes rely on the outcome `refused`.
@@ -106,9 +100,8 @@ async function repair(
     return reportNoRemedy({ finding: undefined, proposal: refusal }, diagnosis, commandFlags, invocation);
   }
   if (planned === undefined) {
-    if (earlier !== undefined && mayChange && chosen.finding === undefined) {
-      await removeJournal(io.env);
-      await write(io.stderr, `The unfinished repair “${earlier.remedy.title}” is dropped: ${stale}.\n`);
+    if (judgement !== undefined && judgement.kind !== 'continues' && mayChange && canDropJournal(diagnosis)) {
+      await dropJournal(judgement, diagnosis, io);
     }
     return reportNoRemedy(chosen, diagnosis, commandFlags, invocation);
   }
