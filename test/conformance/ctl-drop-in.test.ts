@@ -219,7 +219,7 @@ function parseLine(line: string, lease: string): Run {
   const [words = '', input = ''] = command.split(' < ');
   const [bytes = ''] = splitLine(Buffer.from(input).toString('latin1'));
   return {
-    argv: splitLine(words),
+    argv: [...splitLine(words)],
     input: bytes,
     until: until === undefined ? undefined : new RegExp(until, 'u'),
   };

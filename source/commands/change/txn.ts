@@ -4,11 +4,15 @@ import type { TxnResponse } from '../../../proto/generated/etcdserverpb.js';
 import { draftTxn, hasWrites } from '../../actions/keys/txn-plan.js';
 import { maskText } from '../../base/credentials/mask-text.js';
 import { classifyKey } from '../../base/credentials/names.js';
+import { formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import type { EtcdClient } from '../../etcd/client/api.js';
+import { probeOperations } from '../../etcd/client/probe-operations.js';
 import { readTxn } from '../../etcd/txn-text/read-txn.js';
 import { RequestTextError } from '../../etcd/txn-text/text-error.js';
 import { isSecretKey } from '../../kubernetes/codec/registry-key.js';
 import { renderForCaller } from '../../messages/caller.js';
+import { message, setting } from '../../messages/message.js';
 import { confirmAndRunDraft } from '../aliases/run-with-plan.js';
 import { loadPrinter } from '../etcdctl/printers/load-printer.js';
 import { writeOutput } from '../etcdctl/printers/output.js';
@@ -25,7 +29,7 @@ export const txnCommand: Command = {
   name: 'txn',
   summary: "run a transaction written in etcdctl's syntax",
   description:
-    'If the transaction can write, etcdscope shows a plan and asks for confirmation. The input can have up to 64 MiB.',
+    "If the transaction can write, etcdscope shows a plan and asks for confirmation. The input can have up to 64 MiB, and as many operations as etcd's --max-txn-ops allows.",
   operands: '',
   flags: [
     {
@@ -51,7 +55,7 @@ export const txnCommand: Command = {
   run: (invocation) =>
     withClient(invocation, async (client, target) => {
       const { flags, io } = invocation;
-      const request = await readRequest(invocation);
+      const request = await readRequest(client, invocation);
       const send = async (): Promise<TxnResponse> => {
         response = await client.kv.txn(request);
         return response;
@@ -86,11 +90,14 @@ export const txnCommand: Command = {
     }),
 };
 
-async function readRequest({ flags, io }: Invocation) {
+async function readRequest(client: EtcdClient, { flags, io }: Invocation) {
   const prompts = flags.has('interactive') || io.stdin.isTTY === true;
   const chunks = addAbortSignal(io.signal, io.stdin).iterator({ destroyOnReturn: false });
   try {
-    return await readTxn(chunks, (text) => prompts && write(io.stderr, `${text}\n`));
+    return await readTxn(chunks, {
+      prompt: (text) => prompts && write(io.stderr, `${text}\n`),
+      requireOperations: (count) => requireOperations(client, count, io.signal),
+    });
   } catch (error) {
     if (!(error instanceof RequestTextError)) {
       throw error;
@@ -106,14 +113,25 @@ async function readRequest({ flags, io }: Invocation) {
   }
 }
 
+async function requireOperations(client: EtcdClient, count: number, signal: AbortSignal): Promise<void> {
+  const refusal = await probeOperations(client, count, { signal, unexplained: true });
+  if (refusal === undefined) {
+    return;
+  }
+  const limit = setting(refusal.kind === 'too-large' ? 'max-request-bytes' : 'max-txn-ops');
+  throw new ExpectedError(
+    renderForCaller(
+      message`a transaction of ${formatNumber(count)} or more operations would exceed the member's ${limit}: send fewer at once, or raise that limit`,
+    ),
+  );
+}
+
 /** The message quotes the wrong line, in which the value follows the key. */
-function cutAfterSecretKey(message: string): string {
-  const key = [...message.matchAll(/[^\s"'`]+/g)].find(
+function cutAfterSecretKey(text: string): string {
+  const key = [...text.matchAll(/[^\s"'`]+/g)].find(
     ([word]) => isSecretKey(word) || classifyKey(word) !== undefined,
   );
-  return key === undefined
-    ? maskText(message)
-    : `${message.slice(0, key.index)}${key[0]} (the rest is masked)`;
+  return key === undefined ? maskText(text) : `${text.slice(0, key.index)}${key[0]} (the rest is masked)`;
 }
 
 function maskSecrets(response: TxnResponse): TxnResponse {

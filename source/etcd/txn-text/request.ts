@@ -1,4 +1,3 @@
-import { parseArgs } from 'node:util';
 import {
   DeleteRangeRequest,
   PutRequest,
@@ -41,14 +40,17 @@ const verbs = new Map<string, Verb>([
   ['del', { switches: ['prefix', 'from-key', 'prev-kv', 'range'], build: buildDelete }],
 ]);
 
+/** `del` refuses a third operand, and all verbs ignore later ones. */
+const usedOperandsMax = 3;
+
 /** Parses a line such as `put key "a value" --lease=694d`. @throws RequestTextError */
 export function parseRequest(line: ByteString): RequestOp {
-  const [name = '', ...args] = splitLine(line);
-  if (args.length === 0) {
+  const [name = '', first] = splitLine(line);
+  if (first === undefined) {
     throw new RequestTextError(`invalid txn compare request: ${showLine(line)}`);
   }
   const verb = verbs.get(name);
-  const parsed = verb && parseFlags(args, verb);
+  const parsed = verb && parseFlags(splitLine(line).drop(1), verb);
   if (verb === undefined || parsed === undefined) {
     throw new RequestTextError(`invalid txn request: ${showLine(line)}`);
   }
@@ -64,28 +66,48 @@ export function buildRequest(
   return RequestOp.create(verbs.get(name)?.build(operands, flags));
 }
 
-function parseFlags(args: string[], { switches, numbers = [], texts = [] }: Verb) {
-  const options = Object.fromEntries(
-    [...numbers, ...texts].map((name) => [name, { type: 'string' } as const]),
-  );
-  const { tokens, positionals } = parseArgs({ args, options, strict: false, tokens: true });
+/** Returns undefined for a wrong flag. A line can have millions of arguments, so no list of them is made. */
+function parseFlags(args: IteratorObject<ByteString, undefined>, verb: Verb) {
+  const operands: ByteString[] = [];
   const flags = new Map<string, string>();
-  for (const token of tokens.filter((each) => each.kind === 'option')) {
-    const { name, value } = token;
-    if (switches.includes(name) && /^(?:1|t|true)$/iu.test(value ?? '1')) {
-      flags.set(name, '');
-    } else if (switches.includes(name) && /^(?:0|f|false)$/iu.test(value ?? '')) {
-      flags.delete(name);
-    } else if (
-      value !== undefined &&
-      (texts.includes(name) || (numbers.includes(name) && parseInt64(value, 10) !== undefined))
-    ) {
-      flags.set(name, value);
-    } else {
-      return undefined;
+  let takesFlags = true;
+  for (const arg of args) {
+    if (takesFlags && arg === '--') {
+      takesFlags = false;
+    } else if (takesFlags && arg.startsWith('-') && arg !== '-') {
+      if (!setFlag(flags, arg, () => args.next().value, verb)) {
+        return undefined;
+      }
+    } else if (operands.length < usedOperandsMax) {
+      operands.push(arg);
     }
   }
-  return { operands: positionals, flags };
+  return { operands, flags };
+}
+
+/** Returns false if the verb has no such flag, or if the value is wrong. */
+function setFlag(
+  flags: Map<string, string>,
+  arg: ByteString,
+  takeNext: () => ByteString | undefined,
+  { switches, numbers = [], texts = [] }: Verb,
+): boolean {
+  const [, name = '', inline] = /^--([^=]+)(?:=(.*))?$/su.exec(arg) ?? [];
+  if (switches.includes(name)) {
+    const isOn = /^(?:1|t|true)$/iu.test(inline ?? '1');
+    if (isOn) {
+      flags.set(name, '');
+    } else {
+      flags.delete(name);
+    }
+    return isOn || /^(?:0|f|false)$/iu.test(inline ?? '');
+  }
+  const value = inline ?? takeNext();
+  if (value === undefined) {
+    return false;
+  }
+  flags.set(name, value);
+  return texts.includes(name) || (numbers.includes(name) && parseInt64(value, 10) !== undefined);
 }
 
 function refuseBoth(flags: Flags, one: string, other: string): void {

@@ -1,11 +1,11 @@
 /** Finds out, with reads only, whether etcd would refuse a write. No RPC reports its limits. */
 
-import { RangeRequest, RequestOp } from '../../../../proto/generated/etcdserverpb.js';
 import { toBytes } from '../../../base/bytes/byte-string.js';
 import { byteSize, formatNumber, hexLease } from '../../../base/text/quantities.js';
 import { keyText } from '../../../base/text/safe-text.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
+import { probeOperations } from '../../../etcd/client/probe-operations.js';
 import { message, setting } from '../../../messages/message.js';
 import type { PlanCheck } from '../plan.js';
 import { failCheck } from '../plan-checks.js';
@@ -48,7 +48,8 @@ export async function checkLimits(
       ),
     ];
   }
-  return operations < probedOperationsMin || (await acceptsOperations(ports, operations))
+  return operations < probedOperationsMin ||
+    (await probeOperations(ports.client, operations, { signal: ports.signal })) === undefined
     ? []
     : [
         failCheck(
@@ -71,15 +72,6 @@ export async function acceptsRequest({ client, signal }: Ports, bytes: number): 
   );
   // Only the server's text begins with "grpc: ". This client's own limit may be too small for the probe alone.
   return !(refusal?.kind === 'too-large' && refusal.detail.startsWith('grpc: '));
-}
-
-/** etcd counts the operations first. It then refuses their empty keys, so the probe never runs. */
-async function acceptsOperations({ client, signal }: Ports, count: number): Promise<boolean> {
-  const read = RequestOp.create({ requestRange: RangeRequest.create({ serializable: true }) });
-  const refusal = await findRefusal(
-    client.kv.txn({ failure: Array.from({ length: count }, () => read) }, { signal }),
-  );
-  return refusal?.detail.includes('too many operations') !== true;
 }
 
 const findRefusal = (probe: Promise<unknown>): Promise<EtcdError | undefined> =>

@@ -90,15 +90,24 @@ export async function del(context: Context): Promise<void> {
 export async function txn(context: Context): Promise<void> {
   requireOperands(context, 0, 'txn command does not accept argument');
   // A password comes before the transaction on stdin.
-  await context.connect();
-  const [{ readTxn }, { readChunks }] = await Promise.all([
+  const connected = await context.connect();
+  const [{ readTxn }, { probeOperations }, { readChunks }] = await Promise.all([
     import('../../../etcd/txn-text/read-txn.js'),
+    import('../../../etcd/client/probe-operations.js'),
     import('../input.js'),
   ]);
-  const request = await readTxn(
-    readChunks(context.io),
-    context.flags.bool('interactive') ? context.say : undefined,
-  );
+  const request = await readTxn(readChunks(context.io), {
+    prompt: context.flags.bool('interactive') ? context.say : undefined,
+    requireOperations: async (count) => {
+      const refusal = await connected.request(
+        (client, options) => probeOperations(client, count, options),
+        'half-minute',
+      );
+      if (refusal !== undefined) {
+        throw refusal;
+      }
+    },
+  });
   const { cluster, details, hasWrites } = await prepareWrites(context, [
     ...request.success,
     ...request.failure,

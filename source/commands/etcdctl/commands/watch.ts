@@ -65,6 +65,17 @@ function parseRequest({ operands, dashAt, flags }: ParsedArguments, preset: read
   };
 }
 
+/** Far more than a key, a range, flags and a command to run. */
+const argumentsMax = 100_000;
+
+function splitWatchLine(bytes: Buffer): readonly string[] {
+  const args = [...splitLine(fromBytes(bytes)).take(argumentsMax + 1)];
+  if (args.length > argumentsMax) {
+    throw badArguments(`a line has more than ${argumentsMax} arguments`);
+  }
+  return args;
+}
+
 async function watchInteractively(context: Context, preset: readonly string[]): Promise<never> {
   await context.connect();
   const failure = Promise.withResolvers<never>();
@@ -72,7 +83,7 @@ async function watchInteractively(context: Context, preset: readonly string[]): 
   async function readCommands(): Promise<never> {
     for await (const bytes of readLines(context.io)) {
       const text = bytes.toString().slice(0, -1);
-      const [name, ...argv] = splitLine(fromBytes(bytes));
+      const [name, ...argv] = splitWatchLine(bytes);
       if (name === 'progress') {
         await Promise.race([Promise.all(watches.map(({ created }) => created)), failure.promise]);
         watches.at(-1)?.subscription.requestProgress?.();
