@@ -20,14 +20,26 @@ const waitMaxMs = 3_000;
  */
 const rest = { provenMinMs: 100, maxMs: 500, perReadMs: 3 } as const;
 
+/** Both times are monotonic, because a step of the wall clock would look like a slow read. */
+interface ReadClock {
+  nowMs(): number;
+  /** The time that the event loop has spent waiting so far. */
+  idleMs(): number;
+}
+
+const processClock: ReadClock = {
+  nowMs: () => performance.now(),
+  idleMs: () => performance.nodeTiming.idleTime,
+};
+
 /**
  * Sends serializable reads one at a time while every read is costly for etcd 3.4. That version copies its write buffer
  * for each read, and writes wait for all copies (etcd: mvcc/backend/tx_buffer.go). After a mass deletion, the buffer
  * keeps its size for as long as writes continue.
  */
 export class ReadQueue {
-  readonly #environment: ClientEnvironment;
-  readonly #readIdleMs: () => number;
+  readonly #environment: Pick<ClientEnvironment, 'after'>;
+  readonly #clock: ReadClock;
   readonly #listeners: (() => void)[] = [];
   #isProven = false;
   #hasSeenLargeDatabase = false;
@@ -37,9 +49,8 @@ export class ReadQueue {
   /** Resolves when all queued reads and their rests have ended. */
   #tail: Promise<void> = Promise.resolve();
 
-  /** @param readIdleMs returns the time that the event loop has spent waiting so far */
-  constructor(environment: ClientEnvironment, readIdleMs = (): number => performance.nodeTiming.idleTime) {
-    this.#readIdleMs = readIdleMs;
+  constructor(environment: Pick<ClientEnvironment, 'after'>, clock = processClock) {
+    this.#clock = clock;
     this.#environment = environment;
   }
 
@@ -60,11 +71,9 @@ export class ReadQueue {
 
   /** Times a request that reads no key, so that a slow link is not taken for costly reads. */
   async timeRoundTrip<Response>(send: () => Promise<Response>): Promise<Response> {
-    const startMs = this.#environment.nowMs();
+    const startMs = this.#clock.nowMs();
     const response = await send();
-    const tookMs = this.#environment.nowMs() - startMs;
-    // The wall clock may have been set back.
-    this.#roundTripMs = tookMs < 0 ? this.#roundTripMs : Math.min(this.#roundTripMs, tookMs);
+    this.#roundTripMs = Math.min(this.#roundTripMs, this.#clock.nowMs() - startMs);
     return response;
   }
 
@@ -77,15 +86,15 @@ export class ReadQueue {
     isSerializable: boolean,
     send: () => Promise<Response>,
   ): Promise<Response> {
-    const [startMs, idleMs, isAlone] = [this.#environment.nowMs(), this.#readIdleMs(), this.#score > 0];
+    const [startMs, idleMs, isAlone] = [this.#clock.nowMs(), this.#clock.idleMs(), this.#score > 0];
     const response = await send();
     if (response.count <= 1) {
       const copiesBuffer = version !== undefined && compareVersions(version, '3.5') < 0;
       const { roundTrips, extraMs } = slowRead[this.#score === 0 ? 'first' : 'next'];
       const limitMs = roundTrips * this.#roundTripMs + extraMs;
-      const isProof = isAlone && isSerializable && this.#readIdleMs() - idleMs > limitMs;
+      const isProof = isAlone && isSerializable && this.#clock.idleMs() - idleMs > limitMs;
       const raised = Math.max(score.first, this.#score + (isProof ? score.slow : 0));
-      const next = this.#environment.nowMs() - startMs > limitMs ? raised : this.#score + score.fast;
+      const next = this.#clock.nowMs() - startMs > limitMs ? raised : this.#score + score.fast;
       this.#setScore(copiesBuffer ? Math.max(0, Math.min(score.max, next)) : 0);
     }
     return response;
@@ -109,16 +118,16 @@ export class ReadQueue {
     { endpoint, signal }: CallOptions,
     read: () => Promise<Response>,
   ): Promise<Response> {
-    if (this.#score === 0) {
+    if (this.#score === 0 || signal?.aborted === true) {
       return read();
     }
     let startMs = 0;
     const send = (): Promise<Response> => {
-      startMs = this.#environment.nowMs();
+      startMs = this.#clock.nowMs();
       return read();
     };
     const reading = isSerializable && endpoint === undefined ? this.#awaitTurn(signal).then(send) : send();
-    const restAfter = () => this.#rest(this.#environment.nowMs() - startMs);
+    const restAfter = () => this.#rest(this.#clock.nowMs() - startMs);
     this.#tail = Promise.all([this.#tail, reading.then(restAfter, restAfter)]).then(() => undefined);
     return reading;
   }

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import type { CallOptions } from '../../../../source/etcd/client/api.js';
+import { systemEnvironment } from '../../../../source/etcd/client/environment.js';
 import { ReadQueue } from '../../../../source/etcd/client/read-queue.js';
 
 /** A queue that has timed one member list and one range, on a clock that only the test moves. */
@@ -18,13 +19,12 @@ async function prepare({
   const timers = new Map<() => void, number>();
   const queue = new ReadQueue(
     {
-      nowMs: () => nowMs,
       after(delayMs, callback) {
         timers.set(callback, delayMs);
         return () => timers.delete(callback);
       },
     },
-    () => (isBusy ? 0 : nowMs),
+    { nowMs: () => nowMs, idleMs: () => (isBusy ? 0 : nowMs) },
   );
   const respondAfter = (ms: number) => () => {
     nowMs += ms;
@@ -149,12 +149,26 @@ test('slow reads count as costly only once the database is large enough for a ma
   assert.equal(queue.areReadsCostly, true);
 });
 
-test('a clock that is set back during a member list makes no read slow', async () => {
-  const { queue, respondAfter, timeRange, sent, start } = await prepare({ readMs: 2 });
-  await queue.timeRoundTrip(respondAfter(-60_000));
-  await timeRange(2);
-  await start(3);
-  assert.equal(sent.length, 3);
+test('a step of the wall clock during a read does not start the queue', async (t) => {
+  t.mock.timers.enable({ apis: ['Date'] });
+  const queue = new ReadQueue(systemEnvironment);
+  await queue.timeRoundTrip(() => sleep(200));
+  await queue.timeRange('3.4.23', true, async () => {
+    t.mock.timers.setTime(60_000);
+    return { count: 0 };
+  });
+  let isSent = false;
+  void queue.run(true, {}, async () => {
+    isSent = true;
+  });
+  assert.ok(isSent);
+});
+
+test('a read that is already cancelled does not wait for its turn', async () => {
+  const { sent, start } = await prepare();
+  await start(2);
+  await start(1, { signal: AbortSignal.abort() });
+  assert.equal(sent.length, 2);
 });
 
 test('a read that hangs holds up no probe, no cancellation, and no read for long', async () => {
