@@ -15,8 +15,10 @@ import { givenCommandFlags } from '../commands/shared/command-flags.js';
 import { writeHint } from '../commands/shared/output/hint.js';
 import { write } from '../commands/shared/output/write.js';
 import { exitOnUnhandledErrors, findLostOutput, processIo, Stopped } from '../commands/shared/process-io.js';
+import { ProgressLine } from '../commands/shared/progress.js';
 import { setTypedLine } from '../commands/shared/repeat-command-line.js';
 import { runWithReplanning } from '../commands/shared/replan.js';
+import { setReplayCostListener } from '../keyspace/history/replay/cost-listener.js';
 import { renderForCaller, setGivenFlags } from '../messages/caller.js';
 
 /** Exit code for a wrong command line: EX_USAGE of sysexits. It differs from triage's 1, 2 and 3. */
@@ -55,6 +57,7 @@ export async function runCommandLine(argv: readonly string[], io: CommandIo): Pr
   const { command, rest, operands, flags, repeated, topic } = await parseCommandLine(argv, io);
   setGivenFlags(givenCommandFlags(command.name, flags, io.env));
   setTypedLine({ command, operands, flags, repeated });
+  setReplayCostListener((sentence) => new ProgressLine(io).announce(sentence));
   setCommandRenderer((target, words) => renderForCaller({ program: 'etcdscope', target, words }));
   if (command.raw === true) {
     debugLog?.event('command', { name: command.name, arguments: rest.length });

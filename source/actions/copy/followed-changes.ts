@@ -1,7 +1,8 @@
 import type { Event, KeyValue } from '../../../proto/generated/mvccpb.js';
 import { Event_EventType as EventType } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
-import type { EtcdClient, WatchMessage, WatchSubscription } from '../../etcd/client/api.js';
+import type { EtcdClient, StartRevision, WatchMessage, WatchSubscription } from '../../etcd/client/api.js';
+import { startAt } from '../../etcd/client/watch-start.js';
 import { type CopySide, rangeOf } from './copy-side.js';
 
 /** Changes of one or more whole revisions, or a part of a revision that is too large for one transaction. */
@@ -42,10 +43,10 @@ export class FollowedChanges {
   connections = 0;
 
   /** @param cut ends the changes as a hole does. It must abort before the watch delivers another history */
-  constructor(side: WatchedSide, revision: number, cut?: AbortSignal) {
+  constructor(side: WatchedSide, startRevision: StartRevision, cut?: AbortSignal) {
     this.#cut = cut;
     this.#side = side;
-    this.#seen = revision;
+    this.#seen = startRevision - 1;
   }
 
   /** All changes up to this revision were received. */
@@ -123,7 +124,7 @@ export class FollowedChanges {
 
   #subscribe(): void {
     if (this.#subscription === undefined && !this.#hasEnded) {
-      const options = { ...rangeOf(this.#side), startRevision: this.#seen + 1 };
+      const options = { ...rangeOf(this.#side), startRevision: startAt(this.#seen + 1) };
       this.#subscription = this.#side.client.watch(options, (message) => this.#receive(message));
     }
   }

@@ -5,6 +5,7 @@ import { keyText, safeText } from '../../base/text/safe-text.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { isCompacted, isRevisionGone } from '../../etcd/client/read-failure.js';
 import { hasSameValue, type KeyChange, KeysDiff, type KeyVersion } from '../../keyspace/history/keys-diff.js';
+import { admitWatch } from '../../keyspace/history/replay/plan-replay.js';
 import { parseLockKey } from '../../keyspace/leases/locks.js';
 import type { CheckBatch } from '../plans/effects/effect.js';
 import { measureWrite, sumVolumes } from '../plans/effects/write-volume.js';
@@ -514,7 +515,11 @@ export class KeyCopy {
   /** Writes changes as they come, until the copy is stopped or changes were lost and all keys are compared again. */
   async #follow(): Promise<void> {
     const { source, operationsMax, history } = this.#options;
-    const followed = new FollowedChanges(source, this.#revision, history.doubted);
+    const start = await admitWatch('resumed', this.#revision + 1, {
+      client: source.client,
+      signal: this.#stop,
+    });
+    const followed = new FollowedChanges(source, start, history.doubted);
     let markedMs = this.#ports.nowMs();
     let checkedConnections = 0;
     let processId = this.#processId;

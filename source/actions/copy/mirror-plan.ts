@@ -8,6 +8,7 @@ import { dropPeriod } from '../../base/text/sentence.js';
 import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
 import { isCompacted } from '../../etcd/client/read-failure.js';
 import { KeysDiff } from '../../keyspace/history/keys-diff.js';
+import { admitWatch } from '../../keyspace/history/replay/plan-replay.js';
 import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import { CheckFailure } from '../plans/effects/batch-checks.js';
@@ -150,10 +151,12 @@ function createRun(request: MirrorRequest, ports: CopyPlanningPorts): CopyStep['
       if (!dropsLeases) {
         await retrier.call(() => adoptLeases(request, leases, stop));
       }
+      const admitted = await admitWatch('requested', startRevision, { client: source.client, signal: stop });
       await ports.onPhase(`following from revision ${formatNumber(startRevision)}; control-C ends this`);
       const end = await mirrorChanges(
         {
           ...request,
+          startRevision: admitted,
           broken,
           leases: dropsLeases ? undefined : { onTarget: leases, read },
           targetPrefix: target.prefix,

@@ -1,5 +1,6 @@
 import type { RequestOp } from '../../../proto/generated/etcdserverpb.js';
 import type { ByteString } from '../../base/bytes/byte-string.js';
+import type { StartRevision } from '../../etcd/client/api.js';
 import { type ChangeGroup, FollowedChanges, type WatchedSide } from './followed-changes.js';
 import type { TargetLeases } from './target-leases.js';
 import { toOperation } from './target-writer.js';
@@ -8,7 +9,7 @@ export interface MirrorOptions {
   readonly source: WatchedSide;
   readonly targetPrefix: ByteString;
   /** The first revision of the source that is repeated. */
-  readonly startRevision: number;
+  readonly startRevision: StartRevision;
   readonly operationsMax: number;
   /** Aborts if the source's history breaks. The mirror then writes the changes that it has, and throws the reason. */
   readonly broken?: AbortSignal;
@@ -34,8 +35,8 @@ export async function mirrorChanges(
   { source, targetPrefix, startRevision, operationsMax, broken, leases, commit }: MirrorOptions,
   stop: AbortSignal,
 ): Promise<'stopped' | 'compacted'> {
-  const followed = new FollowedChanges(source, startRevision - 1, broken);
-  let next = startRevision;
+  const followed = new FollowedChanges(source, startRevision, broken);
+  let next: number = startRevision;
   const write = (changes: ChangeGroup['changes']): Promise<void> => {
     const keys = Array.from(changes, ([name, put]) => ({
       name,

@@ -2,12 +2,10 @@
 
 import { WatchCreateRequest_FilterType as Filter } from '../../../proto/generated/etcdserverpb.js';
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
+import { startAt } from '../../etcd/client/watch-start.js';
+import type { RevisionSpan } from '../../keyspace/history/replay/span.js';
 import { replayKeys } from '../../keyspace/history/replay-keys.js';
-import {
-  type KeyRanges,
-  listWatchRanges,
-  type RevisionSpan,
-} from '../../keyspace/history/replay-revisions.js';
+import { type KeyRanges, listWatchRanges } from '../../keyspace/history/replay-revisions.js';
 import { CheckFailure } from '../plans/effects/batch-checks.js';
 
 export interface DeletionWatch {
@@ -27,7 +25,7 @@ export async function watchDeletions(
 ): Promise<DeletionWatch> {
   const deleted = new Set<ByteString>();
   let lack: string | undefined;
-  const options = { startRevision: span.newest + 1, filters: [Filter.NOPUT], signal: ports.signal };
+  const options = { startRevision: startAt(span.newest + 1), filters: [Filter.NOPUT], signal: ports.signal };
   const watches = listWatchRanges(ranges).map((range) =>
     ports.client.watch({ ...range, ...options }, (message) => {
       if (message.kind === 'hole' || message.kind === 'refused') {

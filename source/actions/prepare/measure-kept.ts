@@ -1,8 +1,9 @@
 import type { KeyValue } from '../../../proto/generated/mvccpb.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { scaleTimeout } from '../../host/probe-budget.js';
-import { unaskedChangesMax } from '../../keyspace/history/replay-limit.js';
-import { replayRecent, sizeOf } from '../../keyspace/history/replay-recent.js';
+import { planReplay } from '../../keyspace/history/replay/plan-replay.js';
+import { toPrefixRanges } from '../../keyspace/history/replay-revisions.js';
+import { sizeOf, tallyChanges } from '../../keyspace/history/tally-changes.js';
 import type { MeasuringPorts } from '../../keyspace/largest-kinds.js';
 import type { LeaseCount } from '../../keyspace/leases/pile.js';
 import { sumOfRows } from '../../keyspace/search/describe-usage.js';
@@ -44,7 +45,6 @@ export const describeCompaction = (
 /** A plan must not wait for long, and its reads must not load a cluster that is in trouble. */
 const timeMaxMs = 5_000;
 const scanBytesMax = 64 * 1000 ** 2;
-const replayLimits = { bytesMax: 32 * 1000 ** 2, changesMax: unaskedChangesMax };
 
 /** Estimates the size of what a compaction keeps. Undefined if that cannot be read in a few seconds. */
 export async function measureKept(
@@ -110,7 +110,7 @@ async function sampleKeys(ports: UsagePorts, revision: number) {
 
 async function replayChanges(
   client: EtcdClient,
-  { revision, newest }: Compaction,
+  { revision, newest, usedBytes }: Compaction,
   signal: AbortSignal,
 ): Promise<RecordsRead> {
   const createTally = () => {
@@ -129,7 +129,8 @@ async function replayChanges(
     };
     return { records, add };
   };
-  const request = { after: revision - 1, newest, ranges: { prefixes: [''], keys: [] }, ...replayLimits };
-  const { tally, after } = await replayRecent(request, { client, signal }, createTally);
+  const ports = { client, signal };
+  const plan = await planReplay('kept-size', { after: revision - 1, newest }, ports, { usedBytes });
+  const { tally, after } = await tallyChanges(plan, toPrefixRanges(''), ports, createTally);
   return { records: tally.records, isComplete: after < revision };
 }

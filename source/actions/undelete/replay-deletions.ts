@@ -5,11 +5,13 @@ import { WatchCreateRequest_FilterType } from '../../../proto/generated/etcdserv
 import { type Event, Event_EventType } from '../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
+import { unconfirmedRevisionsMax } from '../../keyspace/history/replay/budgets.js';
+import { planReplay } from '../../keyspace/history/replay/plan-replay.js';
+import type { RevisionSpan } from '../../keyspace/history/replay/span.js';
 import {
   type Hole,
   type KeyRanges,
   type ReplayCollector,
-  type RevisionSpan,
   replayRevisions,
 } from '../../keyspace/history/replay-revisions.js';
 import type { UndeletePorts } from './ports.js';
@@ -23,13 +25,12 @@ export interface ReplayedDeletions {
   readonly isComplete: boolean;
 }
 
-const unaskedRevisionsMax = 100_000;
 /** Limits the memory for the names of deleted keys. */
 const deletionsMax = 1_000_000;
 
 /** Returns undefined if the replay is so short that the operator need not confirm it. */
 export function describeReplayCost({ after, newest }: RevisionSpan): string | undefined {
-  return newest - after > unaskedRevisionsMax
+  return newest - after > unconfirmedRevisionsMax
     ? `${formatNumber(newest - after)} revisions have to be searched for deletions: etcd reads all of them, which delays writes; naming a moment before the deletion avoids that`
     : undefined;
 }
@@ -42,11 +43,12 @@ export async function replayDeletions(
   span: RevisionSpan,
   ports: UndeletePorts,
 ): Promise<ReplayedDeletions> {
-  const request = { ...span, ranges, filters: [WatchCreateRequest_FilterType.NOPUT] };
+  const plan = await planReplay('requested', span, ports);
+  const request = { ranges, filters: [WatchCreateRequest_FilterType.NOPUT] };
   let current = new DeletionCollector(span);
   const progress = setInterval(() => ports.onProgress?.(current.describeProgress()), progressEveryMs);
   try {
-    const { collector, isComplete } = await replayRevisions(request, ports, () => {
+    const { collector, isComplete } = await replayRevisions(plan, request, ports, () => {
       current = new DeletionCollector(span);
       return current;
     });

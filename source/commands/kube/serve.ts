@@ -9,6 +9,7 @@ import { writeCallerFile } from '../../etcd/files/caller-file.js';
 import { writableAdvice } from '../../etcd/files/temporary-directory.js';
 import type { GapTally } from '../../keyspace/history/log/gap-tally.js';
 import { readGaps } from '../../keyspace/history/log/read-gaps.js';
+import { admitWatch } from '../../keyspace/history/replay/plan-replay.js';
 import { describeValue } from '../../kubernetes/codec/describe.js';
 import { selectFields } from '../../kubernetes/codec/field-selection.js';
 import { textAt } from '../../kubernetes/codec/tree.js';
@@ -52,8 +53,10 @@ export async function runServe(invocation: Invocation, operands: readonly string
     const { contextName, file: backup } = target;
     const version = await findVersion(source);
     const findGaps = createGapFinder(objects, io.signal);
+    const ports = { client: past.client, signal: io.signal };
+    const beforeReplay = (revision: number) => admitWatch('resumed', revision, ports);
     const api = await serveApi(
-      { source, version, showsSecrets: flags.has('show-secrets'), nowMs: io.now, findGaps },
+      { source, version, showsSecrets: flags.has('show-secrets'), nowMs: io.now, findGaps, beforeReplay },
       port,
     );
     const file = typeof wanted === 'string' ? path.resolve(wanted) : temporaryFile(api.url);

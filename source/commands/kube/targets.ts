@@ -97,7 +97,7 @@ export function resolveTargets(
     : kinds.flatMap((kind) => targets.names.map((name) => toRange(kind, name)));
 }
 
-function explainUnknownKind(word: string, catalog: Kinds): string {
+export function explainUnknownKind(word: string, catalog: Kinds): string {
   const typed = safeText(JSON.stringify(word));
   const kind = catalog.find(word.replace(/\.v\d+(?:(?:alpha|beta)\d+)?(?=\.)/u, ''));
   if (kind !== undefined) {

@@ -7,6 +7,7 @@ export type FlagName =
   | 'accept-cluster'
   | 'accept-loss'
   | 'all'
+  | 'all-history'
   | 'all-namespaces'
   | 'allow-blocked-members'
   | 'allow-intact-data'

@@ -8,7 +8,7 @@ import { givenCommandFlags } from './command-flags.js';
 import type { FlagName } from './flag-name.js';
 
 /** The new values of some flags. Undefined removes a flag. */
-export type FlagChanges = { readonly [Name in FlagName]?: string | undefined };
+export type FlagChanges = { readonly [Name in FlagName]?: string | true | undefined };
 
 interface TypedLine extends Pick<Invocation, 'operands' | 'flags' | 'repeated'> {
   readonly command: Pick<Command, 'name' | 'flags'>;

@@ -2,7 +2,8 @@ import type { Event } from '../../../proto/generated/mvccpb.js';
 import { fromBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, secondMs } from '../../base/text/quantities.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { type Hole, type RevisionSpan, replayRevisions } from '../../keyspace/history/replay-revisions.js';
+import type { ReplayPlan } from '../../keyspace/history/replay/plan-replay.js';
+import { type Hole, replayRevisions, toPrefixRanges } from '../../keyspace/history/replay-revisions.js';
 import { toCountedChange } from '../../keyspace/watch/count-change.js';
 import { findWriterOfChange } from '../../keyspace/watch/incremental-filter.js';
 import { wholeBytesMax } from '../../keyspace/watch/log-entry.js';
@@ -10,7 +11,8 @@ import { toLoggedChange } from '../../keyspace/watch/logged-change.js';
 import type { RateTable } from '../../keyspace/watch/rates.js';
 import { createRates, type RateOptions } from './top-options.js';
 
-interface CountRequest extends RevisionSpan, RateOptions {
+interface CountRequest extends RateOptions {
+  readonly plan: ReplayPlan;
   readonly prefix: Uint8Array;
 }
 
@@ -20,27 +22,27 @@ interface CountRequest extends RevisionSpan, RateOptions {
  */
 export async function countChanges(
   client: EtcdClient,
-  { prefix, after, newest, ...options }: CountRequest,
+  { prefix, plan, ...options }: CountRequest,
   signal: AbortSignal,
   onProgress?: (text: string) => void,
-): Promise<{ readonly totals: RateTable; readonly holes: readonly Hole[]; readonly isComplete: boolean }> {
+): Promise<{
+  readonly totals: RateTable;
+  readonly holes: readonly Hole[];
+  readonly isComplete: boolean;
+  readonly after: number;
+}> {
   const { by } = options;
-  const request = {
-    after,
-    newest,
-    ranges: { prefixes: [fromBytes(prefix)], keys: [] },
-    prevKv: by === 'writer',
-  };
-  const { collector, isComplete } = await replayRevisions(request, { client, signal }, () => {
+  const request = { ranges: toPrefixRanges(fromBytes(prefix)), prevKv: by === 'writer' };
+  const { collector, isComplete, after } = await replayRevisions(plan, request, { client, signal }, () => {
     const rates = createRates(options, 0);
     const holes: Hole[] = [];
     const addEvents = (events: readonly Event[], reached: number): void => {
-      onProgress?.(`counting: ${formatCount(newest - reached, 'revision')} left`);
+      onProgress?.(`counting: ${formatCount(plan.newest - reached, 'revision')} left`);
       for (const change of events.flatMap((event) => toLoggedChange(event, 0, wholeBytesMax) ?? [])) {
         rates.count(toCountedChange(change, by === 'writer' ? findWriterOfChange(change) : undefined));
       }
     };
     return { rates, holes, addEvents, addHole: (hole: Hole) => holes.push(hole) };
   });
-  return { totals: collector.rates.buildTable(1, secondMs), holes: collector.holes, isComplete };
+  return { totals: collector.rates.buildTable(1, secondMs), holes: collector.holes, isComplete, after };
 }

@@ -15,6 +15,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import type { Moment } from '../../keyspace/history/moment.js';
 import { readNewestMoment } from '../../keyspace/history/newest-moment.js';
+import { planReplay } from '../../keyspace/history/replay/plan-replay.js';
 import { approximateText, type RateTable } from '../../keyspace/watch/rates.js';
 import type { Invocation } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
@@ -71,7 +72,12 @@ async function countSpan(
   options: TopOptions,
   { io }: Invocation,
 ): Promise<{ readonly totals: RateTable; readonly missing: number; readonly isComplete: boolean }> {
-  const request = { prefix, after: since.revision, newest, ...options };
+  const plan = await planReplay(
+    'requested',
+    { after: since.revision, newest },
+    { client, signal: io.signal },
+  );
+  const request = { prefix, plan, ...options };
   const { totals, holes, isComplete } = await withProgress(io, ({ onProgress }) =>
     countChanges(client, request, io.signal, onProgress),
   );

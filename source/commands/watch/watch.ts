@@ -5,6 +5,7 @@ import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
 import { describeDiscontinuity } from '../../etcd/client/continuity/discontinuity.js';
+import { admitWatch } from '../../keyspace/history/replay/plan-replay.js';
 import { findReachedRevision } from '../../keyspace/history/replay-revisions.js';
 import { changeJson } from '../../keyspace/watch/change-json.js';
 import { explainUnreadChange, judgeEntry, type WatchFilter } from '../../keyspace/watch/filter.js';
@@ -336,11 +337,12 @@ class Tail {
 
   async #follow(isFile: boolean): Promise<void> {
     const client = this.#past.decrypt();
-    const { range, startRevision } = this.#options;
+    const { range } = this.#options;
     const { signal } = this.#invocation.io;
-    if (startRevision > 0) {
+    if (this.#options.startRevision > 0) {
       await this.#printWait(client, isFile);
     }
+    const startRevision = await admitWatch('requested', this.#options.startRevision, { client, signal });
     const messages = queueMessages<WatchMessage>(
       (listener, pace) => {
         const options = { ...range, startRevision, prevKv: true, isReplay: isFile, withTimes: true, pace };

@@ -50,11 +50,16 @@ export type ConnectionState = { readonly foreign?: ForeignCluster } & (
   | { readonly kind: 'down'; readonly error: EtcdError; readonly sinceMs: number }
 );
 
+declare const admitted: unique symbol;
+
+/** A watch of the past loads etcd, so a plain number cannot start one. `admitWatch` and `planReplay` return this type. */
+export type StartRevision = number & { readonly [admitted]: true };
+
 export interface WatchOptions {
   readonly key: Uint8Array;
   readonly rangeEnd?: Uint8Array;
   /** 0 or absent: start with the next change. */
-  readonly startRevision?: number;
+  readonly startRevision?: StartRevision;
   /** etcd makes one read for each previous value. `unless-costly` goes without them while `areReadsCostly` is true. */
   readonly prevKv?: boolean | 'unless-costly';
   readonly filters?: readonly etcd.WatchCreateRequest_FilterType[];

@@ -12,6 +12,7 @@ import {
 import type { CallOptions, EtcdClient } from './api.js';
 import { EtcdError } from './errors.js';
 import { isDenied, isRevisionGone, isTooLarge } from './read-failure.js';
+import { startAt } from './watch-start.js';
 
 /** It must deliver values as they are stored, so it must not decrypt them. */
 type Client = Pick<EtcdClient, 'kv' | 'cluster' | 'watch'>;
@@ -130,7 +131,7 @@ async function readNewestPuts(
   const watch = client.watch(
     {
       ...toRange('', undefined),
-      startRevision: Math.max(2, revision - replay.revisions),
+      startRevision: startAt(Math.max(2, revision - replay.revisions)),
       filters: [WatchCreateRequest_FilterType.NODELETE],
       isReplay: true,
       signal,

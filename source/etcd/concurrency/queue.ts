@@ -18,6 +18,7 @@ import {
 import { type Event, Event_EventType, type KeyValue } from '../../../proto/generated/mvccpb.js';
 import { fromBytes, prefixEnd, rangeEnd, toBytes } from '../../base/bytes/byte-string.js';
 import type { EtcdClient, WatchOptions } from '../client/api.js';
+import { startAt } from '../client/watch-start.js';
 import { type Session, SessionExpiredError } from './session.js';
 
 /** The first place in a queue: a lock that is held, or the leadership. */
@@ -99,7 +100,7 @@ export async function* observe(
         shown = leader;
         yield { ...response, more: false, count: 1 };
       }
-      const startRevision = (revision || (response.header?.revision ?? 0)) + 1;
+      const startRevision = startAt((revision || (response.header?.revision ?? 0)) + 1);
       const watched =
         leader === undefined ? { key: first.key, rangeEnd: first.rangeEnd } : { key: leader.key };
       revision = isStale ? 0 : await awaitEvent(client, { ...watched, startRevision }, () => true, signal);
@@ -145,7 +146,7 @@ async function awaitDeletions(
       const first = await client.kv.range({ ...last, sortOrder: RangeRequest_SortOrder.ASCEND }, { signal });
       onWait((first.kvs[0] ?? kvs[0]).key);
     }
-    const watched = { key: kvs[0].key, startRevision: (header?.revision ?? 0) + 1 };
+    const watched = { key: kvs[0].key, startRevision: startAt((header?.revision ?? 0) + 1) };
     if ((await awaitEvent(client, watched, ({ type }) => type === Event_EventType.DELETE, signal)) === 0) {
       return false;
     }

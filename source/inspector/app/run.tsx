@@ -10,6 +10,7 @@ import type { Fetching } from '../../etcd/backup-store/backup-fetcher.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import type { UserCredentials } from '../../etcd/connect/options.js';
 import type { OpenHistory } from '../../keyspace/history/log/open-history.js';
+import { setReplayCostListener } from '../../keyspace/history/replay/cost-listener.js';
 import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
 import { setCallerFlags } from '../../messages/caller.js';
@@ -459,6 +460,9 @@ export function openInspector(
   const lender = new TerminalLender();
   const sessions = new Sessions(options, lender, end);
   const runtime = new Runtime(sessions.createServices(), (error) => end({ kind: 'fault', error }));
+  setReplayCostListener((text) =>
+    runtime.dispatch({ to: 'ui', event: { type: 'notify', tone: 'warning', text } }),
+  );
   applySettings(runtime, options.settingsStore, options.environment);
   const app = <App runtime={runtime} environment={options.environment} onSuspender={lender.setSuspend} />;
   const blank = (): void => {

@@ -4,6 +4,7 @@ import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { isDenied } from '../../etcd/client/read-failure.js';
 import type { Candidates } from './moment.js';
+import { planReplay } from './replay/plan-replay.js';
 import { type KeyRanges, type ReplayCollector, replayRevisions, toPrefixRanges } from './replay-revisions.js';
 
 /** The keys on which an answer depends. By default, these are all keys. */
@@ -34,8 +35,6 @@ export interface CandidateChanges {
   readonly isComplete: boolean;
 }
 
-/** A longer replay delays the writes of the cluster noticeably. */
-const replayedRevisionsMax = 100_000;
 const listedAtEachEnd = 4;
 const unread: CandidateChanges = { listed: [], count: 0, isComplete: false };
 
@@ -49,11 +48,11 @@ export async function readCandidateChanges(
   { ranges = toPrefixRanges(''), includes = () => true }: KeyScope,
   ports: { readonly client: EtcdClient; readonly signal: AbortSignal },
 ): Promise<CandidateChanges> {
-  if (latestRevision - earliest.revision > replayedRevisionsMax) {
+  const plan = await planReplay('candidates', { after: earliest.revision, newest: latestRevision }, ports);
+  if (plan.after > earliest.revision) {
     return unread;
   }
-  const request = { after: earliest.revision, newest: latestRevision, ranges };
-  return replayRevisions(request, ports, () => new ChangeList(includes)).then(
+  return replayRevisions(plan, { ranges }, ports, () => new ChangeList(includes)).then(
     ({ collector: { listed, count, hasHole }, isComplete }) => ({
       listed,
       count,

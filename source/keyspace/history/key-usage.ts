@@ -9,7 +9,8 @@ import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { KeyScan } from '../search/key-scan.js';
 import type { KeyUsagePlan, KeyUsagePorts } from './key-usage-plan.js';
 import { countOldRevisions } from './old-revisions.js';
-import { replayRecent, sizeOf } from './replay-recent.js';
+import { toPrefixRanges } from './replay-revisions.js';
+import { sizeOf, tallyChanges } from './tally-changes.js';
 
 /** Sizes count keys and values, without the overhead of the database. */
 export interface KeySize {
@@ -88,13 +89,14 @@ interface Rewritten extends Pick<KeyValue, 'version' | 'createRevision'> {
 
 /** @throws EtcdError */
 export async function measureKeyUsage(
-  { prefix, oldest, newest, revisionsMax, bytesMax, changesMax }: KeyUsagePlan,
+  { prefix, oldest, replay }: KeyUsagePlan,
   ports: KeyUsagePorts,
   report: (progress: string) => void,
 ): Promise<KeyUsage> {
   const { client, signal, budget, range } = ports;
-  const { tally: changed, after } = await replayRecent(
-    { ranges: { prefixes: [prefix], keys: [] }, after: newest - revisionsMax, newest, bytesMax, changesMax },
+  const { tally: changed, after } = await tallyChanges(
+    replay,
+    toPrefixRanges(prefix),
     {
       client,
       signal,
@@ -150,7 +152,7 @@ export async function measureKeyUsage(
   }
   return {
     ...total,
-    revision: newest,
+    revision: replay.newest,
     largest: [...sizes.values()].toSorted((one, other) => other.bytes - one.bytes).slice(0, largestMax),
     unreadRevisions: after - oldest,
   };

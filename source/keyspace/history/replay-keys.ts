@@ -1,16 +1,16 @@
 import type { ChangesPage } from '../../../node-core/offline/history/log-history.js';
 import { type Event, Event_EventType, type KeyValue } from '../../../proto/generated/mvccpb.js';
-import { type ByteString, fromBytes, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
+import { type ByteString, fromBytes } from '../../base/bytes/byte-string.js';
 import { formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
-import { isCompacted, isDenied } from '../../etcd/client/read-failure.js';
-import { sendsProgressReliably } from '../../etcd/client/watch-fixes.js';
+import { isCompacted } from '../../etcd/client/read-failure.js';
 import { NoLogError, type Past } from './log/past.js';
-import { findReplayLimit, unaskedChangesMax } from './replay-limit.js';
-import { type KeyRanges, listWatchRanges, type RevisionSpan, replayRevisions } from './replay-revisions.js';
+import { OverBudgetError, planReplay } from './replay/plan-replay.js';
+import type { RevisionSpan } from './replay/span.js';
+import { type KeyRanges, listWatchRanges, replayRevisions } from './replay-revisions.js';
 
 export interface KeyEvent {
   readonly revision: number;
@@ -33,18 +33,6 @@ interface Ports {
   readonly past?: Past;
   readonly signal?: AbortSignal | undefined;
 }
-
-/** etcd loads this many revisions in about a second, and writes wait meanwhile. */
-const revisionsMax = 250_000;
-/** etcd loads the rest of a span again after each 1,000 revisions that it sends. This limits sent times loaded revisions. */
-const workMax = 50_000 ** 2;
-/** A replay loads at most the database. */
-const smallDatabaseBytes = 64_000_000;
-const largeDatabaseBytes = 512_000_000;
-/** Counting all keys would cost more than these revisions usually do. */
-const fewRevisions = 125;
-
-class CostError extends Error {}
 
 /** Replays a whole span from etcd if that is cheap enough, and otherwise from the WAL. Rejects only if it is cancelled. */
 export async function replayKeys(ports: Ports, ranges: KeyRanges, span: RevisionSpan): Promise<ReplayedKeys> {
@@ -70,25 +58,19 @@ async function replayStored(
   const history = `the history after rev ${formatNumber(span.after)}`;
   const createCollector = () => {
     const tally = createTally();
-    let sent = 0;
-    const addEvents = (events: readonly Event[]): void => {
-      sent += new Set(events.map(({ kv }) => kv?.modRevision)).size;
-      if (sent * (span.newest - span.after) > workMax) {
-        throw new CostError();
-      }
-      tally.add(events);
-    };
+    const addEvents = (events: readonly Event[]): void => tally.add(events);
     const addHole = (): never => {
       throw new EtcdError('compacted', 'The history was compacted while it was read.', '');
     };
     return { tally, addEvents, addHole };
   };
   try {
-    if (span.newest > span.after && !(await isCheap(client, signal, ranges, span))) {
-      throw new CostError();
-    }
     const ports = { client, signal };
-    const { collector, isComplete } = await replayRevisions({ ...span, ranges }, ports, createCollector);
+    const plan = await planReplay('guard', span, ports, { ownKeys: ranges.prefixes });
+    if (plan.after > span.after) {
+      throw new OverBudgetError();
+    }
+    const { collector, isComplete } = await replayRevisions(plan, { ranges }, ports, createCollector);
     const { events, batches } = collector.tally;
     return {
       events,
@@ -97,7 +79,7 @@ async function replayStored(
     };
   } catch (error) {
     const nothing = { events: new Map(), batches: [] };
-    if (error instanceof CostError) {
+    if (error instanceof OverBudgetError) {
       return { ...nothing, lack: `a replay of ${history} would delay other clients` };
     }
     if (!(error instanceof EtcdError) || signal.aborted) {
@@ -110,46 +92,6 @@ async function replayStored(
   }
 }
 
-/** etcd loads the changes of other keys too, so they are counted if the user may read them. */
-async function isCheap(
-  client: EtcdClient,
-  signal: AbortSignal,
-  ranges: KeyRanges,
-  span: RevisionSpan,
-): Promise<boolean> {
-  const revisions = span.newest - span.after;
-  if (revisions <= fewRevisions) {
-    return true;
-  }
-  // Without reliable progress, a replay watches all keys, so etcd sends every revision.
-  if (revisions > ((await sendsProgressReliably(client, signal)) ? revisionsMax : Math.sqrt(workMax))) {
-    return false;
-  }
-  const usedBytes = await client.maintenance.status({ signal }).then(
-    ({ dbSizeInUse, dbSize }) => dbSizeInUse || dbSize,
-    (error: unknown) => (isDenied(error) ? undefined : Promise.reject(error)),
-  );
-  if (usedBytes !== undefined && usedBytes <= smallDatabaseBytes) {
-    return true;
-  }
-  if (usedBytes !== undefined && usedBytes > largeDatabaseBytes && revisions > unaskedChangesMax) {
-    return false;
-  }
-  const findLimit = (prefixes: readonly ByteString[]) =>
-    findReplayLimit(span, async (revision) => {
-      let sum = 0;
-      for (const prefix of prefixes) {
-        const range = { key: rangeStart(prefix), rangeEnd: rangeEnd(prefixEnd(prefix)), revision };
-        sum += (await client.kv.range({ ...range, countOnly: true }, { signal, unexplained: true })).count;
-      }
-      return sum;
-    });
-  const { after } = await findLimit(['']).catch((error: unknown) =>
-    isDenied(error) ? findLimit(ranges.prefixes) : Promise.reject(error),
-  );
-  return after <= span.after;
-}
-
 /**
  * Reads the span up to the end of the WAL. Undefined if there is no WAL, or it does not prove each revision. A deletion
  * that it cannot name is of a key that it has never seen written, so no creation is missed.
@@ -158,29 +100,18 @@ async function readLog(past: Past, ranges: KeyRanges, span: RevisionSpan, signal
   try {
     const newest = Math.min(span.newest, (await past.readReach(span.after, signal)).newestRevision);
     const events: (readonly Event[])[] = [];
-    for (const { key, rangeEnd: end = new Uint8Array() } of listWatchRanges(ranges)) {
-      for (let next: number | undefined = span.after + 1; next !== undefined && next <= newest; ) {
-        const request = {
-          key,
-          rangeEnd: end,
-          fromRevision: next,
-          toRevision: newest,
-          values: 'new',
-        } as const;
-        const page: ChangesPage = await past.read((log, options) => log.changes(request, options), signal);
-        if (page.holes.length > 0) {
-          return undefined;
-        }
-        for (const { changes } of page.revisions) {
-          events.push(
-            changes.map(({ isDeletion, kv }) => ({
-              type: isDeletion ? Event_EventType.DELETE : Event_EventType.PUT,
-              kv,
-              prevKv: undefined,
-            })),
-          );
-        }
-        next = page.nextRevision;
+    for await (const page of readLoggedPages(past, ranges, { ...span, newest }, signal)) {
+      if (page.holes.length > 0) {
+        return undefined;
+      }
+      for (const { changes } of page.revisions) {
+        events.push(
+          changes.map(({ isDeletion, kv }) => ({
+            type: isDeletion ? Event_EventType.DELETE : Event_EventType.PUT,
+            kv,
+            prevKv: undefined,
+          })),
+        );
       }
     }
     return newest > span.after ? { events, newest } : undefined;
@@ -189,6 +120,23 @@ async function readLog(past: Past, ranges: KeyRanges, span: RevisionSpan, signal
       return undefined;
     }
     throw error;
+  }
+}
+
+/** Reads the changes in the ranges from the WAL alone. Rejects as `Past.read` does. */
+export async function* readLoggedPages(
+  past: Past,
+  ranges: KeyRanges,
+  { after, newest }: RevisionSpan,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<ChangesPage> {
+  for (const { key, rangeEnd = new Uint8Array() } of listWatchRanges(ranges)) {
+    for (let next: number | undefined = after + 1; next !== undefined && next <= newest; ) {
+      const request = { key, rangeEnd, fromRevision: next, toRevision: newest, values: 'new' } as const;
+      const page: ChangesPage = await past.read((log, options) => log.changes(request, options), signal);
+      yield page;
+      next = page.nextRevision;
+    }
   }
 }
 

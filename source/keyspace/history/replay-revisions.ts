@@ -7,17 +7,13 @@ import {
   rangeStart,
   toBytes,
 } from '../../base/bytes/byte-string.js';
-import type { EtcdClient, WatchMessage, WatchOptions } from '../../etcd/client/api.js';
+import type { EtcdClient, StartRevision, WatchMessage, WatchOptions } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import type { KeySpan } from '../../etcd/client/granted-keys.js';
 import { isDenied } from '../../etcd/client/read-failure.js';
 import { sendsProgressReliably } from '../../etcd/client/watch-fixes.js';
-
-/** The revisions after `after`, up to `newest`. */
-export interface RevisionSpan {
-  readonly after: number;
-  readonly newest: number;
-}
+import type { ReplayPlan } from './replay/plan-replay.js';
+import type { Attempt } from './replay/steps.js';
 
 /** Everything that begins with one of the prefixes, and single keys. */
 export interface KeyRanges {
@@ -30,7 +26,7 @@ export interface KeyRanges {
 export const toPrefixRanges = (prefix: ByteString): KeyRanges => ({ prefixes: [prefix], keys: [] });
 export const toKeyRanges = (key: ByteString): KeyRanges => ({ prefixes: [], keys: [key] });
 
-export interface ReplayRequest extends RevisionSpan, Pick<WatchOptions, 'prevKv' | 'filters'> {
+interface ReplayRequest extends Pick<WatchOptions, 'prevKv' | 'filters'> {
   readonly ranges: KeyRanges;
 }
 
@@ -53,39 +49,62 @@ export interface ReplayCollector {
   addHole(hole: Hole): void;
 }
 
-interface ReplayResult<Collector> {
+interface ReplayResult<Collector> extends Attempt {
   readonly collector: Collector;
-  /** False when etcd fell silent, and did not confirm that it has sent everything. */
-  readonly isComplete: boolean;
+  /** The collector has the changes after this revision. */
+  readonly after: number;
+  readonly isOfAllKeys: boolean;
 }
+
+/** One attempt of a plan. */
+interface Pass extends ReplayRequest {
+  readonly plan: ReplayPlan;
+  readonly startRevision: StartRevision;
+}
+
+const eventOverheadBytes = 50;
 
 /**
  * Reads past changes with watches. It watches only the ranges if etcd says when a watch has caught up. Otherwise, as in
  * old versions and behind a proxy, it watches all keys: each revision changes a key, so the newest revision marks the
  * end. A user who may not read all keys gets the narrow watches again, which then end in silence.
  * @param createCollector is called for each attempt, because each attempt starts at the beginning of the span
- * @throws EtcdError
+ * @throws EtcdError, or OverBudgetError
  */
-export async function replayRevisions<Collector extends ReplayCollector>(
+export function replayRevisions<Collector extends ReplayCollector>(
+  plan: ReplayPlan,
   request: ReplayRequest,
   ports: ReplayPorts,
   createCollector: () => Collector,
 ): Promise<ReplayResult<Collector>> {
-  const { after, newest, ranges, filters } = request;
-  const attempt = async (watches: readonly WatchOptions[]) => {
+  return plan.run((startRevision) => replayFrom({ ...request, plan, startRevision }, ports, createCollector));
+}
+
+async function replayFrom<Collector extends ReplayCollector>(
+  pass: Pass,
+  ports: ReplayPorts,
+  createCollector: () => Collector,
+): Promise<ReplayResult<Collector>> {
+  const { plan, ranges, filters } = pass;
+  const after = pass.startRevision - 1;
+  const attempt = async (watches: readonly WatchOptions[], isOfAllKeys: boolean) => {
     const collector = createCollector();
-    return {
-      collector,
-      isComplete: after >= newest || (await runWatches(watches, request, ports, collector)),
-    };
+    const delivery = new Delivery(pass, collector);
+    const isComplete = after >= plan.newest || (await runWatches(watches, pass, ports, delivery));
+    return { collector, after, isComplete, isOfAllKeys, bytes: delivery.bytes, changes: delivery.changes };
   };
-  const replayAll = () => attempt([toRange('')]);
-  if (after >= newest || (ranges.prefixes.includes('') && filters === undefined)) {
+  const replayAll = () => attempt([toRange('')], true);
+  if (after >= plan.newest || (ranges.prefixes.includes('') && filters === undefined)) {
     return replayAll();
   }
   const narrow = listWatchRanges(ranges);
-  const replayNarrow = () => attempt(narrow.map((range) => ({ ...range, filters: filters ?? [] })));
-  const first = (await sendsProgressReliably(ports.client, ports.signal)) ? await replayNarrow() : undefined;
+  const replayNarrow = () =>
+    attempt(
+      narrow.map((range) => ({ ...range, filters: filters ?? [] })),
+      false,
+    );
+  const isNarrowEnough = !plan.isInSteps && (await sendsProgressReliably(ports.client, ports.signal));
+  const first = isNarrowEnough ? await replayNarrow() : undefined;
   if (first?.isComplete === true) {
     return first;
   }
@@ -120,11 +139,11 @@ export function findReachedRevision(message: WatchMessage): number {
 /** Runs the watches until each has reached the end of the span. @returns false if etcd stays silent before that */
 async function runWatches(
   watches: readonly WatchOptions[],
-  request: ReplayRequest,
+  { plan: { newest }, startRevision, prevKv = false }: Pass,
   { client, watch = (options, listener) => client.watch(options, listener), signal }: ReplayPorts,
-  collector: ReplayCollector,
+  delivery: Delivery,
 ): Promise<boolean> {
-  const { after, newest, prevKv = false } = request;
+  const after = startRevision - 1;
   const end = Promise.withResolvers<boolean>();
   const reached = watches.map(() => after);
   let interruption: EtcdError | undefined;
@@ -147,7 +166,7 @@ async function runWatches(
     reached[index] = Math.max(reached[index] ?? after, findReachedRevision(message));
     const revision = Math.min(newest, ...reached);
     try {
-      deliver(message, revision, request, collector);
+      delivery.add(message, revision);
     } catch (error) {
       end.reject(error);
     }
@@ -161,9 +180,7 @@ async function runWatches(
     cancel();
   }
   const subscriptions = watches.map((range, index) =>
-    watch({ ...range, prevKv, startRevision: after + 1, isReplay: true, onDelay }, (message) =>
-      receive(message, index),
-    ),
+    watch({ ...range, prevKv, startRevision, isReplay: true, onDelay }, (message) => receive(message, index)),
   );
   try {
     return await end.promise;
@@ -176,19 +193,41 @@ async function runWatches(
   }
 }
 
-function deliver(
-  message: WatchMessage,
-  reached: number,
-  { newest, ranges }: ReplayRequest,
-  collector: ReplayCollector,
-): void {
-  const isWanted = ({ kv }: Event) =>
-    kv !== undefined && kv.modRevision <= newest && isInRanges(ranges, fromBytes(kv.key));
-  if (message.kind === 'refused') {
-    throw message.error;
+/** Passes the wanted events to a collector, and measures all events. */
+class Delivery {
+  bytes = 0;
+  changes = 0;
+  readonly #pass: Pass;
+  readonly #collector: ReplayCollector;
+  #wantedRevisions = 0;
+
+  constructor(pass: Pass, collector: ReplayCollector) {
+    this.#pass = pass;
+    this.#collector = collector;
   }
-  if (message.kind === 'hole') {
-    collector.addHole(message);
+
+  add(message: WatchMessage, reached: number): void {
+    const { plan, ranges } = this.#pass;
+    if (message.kind === 'refused') {
+      throw message.error;
+    }
+    if (message.kind === 'hole') {
+      this.#collector.addHole(message);
+    }
+    const wanted: Event[] = [];
+    for (const event of message.kind === 'events' ? message.events : []) {
+      const { kv } = event;
+      if (kv === undefined || kv.modRevision > plan.newest) {
+        continue;
+      }
+      this.changes += 1;
+      this.bytes += kv.key.length + kv.value.length + eventOverheadBytes;
+      if (isInRanges(ranges, fromBytes(kv.key))) {
+        this.#wantedRevisions += Number(kv.modRevision !== wanted.at(-1)?.kv?.modRevision);
+        wanted.push(event);
+      }
+    }
+    plan.checkSent(this.#wantedRevisions);
+    this.#collector.addEvents(wanted, reached);
   }
-  collector.addEvents(message.kind === 'events' ? message.events.filter(isWanted) : [], reached);
 }

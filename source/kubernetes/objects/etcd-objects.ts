@@ -11,6 +11,7 @@ import {
 } from '../../base/bytes/byte-string.js';
 import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
 import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.js';
+import { startAt } from '../../etcd/client/watch-start.js';
 import { findRecord, readRecordPages, recordDirectories } from './helm-records.js';
 import type { ObjectKind } from './kind.js';
 import type {
@@ -116,7 +117,7 @@ export class EtcdObjects implements ObjectSource {
       ? recordDirectories.map((directory) => ({ kind: { ...kind, directory }, namespace }))
       : [range];
     for (const { from, to } of watched.map((each) => keysOf(this.root, each))) {
-      const options = { ...requestOf(from, to), startRevision: revision + 1, prevKv: true, signal };
+      const options = { ...requestOf(from, to), startRevision: startAt(revision + 1), prevKv: true, signal };
       this.#client.watch(options, (message) => listener(this.#translate(range, message)));
     }
   }

@@ -49,6 +49,8 @@ export interface ApiOptions {
   /** The server version that `kubectl version` shows, such as `v1.34.3`. */
   readonly version: string;
   readonly nowMs: () => number;
+  /** Is awaited before a watch starts at a revision that the client has named, which etcd may have to replay. */
+  readonly beforeReplay?: (startRevision: number) => Promise<unknown>;
   /** Returns sentences about the objects of a past range that cannot be served. */
   readonly findGaps?: ((range: ObjectRange) => Promise<readonly string[]>) | undefined;
 }
@@ -317,7 +319,8 @@ export class ApiHandler {
       return response.writableLength < unsentBytesMax;
     };
     response.setHeader('Content-Type', 'application/json');
-    if (!Number(version) || wantsInitial) {
+    const isResumed = Boolean(Number(version)) && !wantsInitial;
+    if (!isResumed) {
       for await (const page of source.readPages(range, { signal })) {
         version = history.formatVersion(page.revision);
         for (const object of page.objects.map((stored) => writer.read(stored)).filter(filter.matches)) {
@@ -329,6 +332,9 @@ export class ApiHandler {
     if (revision instanceof ApiError) {
       response.end(errorEvent(revision));
       return;
+    }
+    if (isResumed) {
+      await this.#options.beforeReplay?.(revision + 1);
     }
     if (wantsInitial) {
       send(initialEventsEnd(writer, version));

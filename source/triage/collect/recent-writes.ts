@@ -1,9 +1,9 @@
 import { type Event, Event_EventType, type KeyValue } from '../../../proto/generated/mvccpb.js';
-import { type ByteString, prefixEnd, rangeEnd, toBytes } from '../../base/bytes/byte-string.js';
+import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { secondMs } from '../../base/text/quantities.js';
-import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
-import { findReplayLimit, unaskedChangesMax } from '../../keyspace/history/replay-limit.js';
-import { replayRecent, sizeOf } from '../../keyspace/history/replay-recent.js';
+import { planReplay } from '../../keyspace/history/replay/plan-replay.js';
+import { toPrefixRanges } from '../../keyspace/history/replay-revisions.js';
+import { sizeOf, tallyChanges } from '../../keyspace/history/tally-changes.js';
 import { directoriesAbove } from '../../keyspace/tree/child.js';
 import { defaultSeparator } from '../../keyspace/tree/separator.js';
 import { isMasterLeaseKey, registryKey } from '../../kubernetes/codec/registry-key.js';
@@ -36,19 +36,6 @@ export interface WritePorts extends LatencyPorts {
 
 type Result = ProbeResult<RecentWrites> | undefined;
 
-/** etcd sends 1,000 revisions in one response. */
-const smallDatabase = { revisionsMax: 1_000, stepMax: 250 };
-/**
- * A revision has up to 1.5 MB, and its size is known only after etcd has loaded it. So fewer revisions are replayed in
- * a large database.
- */
-const largeDatabase = { bytes: 100_000_000, revisionsMax: 240, stepMax: 32 };
-/**
- * Each attempt of a replay waits up to 100 ms for etcd. The usual first attempt may load this many bytes too, so a
- * smaller database can skip it.
- */
-const quickStart = { bytes: 24_000_000, revisions: 128 };
-const bytesMax = 2_000_000;
 const busyKeysMax = 3;
 /** A key with a lower version is never busy, because a new object is written about a dozen times while it starts. */
 const versionMin = 20;
@@ -92,38 +79,16 @@ async function replayWrites(
 ): Promise<RecentWrites> {
   const { client } = ports;
   const { revision: newest, dbSize, dbSizeInUse = dbSize, respondedAtMs } = status;
-  const { revisionsMax, stepMax } = dbSizeInUse > largeDatabase.bytes ? largeDatabase : smallDatabase;
-  const oldest = await findOldestReadableRevision(
-    client,
-    newest,
-    createTimeoutSignal(ports),
-    Math.max(1, newest - revisionsMax),
+  const known = { usedBytes: dbSizeInUse, keys: findKeyCount(await measuring), firstCountedKey: ownCountKey };
+  const plan = await planReplay(
+    'hot-keys',
+    { newest },
+    { client, signal: createTimeoutSignal(ports) },
+    known,
   );
-  const knownKeys = findKeyCount(await measuring);
-  const signal = createTimeoutSignal(ports);
-  const counting = {
-    key: toBytes(ownCountKey),
-    rangeEnd: rangeEnd(prefixEnd('')),
-    countOnly: true,
-    serializable: true,
-  };
-  const countKeys = async (revision: number) =>
-    (await client.kv.range({ ...counting, revision }, { signal })).count;
-  const limit = await findReplayLimit({ after: oldest, newest }, countKeys, {
-    keys: knownKeys,
-    usedBytes: dbSizeInUse,
-    areReadsCostly: client.areReadsCostly(),
-  });
-  const { tally, after } = await replayRecent(
-    {
-      ranges: { prefixes: [''], keys: [] },
-      after: limit.after,
-      newest,
-      bytesMax,
-      changesMax: unaskedChangesMax,
-      stepMax,
-      firstRevisions: dbSizeInUse <= quickStart.bytes ? quickStart.revisions : undefined,
-    },
+  const { tally, after } = await tallyChanges(
+    plan,
+    toPrefixRanges(''),
     { client, signal: createTimeoutSignal(ports) },
     () => new RecentTally(),
   );
@@ -131,7 +96,7 @@ async function replayWrites(
   const examining = createTimeoutSignal(ports);
   return {
     revisions: newest - after,
-    whySkipped: after === newest ? limit.reason : undefined,
+    whySkipped: after === newest ? plan.reason : undefined,
     writes: tally.writes,
     bytes: tally.bytes,
     busyKeys: await Promise.all(chooseBusyKeys(puts).map((each) => examineBusyKey(each, client, examining))),

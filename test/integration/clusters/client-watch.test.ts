@@ -3,6 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { Server as GrpcServer, ServerCredentials, type ServerDuplexStream } from '@grpc/grpc-js';
 import { WatchRequest, WatchResponse, WatchService } from '../../../proto/generated/etcdserverpb.js';
 import type { EtcdClient, WatchMessage, WatchOptions } from '../../../source/etcd/client/api.js';
+import { startAt } from '../../../source/etcd/client/watch-start.js';
 import { bytes, connect, text } from '../../support/etcd/connect.js';
 import { type EtcdVersion, etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type EtcdOptions, type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';
@@ -126,8 +127,8 @@ for (const version of etcdVersions) {
     for (const key of ['a', 'b', 'c']) {
       await put(client, key);
     }
-    const past = record(client, { startRevision: 3 });
-    const future = record(client, { startRevision: 6 });
+    const past = record(client, { startRevision: startAt(3) });
+    const future = record(client, { startRevision: startAt(6) });
     assert.deepEqual(await past.has('created'), {
       kind: 'created',
       revision: 2,
@@ -189,7 +190,7 @@ for (const version of etcdVersions) {
     await client.kv.range({ key: bytes('k7'), keysOnly: true });
     const broken = proxy.breakAfter(3_500_000);
     // From a later revision, etcd 3.4 is asked twice, and the cut could hit the events of the cancelled watch.
-    const watch = record(client, { startRevision: 1 });
+    const watch = record(client, { startRevision: startAt(1) });
     await broken;
     await watch.hasRevision(9);
     assert.deepEqual(watch.kinds().slice(0, 2), ['created', 'interrupted'], 'no event before the cut');
@@ -208,7 +209,7 @@ for (const version of etcdVersions) {
       await client.kv.put({ key: bytes(`k${index}`), value: new Uint8Array(600_000) });
     }
     await client.kv.deleteRange(everything);
-    const watch = record(client, { startRevision: 1, prevKv: true });
+    const watch = record(client, { startRevision: startAt(1), prevKv: true });
     await watch.hasRevision(10);
     assert.deepEqual(watch.revisions(), [...range(2, 9), ...Array(8).fill(10)]);
     assert.ok(!watch.kinds().includes('interrupted'));
@@ -239,7 +240,7 @@ for (const version of etcdVersions) {
     await watch.hasRevision(8);
     assert.deepEqual(await watch.has('hole'), { kind: 'hole', fromRevision: 3, toRevision: 6 });
     assert.deepEqual(watch.revisions(), [2, 7, 8]);
-    const fromThePast = record(client, { startRevision: 1 });
+    const fromThePast = record(client, { startRevision: startAt(1) });
     await fromThePast.hasRevision(8);
     assert.deepEqual(fromThePast.messages.slice(0, 2), [
       { kind: 'created', revision: 0, endpoint: proxy.endpoint },
@@ -259,7 +260,7 @@ for (const version of etcdVersions) {
     await put(client, 'k');
     await put(client, 'k');
     for (const startRevision of range(2, 5)) {
-      const watch = record(client, { startRevision });
+      const watch = record(client, { startRevision: startAt(startRevision) });
       await watch.hasRevision(5);
       const missing = watch.messages.flatMap((message) =>
         message.kind === 'hole' ? range(message.fromRevision, message.toRevision) : [],

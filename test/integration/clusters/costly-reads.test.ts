@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { WatchMessage } from '../../../source/etcd/client/api.js';
+import { startAt } from '../../../source/etcd/client/watch-start.js';
 import { bytes, connect, text } from '../../support/etcd/connect.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
@@ -35,7 +36,9 @@ test('a watch goes without previous values while reads of etcd 3.4 are costly, a
   }
 
   await client.kv.put({ key, value: bytes('1') });
-  client.watch({ key, prevKv: 'unless-costly', startRevision: 3 }, (message) => messages.push(message));
+  client.watch({ key, prevKv: 'unless-costly', startRevision: startAt(3) }, (message) =>
+    messages.push(message),
+  );
   await change('2', ['1→2']);
   for (let count = 0; count < 10; count += 1) {
     await client.cluster.memberList({});

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { PutRequest, RequestOp } from '../../../proto/generated/etcdserverpb.js';
 import { measureKeyUsage } from '../../../source/keyspace/history/key-usage.js';
 import { planKeyUsage } from '../../../source/keyspace/history/key-usage-plan.js';
+import { planReplay } from '../../../source/keyspace/history/replay/plan-replay.js';
 import { Budget, defaultRates } from '../../../source/keyspace/tree/budget.js';
 import { bytes, clientOf } from '../../support/etcd/connect.js';
 import { chooseVersions, haveEtcd, oldestAndNewest } from '../../support/etcd/etcd-binaries.js';
@@ -53,11 +54,9 @@ for (const version of chooseVersions(oldestAndNewest)) {
       nowMs: Date.now,
     };
     const plan = await planKeyUsage('', false, ports);
-    const bounded = await measureKeyUsage(
-      { ...plan, bytesMax: 1_000_000, revisionsMax: 110 },
-      ports,
-      () => {},
-    );
+    const { newest } = plan.replay;
+    const replay = await planReplay('largest-keys', { after: newest - 110, newest }, ports);
+    const bounded = await measureKeyUsage({ ...plan, replay }, ports, () => {});
     assert.deepEqual(
       bounded.largest.slice(0, 2).map(({ key, revisions, isEstimate }) => [key, revisions, isEstimate]),
       [
@@ -127,7 +126,7 @@ for (const version of chooseVersions(oldestAndNewest)) {
     assert.match(du.stderr, /Older history is left out/u);
     const exact = await run('du', '--by', 'key', '--exact');
     assert.notEqual(exact.code, 0);
-    assert.match(exact.stderr, /writes can wait for seconds/u);
+    assert.match(exact.stderr, /at least 2\d,\d+ keys, and writes wait/u);
     assert.equal(await countSentEvents(), 0);
 
     // The revisions after the deletion are replayed.

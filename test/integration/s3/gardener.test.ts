@@ -8,6 +8,7 @@ import { Event, KeyValue } from '../../../proto/generated/mvccpb.js';
 import { hasBackupName, listStoredDirectory } from '../../../source/etcd/backup-store/list-backups.js';
 import { openStore } from '../../../source/etcd/backup-store/open-store.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
+import { startAt } from '../../../source/etcd/client/watch-start.js';
 import { bytes, connect } from '../../support/etcd/connect.js';
 import { findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { spawnEtcd } from '../../support/etcd/etcd-process.js';
@@ -79,7 +80,7 @@ async function backUp(client: EtcdClient, saveSnapshot: (path: string) => Promis
   await client.kv.put({ key: bytes('/leased'), lease: 2n ** 63n - 3n });
   const newest = await readRevision(client);
   const events: Event[] = [];
-  const watch = client.watch({ ...everything, startRevision: named + 1 }, (message) =>
+  const watch = client.watch({ ...everything, startRevision: startAt(named + 1) }, (message) =>
     events.push(...(message.kind === 'events' ? message.events : [])),
   );
   await eventually('the watch is at the end', () => events.at(-1)?.kv?.modRevision === newest);

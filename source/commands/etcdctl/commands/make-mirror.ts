@@ -1,6 +1,7 @@
 import { mirrorChanges } from '../../../actions/copy/mirror.js';
 import { fromBytes, keyAfter, toBytes } from '../../../base/bytes/byte-string.js';
 import { keyText } from '../../../base/text/safe-text.js';
+import { startAt } from '../../../etcd/client/watch-start.js';
 import { argumentBytes } from '../../shared/argument-bytes.js';
 import { prefixRange } from '../../shared/key-range.js';
 import { Cluster } from '../cluster/cluster.js';
@@ -94,7 +95,7 @@ class Mirror {
       {
         source: { client: this.#source.client, prefix: fromBytes(this.#from) },
         targetPrefix: fromBytes(this.#to),
-        startRevision,
+        startRevision: startAt(startRevision),
         operationsMax: this.#txnRequestsMax,
         commit: async (success) => {
           await this.#destination.request(

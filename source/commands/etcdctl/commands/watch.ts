@@ -1,8 +1,9 @@
 import { WatchResponse } from '../../../../proto/generated/etcdserverpb.js';
 import { Event_EventType } from '../../../../proto/generated/mvccpb.js';
 import { fromBytes, toBytes } from '../../../base/bytes/byte-string.js';
-import type { WatchMessage, WatchSubscription } from '../../../etcd/client/api.js';
+import type { StartRevision, WatchMessage, WatchSubscription } from '../../../etcd/client/api.js';
 import { describeDiscontinuity } from '../../../etcd/client/continuity/discontinuity.js';
+import { startAt } from '../../../etcd/client/watch-start.js';
 import { showLine, splitLine } from '../../../etcd/txn-text/split-line.js';
 import { argumentByteString } from '../../shared/argument-bytes.js';
 import { prefixRange } from '../../shared/key-range.js';
@@ -18,7 +19,7 @@ import { runChild } from '../run-child.js';
 interface WatchRequest {
   readonly key: Uint8Array;
   readonly rangeEnd: Uint8Array;
-  readonly startRevision: number;
+  readonly startRevision: StartRevision;
   readonly prevKv: boolean;
   readonly printsProgress: boolean;
   /** Runs for each event; may be empty. */
@@ -58,7 +59,7 @@ function parseRequest({ operands, dashAt, flags }: ParsedArguments, preset: read
   }
   return {
     ...(flags.bool('prefix') ? prefixRange(key) : { key, rangeEnd: rangeEnd ?? new Uint8Array() }),
-    startRevision: flags.int('rev'),
+    startRevision: startAt(flags.int('rev')),
     prevKv: flags.bool('prev-kv'),
     printsProgress: flags.bool('progress-notify'),
     command: operands.slice(typed.length).map(showLine),

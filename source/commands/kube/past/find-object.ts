@@ -1,12 +1,10 @@
 /** Finds the key of an object by kubectl's name for it, also if the object or its definition is deleted. */
 
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
-import { type ByteString, fromBytes } from '../../../base/bytes/byte-string.js';
+import type { ByteString } from '../../../base/bytes/byte-string.js';
+import { formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
-import { readNewestRevision } from '../../../keyspace/history/find-moment.js';
-import { decodeObject } from '../../../keyspace/history/object-changes.js';
-import { replayRevisions } from '../../../keyspace/history/replay-revisions.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { KindCatalog } from '../../../kubernetes/objects/catalog.js';
 import { EtcdObjects, keysOf } from '../../../kubernetes/objects/etcd-objects.js';
@@ -17,9 +15,11 @@ import { onExamined } from '../../../messages/typed-command.js';
 import type { Invocation } from '../../shared/command.js';
 import type { ConnectionTarget } from '../../shared/connection.js';
 import { CommandPast } from '../../shared/past.js';
+import { repeatCommandLine } from '../../shared/repeat-command-line.js';
 import { parseNamespace } from '../get-request.js';
 import { searchRoot } from '../open-objects.js';
-import { resolveTargets } from '../targets.js';
+import { explainUnknownKind, resolveTargets } from '../targets.js';
+import { findDeletedKind } from './deleted-definitions.js';
 import { isOneObject, type OneObject } from './object-command.js';
 import type { ObjectName } from './request.js';
 
@@ -42,7 +42,7 @@ export async function findObject(
   // Nothing is left to find when the whole registry was deleted.
   const [usual = ''] = likelyRoots(target.registryRoot);
   const root = (await searchRoot(client, target, undefined, invocation)) ?? usual;
-  const catalog = await findCatalog(name.type, past.decrypt(past.probes), root, io.signal);
+  const catalog = await findCatalog(name.type, past, root, invocation);
   const [object, ...others] = resolveTargets(name, catalog, parseNamespace(flags));
   if (others.length > 0) {
     throw new ExpectedError(`${safeText(name.type)} stands for several kinds; name one kind, such as deploy`);
@@ -58,38 +58,35 @@ export async function findObject(
 /** Reads no more than the type needs: nothing, the present definitions, or also the history of all definitions. */
 async function findCatalog(
   type: string,
-  client: EtcdClient,
+  past: CommandPast,
   root: ByteString,
-  signal: AbortSignal,
+  { flags, io }: Invocation,
 ): Promise<KindCatalog> {
+  const objects = new EtcdObjects(past.decrypt(past.probes), root);
   const builtIn = new KindCatalog();
-  const present = builtIn.find(type) ? builtIn : await readCatalog(new EtcdObjects(client, root), signal);
+  const present = builtIn.find(type) ? builtIn : await readCatalog(objects, io.signal);
   if (present.find(type) !== undefined || present.listCategory(type).length > 0) {
     return present;
   }
-  const earlier = new KindCatalog(await readEarlierDefinitions(client, root, signal));
-  return earlier.find(type) === undefined ? present : earlier;
-}
-
-/** Returns the last value of each CustomResourceDefinition that has changed, as far back as the history reaches. */
-async function readEarlierDefinitions(client: EtcdClient, root: ByteString, signal: AbortSignal) {
-  const ranges = { prefixes: [`${root}apiextensions.k8s.io/customresourcedefinitions/`], keys: [] };
-  const newest = await readNewestRevision({ client, signal });
-  const values = new Map<ByteString, Uint8Array>();
-  await replayRevisions({ after: 1, newest, ranges, prevKv: true }, { client, signal }, () => ({
-    addHole: () => undefined,
-    addEvents(events) {
-      for (const kv of events.flatMap((event) => [event.prevKv, event.kv])) {
-        if (kv !== undefined && kv.value.length > 0) {
-          values.set(fromBytes(kv.key), new Uint8Array(kv.value));
-        }
-      }
-    },
-  }));
-  return [...values.values()].flatMap((value) => {
-    const definition = decodeObject(value);
-    return definition === undefined ? [] : [definition.tree];
-  });
+  const deleted = await findDeletedKind(
+    { type, root, isExhaustive: flags.has('all-history') },
+    past,
+    io.signal,
+  );
+  switch (deleted.kind) {
+    case 'found':
+      return deleted.catalog;
+    case 'absent':
+      return present;
+    case 'stopped': {
+      const lines = [
+        `${explainUnknownKind(type, present)}.`,
+        `The search for a deleted kind stopped at rev ${formatNumber(deleted.after)}, because a longer replay may delay writes. To search all of the history:`,
+        `  ${repeatCommandLine({ 'all-history': true }, io.env)}`,
+      ];
+      throw new ExpectedError(lines.join('\n'));
+    }
+  }
 }
 
 /** Names the other namespaces that have an object of this name. Undefined if there are none. */

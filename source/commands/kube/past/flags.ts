@@ -48,6 +48,13 @@ export const pastFlags: readonly FlagSpec[] = [
     description: 'write the objects directly to etcd after a confirmation, bypassing the API server',
   },
   {
+    name: 'all-history',
+    type: 'boolean',
+    actions: ['history', 'diff', 'rollback', 'undelete'],
+    description:
+      "search all of etcd's history for a kind whose definition was deleted; this can delay writes",
+  },
+  {
     name: 'allow-other-cluster',
     type: 'boolean',
     actions: ['rollback', 'undelete'],

@@ -46,7 +46,9 @@ export function formatUndelete(object: OneObject, flags: CommandFlags, ...more: 
 /** Adds the flags without which the next command would not find the same object and the same past. */
 export function addKubeFlags(commandFlags: CommandFlags, { flags }: Invocation): CommandFlags {
   const prefix = flags.has('etcd-prefix') ? [`--etcd-prefix=${flags.get('etcd-prefix')}`] : [];
-  const other = flags.has('allow-other-cluster') ? ['--allow-other-cluster'] : [];
+  const other = (['allow-other-cluster', 'all-history'] as const)
+    .filter((name) => flags.has(name))
+    .map((name) => `--${name}`);
   return addPastFlags(
     { ...commandFlags, etcdscope: [...commandFlags.etcdscope, ...prefix, ...other] },
     flags,

@@ -8,6 +8,7 @@ import { type Discontinuity, describeDiscontinuity } from '../../../etcd/client/
 import type { ChangeTimes } from '../../../keyspace/history/change-times.js';
 import { readWriteTime } from '../../../keyspace/history/log/write-time.js';
 import type { Moment } from '../../../keyspace/history/moment.js';
+import { admitWatch } from '../../../keyspace/history/replay/plan-replay.js';
 import { findReachedRevision } from '../../../keyspace/history/replay-revisions.js';
 import { EtcdObjects, keysOf, placeOf } from '../../../kubernetes/objects/etcd-objects.js';
 import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
@@ -175,12 +176,14 @@ export class TailReplay {
 }
 
 /** One watch of all keys keeps the kinds in order, and reaches the newest revision whatever that changed. */
-const receiveChanges = (client: EtcdClient, after: number, signal: AbortSignal) =>
-  queueMessages<WatchMessage>(
+async function* receiveChanges(client: EtcdClient, after: number, signal: AbortSignal) {
+  const startRevision = await admitWatch('requested', after + 1, { client, signal });
+  yield* queueMessages<WatchMessage>(
     (listener, pace) => {
-      const watch = client.watch({ ...allKeys, startRevision: after + 1, withTimes: true, pace }, listener);
+      const watch = client.watch({ ...allKeys, startRevision, withTimes: true, pace }, listener);
       return () => watch.cancel();
     },
     (message) => (message.kind === 'events' ? message.events.length : 0),
     signal,
   );
+}

@@ -6,6 +6,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { findBytesInUse } from '../../../etcd/client/capabilities.js';
 import { findOldestReadableRevision } from '../../../etcd/client/history-edge.js';
+import { planReplay } from '../../../keyspace/history/replay/plan-replay.js';
 import {
   describeLeaseSpace,
   isMostlyUnused,
@@ -55,8 +56,6 @@ export function notesText(
   return `${notes.join('\n')}\n`;
 }
 
-/** kine keeps at least this many revisions. */
-const sampledRevisions = 1_000;
 const namedKindsMax = 3;
 
 /**
@@ -69,9 +68,9 @@ export async function describeStoredHistory(
   signal: AbortSignal,
 ): Promise<string> {
   const oldest = await findOldestReadableRevision(client, newest, signal);
-  const after = Math.max(oldest, newest - sampledRevisions);
-  const request = { prefix: new Uint8Array(), after, newest, by: 'kind', sortBy: 'bytes' } as const;
-  const { totals, isComplete } = await countChanges(client, request, signal);
+  const plan = await planReplay('busy-kinds', { after: oldest, newest }, { client, signal });
+  const request = { prefix: new Uint8Array(), plan, by: 'kind', sortBy: 'bytes' } as const;
+  const { totals, isComplete, after } = await countChanges(client, request, signal);
   const { rows, bytesPerSecond: bytes } = totals;
   const kinds = rows
     .slice(0, namedKindsMax)

@@ -4,6 +4,7 @@ import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
 import { explainError } from '../../../base/errors/explain-error.js';
 import type { WatchMessage } from '../../../etcd/client/api.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
+import { startAt } from '../../../etcd/client/watch-start.js';
 import type { StoredValue } from '../../../keyspace/values/content.js';
 import { bytesNature } from '../../../keyspace/values/document.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
@@ -104,7 +105,7 @@ class FollowedKey {
   #follow(startRevision: number): void {
     const { signal } = this.#end;
     getDecryptingClient(this.#services).watch(
-      { key: toBytes(this.#key), startRevision, signal },
+      { key: toBytes(this.#key), startRevision: startAt(startRevision), signal },
       (message) => {
         if (!signal.aborted) {
           this.#take(message);

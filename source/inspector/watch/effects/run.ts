@@ -1,10 +1,11 @@
 import type { Event } from '../../../../proto/generated/mvccpb.js';
 import { prefixEnd, rangeEnd, rangeStart } from '../../../base/bytes/byte-string.js';
-import type { EtcdClient, WatchMessage } from '../../../etcd/client/api.js';
+import type { EtcdClient, WatchMessage, WatchOptions } from '../../../etcd/client/api.js';
 import type { Discontinuity } from '../../../etcd/client/continuity/discontinuity.js';
 import type { EtcdError } from '../../../etcd/client/errors.js';
 import { describeSpans } from '../../../etcd/client/granted-keys.js';
 import { GapTally } from '../../../keyspace/history/log/gap-tally.js';
+import { admitWatch } from '../../../keyspace/history/replay/plan-replay.js';
 import { countChange } from '../../../keyspace/watch/count-change.js';
 import { parseTerms } from '../../../keyspace/watch/filter-terms.js';
 import { type LoggedMark, wholeBytesMax } from '../../../keyspace/watch/log-entry.js';
@@ -93,20 +94,22 @@ class LoggedWatch {
       this.#cancelWatch = changeFeed(this.#services).listen(listener);
       return;
     }
-    const client = since === undefined ? getDecryptingClient(this.#services) : this.#createPastClient(effect);
-    const subscription = client.watch(
-      {
-        key: rangeStart(prefix),
-        rangeEnd: rangeEnd(prefixEnd(prefix)),
-        prevKv: since === undefined ? 'unless-costly' : true,
-        ...(since === undefined
-          ? {}
-          : { startRevision: since.revision, withTimes: true, pace: () => this.#pace() }),
-        signal: this.#services.signal,
-      },
-      listener,
-    );
-    this.#cancelWatch = () => subscription.cancel();
+    const { signal } = this.#services;
+    const range = { key: rangeStart(prefix), rangeEnd: rangeEnd(prefixEnd(prefix)), signal };
+    const watch = (client: EtcdClient, options: Partial<WatchOptions>): void => {
+      const subscription = client.watch({ ...range, ...options }, listener);
+      this.#cancelWatch = () => subscription.cancel();
+    };
+    if (since === undefined) {
+      watch(getDecryptingClient(this.#services), { prevKv: 'unless-costly' });
+      return;
+    }
+    const client = this.#createPastClient(effect);
+    void admitWatch('requested', since.revision, { client, signal }).then((startRevision) => {
+      if (!this.#isClosed) {
+        watch(client, { startRevision, prevKv: true, withTimes: true, pace: () => this.#pace() });
+      }
+    });
   }
 
   #show(prefix: OpenWatch['prefix'], isReplacement: boolean): void {

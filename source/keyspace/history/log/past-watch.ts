@@ -12,6 +12,7 @@ import {
   createBrokenReplayError,
   type Discontinuity,
 } from '../../../etcd/client/continuity/discontinuity.js';
+import { startAt } from '../../../etcd/client/watch-start.js';
 import type { Hole } from '../replay-revisions.js';
 import { BypassCheck } from '../timeline/bypass-check.js';
 import { dateRevisions } from './date-revisions.js';
@@ -56,20 +57,23 @@ export function watchPast(past: Past, options: PastWatchOptions, listener: Liste
   let subscription: WatchSubscription;
   const subscribe = (startRevision: number, wasCreated: boolean): void => {
     let isRepeat = wasCreated;
-    subscription = past.storedClient.watch({ ...options, startRevision }, (message) => {
-      if (message.kind === 'hole') {
-        subscription.cancel();
-        const stopListening = past.storedClient.onDiscontinuity((found) => {
-          missed = missed?.kind === 'broken' && found.kind === 'unknown' ? missed : found;
-        });
-        const filling = replay.fill(message).finally(stopListening);
-        options.onDelay?.(filling);
-        void filling.then(() => resume(message));
-      } else if (message.kind !== 'created' || !isRepeat) {
-        listener(message);
-      }
-      isRepeat = false;
-    });
+    subscription = past.storedClient.watch(
+      { ...options, startRevision: startAt(startRevision) },
+      (message) => {
+        if (message.kind === 'hole') {
+          subscription.cancel();
+          const stopListening = past.storedClient.onDiscontinuity((found) => {
+            missed = missed?.kind === 'broken' && found.kind === 'unknown' ? missed : found;
+          });
+          const filling = replay.fill(message).finally(stopListening);
+          options.onDelay?.(filling);
+          void filling.then(() => resume(message));
+        } else if (message.kind !== 'created' || !isRepeat) {
+          listener(message);
+        }
+        isRepeat = false;
+      },
+    );
   };
   subscribe(options.startRevision ?? 0, false);
   return {

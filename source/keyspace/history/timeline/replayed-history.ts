@@ -12,11 +12,10 @@ import type { EtcdClient } from '../../../etcd/client/api.js';
 import { findOldestReadableRevision } from '../../../etcd/client/history-edge.js';
 import { readNewestRevision } from '../find-moment.js';
 import { isCreation } from '../is-creation.js';
-import { type Hole, type ReplayCollector, replayRevisions } from '../replay-revisions.js';
+import { planReplay } from '../replay/plan-replay.js';
+import { type Hole, type ReplayCollector, replayRevisions, toPrefixRanges } from '../replay-revisions.js';
 import type { ChangeSource } from './change-reader.js';
 
-/** etcd reads all revisions of a replay for each thousand that it sends, which delays writes. */
-export const replayedRevisionsMax = 20_000;
 /** Beyond this only the values that `needsValue` asks for are kept. */
 const valueBytesMax = 16_000_000;
 
@@ -30,10 +29,10 @@ export async function replayHistory(
 ): Promise<{ readonly source: ChangeSource; readonly isCut: boolean }> {
   const newestRevision = await readNewestRevision({ client, signal });
   const readable = await findOldestReadableRevision(client, newestRevision, signal);
-  const after = Math.max(readable, newestRevision - replayedRevisionsMax);
-  const request = { after, newest: newestRevision, ranges: { prefixes: [''], keys: [] } };
-  const { collector, isComplete } = await replayRevisions(
-    request,
+  const plan = await planReplay('timeline', { after: readable, newest: newestRevision }, { client, signal });
+  const { collector, after, isComplete } = await replayRevisions(
+    plan,
+    { ranges: toPrefixRanges('') },
     { client, signal },
     () => new ChangeCollector(needsValue),
   );

@@ -2,6 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AlarmRequest_AlarmAction, AlarmType } from '../../../../proto/generated/etcdserverpb.js';
 import type { EtcdClient } from '../../../../source/etcd/client/api.js';
+import { startAt } from '../../../../source/etcd/client/watch-start.js';
 import { collect } from '../../../support/collect.js';
 import {
   type CertificateAuthority,
@@ -242,7 +243,7 @@ export class Members {
     const name = `m${this.list.length + 1}`;
     const directory = join(this.etcd.directory, name);
     const member = { name, id: header?.memberId ?? 0n, directory, client, watchedRevision: 1 };
-    client.watch({ ...allKeys, startRevision: this.truth.revision + 1 }, (message) => {
+    client.watch({ ...allKeys, startRevision: startAt(this.truth.revision + 1) }, (message) => {
       if (message.kind === 'events') {
         this.truth.take(message.events, message.receivedMs);
         member.watchedRevision = message.revision;

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { Event, Event_EventType as EventType, KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { type ChangeGroup, FollowedChanges } from '../../../../source/actions/copy/followed-changes.js';
 import type { WatchMessage, WatchOptions } from '../../../../source/etcd/client/api.js';
+import { startAt } from '../../../../source/etcd/client/watch-start.js';
 
 /** A watch whose messages the test sends. */
 function startWatch(revision: number) {
@@ -19,7 +20,7 @@ function startWatch(revision: number) {
       };
     },
   };
-  const followed = new FollowedChanges({ prefix: '/a/', client }, revision);
+  const followed = new FollowedChanges({ prefix: '/a/', client }, startAt(revision + 1));
   const receive = (message: WatchMessage) => send?.(message);
   return { followed, watches, receive, isWatching: () => send !== undefined };
 }

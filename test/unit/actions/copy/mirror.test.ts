@@ -4,6 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Event, KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { mirrorChanges } from '../../../../source/actions/copy/mirror.js';
 import type { EtcdClient } from '../../../../source/etcd/client/api.js';
+import { startAt } from '../../../../source/etcd/client/watch-start.js';
 
 test('a slow target gets each revision once and in order, while few of them wait in memory', async () => {
   const [first, last, value] = [5, 504, Buffer.alloc(1024 ** 2)];
@@ -13,7 +14,7 @@ test('a slow target gets each revision once and in order, while few of them wait
   const watch: EtcdClient['watch'] = ({ startRevision = 0 }, listener) => {
     let isOpen = true;
     setImmediate(() => {
-      for (let revision = startRevision; isOpen && revision <= last; revision += 1) {
+      for (let revision: number = startRevision; isOpen && revision <= last; revision += 1) {
         const kv = KeyValue.create({ key: Buffer.from(`/a/${revision}`), value, modRevision: revision });
         listener({ kind: 'events', revision, events: [Event.create({ kv })], receivedMs: 0 });
         waitingMax = Math.max(waitingMax, revision - first + 1 - written.length);
@@ -30,7 +31,7 @@ test('a slow target gets each revision once and in order, while few of them wait
     {
       source: { client: { watch }, prefix: '/a/' },
       targetPrefix: '/b/',
-      startRevision: first,
+      startRevision: startAt(first),
       operationsMax: 128,
       commit: async (success, next) => {
         await nextTurn();

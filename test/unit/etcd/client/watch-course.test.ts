@@ -4,6 +4,7 @@ import { ResponseHeader, WatchResponse } from '../../../../proto/generated/etcds
 import { Event, KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { EtcdError } from '../../../../source/etcd/client/errors.js';
 import { WatchCourse } from '../../../../source/etcd/client/watch-course.js';
+import { startAt } from '../../../../source/etcd/client/watch-start.js';
 import { bytes } from '../../../support/etcd/connect.js';
 
 const cut = new EtcdError('unreachable', 'cut', 'cut');
@@ -26,7 +27,7 @@ function nextRevision(course: WatchCourse): number | undefined {
 }
 
 test('fragments are delivered in whole revisions, and an interruption repeats only the unfinished revision', () => {
-  const course = new WatchCourse({ key: bytes('a'), startRevision: 2 });
+  const course = new WatchCourse({ key: bytes('a'), startRevision: startAt(2) });
   const receive = (revisions: readonly number[], fragment: boolean) =>
     course
       .receiveResponse(response(9, revisions, fragment), 0)
@@ -42,7 +43,7 @@ test('fragments are delivered in whole revisions, and an interruption repeats on
 });
 
 test('a fragment whose events were all outside the range is no progress', () => {
-  const course = new WatchCourse({ key: bytes('a'), startRevision: 2 });
+  const course = new WatchCourse({ key: bytes('a'), startRevision: startAt(2) });
   assert.deepEqual(course.receiveResponse(response(9, [], true), 0), []);
   assert.equal(nextRevision(course), 2);
 });
@@ -66,7 +67,7 @@ test('an interruption before the watch was created, and a second one of the same
 });
 
 test('progress moves on, never back', () => {
-  const course = new WatchCourse({ key: bytes('a'), startRevision: 100 });
+  const course = new WatchCourse({ key: bytes('a'), startRevision: startAt(100) });
   course.receiveCreation(response(5), 'e');
   assert.deepEqual(course.receiveResponse(response(7), 0), [{ kind: 'progress', revision: 7 }]);
   assert.equal(nextRevision(course), 100);
@@ -75,21 +76,21 @@ test('progress moves on, never back', () => {
 });
 
 test('a hole reaches to the compacted revision, whose deletions are gone', () => {
-  const course = new WatchCourse({ key: bytes('a'), startRevision: 3 });
+  const course = new WatchCourse({ key: bytes('a'), startRevision: startAt(3) });
   course.receiveCreation(response(20), 'e');
   assert.deepEqual(course.receiveCompaction(10), [{ kind: 'hole', fromRevision: 3, toRevision: 10 }]);
   assert.equal(nextRevision(course), 11);
 });
 
 test('an empty last part still closes the batch', () => {
-  const course = new WatchCourse({ key: bytes('a'), startRevision: 2 });
+  const course = new WatchCourse({ key: bytes('a'), startRevision: startAt(2) });
   course.receiveResponse(response(9, [2], true), 0);
   const [message] = course.receiveResponse(response(9, []), 0);
   assert.ok(message?.kind === 'events' && message.revision === 2);
 });
 
 test('events older than what was asked for are not told again', () => {
-  const course = new WatchCourse({ key: bytes('a'), startRevision: 5 });
+  const course = new WatchCourse({ key: bytes('a'), startRevision: startAt(5) });
   course.createRequest();
   course.receiveCreation(response(3), 'e');
   assert.deepEqual(course.receiveResponse(response(9, [3, 4]), 0), []);

@@ -7,6 +7,7 @@ import { Event, KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { EtcdError } from '../../../../source/etcd/client/errors.js';
 import { WatchCourse } from '../../../../source/etcd/client/watch-course.js';
 import { WatchReader, type WatchReaderParts } from '../../../../source/etcd/client/watch-reader.js';
+import { startAt } from '../../../../source/etcd/client/watch-start.js';
 import { type SeededRandom, seededRandom, testSeed } from '../../../support/seeded-random.js';
 
 const header = ResponseHeader.create({ revision: 1_000_000 });
@@ -63,7 +64,7 @@ async function followWithInterruptions(random: SeededRandom): Promise<void> {
       createEvent(index + 2, version, random.chance(1) ? 30_000 : 10),
     ),
   ).flat();
-  const course = new WatchCourse({ key: Uint8Array.of(0), startRevision: 2 });
+  const course = new WatchCourse({ key: Uint8Array.of(0), startRevision: startAt(2) });
   const delivered: Event[] = [];
   let turnEvents = 0;
   for (let attempt = 0; delivered.length < events.length; attempt += 1) {

@@ -6,6 +6,7 @@ import type { Services } from '../../../../source/inspector/effects/services.js'
 import { runWatchEffect } from '../../../../source/inspector/watch/effects/run.js';
 import type { LogBeginning, WatchEvent } from '../../../../source/inspector/watch/state.js';
 import type { WatchLogView } from '../../../../source/keyspace/watch/watch-log.js';
+import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { FakeClock } from '../../../support/inspector/fake-clock.js';
@@ -73,6 +74,7 @@ describe('the watch effect', () => {
 
   test('tells what happened before it began as such, and counts it in no rate', async () => {
     const { client, open, log, events } = session();
+    client.up();
     const asked: (number | undefined)[] = [];
     const watch = client.watch.bind(client);
     client.watch = (options, listener) => {
@@ -80,6 +82,7 @@ describe('the watch effect', () => {
       return watch(options, listener);
     };
     open('', { revision: 3, newest: 9 });
+    await eventually('the watch', async () => asked.length > 0 || undefined);
     assert.deepEqual(asked, [3]);
     client.tell({ kind: 'created', revision: 2, endpoint: 'e' });
     const fresh = put('k', Uint8Array.of(2));

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Event, KeyValue } from '../../../../proto/generated/mvccpb.js';
 import type { EtcdClient, WatchMessage, WatchOptions } from '../../../../source/etcd/client/api.js';
 import { EtcdError } from '../../../../source/etcd/client/errors.js';
+import { planReplay } from '../../../../source/keyspace/history/replay/plan-replay.js';
 import { type Hole, replayRevisions } from '../../../../source/keyspace/history/replay-revisions.js';
 
 type Script = (send: (message: WatchMessage) => void, options: WatchOptions) => void;
@@ -21,16 +22,17 @@ async function replay(version: string, script: Script) {
   const client = {
     commandTimeoutMs: 1,
     readCapabilities: async () => ({ takesProgressRequests: true }),
-    maintenance: { status: async () => ({ version }) },
+    maintenance: { status: async () => ({ version, dbSize: 1_000 }) },
     watch: (options: WatchOptions, listener: (message: WatchMessage) => void) => {
       queueMicrotask(() => script(listener, options));
       return { cancel: () => undefined };
     },
   } as unknown as EtcdClient;
-  const request = { after: 1, newest: 5, ranges: { prefixes: ['/a/'], keys: [] } };
+  const ports = { client, signal: new AbortController().signal };
   const { collector, isComplete } = await replayRevisions(
-    request,
-    { client, signal: new AbortController().signal },
+    await planReplay('requested', { after: 1, newest: 5 }, ports),
+    { ranges: { prefixes: ['/a/'], keys: [] } },
+    ports,
     () => {
       const seen: string[] = [];
       return {

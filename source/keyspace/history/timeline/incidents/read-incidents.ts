@@ -1,9 +1,9 @@
 import { formatCount, formatNumber } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { findOldestReadableRevision } from '../../../../etcd/client/history-edge.js';
+import { timelineRevisionsMax } from '../../replay/budgets.js';
 import { countRevisions } from '../cluster-marks.js';
 import { readTimeline, type TimelinePorts } from '../read-timeline.js';
-import { replayedRevisionsMax } from '../replayed-history.js';
 import { boundRevisions, formatBounds } from '../time-bounds.js';
 import type { IncidentMark, Timeline } from '../timeline.js';
 
@@ -24,7 +24,7 @@ export async function readIncidents(ports: TimelinePorts, wanted?: number): Prom
   const { origin, toRevision } = first;
   const readable = await findOldestReadableRevision(ports.client, toRevision, ports.signal);
   const isShorter =
-    origin.kind === 'log' && Math.max(readable, toRevision - replayedRevisionsMax) + 1 < first.fromRevision;
+    origin.kind === 'log' && Math.max(readable, toRevision - timelineRevisionsMax) + 1 < first.fromRevision;
   const longest = isShorter ? await readTimeline(undefined, { ...ports, openHistory: undefined }) : first;
   const timeline = hasIncidentAt(first, wanted) && !hasIncidentAt(longest, wanted) ? first : longest;
   return {

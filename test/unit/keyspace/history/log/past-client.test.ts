@@ -7,6 +7,7 @@ import { fromBytes, toBytes } from '../../../../../source/base/bytes/byte-string
 import type { EtcdClient, KvApi, WatchMessage, WatchOptions } from '../../../../../source/etcd/client/api.js';
 import type { Discontinuity } from '../../../../../source/etcd/client/continuity/discontinuity.js';
 import { EtcdError } from '../../../../../source/etcd/client/errors.js';
+import { startAt } from '../../../../../source/etcd/client/watch-start.js';
 import type { OpenHistory } from '../../../../../source/keyspace/history/log/open-history.js';
 import { noGaps } from '../../../../../source/keyspace/history/log/past.js';
 import { createPastClient } from '../../../../../source/keyspace/history/log/past-client.js';
@@ -142,7 +143,7 @@ test('a watch delivers the log in order with its holes, and then resumes at etcd
   });
   const seen: string[] = [];
   const subscription = createPastClient(stored, openHistory).watch(
-    { ...range, startRevision: 5 },
+    { ...range, startRevision: startAt(5) },
     (message) =>
       seen.push(
         message.kind === 'hole'
@@ -175,8 +176,9 @@ test('a break while the log fills a hole resets a watch, and ends a replay', asy
   for (const isReplay of [false, true]) {
     const { stored, openHistory, watches, restore } = setUp();
     const kinds: string[] = [];
-    createPastClient(stored, openHistory).watch({ ...range, startRevision: 20, isReplay }, ({ kind }) =>
-      kinds.push(kind),
+    createPastClient(stored, openHistory).watch(
+      { ...range, startRevision: startAt(20), isReplay },
+      ({ kind }) => kinds.push(kind),
     );
     watches[0]?.send({ kind: 'hole', fromRevision: 20, toRevision: compactedAt });
     restore();

@@ -1,21 +1,20 @@
 /**
- * etcd serves a watch of the past by loading every change from its start to the present, and writes wait meanwhile.
- * One revision can delete any number of keys, so the number of revisions does not limit that time. Counting the keys at
- * a few revisions shows such a revision, and is about ten times cheaper for each key.
+ * One revision can delete any number of keys, so the number of revisions does not limit the time of a replay. Counting
+ * the keys at a few revisions shows such a revision, and is about ten times cheaper for each key.
  */
 
-import { formatNumber } from '../../base/text/quantities.js';
-import type { RevisionSpan } from './replay-revisions.js';
+import { formatNumber } from '../../../base/text/quantities.js';
+import type { RevisionSpan } from './span.js';
 
 export interface ReplayLimit {
   /** The revisions after this revision can be replayed. */
   readonly after: number;
   /** Says why older revisions of the span cannot be replayed. */
   readonly reason?: string;
+  /** Set if the reason is a mass change. */
+  readonly changedKeys?: number;
 }
 
-/** etcd loads this many changes in less than 100 ms. */
-export const unaskedChangesMax = 20_000;
 /** Writes wait for a count too, for up to 100 ms with this many keys. */
 const keysMax = 200_000;
 const countedKeysMax = 600_000;
@@ -24,7 +23,7 @@ const usualStride = 125;
 const changeBytesMin = 50;
 const closeCountsMax = 32;
 
-export interface KnownSize {
+interface KnownSize {
   /** The current number of keys, if the metrics have it. */
   readonly keys?: number | undefined;
   /** The bytes of the database that are in use. */
@@ -33,9 +32,9 @@ export interface KnownSize {
 }
 
 /** A large database with few revisions may have been filled by transactions that are larger than etcd's default allows. */
-function findStrideMax({ after, newest }: RevisionSpan, usedBytes: number): number {
+function findStrideMax({ after, newest }: RevisionSpan, changesMax: number, usedBytes: number): number {
   const changesPerRevision = usedBytes / changeBytesMin / newest;
-  return Math.max(unaskedChangesMax / changesPerRevision, (newest - after) / closeCountsMax);
+  return Math.max(changesMax / changesPerRevision, (newest - after) / closeCountsMax);
 }
 
 /**
@@ -46,6 +45,7 @@ function findStrideMax({ after, newest }: RevisionSpan, usedBytes: number): numb
  */
 export async function findReplayLimit(
   span: RevisionSpan,
+  changesMax: number,
   countKeys: (revision: number) => Promise<number>,
   { keys: knownKeys = 0, usedBytes = 0, areReadsCostly = false }: KnownSize = {},
 ): Promise<ReplayLimit> {
@@ -64,7 +64,7 @@ export async function findReplayLimit(
   if (keys > keysMax) {
     return { after: newest, reason: `a replay is not safe with ${formatNumber(keys)} keys` };
   }
-  const strideMax = findStrideMax(span, usedBytes);
+  const strideMax = findStrideMax(span, changesMax, usedBytes);
   let [after, changes] = [newest, 0];
   while (after > span.after) {
     const wanted = Math.min(strideMax, Math.max(usualStride, (newest - after) / 4));
@@ -72,9 +72,9 @@ export async function findReplayLimit(
     const earlier = Math.max(span.after, after - Math.ceil(stride));
     const earlierKeys = await countKeys(earlier);
     changes += Math.abs(earlierKeys - keys);
-    if (changes > unaskedChangesMax) {
+    if (changes > changesMax) {
       const reason = `a replay would delay writes, because at least ${formatNumber(changes)} keys were deleted or created after revision ${formatNumber(earlier)}`;
-      return { after, reason };
+      return { after, reason, changedKeys: changes };
     }
     [after, keys] = [earlier, earlierKeys];
   }

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findReplayLimit } from '../../../../source/keyspace/history/replay-limit.js';
+import { findReplayLimit } from '../../../../../source/keyspace/history/replay/mass-change.js';
 
+const changesMax = 20_000;
 const bulkKeys = 400_000;
 /** etcd 3.6 uses this much for the keys and their tombstones. */
 const usedBytes = 35_000_000;
@@ -12,7 +13,7 @@ test('a replay ends before a mass deletion, however large the transactions that 
     const countKeys = async (revision: number) =>
       revision < deletedAt ? (revision - 1) * keysPerRevision : 0;
     for (let newest = deletedAt; newest < deletedAt + 900; newest += 7) {
-      const { after } = await findReplayLimit({ after: 1, newest }, countKeys, { usedBytes });
+      const { after } = await findReplayLimit({ after: 1, newest }, changesMax, countKeys, { usedBytes });
       assert.ok(after >= deletedAt, `${keysPerRevision} keys a revision, at ${newest}: after ${after}`);
     }
   }
@@ -25,18 +26,20 @@ test('a cluster with many revisions needs few counts, however large it is', asyn
     return 5_000;
   };
   const span = { after: 9_999_000, newest: 10_000_000 };
-  assert.deepEqual(await findReplayLimit(span, countKeys, { usedBytes: 2e9 }), { after: span.after });
+  assert.deepEqual(await findReplayLimit(span, changesMax, countKeys, { usedBytes: 2e9 }), {
+    after: span.after,
+  });
   assert.ok(counts <= 10, `${counts} counts`);
 });
 
 test('while every read is costly, the keys of a large database are not even counted', async () => {
   const span = { after: 100, newest: 200 };
-  const limit = await findReplayLimit(span, () => assert.fail('a count'), {
+  const limit = await findReplayLimit(span, changesMax, () => assert.fail('a count'), {
     usedBytes: 30_000_000,
     areReadsCostly: true,
   });
   assert.equal(limit.after, 200);
   assert.match(limit.reason ?? '', /would delay writes/u);
   const small = { usedBytes: 1_000_000, areReadsCostly: true };
-  assert.deepEqual(await findReplayLimit(span, async () => 10, small), { after: 100 });
+  assert.deepEqual(await findReplayLimit(span, changesMax, async () => 10, small), { after: 100 });
 });
