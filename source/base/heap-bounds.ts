@@ -65,7 +65,7 @@ function boundYoungHeap(): void {
  */
 export function boundHeap(): void {
   boundTransferHeap();
-  tuneHeap(`--heap-growing-percent=${oldGrowthPercent}`);
+  tuneHeap(`--heap-growing-percent=${isRelaxed ? floodGrowthPercent : oldGrowthPercent}`);
 }
 
 /** As `boundHeap`, for gigabytes that pass through buffers. A stricter bound stays. */

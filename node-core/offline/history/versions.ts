@@ -24,10 +24,24 @@ const livePageKeys = 200;
 
 const cachedKeysMax = 10_000;
 
-/** A copy: a view would take all names with it to another thread. */
+const keyBlockBytes = 4_096;
+let keyBlock = new Uint8Array(0);
+let keyBlockUsed = 0;
+
+/**
+ * A copy: a view would take all names with it to another thread. Copies share small blocks, because thousands of
+ * buffers are slow to collect and to send.
+ */
 function copyKey({ program, key }: Facts, row: number): Uint8Array {
   const { view, start, length } = program.names.keys.locate(key.get(row));
-  return new Uint8Array(view.buffer, start, length).slice();
+  if (keyBlock.length - keyBlockUsed < length) {
+    keyBlock = new Uint8Array(Math.max(keyBlockBytes, length));
+    keyBlockUsed = 0;
+  }
+  const copy = keyBlock.subarray(keyBlockUsed, keyBlockUsed + length);
+  copy.set(new Uint8Array(view.buffer, start, length));
+  keyBlockUsed += length;
+  return copy;
 }
 
 export function keyOf({ facts, keyBytes }: ValueSources, row: number): Uint8Array {

@@ -181,14 +181,21 @@ export class KeyNames {
       this.#blocks.push(new DataView(this.#block.buffer));
       this.#usedBytes = 0;
     }
-    if (this.#count * fields === this.#places.length) {
-      const places = new Uint32Array(2 * this.#places.length);
-      places.set(this.#places);
-      this.#places = places;
-      this.#slots = new Uint32Array(2 * this.#slots.length);
-      for (let id = 0; id < this.#count; id += 1) {
-        this.#slots[this.#findSlot(id)] = id + 1;
-      }
+    this.reserve(this.#count + 1);
+  }
+
+  /** Makes room for so many keys in all. */
+  reserve(count: number): void {
+    if (count * fields <= this.#places.length) {
+      return;
+    }
+    const capacity = 2 ** Math.ceil(Math.log2(count));
+    const places = new Uint32Array(capacity * fields);
+    places.set(this.#places);
+    this.#places = places;
+    this.#slots = new Uint32Array(2 * capacity);
+    for (let id = 0; id < this.#count; id += 1) {
+      this.#slots[this.#findSlot(id)] = id + 1;
     }
   }
 }

@@ -4,12 +4,16 @@ import type {
   LogSources,
   ProgramCall,
 } from '../../../node-core/offline/history/thread/messages.js';
+import { boundHeap } from '../../base/heap-bounds.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import type { OpenedHistory } from '../../keyspace/history/log/open-history.js';
 import { HistoryThread, idleMs } from './history-thread.js';
 
 type Result<Method extends keyof LogHistory> = Awaited<ReturnType<LogHistory[Method]>>;
+
+/** The pages of keys pass through the program's thread. A million keys would grow its heap by 200 MB. */
+const manyKeys = 100_000;
 
 interface HistoryOptions {
   readonly onBackupFault?: (backup: BackupFault) => void;
@@ -105,8 +109,13 @@ export class ThreadedHistory implements OpenedHistory {
         return this.#client.maintenance.status({ signal, unexplained: true });
       case 'isAuthOff':
         return this.#client.auth.isOff({ signal });
-      case 'range':
-        return this.#client.kv.range(call.request, { signal });
+      case 'range': {
+        const response = await this.#client.kv.range(call.request, { signal });
+        if (response.count > manyKeys) {
+          boundHeap();
+        }
+        return response;
+      }
     }
   }
 }

@@ -7,7 +7,7 @@ import { decodeRevisionKey } from '../../../formats/schema/revision-key.js';
 import { decodeHead } from '../../../storage/mvcc/key-value-decoding.js';
 import { FileBackend } from '../../open/file-backend.js';
 import type { Names } from '../../salvage/names.js';
-import { FloatColumn, IntColumn } from './column.js';
+import { IntColumn, NumberColumn } from './column.js';
 import { KeyList } from './key-list.js';
 
 export interface Base {
@@ -30,7 +30,7 @@ export function readBase(database: SyncDatabase | undefined, names: Names, index
     decodeCompactRevision(backend.get('meta', metaKeys.scheduledCompaction)) ?? -1,
   );
   const keys = new KeyList();
-  const newestMain = new FloatColumn();
+  const newestMain = new NumberColumn();
   const newestSub = new IntColumn();
   let revision = Math.max(1, compactRevision);
   backend.scan('key', (at, value) => {

@@ -1,7 +1,7 @@
 /** All that is known of a program's run. Facts are only added, and each wakes the steps that can draw on it. */
 
 import { findFirst } from '../../../shared/binary-search.js';
-import { ByteColumn, type Column, FloatColumn, IntColumn } from './column.js';
+import { ByteColumn, type Column, IntColumn, NumberColumn } from './column.js';
 import type { Program } from './program.js';
 import { ContradictionError, no, type Truth, unknown, yes } from './truth.js';
 
@@ -67,7 +67,7 @@ export class Facts {
   readonly comparedRows = new Map<number, readonly number[]>();
 
   /** By key: its newest row. */
-  readonly lastRow = new IntColumn();
+  readonly lastRow: Column;
 
   /** By row. The key is 0 for a lease. */
   readonly kind: Column<Row>;
@@ -91,15 +91,17 @@ export class Facts {
   constructor(program: Program) {
     this.program = program;
     const steps = program.stepCount + 4096;
-    const rows = 2 * steps + program.names.keys.count;
-    this.low = new FloatColumn(steps);
-    this.high = new FloatColumn(steps);
+    const ops = 3 * 4096 + program.firstOp.get(program.stepCount);
+    const rows = ops + program.names.keys.count;
+    this.low = new NumberColumn(steps);
+    this.high = new NumberColumn(steps);
     this.firstRow = new IntColumn(steps);
     this.passes = new ByteColumn(steps);
     this.wrote = new ByteColumn(steps);
     this.isDirty = new ByteColumn(steps);
-    this.holds = new ByteColumn(3 * steps);
-    this.operand = new IntColumn(3 * steps);
+    this.holds = new ByteColumn(ops);
+    this.operand = new IntColumn(ops);
+    this.lastRow = new IntColumn(program.names.keys.count + 4096);
     this.kind = new ByteColumn(rows);
     this.key = new IntColumn(rows);
     this.step = new IntColumn(rows);
@@ -108,10 +110,10 @@ export class Facts {
     this.reader = new IntColumn(rows);
     this.isChange = new ByteColumn(rows);
     this.exists = new ByteColumn(rows);
-    this.modLow = new FloatColumn(rows);
-    this.modHigh = new FloatColumn(rows);
-    this.created = new FloatColumn(rows);
-    this.version = new FloatColumn(rows);
+    this.modLow = new NumberColumn(rows);
+    this.modHigh = new NumberColumn(rows);
+    this.created = new NumberColumn(rows);
+    this.version = new NumberColumn(rows);
     this.lease = new IntColumn(rows);
     this.source = new IntColumn(rows);
     this.firstRow.set(0, this.rowCount);

@@ -1,14 +1,21 @@
 import type { KeyValueHead } from '../../../storage/mvcc/key-value-decoding.js';
-import { FloatColumn, IntColumn } from './column.js';
+import { type Column, IntColumn, NumberColumn } from './column.js';
 
 /** The keys of a backup or of the live cluster without their values, by the ids of their names. */
 export class KeyList {
   /** 0 for a key that does not exist. */
-  readonly mod = new FloatColumn();
-  readonly created = new FloatColumn();
-  readonly version = new FloatColumn();
+  readonly mod: Column;
+  readonly created: Column;
+  readonly version: Column;
   /** The id of the lease's name. */
-  readonly lease = new IntColumn();
+  readonly lease: Column;
+
+  constructor(capacity?: number) {
+    this.mod = new NumberColumn(capacity);
+    this.created = new NumberColumn(capacity);
+    this.version = new NumberColumn(capacity);
+    this.lease = new IntColumn(capacity);
+  }
 
   set(
     key: number,
@@ -18,7 +25,10 @@ export class KeyList {
     this.mod.set(key, head.modRevision);
     this.created.set(key, head.createRevision);
     this.version.set(key, head.version);
-    this.lease.set(key, lease);
+    // A column without leases stays unwritten, and takes no memory.
+    if (lease !== this.lease.get(key)) {
+      this.lease.set(key, lease);
+    }
   }
 
   /** Lists the keys that were written last up to a revision, newest first. All ids are below `keyEnd`. */

@@ -3,7 +3,7 @@
  * alone, a WAL of guarded writes could have failed from its first entry to its last.
  */
 
-import { FloatColumn, IntColumn } from './column.js';
+import { IntColumn, NumberColumn } from './column.js';
 import type { KeyList } from './key-list.js';
 import type { LivePut } from './live-puts.js';
 import { noGuard, Op, type Program } from './program.js';
@@ -164,7 +164,7 @@ function findRuns(
  */
 function claimByGuards(program: Program, live: KeyList, { fromStep, claims, roles }: Presumptions): void {
   const { firstOp, guard, kind, key: keyOf, names } = program;
-  const highest = new FloatColumn(names.keys.count);
+  const highest = new NumberColumn(names.keys.count);
   /** 1 + the step of the key's last presumed writer. Negative if it may have lost to a later twin. */
   const winners = new IntColumn(names.keys.count);
   let lastWriter = none;

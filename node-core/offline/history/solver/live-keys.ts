@@ -10,7 +10,7 @@ import { toBytes } from '../../../formats/schema/byte-string.js';
 import { ExpectedError } from '../../../shared/expected-error.js';
 import type { Names } from '../../salvage/names.js';
 import type { LivePorts } from '../log-history.js';
-import { type Column, FloatColumn } from './column.js';
+import { type Column, NumberColumn } from './column.js';
 import { KeyList } from './key-list.js';
 
 export interface Cluster extends LivePorts {
@@ -48,6 +48,9 @@ const noLeader = 'etcdserver: no leader';
 const everyKey = Uint8Array.of(0);
 /** etcd walks over the rest of the range for each page, so the pages of a large keyspace are larger. */
 const pageKeys = { least: 2_000, most: 10_000, share: 1 / 50 };
+const spareKeys = 4096;
+/** The count comes from the server, so it must not decide about gigabytes. */
+const reservedKeysMax = 16_000_000;
 const sampleCounts = { newest: 24, oldest: 8 };
 
 export async function readLiveKeys(
@@ -57,15 +60,19 @@ export async function readLiveKeys(
   signal: AbortSignal | undefined,
 ): Promise<LiveKeys> {
   const first = await readBracket(cluster);
-  const keys = new KeyList();
-  const seenAt = new FloatColumn();
   const revisions: number[] = [];
   const members = new Set([first.memberId]);
   const ids: number[] = [];
   let limit = pageKeys.least;
   const readPage = (key: Uint8Array) =>
     readRange(cluster, { key, rangeEnd: everyKey, limit, keysOnly: true });
-  for (let page: Promise<RangeResponse> | undefined = readPage(everyKey); page !== undefined; ) {
+  const firstPage = readPage(everyKey);
+  // Tables that grow leave copies behind, which take as much memory again.
+  const capacity = Math.max(names.keys.count, Math.min((await firstPage).count, reservedKeysMax)) + spareKeys;
+  names.keys.reserve(capacity);
+  const keys = new KeyList(capacity);
+  const seenAt = new NumberColumn(capacity);
+  for (let page: Promise<RangeResponse> | undefined = firstPage; page !== undefined; ) {
     const { header, kvs, more, count }: RangeResponse = await page;
     signal?.throwIfAborted();
     const last = kvs.at(-1);
@@ -80,6 +87,7 @@ export async function readLiveKeys(
       keys.set(id, kv, names.leases.idOf(kv.lease));
       seenAt.set(id, header?.revision ?? 0);
     }
+    keepSamples(ids, keys);
   }
   const samples = await readSamples(cluster, names, keys, ids);
   const isAuthOff = asksAuth && (await cluster.isAuthOff());
@@ -129,13 +137,18 @@ export async function readBracket(cluster: Cluster): Promise<{
   };
 }
 
+/** Leaves only the keys that were written first and last, in that order. */
+function keepSamples(ids: number[], { mod }: KeyList): void {
+  ids.sort((one, other) => mod.get(one) - mod.get(other));
+  ids.splice(sampleCounts.oldest, ids.length - sampleCounts.oldest - sampleCounts.newest);
+}
+
 async function readSamples(
   cluster: Cluster,
   names: Names,
   { mod }: KeyList,
-  ids: number[],
+  ids: readonly number[],
 ): Promise<Map<number, KeyValue>> {
-  ids.sort((one, other) => mod.get(one) - mod.get(other));
   const samples = new Map<number, KeyValue>();
   const chosen = new Set([...ids.slice(-sampleCounts.newest), ...ids.slice(0, sampleCounts.oldest)]);
   await Promise.all(

@@ -17,7 +17,7 @@ import { anonymous, type Caller } from '../../../storage/auth/types.js';
 import { decodeRequest, type Request } from '../../salvage/log/requests.js';
 import type { Names } from '../../salvage/names.js';
 import type { CommittedLog } from '../committed-log.js';
-import { ByteColumn, type Column, FloatColumn, IntColumn } from './column.js';
+import { ByteColumn, type Column, IntColumn, NumberColumn } from './column.js';
 
 /** A `rule` changes users, roles or alarms. A `read` is a range at a named revision, which can fail its transaction. */
 export const Op = {
@@ -87,16 +87,18 @@ export class Program {
     this.firstIndex = firstIndex;
     this.lastIndex = firstIndex - 1;
     const steps = Math.max(0, log.lastIndex - firstIndex) + 4096;
-    this.index = new FloatColumn(steps);
+    this.index = new NumberColumn(steps);
     this.firstOp = new IntColumn(steps);
-    this.guard = new FloatColumn(steps);
+    this.guard = new NumberColumn(steps);
     this.#caller = new IntColumn(steps);
-    this.kind = new ByteColumn(3 * steps);
-    this.flags = new ByteColumn(3 * steps);
-    this.parent = new IntColumn(3 * steps);
-    this.key = new IntColumn(3 * steps);
-    this.end = new IntColumn(3 * steps);
-    this.number = new FloatColumn(3 * steps);
+    // Large transactions may have written each key that is known so far.
+    const ops = 3 * steps + names.keys.count;
+    this.kind = new ByteColumn(ops);
+    this.flags = new ByteColumn(ops);
+    this.parent = new IntColumn(ops);
+    this.key = new IntColumn(ops);
+    this.end = new IntColumn(ops);
+    this.number = new NumberColumn(ops);
   }
 
   /** Adds the entries up to the end of the WAL. */
@@ -264,7 +266,9 @@ export class Program {
     this.kind.set(op, kind);
     this.parent.set(op, parent);
     this.flags.set(op, flags);
-    this.number.set(op, number);
+    if (number !== 0) {
+      this.number.set(op, number);
+    }
     return op;
   }
 

@@ -91,9 +91,6 @@ export class Solver {
     this.#arrive(program.lastIndex + 1);
     this.#admission.noteLivePuts(live.brackets?.first.hasAlarm === false ? livePuts : []);
     this.#addLiveRows();
-    for (; this.#namedCount < program.names.keys.count; this.#namedCount += 1) {
-      this.#unobserved.push(this.#namedCount);
-    }
     const trials = new Trials(facts, this.#outcomes);
     for (let round = 0, hasLearned = true; hasLearned && round < roundsMax; round += 1) {
       this.#observeLive();
@@ -173,24 +170,31 @@ export class Solver {
   }
 
   #observeLive(): void {
+    this.#unobserved = this.#unobserved.filter((key) => !this.#observeKey(key));
+    for (; this.#namedCount < this.facts.program.names.keys.count; this.#namedCount += 1) {
+      if (!this.#observeKey(this.#namedCount)) {
+        this.#unobserved.push(this.#namedCount);
+      }
+    }
+  }
+
+  /** Matches the live state of a key with one of its rows. @returns false if that is not yet possible */
+  #observeKey(key: number): boolean {
     const { facts } = this;
     const { keys, seenAt, lowestRevision, highestRevision } = this.#premises.live;
-    this.#unobserved = this.#unobserved.filter((key) => {
-      if (facts.lastRow.get(key) === 0) {
-        return false;
-      }
-      // A key has its live state from its mod_revision to its page. An absent one was absent at one of the pages.
-      const last = facts.findLastUpTo(seenAt.get(key) || lowestRevision);
-      const first = facts.findFirstFrom(keys.mod.get(key) || highestRevision);
-      const row =
-        last < 0 || first > facts.stepCount ? 0 : this.#findLiveRow(key, last, Math.max(first, last));
-      if (row !== 0) {
-        observe(facts, row, keys);
-        countBack(facts, row);
-        this.#observeValue(row);
-      }
-      return row === 0;
-    });
+    if (facts.lastRow.get(key) === 0) {
+      return true;
+    }
+    // A key has its live state from its mod_revision to its page. An absent one was absent at one of the pages.
+    const last = facts.findLastUpTo(seenAt.get(key) || lowestRevision);
+    const first = facts.findFirstFrom(keys.mod.get(key) || highestRevision);
+    const row = last < 0 || first > facts.stepCount ? 0 : this.#findLiveRow(key, last, Math.max(first, last));
+    if (row !== 0) {
+      observe(facts, row, keys);
+      countBack(facts, row);
+      this.#observeValue(row);
+    }
+    return row !== 0;
   }
 
   /** A change of a live key after its mod_revision is also after its page. That orders the steps around the reading. */
