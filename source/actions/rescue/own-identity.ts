@@ -35,12 +35,14 @@ export async function readOwnIdentity(
   };
 }
 
+export const listKeptPlaces = (data: string): readonly string[] => [`${data}*`, `${data}/before-*`];
+
 /** Reads this member's data that was moved aside: by a rescue, a rejoin, or the operator before a restore. */
 export async function readKeptIdentities(
   { directories: { data }, name, peerUrls }: Pick<LocalMember, 'directories' | 'name' | 'peerUrls'>,
   against?: ClusterIdentity,
 ): Promise<readonly (ClusterIdentity & { readonly directory: string })[]> {
-  const places = [`${data}*`, `${data}/before-*`].map((place) => expandPlace(machineHostFiles('/'), place));
+  const places = listKeptPlaces(data).map((place) => expandPlace(machineHostFiles('/'), place));
   const found = (await Promise.all(places))
     .flat()
     .map((directory) =>

@@ -1,24 +1,16 @@
 /** Checks for what new data would lack besides its later writes, although nobody has asked to give that up. */
 
-import { join } from 'node:path';
-import { openDatabase } from '../../../node-core/formats/bbolt/reader.js';
-import { errorCode } from '../../../node-core/shared/disk-error.js';
-import { locateWal } from '../../../node-core/shared/wal-location.js';
-import { explainError } from '../../base/errors/explain-error.js';
 import { safeText } from '../../base/text/safe-text.js';
-import { dropPeriod } from '../../base/text/sentence.js';
 import { machineHostFiles } from '../../host/host-files.js';
-import { readAuthEnabled } from '../../host/member-data/membership.js';
 import { findSecondWal } from '../../host/member-data/second-wal.js';
-import { readV2Keys } from '../../host/member-data/v2-keys.js';
-import { withFile } from '../../host/read-file.js';
 import { message, setting, type Text } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
 import type { PlanCheck } from '../plans/plan.js';
 import { cautionCheck, doubtCheck, failCheck } from '../plans/plan-checks.js';
 import type { LocalMember } from './local-member.js';
+import { findAuthentication, findV2Keys, listOldData, mayBelongTo, type OldData } from './old-data.js';
 import { factsOf, type OwnData } from './own-data.js';
-import { readKeptIdentities } from './own-identity.js';
+import { listKeptPlaces } from './own-identity.js';
 import type { DataFacts } from './source-data.js';
 
 export interface AcceptedLosses {
@@ -42,12 +34,24 @@ export async function checkSourceLosses(
   const { member, own, goesBack } = replacement;
   // The operator may have moved the data aside, and etcd may have started on the empty directory since.
   const isMoved = goesBack && (own.kind === 'none' || factsOf(own)?.revision === 1);
-  const kept = isMoved ? (await readKeptIdentities(member)).map(({ directory }) => directory) : [];
+  const kept = isMoved ? await listKeptData(member) : [];
+  const { data: path, wal: walDirectory } = member.directories;
+  const present = { files: machineHostFiles('/'), path, walDirectory };
   return [
     ...(goesBack ? [] : await checkSecondWal(member.directories)),
-    ...(await checkAuthentication(replacement, kept)),
-    ...(await checkV2Keys(replacement, kept, signal)),
+    ...(await checkAuthentication(replacement, present, kept)),
+    ...(await checkV2Keys(replacement, own.kind === 'none' ? kept : [present, ...kept], signal)),
   ];
+}
+
+async function listKeptData({
+  directories: { data },
+  peerUrls,
+}: Replacement['member']): Promise<readonly OldData[]> {
+  const found = await listOldData(machineHostFiles('/'), listKeptPlaces(data), data);
+  return found.filter(
+    (each) => each.path !== data && each.facts?.revision !== 1 && mayBelongTo(each, peerUrls),
+  );
 }
 
 async function checkSecondWal({ data, wal }: LocalMember['directories']): Promise<readonly PlanCheck[]> {
@@ -66,90 +70,50 @@ const refuseLoss = (loss: Text, flag: string): PlanCheck => ({
 
 /** The present users are not carried over, because the restore may be meant to take back a lock-out. */
 async function checkAuthentication(
-  { member, own, source, goesBack, dropsAuth }: Replacement,
-  kept: readonly string[],
+  { own, source, goesBack, dropsAuth }: Replacement,
+  present: OldData,
+  kept: readonly OldData[],
 ): Promise<readonly PlanCheck[]> {
   if (source === undefined || source.isAuthEnabled) {
     return [];
   }
-  const states = [
-    await readOwnAuthentication(member.directories.data, own),
-    ...(await Promise.all(kept.map((directory) => readAuthentication(join(directory, 'member/snap'))))),
-  ];
+  // The data that was read has the changes of the WAL, too. A partial salvage may lack what the database still says.
+  const facts = factsOf(own);
+  const isReadWhole = facts !== undefined && facts.salvage?.isComplete !== false;
+  const trace = await findAuthentication(isReadWhole ? kept : [present, ...kept]);
+  const wasEnabled = facts?.isAuthEnabled || facts?.salvage?.hasLostAuth || source.salvage?.hasLostAuth;
   const effect = `off in the ${goesBack ? 'restored data' : 'salvage'}: every client that can connect gets full access`;
   const advice = message`To require a login afterwards, check the users and roles, and run ${onExamined('auth', 'enable')}`;
-  if (states.includes('on') || source.salvage?.hasLostAuth === true) {
+  if (wasEnabled === true || trace.kind === 'found') {
     const loss = `authentication was on, and is ${effect}`;
     return [dropsAuth === true ? cautionCheck(message`${loss}. ${advice}`) : refuseLoss(loss, '--drop-auth')];
   }
   // Most clusters have no authentication, so a damaged database alone does not hold up their restore.
-  const [state] = states;
-  return goesBack && typeof state === 'object'
-    ? [
-        cautionCheck(
-          message`authentication is unknown in the present database (${state.unknown}), and ${effect}. ${advice}`,
-        ),
-      ]
+  return goesBack && trace.kind === 'unknown'
+    ? [cautionCheck(message`${trace.text}, and ${effect}. ${advice}`)]
     : [];
 }
 
-/** `unknown` is the reason. */
-type Authentication = 'on' | 'off' | { readonly unknown: string };
-
-/** The data that was read has the changes of the WAL, too. A partial salvage may lack what the database still says. */
-async function readOwnAuthentication(data: string, own: OwnData): Promise<Authentication> {
-  const facts = factsOf(own);
-  if (facts?.isAuthEnabled === true || facts?.salvage?.hasLostAuth === true) {
-    return 'on';
-  }
-  return facts !== undefined && facts.salvage?.isComplete !== false
-    ? 'off'
-    : readAuthentication(join(data, 'member/snap'));
-}
-
-/** Authentication is off if there is no database. Never rejects. */
-export async function readAuthentication(snapDirectory: string): Promise<Authentication> {
-  const read = () => withFile(join(snapDirectory, 'db'), (file) => openDatabase(file).then(readAuthEnabled));
-  try {
-    // A running etcd may reuse a page while it is read.
-    return (await read().catch(read)) ? 'on' : 'off';
-  } catch (error) {
-    return errorCode(error) === 'ENOENT' ? 'off' : { unknown: dropPeriod(safeText(explainError(error))) };
-  }
-}
-
-export const describeV2Keys = (key: string, directory: string): string =>
-  safeText(`${directory} has keys of the v2 API, such as ${key.slice(0, 60)}`);
-
 async function checkV2Keys(
-  { member: { directories, etcd }, own, goesBack, dropsV2Keys }: Replacement,
-  kept: readonly string[],
+  { member: { etcd }, goesBack, dropsV2Keys }: Replacement,
+  directories: readonly OldData[],
   signal: AbortSignal,
 ): Promise<readonly PlanCheck[]> {
-  const isServed = etcd?.settings?.get('enable-v2') === 'true';
-  const places = [
-    ...(own.kind === 'none' ? [] : [directories]),
-    ...kept.map((data) => ({ data, wal: undefined })),
-  ];
-  for (const { data, wal } of places) {
-    const paths = { snap: join(data, 'member/snap'), wal: locateWal(data, wal) };
-    const { keys, isComplete } = await readV2Keys(paths, signal);
-    const [key] = keys;
-    if (key === undefined && (isComplete || !isServed)) {
-      continue;
-    }
-    const found =
-      key === undefined
-        ? `the WAL of ${safeText(data)} cannot be read to its end, and may have keys of the v2 API`
-        : describeV2Keys(key, data);
-    const loss = `${found}, which would stay only in the old data`;
-    if (dropsV2Keys === true) {
-      return [cautionCheck(loss)];
-    }
-    const keeping = goesBack
-      ? 'copy them while etcd runs on that data'
-      : message`stop etcd on all hosts, and start one member with sound data once with ${setting('force-new-cluster')}`;
-    return [refuseLoss(message`${loss} (to keep them, ${keeping})`, '--drop-v2-keys')];
+  const trace = await findV2Keys(directories, signal);
+  if (trace.kind === 'absent') {
+    return [];
   }
-  return [];
+  const loss = `${trace.text}, which would stay only in the old data`;
+  const isServed = etcd?.settings?.get('enable-v2') === 'true';
+  if (trace.kind === 'unknown' && !isServed) {
+    // The plan of a salvage describes the damage itself.
+    return goesBack ? [cautionCheck(loss)] : [];
+  }
+  if (dropsV2Keys === true) {
+    return [cautionCheck(loss)];
+  }
+  const keeping = goesBack
+    ? 'copy them while etcd runs on that data'
+    : message`stop etcd on all hosts, and start one member with sound data once with ${setting('force-new-cluster')}`;
+  return [refuseLoss(message`${loss} (to keep them, ${keeping})`, '--drop-v2-keys')];
 }

@@ -3,8 +3,15 @@
 import { dirname, resolve } from 'node:path';
 import { openDatabase } from '../../../node-core/formats/bbolt/reader.js';
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
+import {
+  findAuthentication,
+  findV2Keys,
+  listOldData,
+  mayBelongTo,
+  type OldData,
+  type Trace,
+} from '../../actions/rescue/old-data.js';
 import { recallCluster } from '../../actions/rescue/remember-cluster.js';
-import { describeV2Keys, readAuthentication } from '../../actions/rescue/source-checks.js';
 import { formatAge, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { type RestoreTarget, requireFreeTarget } from '../../etcd/snapshots/restore-snapshot.js';
@@ -12,17 +19,12 @@ import { suggestCommonBump, warnOfEarlierRevision } from '../../etcd/snapshots/r
 import { readSnapshotFacts } from '../../etcd/snapshots/snapshot-facts.js';
 import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import { machineHostFiles } from '../../host/host-files.js';
-import type { DataPaths } from '../../host/last-run/stored-values.js';
 import { readAuthEnabled } from '../../host/member-data/membership.js';
-import { readV2Keys } from '../../host/member-data/v2-keys.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { onExamined } from '../../messages/typed-command.js';
-import { sharesUrl } from '../../triage/etcd/host.js';
 import {
   type DataDirectory,
   listPlacesNextTo,
-  locateMemberDirectory,
-  readDataDirectories,
 } from '../../triage/host-probes/data-directories/older-data.js';
 import { requireYes } from '../shared/ask-line.js';
 import type { Invocation } from '../shared/command.js';
@@ -39,13 +41,14 @@ interface Restore {
   readonly again: readonly string[];
 }
 
-type FoundData = DataDirectory & DataPaths;
-
 /** A reason against the restore, and the flags with which it continues. */
 interface Objection {
   readonly text: string;
   readonly flags: readonly string[];
 }
+
+/** An unknown loss only warns, because the old data stays and most clusters have neither authentication nor v2 keys. */
+type Loss = Objection & { readonly kind: Trace['kind'] };
 
 const shownMax = 3;
 
@@ -67,23 +70,31 @@ export async function confirmOverLaterData(restore: Restore, { io, flags }: Invo
   }
   const { revision, peerUrls } = await readSnapshotFacts(file);
   const found = await findData(restore);
-  const later = found.filter((data) => data.revision > revision).slice(0, shownMax);
+  const later = found
+    .flatMap(({ facts }) => facts ?? [])
+    .filter((facts) => facts.revision > revision)
+    .toSorted((one, other) => other.revision - one.revision)
+    .slice(0, shownMax);
   const ownUrls = [...peerUrls, ...target.member.peerUrls.values()].flat();
-  const own = found.filter((data) => sharesUrl(data.peerUrls, ownUrls));
+  const own = found.filter((data) => mayBelongTo(data, ownUrls));
   // The later data may be removed by now.
   const recalled = await recallCluster(ownUrls, { environment: io.env });
   const seen = Math.max(later[0]?.revision ?? 0, recalled?.revision ?? 0);
+  const losses = [
+    flags.has(dropAuthFlag.name) ? undefined : await findAuthLoss(own, file, revision),
+    flags.has(dropV2Flag.name) ? undefined : await findV2Loss(own, io.signal),
+  ].filter((each) => each !== undefined);
   const objections = [
     flags.has('bump-revision') ? undefined : objectToRevision(revision, seen, later[0]),
-    flags.has(dropAuthFlag.name) ? undefined : await objectToAuth(own, file, revision),
-    flags.has(dropV2Flag.name) ? undefined : await objectToV2Keys(own, io.signal),
+    ...losses.filter(({ kind }) => kind === 'found'),
   ].filter((each) => each !== undefined);
+  const unknowns = losses.filter(({ kind }) => kind === 'unknown').map(({ text }) => `warning: ${text}`);
   if (objections.length > 0) {
     const command = onExamined(...again, ...objections.flatMap((each) => each.flags));
     const reasons = objections.map(({ text }) => text).join('; ');
     throw new ExpectedError(`nothing was restored: ${reasons}. To continue: ${renderForCaller(command)}`);
   }
-  const warnings = describeRevision(revision, seen, target.bumpRevision);
+  const warnings = [...describeRevision(revision, seen, target.bumpRevision), ...unknowns];
   if (later.length === 0) {
     await writeHint(io, linesText(warnings));
     return false;
@@ -113,7 +124,7 @@ export async function confirmOverLaterData(restore: Restore, { io, flags }: Invo
 function objectToRevision(
   revision: number,
   seen: number,
-  later: FoundData | undefined,
+  later: DataDirectory | undefined,
 ): Objection | undefined {
   if (seen <= revision) {
     return undefined;
@@ -127,39 +138,37 @@ function objectToRevision(
 }
 
 /** Enabling authentication makes no revision, so data at the snapshot's revision may be later, too. */
-async function objectToAuth(
-  found: readonly FoundData[],
+async function findAuthLoss(
+  own: readonly OldData[],
   file: SnapshotFile,
   revision: number,
-): Promise<Objection | undefined> {
+): Promise<Loss | undefined> {
   if (await openDatabase(file.database).then(readAuthEnabled)) {
     return undefined;
   }
-  for (const { path, snap } of found.filter((data) => data.revision >= revision)) {
-    if ((await readAuthentication(snap)) === 'on') {
-      return {
-        text: `authentication is on in ${safeText(path)} and off in the snapshot, so every client would get full access`,
-        flags: [`--${dropAuthFlag.name}`],
-      };
-    }
+  const trace = await findAuthentication(
+    own.filter(({ facts }) => facts === undefined || facts.revision >= revision),
+  );
+  if (trace.kind === 'absent') {
+    return undefined;
   }
-  return undefined;
+  return {
+    kind: trace.kind,
+    text: `${trace.text} and off in the snapshot, so every client would get full access`,
+    flags: [`--${dropAuthFlag.name}`],
+  };
 }
 
-async function objectToV2Keys(
-  found: readonly FoundData[],
-  signal: AbortSignal,
-): Promise<Objection | undefined> {
-  for (const data of found) {
-    const [key] = (await readV2Keys(data, signal)).keys;
-    if (key !== undefined) {
-      return {
-        text: `${describeV2Keys(key, data.path)}, which no snapshot has (to keep them, copy them while etcd runs on that data)`,
-        flags: [`--${dropV2Flag.name}`],
-      };
-    }
+async function findV2Loss(own: readonly OldData[], signal: AbortSignal): Promise<Loss | undefined> {
+  const trace = await findV2Keys(own, signal);
+  if (trace.kind === 'absent') {
+    return undefined;
   }
-  return undefined;
+  return {
+    kind: trace.kind,
+    text: `${trace.text}, which no snapshot has (to keep them, copy them while etcd runs on that data)`,
+    flags: [`--${dropV2Flag.name}`],
+  };
 }
 
 function describeRevision(source: number, seen: number, bump: number): readonly string[] {
@@ -170,21 +179,17 @@ function describeRevision(source: number, seen: number, bump: number): readonly 
 
 /**
  * Looks next to the new directory, next to the directory of this host's member, and where tools put the data of an
- * earlier cluster. The highest revision comes first.
+ * earlier cluster.
  */
-async function findData({ target, host: { host, hostEtcd } }: Restore): Promise<readonly FoundData[]> {
-  const searches = [
-    [machineHostFiles('/'), [`${dirname(resolve(target.dataDirectory))}/*`]],
-    [host, listPlacesNextTo(hostEtcd?.dataDirectory ?? '/var/lib/etcd')],
-  ] as const;
-  const found = new Map<string, FoundData>();
-  for (const [files, places] of searches) {
-    for (const data of await readDataDirectories(files, places)) {
-      const member = await files.actualPath(locateMemberDirectory(data.path));
-      const ownWal = data.path === hostEtcd?.dataDirectory ? hostEtcd.walDirectory : undefined;
-      const wal = ownWal === undefined ? `${member}/wal` : await files.actualPath(ownWal);
-      found.set(data.fileId, { ...data, snap: `${member}/snap`, wal });
-    }
+async function findData({ target, host: { host, hostEtcd } }: Restore): Promise<readonly OldData[]> {
+  const directory = resolve(target.dataDirectory);
+  const home = hostEtcd?.dataDirectory;
+  const nextToTarget = await listOldData(machineHostFiles('/'), [`${dirname(directory)}/*`], directory);
+  const ofHost = await listOldData(host, listPlacesNextTo(home ?? '/var/lib/etcd'), home);
+  const found = new Map<string, OldData>();
+  for (const data of [...nextToTarget, ...ofHost]) {
+    const walDirectory = data.path === home ? hostEtcd?.walDirectory : undefined;
+    found.set(data.facts?.fileId ?? data.path, { ...data, walDirectory });
   }
-  return [...found.values()].toSorted((one, other) => other.revision - one.revision);
+  return [...found.values()];
 }

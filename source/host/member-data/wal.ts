@@ -22,6 +22,8 @@ export interface WalChanges extends Pick<WalOutline, 'changes' | 'commitIndex'> 
   readonly snapshotIndex: number;
   /** False when some of the wanted entries were not read. */
   readonly isComplete: boolean;
+  /** The error at which the reading has ended. */
+  readonly damage?: unknown;
 }
 
 export interface WalOptions extends Pick<OutlineListener, 'onEntry'> {
@@ -62,7 +64,15 @@ export async function readWalChanges(
   const isComplete = first >= 0 && damage === undefined;
   const snapshotIndex = snapshots.at(-1)?.index ?? 0;
   const { clusterID: clusterId, nodeID: memberId } = owner;
-  return { clusterId, memberId, changes, commitIndex, snapshotIndex, isComplete };
+  return {
+    clusterId,
+    memberId,
+    changes,
+    commitIndex,
+    snapshotIndex,
+    isComplete,
+    ...(damage !== undefined && { damage }),
+  };
 }
 
 /** Lists every member that the WAL adds, including members that it removes later. */

@@ -95,19 +95,23 @@ export const listPlacesNextTo = (dataDirectory: string): readonly string[] => [
   posix.join(posix.dirname(dataDirectory), '*'),
 ];
 
+export async function expandPlaces(host: HostFiles, places: readonly string[]): Promise<readonly string[]> {
+  const directories: string[] = [];
+  // The places are read in sequence, because each file system that hangs blocks one of Node's few threads.
+  for (const place of places) {
+    directories.push(...(await expandPlace(host, place)));
+  }
+  return [...new Set(directories)].slice(0, directoriesMax);
+}
+
 /** @param except a directory that is not read */
 export async function readDataDirectories(
   host: HostFiles,
   places: readonly string[],
   except?: string,
 ): Promise<readonly DataDirectory[]> {
-  const directories: string[] = [];
-  // The places are read in sequence, because each file system that hangs blocks one of Node's few threads.
-  for (const place of places) {
-    directories.push(...(await expandPlace(host, place)));
-  }
   const found: DataDirectory[] = [];
-  for (const path of [...new Set(directories)].slice(0, directoriesMax)) {
+  for (const path of await expandPlaces(host, places)) {
     const data = path === except ? undefined : await tryRead(path, () => readDataDirectory(host, path));
     found.push(...(data === undefined ? [] : [data]));
   }

@@ -27,9 +27,17 @@ const check = (data: string, change: Partial<Replacement> = {}) =>
     new AbortController().signal,
   );
 
+async function createEmptyWal(data: string): Promise<void> {
+  await mkdir(`${data}/member`, { recursive: true });
+  await (
+    await createWal(realDisk, `${data}/member/wal`, Metadata.encode({ nodeID: 1n, clusterID: 1n }))
+  ).close();
+}
+
 test('a restore turns authentication off only with a flag', async (t) => {
   const data = await emptyFolder(t);
-  assertObjections(await check(data));
+  await createEmptyWal(data);
+  assertObjections(await check(data), ['caution', /authentication is unknown.*a WAL, but no database/u]);
   // The WAL may have a change that the database lacks.
   const own = { kind: 'read', facts: { ...facts, isAuthEnabled: true } } as const;
   assertObjections(await check(data, { own }), ['failed', /--drop-auth/u]);
@@ -44,7 +52,7 @@ test('a restore turns authentication off only with a flag', async (t) => {
   assertObjections(await check(data, { source: own.facts }));
   assertObjections(await check(data, { own: { kind: 'read', facts } }));
   await writeFile(`${data}/member/snap/db`, Buffer.alloc(16_384));
-  assertObjections(await check(data), ['caution', /unknown in the present database \(.+\), and off/u]);
+  assertObjections(await check(data), ['caution', /authentication is unknown in \S+ \(.+\), and off/u]);
 });
 
 test('a salvage that has lost root turns authentication off only with a flag', async (t) => {
@@ -88,8 +96,25 @@ test('a WAL that cannot be read holds up a rescue only if etcd serves the v2 API
   const data = await emptyFolder(t);
   const etcd = { settings: new Map([['enable-v2', 'true']]) } as unknown as HostEtcd;
   const member = localMemberOf({ directories: { data, wal: undefined }, etcd });
-  assertObjections(await check(data, { member }), ['failed', /may have keys of the v2 API/u]);
-  assertObjections(await check(data));
+  const unknown = /unknown whether \S+ has keys of the v2 API \(the WAL in \S+ is empty\)/u;
+  assertObjections(await check(data, { member }), ['failed', unknown]);
+  assertObjections(await check(data), ['caution', unknown]);
+  assertObjections(await check(data, { goesBack: false }));
+});
+
+test('data that was moved aside and cannot be read is unknown, with the reason', async (t) => {
+  const data = `${await emptyFolder(t)}/etcd`;
+  const checkMoved = () => check(data, { own: { kind: 'none' } });
+  await mkdir(`${data}.empty`);
+  await writeFile(`${data}.tar`, 'an archive');
+  assertObjections(await checkMoved());
+  await createEmptyWal(`${data}.old`);
+  await mkdir(`${data}.old/member/snap`);
+  await writeFile(`${data}.old/member/snap/db`, Buffer.alloc(16_384));
+  const auth = ['caution', /authentication is unknown in \S+etcd\.old \(.+\), and off/u] as const;
+  assertObjections(await checkMoved(), auth);
+  await writeFile(`${data}.old/member/wal/0000000000000000-0000000000000000.wal`, Buffer.alloc(512, 7));
+  assertObjections(await checkMoved(), auth, ['caution', /unknown whether \S+etcd\.old has keys.*\(.+\)/u]);
 });
 
 test('a second WAL is a doubt, but not a link to the same WAL', async (t) => {
