@@ -4,7 +4,7 @@ import {
   Compare_CompareTarget as Target,
 } from '../../../proto/generated/etcdserverpb.js';
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
-import { parseInt64, showLine, unquote } from './split-line.js';
+import { findQuotedEnd, parseInt64, showLine, unquote } from './split-line.js';
 import { RequestTextError } from './text-error.js';
 
 const results = new Map<string, Result>([
@@ -18,17 +18,44 @@ const numericTargets = [
   { names: ['c', 'create'], target: Target.CREATE, field: 'createRevision' },
   { names: ['m', 'mod'], target: Target.MOD, field: 'modRevision' },
 ] as const;
-const quoted = '("[^"\\\\]*(?:\\\\.[^"\\\\]*)*"|`[^`]*`)';
+
+interface Parts {
+  readonly name?: string;
+  readonly quotedKey?: ByteString;
+  readonly operator?: string;
+  readonly quotedValue?: ByteString | undefined;
+}
+
 /** As in etcdctl, the parts that match are quoted in the error, and text after the value is ignored. */
-const pattern = new RegExp(
-  `^([^(]*)\\([ \\t]*(?:${quoted}(?:\\)[ \\t]+([^ \\t]+)(?:[ \\t]+${quoted})?)?)?`,
-  'u',
-);
+function splitComparison(line: ByteString): Parts {
+  const [head, name] = /^([^(]*)\([ \t]*/u.exec(line) ?? [];
+  if (head === undefined || name === undefined) {
+    return {};
+  }
+  const quotedKey = readQuoted(line, head.length);
+  if (quotedKey === undefined) {
+    return { name };
+  }
+  const rest = line.slice(head.length + quotedKey.length);
+  const [middle = '', operator] = /^\)[ \t]+([^ \t]+)[ \t]*/u.exec(rest) ?? [];
+  return operator === undefined
+    ? { name, quotedKey }
+    : { name, quotedKey, operator, quotedValue: readQuoted(rest, middle.length) };
+}
+
+/** Returns the text in double quotes or backquotes that begins at an index, with its quotes. */
+function readQuoted(line: ByteString, start: number): ByteString | undefined {
+  if (line[start] === '"') {
+    const end = findQuotedEnd(line, start);
+    return end === undefined ? undefined : line.slice(start, end);
+  }
+  return /^`[^`]*`/u.exec(line.slice(start))?.[0];
+}
 
 /** Parses a line such as `mod("key") > "0"`. @throws RequestTextError */
 export function parseComparison(line: ByteString): Compare {
   const shown = showLine(line);
-  const [, name, quotedKey = '""', operator = '', quotedValue] = pattern.exec(line) ?? [];
+  const { name, quotedKey = '""', operator = '', quotedValue } = splitComparison(line);
   if (name === undefined) {
     throw new RequestTextError(`malformed comparison: ${shown}`);
   }

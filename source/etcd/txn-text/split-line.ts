@@ -39,7 +39,7 @@ export function* splitLine(line: ByteString): Generator<ByteString, undefined> {
 }
 
 /** Returns the index after the closing double quote. A pattern for this overflows the stack on a value of megabytes. */
-function findQuotedEnd(line: ByteString, start: number): number | undefined {
+export function findQuotedEnd(line: ByteString, start: number): number | undefined {
   for (let at = start + 1; at < line.length; at += line[at] === '\\' ? 2 : 1) {
     if (line[at] === '"') {
       return at + 1;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { parseComparison } from '../../../source/etcd/txn-text/comparison.js';
 import { readTxn } from '../../../source/etcd/txn-text/read-txn.js';
 import { parseRequest } from '../../../source/etcd/txn-text/request.js';
 
@@ -72,4 +73,17 @@ test("Go's escapes are decoded between plain text", () => {
 
 test('an error does not quote a huge line', () => {
   assert.throws(() => parseRequest(`set ${'a '.repeat(500_000)}`), /request: \(1\.0 MB of text\)$/u);
+});
+
+test('a comparison takes both kinds of quotes, and ignores the text after its value', () => {
+  const { key, value } = parseComparison('val( `a"`)  != \t"b\\"" rest');
+  assert.deepEqual([text(key), text(value)], ['a"', 'b"']);
+  for (const line of ['val', 'val(a) = "b"', 'val("a")= "b"', 'val("a") ="b"', 'val("a") = "b', 'val("a") = `b']) {
+    assert.throws(() => parseComparison(line), /malformed comparison/u, line);
+  }
+});
+
+test('millions of escapes in a comparison do not overflow the stack', () => {
+  const line = `size("a") = "${'\\n'.repeat(8_000_000)}`;
+  assert.throws(() => parseComparison(line), /malformed comparison/u);
 });
