@@ -3,7 +3,7 @@ import { errorCode } from '../../../node-core/shared/disk-error.js';
 import { filterAsync } from '../../base/collections.js';
 import { formatList } from '../../base/text/format-list.js';
 import { formatCount } from '../../base/text/quantities.js';
-import { safeText } from '../../base/text/safe-text.js';
+import { escapeLines, safeText } from '../../base/text/safe-text.js';
 import { writeUserText } from '../../etcd/files/user-file.js';
 import type { Report } from './report.js';
 import { reportJson } from './report-json.js';
@@ -37,7 +37,7 @@ async function exists(path: string): Promise<boolean> {
 export async function saveReport(report: Report, { paths, isReplacing }: ReportFiles): Promise<void> {
   for (const path of paths) {
     const text = path.toLowerCase().endsWith('.json') ? reportJson(report) : reportPage(report);
-    await writeUserText(path, isReplacing ? 'replace' : 'new', [text]);
+    await writeUserText(path, isReplacing ? 'replace' : 'new', [escapeLines(text)]);
   }
 }
 
