@@ -17,7 +17,7 @@ for (const version of chooseVersions(oldestAndNewest)) {
     const client = clientOf(endpoint);
     t.after(() => client.close());
     t.after(etcd.stop);
-    await writeLargeHistory(client, 2_000, 100_000);
+    await writeLargeHistory(client, 500, 400_000);
     // In this empty root, no command finds the member's WAL.
     const env = { ETCDSCOPE_ROOT: temporaryDirectory(t) };
     const readAllocated = async () => {
@@ -41,10 +41,10 @@ for (const version of chooseVersions(oldestAndNewest)) {
       assert.equal(code, line.includes('cart') ? 0 : 1);
       assert.ok(megabytes < 50, `${line}: ${megabytes} MB`);
     }
-    for (const line of ['kube history shop/one --all-history', 'watch /registry/ --rev 1 --max-events 9']) {
+    for (const line of ['kube undelete shop/one --all-history', 'watch /registry/ --rev 1 --max-events 9']) {
       const { code, stderr, megabytes } = await measure(line);
       const told = Number(/\(up to (\d+) MB\)/u.exec(stderr)?.[1]);
-      assert.equal(code, 0);
+      assert.equal(code, 0, stderr);
       assert.ok(told >= 200 && told < 260 && megabytes >= 200, `${line}: ${megabytes} MB, and ${stderr}`);
     }
   });

@@ -40,8 +40,6 @@ export interface Steps {
 const megabyte = 1_000_000;
 const unlimited = Number.POSITIVE_INFINITY;
 
-/** etcd loads all changes of such a database in less than 100 ms. */
-export const tinyDatabaseBytes = 4 * megabyte;
 export const usualDatabaseBytes = 100 * megabyte;
 /** `undelete` asks before it searches more revisions. */
 export const unconfirmedRevisionsMax = 100_000;
@@ -52,7 +50,8 @@ export const countChangesMax = ({ writeDelayMs }: ReplayBudget): number => write
 
 const unasked = { writeDelayMs: 100, reach: 'newest' } as const;
 const asked = { bytes: 50 * megabyte, writeDelayMs: 250 } as const;
-const tiny: Tier = { databaseBytes: tinyDatabaseBytes, revisions: 20_000 };
+/** etcd loads all changes of such a database in less than 100 ms. */
+export const tiny: Tier = { databaseBytes: 4 * megabyte, revisions: 20_000 };
 const inSteps = (revisions: number, added = unlimited, first = 16): Tier => ({
   revisions,
   avoidsMassChange: true,

@@ -20,7 +20,7 @@ const keysMax = 200_000;
 const countedKeysMax = 600_000;
 /** With etcd's default limit of operations in a transaction, these revisions create at most 16,000 keys. */
 const usualStride = 125;
-const changeBytesMin = 50;
+export const changeBytesMin = 50;
 const closeCountsMax = 32;
 
 interface KnownSize {

@@ -18,11 +18,11 @@ import {
   type ReplayBudget,
   type ReplayPurpose,
   type Tier,
-  tinyDatabaseBytes,
+  tiny,
   usualDatabaseBytes,
 } from './budgets.js';
 import { announceCost } from './cost-listener.js';
-import { findReplayLimit, type ReplayLimit } from './mass-change.js';
+import { changeBytesMin, findReplayLimit, type ReplayLimit } from './mass-change.js';
 import type { RevisionSpan } from './span.js';
 import { type Attempt, replayInSteps } from './steps.js';
 
@@ -98,10 +98,10 @@ export async function planReplay(
     span.after ??
     (await findOldestReadableRevision(client, newest, signal, Math.max(1, newest - tier.revisions)));
   const { after, reason } = await limitSpan({ after: oldest, newest }, tier, survey);
-  const cost =
-    steps === undefined && after < newest
-      ? await describeCost(after, survey).catch((error: unknown) => describeFailure(error, signal))
-      : undefined;
+  const isUnmeasured = steps === undefined && tier !== tiny && after < newest;
+  const cost = isUnmeasured
+    ? await describeCost(after, survey).catch((error: unknown) => describeFailure(error, signal))
+    : undefined;
   if (cost !== undefined) {
     announceCost(cost);
   }
@@ -267,7 +267,7 @@ async function limitByKeys(span: RevisionSpan, survey: Survey): Promise<ReplayLi
 /** Returns a sentence if a replay of everything after this revision may exceed the budget. */
 async function describeCost(wanted: number, survey: Survey): Promise<string | undefined> {
   const { client, signal, budget, present, usedBytes = Number.POSITIVE_INFINITY } = survey;
-  if (client.isPrivate === true || usedBytes <= tinyDatabaseBytes) {
+  if (client.isPrivate === true || usedBytes / changeBytesMin <= countChangesMax(budget)) {
     return undefined;
   }
   const after = await findOldestReadableRevision(client, present, signal, Math.max(1, wanted));
