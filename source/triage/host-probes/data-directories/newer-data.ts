@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 import { hourMs } from '../../../base/text/quantities.js';
 import { ignoreUnreadable } from '../../../etcd/connect/discovery/optional-files.js';
 import { listContainerMembers } from '../../../etcd/connect/discovery/running/list-instances.js';
+import { withConfigurationFile } from '../../../etcd/connect/discovery/settings-file.js';
 import { listServices } from '../../../etcd/connect/discovery/system-service.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
@@ -144,7 +145,8 @@ async function listOtherEtcdData(
     .flatMap((manifest) => findProgram(manifest, 'etcd') ?? []);
   const addServices = async (): Promise<void> => {
     for await (const service of listServices(host, 'etcd')) {
-      others.push(service);
+      const { settings, path, hostPath } = service;
+      others.push({ settings: await withConfigurationFile(settings, host, path, hostPath), hostPath });
     }
   };
   await ignoreUnreadable(addServices());

@@ -67,6 +67,15 @@ test('newer data next to the data directory is a doubt of a start, and of any ot
   assertChecks(await check([change, start], { etcd, nowMs }), startsOnOwn, newerData);
 });
 
+test('a data directory that a unit names in vain, next to a configuration file, is not another etcd’s', async (t) => {
+  const { check } = await createData(t, withNewer, {
+    '/etc/systemd/system/etcd.service':
+      '[Service]\nEnvironment=ETCD_DATA_DIR=/var/lib/etcd-restored\nExecStart=/usr/bin/etcd --config-file=/etc/etcd.yml\n',
+    '/etc/etcd.yml': 'data-dir: /var/lib/etcd\n',
+  });
+  assertChecks(await check(start, { etcd, nowMs }), startsOnOwn, newerData);
+});
+
 test('a copy of the present data is only a caution, and a copy of earlier data is a doubt', async (t) => {
   for (const [revision, expected] of [
     [5, ['caution', /etcd-copy \(revision 5.* is a copy/u]],
