@@ -12,7 +12,7 @@ const restartPolicy = '[Service]\nRestart=on-failure\nRestartSec=5\n';
 const badFlags: Partial<Record<EtcdVersion, string>> = {
   '3.5': '--debug=false',
   '3.6': '--enable-v2=true',
-  '3.7': '--experimental-initial-corrupt-check=true',
+  '3.7': '--enable-v2=true',
 };
 
 /** With a WAL directory of its own, etcd would not begin an empty cluster. */
@@ -34,7 +34,9 @@ async function loop(stage: Stage, hideData: () => Promise<void>): Promise<void> 
   // The flag comes first, because the kubelet starts a pod at each change of its manifest.
   const { layout, version } = stage.scenario;
   const [flag = '', path] = [badFlags[version], layout.flagsPath];
-  await act.change(own, `has ${flag} in ${path}`, () => host.write(path, layout.addFlag(host.read(path), flag)));
+  await act.change(own, `has ${flag} in ${path}`, () =>
+    host.write(path, layout.addFlag(host.read(path), flag)),
+  );
   await hideData();
   await act.failToStart(own, /flag provided but not defined/u);
 }
@@ -43,7 +45,7 @@ export const flagAndWrongDirectory: Fault = {
   name: 'flag-and-wrong-directory',
   shapes: [1, 1, 3],
   // An operator who skips the stop would begin the empty cluster.
-  needs: { carelessRounds: 0 },
+  needs: { hasLearner: false, carelessRounds: 0 },
   fits,
   async cause(stage) {
     const { own, act } = stage;
@@ -76,7 +78,7 @@ export const flagAndWrongDirectory: Fault = {
 export const flagAndUnmountedDisk: Fault = {
   name: 'flag-and-unmounted-disk',
   shapes: [1, 1, 3],
-  needs: { isDataMounted: true, carelessRounds: 0 },
+  needs: { isDataMounted: true, hasLearner: false, carelessRounds: 0 },
   fits,
   async cause(stage) {
     const { own, act } = stage;

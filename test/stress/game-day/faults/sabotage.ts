@@ -109,7 +109,7 @@ export class Sabotage {
     this.#game.keptWrites.noteBackup();
     await this.change(source, `saves ${backupPath} for all hosts`, async () => {
       await source.host.run(
-        `mkdir -p ${backupDirectory}; etcdscope snapshot save --dir ${backupDirectory} ${patientFlags} ${this.#login}; cp ${backupDirectory}/*.db ${backupPath}`,
+        `mkdir -p ${backupDirectory}; etcdscope snapshot save --dir ${backupDirectory} ${patientFlags} ${this.#login}; cp "$(ls -t ${backupDirectory}/*.db | head -n 1)" ${backupPath}`,
       );
       for (const { host } of machines.filter((each) => each !== source)) {
         copyFileSync(source.host.locate(backupPath), host.locate(backupPath));

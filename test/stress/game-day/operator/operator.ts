@@ -79,6 +79,8 @@ export class Operator {
   /** The host on which a repair was just interrupted. The next round there types only what is printed. */
   interruptedMachine: Machine | undefined;
   readonly #game: Game;
+  /** These commands are expensive and lead to no step, so the operator types each of them once. */
+  readonly #timelines = new Set<string>();
   #handChanges = 0;
 
   constructor(game: Game) {
@@ -194,8 +196,12 @@ export class Operator {
     const { shell } = this.#game;
     for (const { machine, line, path } of round.hints) {
       const label = labelCommand(machine, line);
-      if (round.isOver || round.typed.includes(label) || line.includes('--accept-cluster')) {
+      const isTyped = round.typed.includes(label) || this.#timelines.has(label);
+      if (round.isOver || isTyped || line.includes('--accept-cluster')) {
         continue;
+      }
+      if (line.includes('etcdscope timeline')) {
+        this.#timelines.add(label);
       }
       if (choice.test(line)) {
         round.typed.push(label);
