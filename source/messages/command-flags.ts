@@ -9,8 +9,12 @@ export interface CommandFlags {
   readonly etcdscope: readonly string[];
   /** The same flags without `--endpoints`, for a command that has endpoints of its own. */
   readonly withoutEndpoints: readonly string[];
-  /** Further flags that name the cluster, if it comes from the current context or this host's files. */
+  /** Further flags that name the cluster, if it comes from this host's files. */
   readonly implied?: readonly string[];
+  /** The flags among `etcdscope` that stand for the current context, because `context use` can change that context. */
+  readonly currentContext?: readonly string[];
+  /** The flags that replace `--context` for another user, who does not have the saved context. */
+  readonly contextValues?: readonly string[];
   /** The flags that say who the user is, without a password. Commands for other hosts get only these. */
   readonly login?: readonly string[];
   /** `--encryption-provider-config` or `--token-file`, for the commands that decrypt. */

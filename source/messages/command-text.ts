@@ -9,11 +9,20 @@ import type { EtcdscopeCommand, TypedCommand } from './typed-command.js';
 /** The command as one line for the caller's shell. */
 export function commandText(command: TypedCommand, flags: CommandFlags): string {
   if (flags.programAsRoot !== undefined && isRepairHere(command)) {
-    return flags.programAsRoot + formatForRoot(command, { ...flags, unset: [] }).slice('etcdscope'.length);
+    const line = formatForRoot(command, { ...expandContext(flags), unset: [] });
+    return flags.programAsRoot + line.slice('etcdscope'.length);
   }
   const sudo = flags.sudo ?? (isTypedOnHost(command) ? flags.hostSudo : undefined);
   return addSudo(formatForRoot(command, { ...flags, sudo }), sudo);
 }
+
+/** root does not have the contexts of a caller who has not used sudo. */
+const expandContext = (flags: CommandFlags): CommandFlags => ({
+  ...flags,
+  etcdscope: flags.etcdscope.flatMap(
+    (word) => (word.startsWith('--context=') && flags.contextValues) || word,
+  ),
+});
 
 /** The command for a root shell, such as a line of a script that gets its `sudo` as a whole. */
 export function formatForRoot(command: TypedCommand, flags = noCommandFlags): string {
@@ -41,9 +50,10 @@ function etcdscopeText(command: EtcdscopeCommand, flags: CommandFlags): string {
     command.target === 'examined' && !isTypedOnHost(command) && !isRepairHere(command)
       ? (flags.assignments ?? [])
       : [];
-  return [...assignments, formatCommandLine([...start, 'etcdscope', ...command.words, ...connection])].join(
-    ' ',
-  );
+  // Everything after `--` is an operand.
+  const end = command.words.includes('--') ? command.words.indexOf('--') : command.words.length;
+  const words = command.words.toSpliced(end, 0, ...connection);
+  return [...assignments, formatCommandLine([...start, 'etcdscope', ...words])].join(' ');
 }
 
 /** The commands that read or replace the files of a member. */

@@ -48,6 +48,10 @@ const ofEtcdctl: readonly ConnectionFlagName[] = [
 ];
 const ofEtcdscope: readonly ConnectionFlagName[] = [...ofEtcdctl, 'tls-server-name', 'password-file'];
 
+/** True for the flags that `givenCommandFlags` repeats, or leaves out as secret. */
+export const isConnectionFlag = (name: string): boolean =>
+  [...ofEtcdscope, 'context', 'password'].includes(name) || name.includes('discovery');
+
 /** The flags that a command needs to reach the same cluster. They also repeat the values of variables. */
 export function commandFlagsOf(origin: ConnectionOrigin): CommandFlags {
   const { flags, shell } = origin;
@@ -62,10 +66,14 @@ export function commandFlagsOf(origin: ConnectionOrigin): CommandFlags {
   // `--context` ignores these variables again.
   const complete = context !== undefined && ignored.length > 0 ? given : formatFlags(origin);
   const unset = context === undefined ? ignored.map(variableName) : [];
+  const ofDefaults = formatFlags(origin, (name) => !isGiven(origin, name));
+  const isOfContext = origin.contextName !== undefined;
+  const currentContext = isOfContext && context === undefined ? nameCurrentContext(origin, ofDefaults) : [];
   return {
     ...(login.length > 0 && { login }),
-    etcdscope: given,
-    implied: context === undefined ? formatImplied(origin) : [],
+    etcdscope: [...currentContext, ...given],
+    implied: context === undefined && !isOfContext ? ofDefaults : [],
+    ...(isOfContext && { currentContext, contextValues: ofDefaults }),
     withoutEndpoints: complete.filter((word) => !word.startsWith('--endpoints=')),
     ...formatKeyringFlags(flags),
     etcdctl: formatEtcdctlFlags(origin),
@@ -106,12 +114,10 @@ function formatEtcdctlFlags(origin: ConnectionOrigin): CommandFlags['etcdctl'] {
   ]);
 }
 
-function formatImplied(origin: ConnectionOrigin): readonly string[] {
+function nameCurrentContext(origin: ConnectionOrigin, values: readonly string[]): readonly string[] {
   // Unlike the current context, `--context` ignores the variables that hold a password.
   const needsVariable = isLoginInVariable(origin) || Boolean(origin.env['ETCDCTL_PASSWORD']);
-  return origin.contextName === undefined || needsVariable
-    ? formatFlags(origin, (name) => !isGiven(origin, name))
-    : [`--context=${origin.contextName}`];
+  return needsVariable ? values : [`--context=${origin.contextName}`];
 }
 
 /**

@@ -3,19 +3,19 @@ import type { Environment } from '../../etcd/connect/flags.js';
 import { readCallerFlags } from '../../messages/caller.js';
 import { commandText } from '../../messages/command-text.js';
 import { onExamined } from '../../messages/typed-command.js';
-import type { Command, Invocation } from './command.js';
-import { givenCommandFlags } from './command-flags.js';
+import { givenCommandFlags, isConnectionFlag } from './command-flags.js';
 import type { FlagName } from './flag-name.js';
+import { type Arguments, joinArguments, listFlagWords } from './repeat-arguments.js';
 
 /** The new values of some flags. Undefined removes a flag. */
 export type FlagChanges = { readonly [Name in FlagName]?: string | true | undefined };
 
-interface TypedLine extends Pick<Invocation, 'operands' | 'flags' | 'repeated'> {
-  readonly command: Pick<Command, 'name' | 'flags'>;
+interface TypedLine extends Arguments {
+  readonly command: { readonly name: string };
 }
 
 const findRun = oncePerRun((): { line: TypedLine } => ({
-  line: { command: { name: '', flags: [] }, operands: [], flags: new Map() },
+  line: { command: { name: '' }, operands: [], flags: new Map() },
 }));
 
 /** Keeps the command line, because commands pass on changed copies of their invocation. */
@@ -23,31 +23,31 @@ export function setTypedLine(line: TypedLine): void {
   findRun().line = line;
 }
 
-/** Returns the command line as it was typed, with some flags changed, and without a password. */
-export function repeatCommandLine(changes: FlagChanges, env: Environment): string {
-  const { command, operands, flags, repeated } = findRun().line;
-  const kept = command.flags
-    .filter(({ name }) => !(name in changes))
-    .flatMap(({ name }) =>
-      (repeated?.get(name) ?? [flags.get(name)]).flatMap((each) => formatFlag(name, each)),
-    );
-  const own = [...kept, ...Object.entries(changes).flatMap(([name, value]) => formatFlag(name, value))];
-  // The caller's flags name only the first of two connections.
-  const connection = givenCommandFlags(command.name, flags, env).etcdscope.filter(
-    (word) => !own.includes(word),
+/**
+ * Returns a command line with some flags changed, and without a password. It names the cluster also if a variable or the
+ * current context has chosen that cluster. Safe text.
+ * @param replaced the parts that differ from the command line as it was typed
+ */
+export function repeatCommandLine(
+  changes: FlagChanges,
+  env: Environment,
+  replaced: Partial<TypedLine> = {},
+): string {
+  const line = { ...findRun().line, ...replaced };
+  const { command, operands, flags } = line;
+  const changed = Object.entries(changes).flatMap(([name, value]) =>
+    value === undefined ? [] : `--${name}=${value}`,
   );
-  const given = { ...readCallerFlags(), keyring: [] };
-  return operands.some((operand) => operand.startsWith('-'))
-    ? commandText(onExamined(command.name, ...own, ...connection, '--', ...operands), {
-        ...given,
-        etcdscope: [],
-      })
-    : commandText(onExamined(command.name, ...operands, ...own), { ...given, etcdscope: connection });
-}
-
-function formatFlag(name: string, value: string | boolean | undefined): readonly string[] {
-  if (value === undefined || value === false) {
-    return [];
-  }
-  return [value === true ? `--${name}` : `--${name}=${value}`];
+  const kept = [...flags]
+    .map(([name]) => name as FlagName)
+    .filter((name) => !(name in changes || isConnectionFlag(name)));
+  const own = [...changed, ...listFlagWords(kept, line)];
+  const caller = readCallerFlags();
+  // The caller's flags name only the first of two connections.
+  const given = givenCommandFlags(command.name, flags, env).etcdscope.filter((word) => !own.includes(word));
+  return commandText(onExamined(...joinArguments(command.name, operands, own)), {
+    ...caller,
+    keyring: [],
+    etcdscope: [...(caller.currentContext ?? []), ...given],
+  });
 }

@@ -37,10 +37,10 @@ import { createPrinter, type Printer } from '../shared/output/printer.js';
 import { linesText, write } from '../shared/output/write.js';
 import { CommandPast, pastBackupsFlag } from '../shared/past.js';
 import { isCancelled } from '../shared/process-io.js';
+import { repeatCommandLine } from '../shared/repeat-command-line.js';
 import { eventLine } from './event-line.js';
 import { findFatalError } from './fatal-error.js';
 import { describeHole } from './hole-text.js';
-import { formatResumeCommand } from './resume-command.js';
 import { filterFlags, parseFilterFlags } from './watch-flags.js';
 
 const podTailHint = message`following all kinds; ${onExamined('tail', 'pods')} shows only the pods, by workload\n`;
@@ -502,11 +502,11 @@ class Tail {
   /** Prints the folded changes and how to resume. Uses stderr, because a program may read stdout. */
   async #end(): Promise<void> {
     const { io, operands, flags } = this.#invocation;
+    const changes = { rev: String(this.#nextRevision), since: undefined, 'max-events': undefined };
+    const line = { command: { name: this.#options.command }, operands, flags };
     const resume =
       io.signal.aborted && this.#nextRevision !== undefined
-        ? [
-            `to resume: ${formatResumeCommand([this.#options.command, ...operands], flags, this.#nextRevision)}`,
-          ]
+        ? [`to resume: ${repeatCommandLine(changes, io.env, line)}`]
         : [];
     await writeHint(
       io,

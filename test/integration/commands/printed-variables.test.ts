@@ -1,4 +1,7 @@
-/** Types printed commands in a shell that exports the variables, and in one that does not. A bystander has the default address. */
+/**
+ * Types printed commands in a shell that exports the variables, and in one that does not.
+ * A bystander has the default address, and becomes the current context before a command is typed.
+ */
 
 import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
@@ -6,7 +9,7 @@ import { test } from 'node:test';
 import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { createAuthority, loopbackHosts } from '../../support/etcd/certificates.js';
 import { findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
-import { eventuallySucceeds } from '../../support/eventually.js';
+import { eventually, eventuallySucceeds } from '../../support/eventually.js';
 import { type SeededRandom, seededRandom, testSeed } from '../../support/seeded-random.js';
 import { createHosts, parseJson } from '../distributions/namespace-hosts.js';
 
@@ -96,6 +99,7 @@ test('a printed command reaches its cluster, whether or not the variables are ex
   await host.run(`set -e
     etcdctl ${ofStaging} user add root:${password}; etcdctl ${ofStaging} auth enable
     XDG_CONFIG_HOME=$PWD/saved etcdscope context save staging ${ofStaging} --user=root
+    XDG_CONFIG_HOME=$PWD/saved etcdscope context save bystander --endpoints=${bystander}
     XDG_CONFIG_HOME=$PWD/saved etcdscope context use staging
     mkdir -p mnt/etc/systemd/system
     printf '[Service]\\nExecStart=/usr/bin/etcd ${listEtcdFlags(`http://${mounted}`)}\\n' > mnt/etc/systemd/system/etcd.service`);
@@ -104,6 +108,8 @@ test('a printed command reaches its cluster, whether or not the variables are ex
     ...(['3.4', '3.6'] as const).map((version) => `PATH=${dirname(findEtcd(version)?.etcdctl ?? '')}:$PATH`),
     'etcdctl() { etcdscope ctl "$@"; }',
   ];
+  const switchContext = (name: string) =>
+    host.run(`XDG_CONFIG_HOME=$PWD/saved etcdscope context use ${name}`);
   let count = 0;
   /** @param ofTarget the flags with which etcdctl reads the cluster that the call leads to */
   const check = async ({ flags, variables }: Call, ofTarget = `${ofStaging} --user=root:${password}`) => {
@@ -114,11 +120,22 @@ test('a printed command reaches its cluster, whether or not the variables are ex
     const { output } = await call('role delete nobody');
     const [hint = assert.fail(output)] =
       /(?:\w+=\S+ |env (?:-u \w+ )+)*etcdscope role list.*(?= shows)/u.exec(output) ?? [];
-    assert.ok(!`${sameAs}${hint}`.includes(password));
+    const watch = host.start(
+      `${formatVariables(variables)} exec etcdscope watch /resumed --json ${formatFlags(flags)}`,
+    );
+    await eventually('the watch has begun', () => watch.output().includes('"created"'));
+    watch.interrupt();
+    const [resume = assert.fail(watch.output())] =
+      /(?<=^to resume: ).*/mu.exec((await watch.ended).output) ?? [];
+    assert.ok(!`${sameAs}${hint}${resume}`.includes(password));
+    const written = `write-${count++}`;
+    await host.run(`etcdctl ${ofTarget} put /resumed ${written}; etcdctl put /resumed bystander`);
+    await switchContext('bystander');
     // The operator gives a password again, because no command has it.
     const secrets = Object.entries(variables).filter(([, value]) => value.includes(password));
     for (const exported of [variables, Object.fromEntries(secrets)]) {
       const shell = `export LC_ALL=C ${formatVariables(exported)}`;
+      assert.ok((await host.run(`${shell}\n${resume} --max-events=1`)).includes(written), resume);
       const roles: string[] = [];
       for (const etcdctl of etcdctls) {
         roles.push(`role-${count++}-of-test`);
@@ -133,6 +150,7 @@ test('a printed command reaches its cluster, whether or not the variables are ex
       }
     }
     assert.equal(await host.run('etcdctl role list'), '');
+    await switchContext('staging');
   };
 
   const saved = { XDG_CONFIG_HOME: `${host.root}/saved`, ETCDCTL_PASSWORD: password };

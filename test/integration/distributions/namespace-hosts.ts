@@ -27,6 +27,8 @@ export interface Typed {
   output(): string;
   readonly ended: Promise<Ended>;
   kill(): Promise<unknown>;
+  /** Sends SIGINT, as Ctrl-C does. */
+  interrupt(): void;
 }
 
 export interface NamespaceHost {
@@ -136,7 +138,7 @@ function watch(child: ChildProcess): Typed {
     });
   }
   const ended = once(child, 'close').then(() => ({ code: child.exitCode, output, stdout }));
-  return { output: () => output, ended, kill: () => kill(child) };
+  return { output: () => output, ended, kill: () => kill(child), interrupt: () => child.kill('SIGINT') };
 }
 
 async function kill(child: ChildProcess): Promise<void> {

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
-import { formatResumeCommand } from '../../../source/commands/watch/resume-command.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { createMemberHost } from '../backups/member-host.js';
 import { put } from '../backups/writes.js';
@@ -53,12 +52,4 @@ test('a login dates no change, and a narrow role gets what etcd still has', asyn
   const restarted = await asRoot('get', `--at=@${await passSecond()}`);
   assert.match(restarted.stdout, /four/u);
   assert.doesNotMatch(restarted.stderr, /guess/u);
-});
-
-test('the command to resume a watch has the user without the password', () => {
-  const flags = new Map([
-    ['user', 'app:se:cret'],
-    ['password', 'secret'],
-  ]);
-  assert.equal(formatResumeCommand(['watch'], flags, 7), 'etcdscope watch --rev=7 --user=app');
 });

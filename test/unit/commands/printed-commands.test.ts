@@ -13,6 +13,9 @@ import type { CommandTable } from '../../../source/commands/etcdctl/command-line
 import { etcdctlTable } from '../../../source/commands/etcdctl/table.js';
 import { etcdutlTable } from '../../../source/commands/etcdutl/table.js';
 import { commandEntries, findCommand, loadInspector } from '../../../source/commands/registry.js';
+import { commandFlagsOf } from '../../../source/commands/shared/command-flags.js';
+import type { FlagName } from '../../../source/commands/shared/flag-name.js';
+import { repeatCommandLine } from '../../../source/commands/shared/repeat-command-line.js';
 import { type CommandFlags, noCommandFlags } from '../../../source/messages/command-flags.js';
 import { message } from '../../../source/messages/message.js';
 import { renderText } from '../../../source/messages/render.js';
@@ -310,6 +313,64 @@ test('each typed command accepts the flags that its target adds', async () => {
   }
   assert.ok(typed.length > 200, 'the search finds the commands');
   assert.deepEqual(wrong, []);
+});
+
+/** The commands that work on a backup, a directory or the saved contexts. The flags of the last two forms follow in the sentence. */
+const clusterless =
+  /^(?:open |context |snapshot (?:list|verify|status|restore)\b|.*--(?:file|endpoints)\b|snapshot save$|$)/u;
+
+/** Files whose commands reach no cluster, or name it in another way, with the reason. */
+const unconnected: Readonly<Record<string, string>> = {
+  'source/commands/choose-command.ts': 'it quotes the command that is running',
+  'source/etcd/distributions/procedures/kops.ts': 'the flags of the kops cluster follow',
+  'source/triage/etcd/rules/stores/judge-stores.ts': 'it asks for a run without the connection',
+};
+
+test('only a command that needs no cluster is printed without the connection', () => {
+  const wrong = messages.filter(
+    ({ file, command }) =>
+      command?.target === 'none' && !clusterless.test(command.words.join(' ')) && !(file in unconnected),
+  );
+  assert.deepEqual(
+    wrong.map(({ file, text }) => `${file}: ${text}`),
+    [],
+  );
+});
+
+test('a command names the current context, because that can change before the command is typed', () => {
+  const defaults = { source: 'context', values: new Map([['endpoints', 'staging:2379']] as const) };
+  const findFlagsIn = (env: Readonly<Record<string, string>>) =>
+    commandFlagsOf({ flags: new Map(), shell: env, env, defaults, contextName: 'staging' });
+  for (const { command } of messages) {
+    if (command?.target === 'examined') {
+      assert.match(renderText(command, findFlagsIn({})), / --context=staging\b/u);
+    }
+  }
+  // `--context` would ignore the variable.
+  assert.equal(
+    renderText(onExamined('status'), findFlagsIn({ ETCDCTL_PASSWORD: 'secret' })),
+    'etcdscope status --endpoints=staging:2379',
+  );
+  // root does not have the context.
+  assert.equal(
+    renderText(onExamined('repair'), { ...findFlagsIn({}), programAsRoot: 'sudo etcdscope' }),
+    'sudo etcdscope repair --endpoints=staging:2379',
+  );
+});
+
+test('a repeated command line has the variables and each flag, and no password', () => {
+  const flags = new Map<FlagName, string | boolean>([
+    ['user', 'app:se:cret'],
+    ['password', 'secret'],
+    ['since', '5m'],
+    ['hex', false],
+    ['write-out', 'json'],
+  ]);
+  const line = { command: { name: 'watch' }, operands: ['-key'], flags };
+  assert.equal(
+    repeatCommandLine({ rev: '7', since: undefined }, { ETCDCTL_ENDPOINTS: 'staging:2379' }, line),
+    'etcdscope watch --rev=7 --write-out=json --endpoints=staging:2379 --user=app -- -key',
+  );
 });
 
 test('a command about a file reads that file if it can, and never goes to the default address', async () => {
