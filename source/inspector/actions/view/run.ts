@@ -45,9 +45,9 @@ export function recheckingView({ plan, isStopping, note }: RunningDialog, width:
     title: [span(plan.title, 'plain', true), span(isStopping ? ' ─ stopping' : ' ─ checking again', 'dim')],
     tone: 'plain',
     lines: [
-      ...paragraph('Checking that the plan still holds. Nothing has been changed yet.', width),
+      ...paragraph(startSentence(note ?? 'checking that the plan still holds …'), width),
       [],
-      ...paragraph(startSentence(safeText(note ?? 'working')), width, 'dim'),
+      [span('Nothing has been changed yet.', 'dim')],
     ],
     bindings: isStopping ? [] : [stopNow],
   };
