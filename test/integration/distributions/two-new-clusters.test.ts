@@ -168,3 +168,34 @@ test('a member that was added, and started with the state new, joins the cluster
   assert.equal((await run.ended).code, 0, run.output());
   assert.match(await third.run('etcdctl get kept'), /yes/u);
 });
+
+test('a restore first removes the member that has stopped at its prompt', async (t) => {
+  if (!haveEtcd(t, '3.6')) {
+    return;
+  }
+  const hosts = await createHosts(t, 3);
+  const [first = assert.fail()] = hosts;
+  await installUnit(first);
+  const [own, , last] = hosts.map(startEtcd);
+  for (const host of hosts) {
+    await eventuallySucceeds('the member takes a write', () => host.run('etcdctl put kept yes'));
+  }
+  await first.run('etcdctl snapshot save night.db && etcdctl del kept && mkfifo typed');
+  const command = 'unshare --pid --fork --kill-child --mount-proc etcdscope repair --from night.db';
+  const run = first.start(`PATH=$PWD/bin:$PATH exec script -qefc '${command}' /dev/null 0<>typed`);
+  const see = (pattern: RegExp) =>
+    Promise.race([
+      eventually(`the repair prints ${pattern}`, () => pattern.test(run.output()), 5),
+      run.ended.then(({ output }) => assert.fail(output)),
+    ]);
+  await see(/Remove m2.*Remove m3.*to confirm/su);
+  await last?.kill();
+  await eventuallySucceeds('the other members take a write', () => first.run('etcdctl put later yes'));
+  await first.run('echo m1 >typed');
+  await see(/step 1 of \d+: Remove m3.*step 2 of \d+: Remove m2.*step 3 of/su);
+  await own?.kill();
+  await eventually('the repair starts etcd', () => existsSync(join(first.root, 'start-requested')), 5);
+  startEtcd(first);
+  assert.equal((await run.ended).code, 0, run.output());
+  assert.match(await first.run('etcdctl get kept'), /yes/u);
+});
