@@ -24,8 +24,8 @@ export function setTypedLine(line: TypedLine): void {
 }
 
 /**
- * Returns a command line with some flags changed, and without a password. It names the cluster also if a variable or the
- * current context has chosen that cluster. Safe text.
+ * Returns a command line with some flags changed, and without a password. It names the cluster also if a variable or
+ * the current context has chosen that cluster.
  * @param replaced the parts that differ from the command line as it was typed
  */
 export function repeatCommandLine(
