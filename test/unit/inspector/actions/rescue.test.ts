@@ -47,7 +47,8 @@ test('Rescue makes its plan again after the confirmation, and offers a new plan 
     await see(/Type m1 to confirm/u);
     await writeUnit('renamed');
     await screen.press('m1', 'return');
-    await see(/not possible now.*the name.*Nothing was done.*R plan again/su);
+    await see(/not possible now|─ (running|done|failed)/u);
+    assert.match(screen.frame, /not possible now.*the name.*Nothing was done.*R plan again/su);
     assert.deepEqual([await readdir(data), existsSync(auditPath(environment, ''))], [['member'], false]);
     await writeUnit('m1');
     await screen.press('R');
