@@ -17,7 +17,7 @@ import { checkEarlierChanges, noteHistoryCheck } from './earlier-changes.js';
 import { dropForecast, measureIfDue, noteForecast, showSpace } from './forecast.js';
 import { actionItems, findActionIndex, type PlannedId } from './list.js';
 import { beginKeysAction, reduceKeysForm, undoResult } from './reduce-keys.js';
-import { isOfRepair, planRepair, reduceRepair } from './repair.js';
+import { findContinuingFlags, isOfRepair, planRepair, reduceRepair } from './repair.js';
 import { dropUndos, findSelectedChange, logRun, undoChange } from './session-log.js';
 import {
   type ActionsEffect,
@@ -195,7 +195,9 @@ function noteAdvice(state: ActionsState, advice: ActionsState['advice']): Action
 function openAction(state: ActionsState, command: string): ActionsStep {
   const hasEnded = state.dialog?.kind === 'repaired' || state.dialog?.kind === 'outdated';
   const dialog = hasEnded ? undefined : state.dialog;
-  return chooseAction(selectAction({ ...state, dialog }, [command]).state);
+  const selected = selectAction({ ...state, dialog }, [command]).state;
+  const flags = command === 'repair' ? findContinuingFlags(state) : undefined;
+  return flags === undefined ? chooseAction(selected) : planRepair(selected, { flags });
 }
 
 function copyCommands(state: ActionsState): ActionsStep {

@@ -34,6 +34,12 @@ export function planRepair(state: ActionsState, repairChoice?: ActionsState['rep
   ]);
 }
 
+/** Returns the flags with which the open result says to continue, until triage has judged the journal. */
+export function findContinuingFlags({ dialog, advice }: ActionsState): readonly string[] | undefined {
+  const next = dialog?.kind === 'repaired' && advice?.finding.rule !== 'repair' ? dialog.outcome.next : [];
+  return next.find(({ runsHere }) => runsHere === 'repair')?.commands[0]?.words.slice(1);
+}
+
 /** A plan that fails only for losses that flags accept becomes a choice, whose way has these flags. */
 function offerAcceptance(state: ActionsState, { checks }: MaintenancePlan): WaysDialog | undefined {
   const failed = failedChecks(checks);
