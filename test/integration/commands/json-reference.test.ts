@@ -40,7 +40,9 @@ const rareFields: ReadonlySet<string> = new Set([
   ...[
     '',
     '.code',
+    '.note',
     '.title',
+    '.command',
     '.steps',
     '.steps[].text',
     '.steps[].command',
