@@ -10,7 +10,7 @@ import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
 import { findValue } from '../../triage/etcd/probe-result.js';
 import { hasRivalQuorum } from '../../triage/etcd/rival-quorum.js';
-import { findLoginRefusal, hasQuorum } from '../../triage/etcd/rules/quorum.js';
+import { findLoginRefusal, hasQuorum, isQuorumLost } from '../../triage/etcd/rules/quorum.js';
 import { readIds } from '../../triage/host-probes/membership/stored-ids.js';
 import { formatChoices, hasChoice } from './choices.js';
 import { listBreaks } from './choose-remedy.js';
@@ -196,6 +196,11 @@ async function explainObstacle(
     return 'its next step needs a quorum, and there is none';
   }
   const down = findDownMember(evidence);
+  // A new cluster needs no other member, and a member that is still stopped may complete the quorum.
+  const awaitsOthers = down?.isRunning !== false && !journal.remedy.steps.some(createsCluster);
+  if (next.until?.kind === 'member-serves' && awaitsOthers && isQuorumLost(evidence)) {
+    return 'its next step waits for a quorum, which is lost';
+  }
   if (down === undefined || remaining.some(changesContent) || !remaining.some(needsEtcd)) {
     return undefined;
   }

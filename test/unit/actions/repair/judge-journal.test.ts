@@ -18,6 +18,7 @@ import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js
 import { listAdviceItems } from '../../../../source/triage/finding-details.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import {
+  allDown,
   choosing,
   diagnosisOf,
   healthy,
@@ -116,13 +117,16 @@ const down = { findings: [problemOf('member-down', { link: 'member' })] };
 const judge = (journal: Journal, evidence: ClusterEvidence, change: Partial<RemedyContext>) =>
   judgeJournal(journal, diagnosisOf(evidence, { ...down, ...change }), probedAtMs);
 
-test('neither a promotion without a quorum nor a start without data continues', async (t) => {
+test('a step that lacks its quorum or its data does not continue', async (t) => {
   const host = await createHost(t);
   const promote = { text: 'Promote', command: onExamined('member', 'promote', 'm1') };
   assert.equal(
     (await judge(journalOf([promote], { updatedAtMs: probedAtMs }), quorumLost, host)).kind,
     'blocked',
   );
+  const waiting = journalOf(steps.slice(-1), { updatedAtMs: probedAtMs });
+  assert.equal((await judge(waiting, quorumLost, host)).kind, 'blocked');
+  assert.equal((await judge(waiting, allDown, host)).kind, 'continues');
   assert.equal((await judge(restoreAt(at.start), aloneAndDown, host)).kind, 'continues');
   assert.equal((await judge(restoreAt(at.start), withData(aloneAndDown, undefined), host)).kind, 'blocked');
 });
