@@ -105,7 +105,7 @@ module.exports = {
       {
         path: '^node-core/',
         pathNot:
-          '^node-core/(formats/|shared/|ports/(disk|lock|real-disk|real-lock)\\.ts$|config/self-signed\\.ts$|offline/open/(file-contents|salvage)\\.ts$|offline/history/(log-history|thread/(messages|outcome|worker))\\.ts$)',
+          '^node-core/(formats/|shared/|ports/(disk|lock|real-disk|real-lock)\\.ts$|config/self-signed\\.ts$|offline/open/(file-contents|salvage)\\.ts$|offline/history/(change-list|log-history|thread/(messages|outcome|worker))\\.ts$)',
       },
     ),
     forbid(

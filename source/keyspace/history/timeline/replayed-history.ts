@@ -1,6 +1,8 @@
 /** The history that a cluster itself still has, in place of a member's WAL. */
 
+import { ChangeList } from '../../../../node-core/offline/history/change-list.js';
 import type {
+  ChangesPage,
   ChangesRequest,
   LoggedChange,
   LoggedRevision,
@@ -8,6 +10,7 @@ import type {
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
 import { type Event, Event_EventType, type KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { type ByteString, fromBytes, isInRange } from '../../../base/bytes/byte-string.js';
+import { boundHeap } from '../../../base/heap-bounds.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { findOldestReadableRevision } from '../../../etcd/client/history-edge.js';
 import { readNewestRevision } from '../find-moment.js';
@@ -18,6 +21,9 @@ import type { ChangeSource } from './change-reader.js';
 
 /** Beyond this only the values that `needsValue` asks for are kept. */
 const valueBytesMax = 16_000_000;
+const pageChanges = 5_000;
+/** From here on, V8 would grow its heap by far more than the changes take. */
+const manyChanges = 50_000;
 
 const noValue = new Uint8Array();
 
@@ -45,11 +51,7 @@ export async function replayHistory(
     : Math.min(newestRevision, Math.max(after, collector.compactedRevision));
   const source: ChangeSource = {
     reach: async () => ({ oldestRevision, newestRevision, isWhole: true, base: undefined }),
-    changes: async (request) => ({
-      revisions: collector.select(request),
-      holes: [],
-      nextRevision: undefined,
-    }),
+    changes: async (request) => collector.readPage(request),
     marks: async () => [],
   };
   return { source, isCut: after > readable };
@@ -60,8 +62,9 @@ export class ChangeCollector implements ReplayCollector {
   /** Set by a compaction during the replay. */
   compactedRevision = 0;
   readonly #needsValue: (key: ByteString) => boolean;
-  readonly #revisions = new Map<number, LoggedChange[]>();
-  readonly #latest = new Map<ByteString, KeyValue>();
+  readonly #changes = new ChangeList();
+  /** The rows of `#changes`, by revision. */
+  readonly #revisions = new Map<number, number[]>();
   #valueBytes = 0;
 
   constructor(needsValue: (key: ByteString) => boolean) {
@@ -74,7 +77,7 @@ export class ChangeCollector implements ReplayCollector {
 
   addHole({ toRevision }: Hole): void {
     this.compactedRevision = toRevision;
-    this.#latest.clear();
+    this.#changes.addGap();
   }
 
   addEvents(events: readonly Event[]): void {
@@ -85,30 +88,45 @@ export class ChangeCollector implements ReplayCollector {
     }
   }
 
-  /** Copies the bytes, because a view would keep the whole message in memory. */
   add(key: ByteString, sent: KeyValue, type: Event['type']): void {
     const keepsValue = this.#valueBytes < valueBytesMax || this.#needsValue(key);
-    const kv = {
-      ...sent,
-      key: new Uint8Array(sent.key),
-      value: keepsValue ? new Uint8Array(sent.value) : noValue,
-    };
+    const kv = keepsValue ? sent : { ...sent, value: noValue };
     this.#valueBytes += kv.value.length;
-    const previous = isCreation(kv) ? 'absent' : (this.#latest.get(key) ?? 'unknown');
-    this.#latest.set(key, kv);
-    const changes = this.#revisions.get(kv.modRevision) ?? [];
-    changes.push({ isDeletion: type === Event_EventType.DELETE, kv, previous });
-    this.#revisions.set(kv.modRevision, changes);
+    const row = this.#changes.add(kv, type === Event_EventType.DELETE);
+    const rows = this.#revisions.get(kv.modRevision) ?? [];
+    rows.push(row);
+    this.#revisions.set(kv.modRevision, rows);
+    if (row === manyChanges) {
+      boundHeap();
+    }
   }
 
-  select({ fromRevision, toRevision, ...range }: ChangesRequest): readonly LoggedRevision[] {
+  /** The page ends with the revision that reaches the limit. */
+  readPage({ fromRevision, toRevision, limit = pageChanges, ...range }: ChangesRequest): ChangesPage {
     const revisions: LoggedRevision[] = [];
+    let count = 0;
     for (let revision = fromRevision; revision <= toRevision; revision += 1) {
-      const changes = this.#revisions.get(revision)?.filter(({ kv }) => isInRange(kv.key, range)) ?? [];
+      if (count >= limit) {
+        return { revisions, holes: [], nextRevision: revision };
+      }
+      const rows = this.#revisions.get(revision) ?? [];
+      const changes = rows
+        .filter((row) => isInRange(this.#changes.keyAt(row), range))
+        .map((row) => this.#describe(row));
       if (changes.length > 0) {
         revisions.push({ revision, index: 0, user: '', isLeaseEnd: false, changes, isComplete: true });
+        count += changes.length;
       }
     }
-    return revisions;
+    return { revisions, holes: [], nextRevision: undefined };
+  }
+
+  select(request: ChangesRequest): readonly LoggedRevision[] {
+    return this.readPage({ ...request, limit: Number.POSITIVE_INFINITY }).revisions;
+  }
+
+  #describe(row: number): LoggedChange {
+    const change = this.#changes.at(row);
+    return isCreation(change.kv) ? { ...change, previous: 'absent' } : change;
   }
 }
