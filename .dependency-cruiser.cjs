@@ -147,6 +147,24 @@ module.exports = {
       { path: '^source/commands/shared/output/unwrap-stream\\.ts$' },
     ),
     forbid(
+      'a watch of the past starts at the gate of replays; these others continue a read, or are drop-ins',
+      {
+        path: '^source/',
+        pathNot: [
+          '/history/(replay/plan-replay|log/past-watch)\\.ts$',
+          '/(client/live-identity|concurrency/queue|objects/etcd-objects|value/effects/run)\\.ts$',
+          '^source/actions/(copy/followed-changes|keys/watch-deletions)\\.ts$',
+          '^source/commands/etcdctl/',
+        ],
+      },
+      { path: '^source/etcd/client/watch-start\\.ts$' },
+    ),
+    forbid(
+      'only the gate of replays limits a replay',
+      { path: '^source/', pathNot: '^source/keyspace/history/replay/' },
+      { path: '^source/keyspace/history/replay/mass-change\\.ts$' },
+    ),
+    forbid(
       'pure folders do no I/O',
       {
         path: [
