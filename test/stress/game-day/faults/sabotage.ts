@@ -69,6 +69,11 @@ export class Sabotage {
     return !this.#untried.has(machine) && this.#game.diagnoses.trouble?.hidesData !== true;
   }
 
+  /** The member's data may be a cluster of its own. */
+  forbidStart(machine: Machine): void {
+    this.#untried.add(machine);
+  }
+
   sendOperator(machine: Machine): void {
     this.operatorMachine = machine;
   }

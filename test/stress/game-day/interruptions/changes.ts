@@ -130,6 +130,7 @@ export const changes: Readonly<Record<ChangeName, Change>> = {
     async make({ act, machines, writer }, { machine }) {
       const absent = act.listAbsent().filter((each) => each !== machine);
       machines.push(...absent.filter((each) => !machines.includes(each)));
+      act.forbidStart(machine);
       await act.bringBack(absent);
       await writer.canWrite(absent, startMs);
     },
