@@ -54,7 +54,12 @@ export async function readFileFacts(
         }
         return edit && outdate(`${edit.path} has changed since`);
       },
-      'flag-is-set': ({ line }) => member && checkNamedFlag(member, line),
+      'flag-is-set': ({ line, atMs = Infinity }) => {
+        const objection = member && checkNamedFlag(member, line);
+        // In a crash loop, the correction follows the last failure at once. The missing flag confirms their order.
+        const edit = objection && edits.find((each) => each.atMs > atMs);
+        return edit === undefined ? objection : outdate(`${edit.path} has changed since`);
+      },
       'same-data': (witness) =>
         dataChangesMs.some((atMs) => follows(witness, atMs))
           ? outdate('its data has changed since')
