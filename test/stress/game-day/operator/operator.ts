@@ -9,7 +9,7 @@ import { backupPath } from '../faults/sabotage.js';
 import { type Interrupter, RepairInterrupted } from '../interruptions/interrupter.js';
 import { stretch } from '../limits.js';
 import type { Transcript } from '../transcript.js';
-import { findHosts, readPrintout, type Step } from './printout.js';
+import { findHosts, isStuckContinuation, readPrintout, type Step } from './printout.js';
 import { RepairRound } from './repair.js';
 import { addDryRun, isCheck, isTriage, type Shell } from './shell.js';
 import type { Interruption, Outcome } from './typist.js';
@@ -225,6 +225,12 @@ export class Operator {
       ? shell.typePrinted(machine, line, typing)
       : shell.type(machine, line, typing));
     await this.#judgeTriage(machine, line, code);
+    if (code === 1 && isStuckContinuation(output)) {
+      transcript.violate(
+        'progress',
+        `the printed command continues a repair whose next step cannot run: ${line}`,
+      );
+    }
     await this.#game.restartFailing(machine);
     round.failed.push(...(code > (isCheck(line) ? 1 : 0) ? [label] : []));
     this.#handChanges += code === 0 && handChange.test(line) ? 1 : 0;

@@ -71,6 +71,12 @@ export function readPrintout(output: string): Printout {
 
 export const hasBegun = ({ output }: { readonly output: string }): boolean => /^step 1 of /mu.test(output);
 
+/** True if a continued repair has failed at once, at a change of the members. No fault of the game explains that. */
+export const isStuckContinuation = (output: string): boolean =>
+  /^Continue the repair: /mu.test(output) &&
+  /^etcdscope: (?:Remove|Add|Promote) m\d/mu.test(output) &&
+  !/^step 2 of /mu.test(output);
+
 /** Returns the commands of etcdscope and etcdctl in a section of a plan. A put repeats Undo after its write. */
 export function findPlanCommands(output: string, section: 'Undo' | 'Same as'): readonly string[] {
   const sections = output.matchAll(new RegExp(String.raw`^ {2}${section}((?:\n {3}.*)*)`, 'gmu'));
