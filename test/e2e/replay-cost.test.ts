@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { clientOf } from '../support/etcd/connect.js';
 import { writeLargeHistory } from '../support/etcd/large-history.js';
@@ -22,6 +24,15 @@ test('in a large history, each command replays within its budget or says the cos
     const { code, stderr } = await run('kube history cart/one');
     assert.equal(code, 0, stderr);
     assert.doesNotMatch(stderr, cost);
+  });
+
+  await t.test('the command that saves a deleted object works as printed', async () => {
+    const { stderr } = await run('kube undelete cart/one --dry-run');
+    const [, printed = ''] = /To save now:\n.*etcdscope (.+)/u.exec(stderr) ?? [];
+    const file = join(env.ETCDSCOPE_ROOT, 'cart.yaml');
+    const saved = await runProgram(printed.replace(/(?<=--save=)\S+/u, file).split(' '), { env });
+    assert.equal(saved.code, 0, saved.stderr);
+    assert.match(await readFile(file, 'utf8'), /^kind: Cart$/mu);
   });
 
   await t.test('the search for an older kind stops, and prints the command that finds it', async () => {

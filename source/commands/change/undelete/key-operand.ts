@@ -1,3 +1,4 @@
+import type { UndeleteTarget } from '../../../actions/undelete/target.js';
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import type { Invocation } from '../../shared/command.js';
@@ -10,6 +11,15 @@ export interface UndeleteInvocation extends Invocation {
   readonly findKey?: (client: EtcdClient, target: ConnectionTarget) => Promise<ByteString>;
 }
 
+const toOperand = (key: ByteString): string => Buffer.from(toBytes(key)).toString();
+
+/** Returns the operands for a printed `undelete`, which does not know kubectl's names. */
+export const listKeyOperands = (
+  { operands, findKey }: UndeleteInvocation,
+  searched: UndeleteTarget | undefined,
+): readonly string[] =>
+  findKey !== undefined && searched?.kind === 'key' ? [toOperand(searched.key)] : operands;
+
 /** Replaces the name of an object by its key. For a key with a wrong path, it suggests the right path. */
 export async function resolveKeyOperand(
   client: EtcdClient,
@@ -18,7 +28,7 @@ export async function resolveKeyOperand(
 ): Promise<Invocation> {
   const { operands, flags, findKey } = invocation;
   if (findKey !== undefined) {
-    return { ...invocation, operands: [Buffer.from(toBytes(await findKey(client, target))).toString()] };
+    return { ...invocation, operands: [toOperand(await findKey(client, target))] };
   }
   const key = parseKeyOperand(operands[0] ?? '', flags.has('hex'));
   const isSingle = !flags.has('prefix');

@@ -19,6 +19,7 @@ import { keyringFlags } from '../../shared/keyring-flags.js';
 import { linesText, write } from '../../shared/output/write.js';
 import { repeatArguments } from '../../shared/repeat-arguments.js';
 import { gateFlags } from '../run-maintenance.js';
+import { listKeyOperands } from './key-operand.js';
 
 /** Writes the stored bytes to the file of `--save`, in the format of `export`. */
 export async function saveKeys(
@@ -63,7 +64,7 @@ const unrepeated: ReadonlySet<string> = new Set([
  * @returns the invocation that saves them, if the operator wants that now
  */
 export async function offerToSave(
-  { found, expiring }: FoundDeletion,
+  { found, expiring, target }: FoundDeletion,
   { listed, extension, specs, commandFlags }: Offer,
   invocation: Invocation,
 ): Promise<Invocation | undefined> {
@@ -78,7 +79,7 @@ export async function offerToSave(
     // A time such as 10m would mean a later revision.
     flags.set('rev', String(found.revision));
   }
-  const saving = { ...invocation, flags };
+  const saving = { ...invocation, flags, operands: listKeyOperands(invocation, target) };
   const command = onExamined(...repeatArguments('undelete', specs, saving));
   await write(
     io.stderr,
