@@ -200,8 +200,8 @@ for (const version of chooseVersions(etcdVersions)) {
           }
         }
         await stage.put('other', 'still works');
-        // The last value was refused for its own size and eight copies.
-        const unusedBytes = Math.max(0.2 * quotaBytes, 10 * size);
+        // The last value was refused for its own size and twelve copies.
+        const unusedBytes = Math.max(0.2 * quotaBytes, 14 * size);
         assert.ok((await stage.client.maintenance.status()).dbSize > quotaBytes - unusedBytes);
       },
     );
@@ -225,7 +225,7 @@ for (const version of chooseVersions(etcdVersions)) {
   }
 
   testOn({ version, flags: withQuota }, 'a large value fits after small values', async (stage) => {
-    await stage.writeKeys('/a/', repeat(150, 10_000));
+    await stage.writeKeys('/a/', repeat(100, 10_000));
     await stage.succeed('import ~/keys.json --yes');
     await stage.writeKeys('/b/', [1e6]);
     await stage.succeed('import ~/keys.json --yes');

@@ -66,18 +66,27 @@ export function checkRoom(
 
 /**
  * Returns the size of the database file after the writes. Each commit copies the last leaf, which has up to four records
- * and needs adjacent pages. Free pages may be too scattered for it.
- * @param leafBytesMax by default, the copies hold only the records of this change
+ * and needs adjacent pages. Free pages may be too scattered for it. This counts only the records of this change.
  */
-function predictFileBytes(
+function predictFileBytes({ status }: RespondingMember, { volume }: KeysEffect, next: WriteVolume): number {
+  const { dbSize, dbSizeInUse = dbSize } = status;
+  const leafBytes = Math.min(volume.storedBytes, 8 * Math.max(volume.largestBytes, next.largestBytes));
+  return Math.max(dbSize, dbSizeInUse + next.storedBytes) + leafBytes;
+}
+
+/**
+ * Returns the size of the file if no copy of the last leaf reuses a page. bbolt splits a leaf at five records, and keeps
+ * three of them in the last leaf. So later writes copy the newest record up to four times, and four earlier records are
+ * written up to eight times in all, but none more than three times.
+ */
+function predictWorstFileBytes(
   { status }: RespondingMember,
-  { volume }: KeysEffect,
-  next: WriteVolume,
-  leafBytesMax = volume.storedBytes,
+  { storedBytes, largestBytes }: WriteVolume,
 ): number {
   const { dbSize, dbSizeInUse = dbSize } = status;
-  const leafBytes = Math.min(leafBytesMax, 8 * Math.max(volume.largestBytes, next.largestBytes));
-  return Math.max(dbSize, dbSizeInUse + next.storedBytes) + leafBytes;
+  const earlierBytes = Math.max(0, dbSizeInUse + storedBytes - largestBytes);
+  const copiedBytes = 4 * largestBytes + Math.min(8 * largestBytes, 3 * earlierBytes);
+  return Math.max(dbSize + largestBytes, dbSizeInUse + storedBytes) + copiedBytes;
 }
 
 /** The quota never prevents a deletion, because that is the first step to free it. */
@@ -118,9 +127,7 @@ function checkQuota(
   }
   // The leaf may also hold earlier values of this size, and larger pages may waste more. The sizes that are measured
   // between two batches include these copies already.
-  const { dbSize, dbSizeInUse = dbSize } = responding.status;
-  const scaled = scaleToPages(next, findPageBytes(evidence));
-  const worstBytes = predictFileBytes(responding, effect, scaled, 2 * (dbSizeInUse + scaled.storedBytes));
+  const worstBytes = predictWorstFileBytes(responding, scaleToPages(next, findPageBytes(evidence)));
   if (next === effect.volume && worstBytes >= use.bytes) {
     return failCheck(
       message`${text}, but etcd's copies of values this large may fill it: ${adviseOnQuota(evidence)}`,

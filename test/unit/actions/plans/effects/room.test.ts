@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import type { KeysEffect } from '../../../../../source/actions/plans/effects/effect.js';
 import { checkRoom } from '../../../../../source/actions/plans/effects/room.js';
 import { renderPlain } from '../../../../../source/messages/render.js';
@@ -75,12 +76,37 @@ test('large values need room for copies of the last leaf: 8 values, but no more 
 
 test('a large value is refused if copies of earlier values may fill the quota', async () => {
   const value = writeOf({ storedBytes: 1e6, largestBytes: 1e6 });
-  const check = (dbSize: number) => checkQuota(value, dbSize, { quota: { kind: 'reported', bytes: 12e6 } });
-  assertChecks(await check(3e6 - 1), ['passed', /42 % of its quota$/u]);
-  assertChecks(await check(3e6), ['failed', /42 % .* may fill it: raise .*etcdscope reclaim/u]);
-  assertChecks(await check(9.4e6), ['failed', /95 % .* may fill it/u]);
-  assertChecks(await checkQuota(value, 0, { quota: { kind: 'reported', bytes: 4e6 } }), ['passed', /50 %/u]);
-  assertChecks(await check(9.4e6 + 1), ['failed', /95 % of its quota: raise/u]);
+  const check = (dbSize: number) => checkQuota(value, dbSize, { quota: { kind: 'reported', bytes: 20e6 } });
+  assertChecks(await check(7e6 - 1), ['passed', /45 % of its quota$/u]);
+  assertChecks(await check(7e6), ['failed', /45 % .* may fill it: raise .*etcdscope reclaim/u]);
+  assertChecks(await check(17e6), ['failed', /95 % .* may fill it/u]);
+  assertChecks(await checkQuota(value, 0, { quota: { kind: 'reported', bytes: 8e6 } }), ['passed', /25 %/u]);
+  assertChecks(await check(17e6 + 1), ['failed', /95 % of its quota: raise/u]);
+});
+
+/** Follows bbolt's `splitTwo` for one record a commit, on a file that reuses no page. Returns the bytes that it writes. */
+function writeLastLeaf(leaf: readonly number[], records: readonly number[]): number {
+  let [last, written] = [leaf, 0];
+  for (const record of records) {
+    const grown = [...last, record];
+    written += grown.reduce((sum, bytes) => sum + bytes, 0);
+    last = grown.length > 4 ? grown.slice(2) : grown;
+  }
+  return written;
+}
+
+test('a value is refused if it and the next small writes can fill the quota, whatever the last leaf holds', async () => {
+  const bytes = 1e6;
+  const value = writeOf({ storedBytes: bytes, largestBytes: bytes });
+  for (let length = 0; length <= 4; length += 1) {
+    for (let large = 0; large < 2 ** length; large += 1) {
+      const leaf = Array.from({ length }, (_, at) => ((large >> at) & 1) * bytes);
+      const dbSize = leaf.reduce((sum, each) => sum + each, 0);
+      const filled = dbSize + writeLastLeaf(leaf, [bytes, 0, 0, 0, 0, 0, 0]);
+      const checks = await checkQuota(value, dbSize, { quota: { kind: 'reported', bytes: filled } });
+      assert.deepEqual([leaf, checks.map(({ result }) => result)], [leaf, ['failed']]);
+    }
+  }
 });
 
 test('the member with the worst result decides', async () => {
