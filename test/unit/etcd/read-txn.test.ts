@@ -78,7 +78,14 @@ test('an error does not quote a huge line', () => {
 test('a comparison takes both kinds of quotes, and ignores the text after its value', () => {
   const { key, value } = parseComparison('val( `a"`)  != \t"b\\"" rest');
   assert.deepEqual([text(key), text(value)], ['a"', 'b"']);
-  for (const line of ['val', 'val(a) = "b"', 'val("a")= "b"', 'val("a") ="b"', 'val("a") = "b', 'val("a") = `b']) {
+  for (const line of [
+    'val',
+    'val(a) = "b"',
+    'val("a")= "b"',
+    'val("a") ="b"',
+    'val("a") = "b',
+    'val("a") = `b',
+  ]) {
     assert.throws(() => parseComparison(line), /malformed comparison/u, line);
   }
 });
