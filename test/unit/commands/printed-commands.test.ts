@@ -399,6 +399,7 @@ const foreignFlags: Readonly<Record<string, RegExp>> = {
   'kinds/kops.ts': /--cloudonly/u,
   'procedures/rancher.ts': /--etcd-s3/u,
   'undelete/apply-file.ts': /--force-conflicts/u,
+  'txn-text/read-txn.ts': /--max-old-space-size/u,
   'rescue/local-member.ts': /--wal-dir/u,
   'rescue/rejoin-plan.ts': /--initial-cluster/u,
   'rescue/uploaded-backup.ts': /--cluster-reset|--etcd-s3/u,
