@@ -59,7 +59,8 @@ export async function judgeJournal(
   const stale =
     explainStale(journal, remaining, {
       choices,
-      isHealthy: listBreaks(findings).length === 0,
+      // A member can be down without a finding, if the reason is unknown.
+      isHealthy: listBreaks(findings).length === 0 && findDownMember(etcd) === undefined,
       isServing: isServing(etcd),
       hasRival: hasRivalQuorum(etcd),
       nowMs,

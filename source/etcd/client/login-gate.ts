@@ -66,7 +66,8 @@ export class LoginGate {
     if (route === 'direct' || (route === 'loopback' && isLoopbackUrl(endpoint))) {
       return true;
     }
-    return includesUrl((await readKnownMembers?.())?.clientUrls ?? [], endpoint);
+    const known = await readKnownMembers?.();
+    return known !== undefined && includesUrl([...known.ownClientUrls, ...known.clientUrls], endpoint);
   }
 
   #readRoute(): Promise<Route> {

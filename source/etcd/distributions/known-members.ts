@@ -22,6 +22,8 @@ export interface KnownMembers {
   readonly sources: readonly MemberSource[];
   /** Client URLs of other members from all sources, including sources that the data directory overrules. */
   readonly clientUrls: readonly string[];
+  /** Client URLs of this host's member. */
+  readonly ownClientUrls: readonly string[];
   /** Decides whether a cluster that responds at one of `clientUrls` is this host's cluster. */
   recognize(cluster: RespondingCluster): Recognition;
 }

@@ -88,7 +88,7 @@ export async function collectEvidence(
     silentEndpoints: results.flatMap(({ endpoint, status }) => (status.known ? [] : endpoint)),
     cutOff: list.known && list.value.isUndecided ? undefined : describeCutOff(context, responding),
     quorumRead: preferVoterFailure(
-      await retryOnOthers(firstRead, responding, ({ endpoint }) =>
+      await retryOnOthers(firstRead, listAnswering(members), ({ endpoint }) =>
         readWithQuorum(context, { endpoint, anyCluster: true }),
       ),
       members,
@@ -117,6 +117,12 @@ async function nameSqlStore(context: ProbeContext, isListLikeProxy: boolean): Pr
   }
   return read.value.hasRaft ? undefined : read.value.name;
 }
+
+/** A member that refuses its status still says whether it has a leader: without one, it serves no login. */
+const listAnswering = (members: readonly MemberEvidence[]): readonly MemberEvidence[] => [
+  ...members.filter(({ status }) => status.known),
+  ...members.filter(({ status }) => !status.known && status.why.reason === 'not-permitted'),
+];
 
 /**
  * A learner refuses a linearizable read even in a healthy cluster. If all voters are down, their failure is reported

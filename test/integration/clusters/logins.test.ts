@@ -6,7 +6,8 @@ import { PassThrough } from 'node:stream';
 import { type TestContext, test } from 'node:test';
 import { checkCondition } from '../../../source/commands/change/repair/conditions.js';
 import { createOwnRequest } from '../../../source/commands/change/repair/own-cluster.js';
-import { type EtcdVersion, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { type EtcdVersion, findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
+import { launchEtcd } from '../../support/etcd/etcd-process.js';
 import { createLoginFlags, loginVersions, rootUser } from '../../support/etcd/logins.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually, eventuallySucceeds } from '../../support/eventually.js';
@@ -15,9 +16,9 @@ import { runProgram } from '../../support/program/run-program.js';
 import { everyKey, startHost } from './rescue-host.js';
 import { connect } from './stopped-member.js';
 
-/** Starts three members with authentication. This host's unit names all of them. */
-async function startCluster(t: TestContext, version: EtcdVersion) {
-  const started = await startHost(t, version, 3, [], rootUser);
+/** Starts members with authentication. This host's unit names all of them. */
+async function startCluster(t: TestContext, version: EtcdVersion, count = 3) {
+  const started = await startHost(t, version, count, [], rootUser);
   const { members } = await started.client.cluster.memberList();
   await started.configure(
     '',
@@ -100,6 +101,25 @@ for (const version of loginVersions) {
     assert.equal(planned.code, 0, planned.stdout + planned.stderr);
     assert.ok(planned.stdout.includes(`repair --join ${peerUrl} --user=root\n`), planned.stdout);
     assert.ok(!planned.stdout.includes(rootUser.password));
+  });
+
+  test(`etcd ${version}: the lost quorum is named if this member was restarted, and the other serves no login`, async (t) => {
+    if (!haveEtcd(t, version)) {
+      return;
+    }
+    const { etcd, login, words, run, powerOff } = await startCluster(t, version, 5);
+    await Promise.all([etcd.kill(2), etcd.kill(3), etcd.kill(4), powerOff()]);
+    const waiting = launchEtcd(findEtcd(version)?.etcd ?? '', words, undefined, 'is starting a new election');
+    t.after(() => waiting.end('SIGKILL'));
+    await waiting.ready;
+    const stranger = connect(t, etcd.endpoints[1]);
+    await eventuallySucceeds('m2 has no leader', () =>
+      assert.rejects(stranger.kv.range(everyKey), { kind: 'no-leader' }),
+    );
+    // The waiting member accepts connections, and never responds.
+    const timeouts = ['--dial-timeout=2s', '--command-timeout=5s'];
+    const { stdout } = await run('triage', '-w', 'json', ...timeouts, ...login);
+    assert.equal(JSON.parse(stdout).findings[0].code, 'quorum-lost', stdout);
   });
 
   test(`etcd ${version}: a refusal says that the certificate's name was the user`, async (t) => {

@@ -43,6 +43,7 @@ export function mergeMembers(sources: MemberSources): KnownMembers {
     sources:
       data.length > 0 ? ['data'] : lists.flatMap(([source, list]) => (list.length > 0 ? [source] : [])),
     clientUrls: [...new Set(urls)].filter((url) => !sharesUrl([url], etcd.clientUrls)),
+    ownClientUrls: etcd.clientUrls,
     recognize: (cluster) => recognizeCluster(cluster, members, all, sources),
   };
 }
