@@ -5,6 +5,7 @@ import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
 import { describeDiscontinuity } from '../../etcd/client/continuity/discontinuity.js';
+import { EtcdError } from '../../etcd/client/errors.js';
 import { admitWatch } from '../../keyspace/history/replay/plan-replay.js';
 import { findReachedRevision } from '../../keyspace/history/replay-revisions.js';
 import { changeJson } from '../../keyspace/watch/change-json.js';
@@ -450,10 +451,14 @@ class Tail {
     );
   }
 
-  /** Past changes that come from etcd arrive without a time. */
+  /** Past changes that come from etcd arrive without a time. They keep none during an outage, which the watch outlasts. */
   async #addTimes(changes: readonly LoggedChange[]): Promise<readonly LoggedChange[]> {
     const undated = changes.filter(({ isReplayed, writtenAfterMs }) => isReplayed && !writtenAfterMs);
-    const times = await this.#past.times.dateRevisions(undated.map(({ revision }) => revision));
+    const times = await this.#past.times
+      .dateRevisions(undated.map(({ revision }) => revision))
+      .catch((error: unknown) =>
+        error instanceof EtcdError && error.kind !== 'cancelled' ? [] : Promise.reject(error),
+      );
     const dated = new Map(undated.map((change, index) => [change, markReplayed(change, times[index])]));
     return changes.map((change) => dated.get(change) ?? change);
   }
