@@ -85,7 +85,8 @@ const damages: readonly Damage[] = [
   {
     name: 'zeroed-page',
     causes: ['damaged-database'],
-    message: /^panic: /mu,
+    // bbolt can hit a memory fault while it formats the message of its panic.
+    message: /^(?:panic|fatal error): /mu,
     async inflict(stage) {
       await fillDatabase(stage);
       await zeroLeaf(stage);
