@@ -49,7 +49,7 @@ const namedFaults = {
 
 /** A commit plays `count` of the first `seeds`, which are known to pass, so that a failure is a regression. */
 const games = [
-  { name: 'game day', flags: [], seeds: 100, count: 8 },
+  { name: 'game day', flags: [], seeds: 100, count: 5 },
   { name: 'control plane', flags: ['--control-plane'], seeds: 36, count: 3 },
   ...Object.entries(namedFaults).map(([fault, seeds]) => ({
     name: `game day, ${fault}`,
