@@ -41,6 +41,11 @@ export class HealthyMembers {
     this.#faultsEndMs = sinceMs;
   }
 
+  /** The member is healthy again from its next acknowledged write. */
+  forget(machine: Machine): void {
+    this.#members.delete(machine);
+  }
+
   async #check(
     machine: Machine,
     { cluster_id: clusterId, member_id: memberId }: Header,

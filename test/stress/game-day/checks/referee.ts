@@ -86,6 +86,11 @@ export class Referee {
     this.#healthy.beginAgain(performance.now());
   }
 
+  /** The game itself has killed the member, so the member is part of the fault. */
+  noteKill(machine: Machine): void {
+    this.#healthy.forget(machine);
+  }
+
   /** Checks `honest-health` after a triage with exit code 0: a client on the same host must be able to write. */
   async checkHealthClaim(machine: Machine): Promise<void> {
     const isReachable = ({ host }: Machine): boolean => host.link === machine.host.link;

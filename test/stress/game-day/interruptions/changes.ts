@@ -108,7 +108,11 @@ export const changes: Readonly<Record<ChangeName, Change>> = {
   'another member is killed': {
     isFailure: true,
     fits: (world, aftermath) => findVictim(world, aftermath) !== undefined,
-    make: (world, aftermath) => takeAway(world, aftermath, (victim) => world.act.kill(victim)),
+    make: (world, aftermath) =>
+      takeAway(world, aftermath, async (victim) => {
+        await world.act.kill(victim);
+        world.referee.noteKill(victim);
+      }),
   },
   'another host is lost': {
     isFailure: true,
