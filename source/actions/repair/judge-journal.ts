@@ -54,7 +54,7 @@ export async function judgeJournal(
   const holds = async (condition: Condition) => (await checkCondition(condition, context)) === true;
   const undone = await listRemainingSteps(journal, { holds });
   const remaining = await omitNeedlessRestarts(journal, undone, context, nowMs);
-  const losesLaterWrites = remaining.some(discardsWrites) && (await hasWrittenSince(journal, context));
+  const losesLaterWrites = remaining.some(discardsWrites) && (await hasWrittenSince(journal, context, nowMs));
   const common = { journal, remaining, losesLaterWrites };
   const stale =
     explainStale(journal, remaining, {
@@ -138,12 +138,18 @@ const discardsWrites = (step: RemedyStep): boolean =>
 async function hasWrittenSince(
   { updatedAtMs, interruptedAtMs = 0 }: Journal,
   { etcd, host }: RemedyContext,
+  nowMs: number,
 ): Promise<boolean> {
+  const sinceMs = Math.max(updatedAtMs, interruptedAtMs);
+  if (nowMs < sinceMs) {
+    // The clock was set back, so a later write may have an earlier time.
+    return true;
+  }
   const { dataDirectory, walDirectory } = findHostEtcd(etcd) ?? {};
   const writtenAtMs = await findLastWrite(host, `${dataDirectory}/member`, walDirectory);
   return writtenAtMs === undefined
     ? findDownMember(etcd)?.data !== 'empty'
-    : Math.floor(writtenAtMs) > Math.max(updatedAtMs, interruptedAtMs);
+    : Math.floor(writtenAtMs) > sinceMs;
 }
 
 /** Says what has changed on this host or in its cluster, so that the steps would not do what their plan has shown. */

@@ -102,6 +102,11 @@ test('triage advises the flag only while the data waits to be replaced, and has 
   assert.deepEqual(others, Array(others.length).fill(['repair']));
 });
 
+test('after the clock was set back, old file times do not prove that etcd has not run', async (t) => {
+  const journal = restoreAt(at.rescue, { interruptedAtMs: probedAtMs + 600_000 });
+  assert.deepEqual((await triage(journal, aloneAndDown, await createHost(t))).commands, ['repair']);
+});
+
 test('a restore that has lost the quorum between its removals gets a new plan without them', async (t) => {
   const { text, commands } = await triage(
     restoreAt(at.removal, { hasFailed: true }),
