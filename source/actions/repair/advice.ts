@@ -91,9 +91,7 @@ function explainAbandonment(judgement: Judgement): string {
   if (judgement.kind === 'stale' || (judgement.kind === 'blocked' && !judgement.losesLaterWrites)) {
     return judgement.reason;
   }
-  return judgement.losesLaterWrites
-    ? 'etcd has run since, and may have taken writes'
-    : 'a check of its steps fails';
+  return judgement.losesLaterWrites ? 'etcd may have taken writes since' : 'a check of its steps fails';
 }
 
 function describeJudgement(judgement: Judgement): string {

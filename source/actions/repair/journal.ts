@@ -55,8 +55,8 @@ export interface Journal {
   readonly hasFailed: boolean;
   /** Wall time of the last change, in milliseconds. */
   readonly updatedAtMs: number;
-  /** Wall time in milliseconds at which a run has last ended early. A kill leaves no such record. */
-  readonly interruptedAtMs?: number;
+  /** The result of `readDataVersion` when the journal was written. Journals before 0.6.0 lack it. */
+  readonly dataVersion?: string | undefined;
 }
 
 type Environment = RemedyContext['environment'];

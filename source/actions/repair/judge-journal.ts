@@ -4,7 +4,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import { listStepEffects } from '../../etcd/distributions/steps/remedy-step.js';
 import { isS3Url } from '../../etcd/s3/location.js';
 import { dropIfUnread } from '../../host/failed-reads.js';
-import { findLastWrite } from '../../host/last-write.js';
+import { readDataVersion } from '../../host/last-write.js';
 import { findDownMember } from '../../triage/etcd/down-member.js';
 import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
 import { findHostEtcd, findMemberOnHost } from '../../triage/etcd/host.js';
@@ -34,7 +34,7 @@ import {
 export type Judgement = {
   readonly journal: Journal;
   readonly remaining: readonly RemedyStep[];
-  /** True if a remaining step discards writes, and etcd has written to its data since the interruption. */
+  /** True if a remaining step discards writes, and etcd may have written to its data since the interruption. */
   readonly losesLaterWrites: boolean;
 } & (
   | { readonly kind: 'continues' }
@@ -54,7 +54,7 @@ export async function judgeJournal(
   const holds = async (condition: Condition) => (await checkCondition(condition, context)) === true;
   const undone = await listRemainingSteps(journal, { holds });
   const remaining = await omitNeedlessRestarts(journal, undone, context, nowMs);
-  const losesLaterWrites = remaining.some(discardsWrites) && (await hasWrittenSince(journal, context, nowMs));
+  const losesLaterWrites = remaining.some(discardsWrites) && (await mayHaveWritten(journal, context));
   const common = { journal, remaining, losesLaterWrites };
   const stale =
     explainStale(journal, remaining, {
@@ -135,21 +135,10 @@ function isServing(evidence: ClusterEvidence): boolean {
 const discardsWrites = (step: RemedyStep): boolean =>
   listStepEffects(step).some(({ kind }) => kind === 'starts-on-data') || replacesData(step);
 
-async function hasWrittenSince(
-  { updatedAtMs, interruptedAtMs = 0 }: Journal,
-  { etcd, host }: RemedyContext,
-  nowMs: number,
-): Promise<boolean> {
-  const sinceMs = Math.max(updatedAtMs, interruptedAtMs);
-  if (nowMs < sinceMs) {
-    // The clock was set back, so a later write may have an earlier time.
-    return true;
-  }
-  const { dataDirectory, walDirectory } = findHostEtcd(etcd) ?? {};
-  const writtenAtMs = await findLastWrite(host, `${dataDirectory}/member`, walDirectory);
-  return writtenAtMs === undefined
-    ? findDownMember(etcd)?.data !== 'empty'
-    : Math.floor(writtenAtMs) > sinceMs;
+/** Also true if the journal does not know the state of the data. */
+async function mayHaveWritten({ dataVersion }: Journal, { etcd, host }: RemedyContext): Promise<boolean> {
+  const current = await readDataVersion(host, findHostEtcd(etcd));
+  return current === undefined ? findDownMember(etcd)?.data !== 'empty' : current !== dataVersion;
 }
 
 /** Says what has changed on this host or in its cluster, so that the steps would not do what their plan has shown. */

@@ -62,7 +62,7 @@ export function checkUnfinished(planned: Journal, judgement: Judgement): readonl
     isRepeated && losesLaterWrites
       ? [
           cautionCheck(
-            'etcd has run since the repair was interrupted, and may have taken writes that the earlier plan did not know of',
+            'etcd may have taken writes since the repair was interrupted, which the earlier plan did not know of',
           ),
         ]
       : [];

@@ -52,7 +52,7 @@ export async function reportInterruption(
   // The journal still has the right step if this fails.
   await session
     .createPorts()
-    .record({ ...journal, hasFailed, interruptedAtMs: invocation.io.now() })
+    .record({ ...journal, hasFailed })
     .catch(() => undefined);
   const start = hasFailed ? await startAgain(session, journal, run) : undefined;
   const isStarted = start !== undefined && start.obstacle === undefined;

@@ -23,7 +23,9 @@ import type { RepairPorts } from '../../../actions/repair/run-step.js';
 import { findWaitObstacle } from '../../../actions/repair/wait-obstacle.js';
 import { dropIfUnread } from '../../../host/failed-reads.js';
 import { openHost } from '../../../host/host-files.js';
+import { readDataVersion } from '../../../host/last-write.js';
 import type { Gap } from '../../../host/probe-budget.js';
+import { findHostEtcd } from '../../../triage/etcd/host.js';
 import { findLoginRefusal, hasQuorum } from '../../../triage/etcd/rules/quorum.js';
 import type { ProgramCommands } from '../../program/program-commands.js';
 import type { Invocation } from '../../shared/command.js';
@@ -153,8 +155,12 @@ export class RepairSession {
               },
             }),
       record: async (journal) => {
+        const dataVersion = await readDataVersion(
+          openHost(io.env),
+          this.#planned && findHostEtcd(this.#planned.etcd),
+        );
         // The steps have the journal of the plan, which was made before anybody read what runs.
-        this.journal = { ...journal, ranBefore: journal.ranBefore ?? this.journal?.ranBefore };
+        this.journal = { ...journal, dataVersion, ranBefore: journal.ranBefore ?? this.journal?.ranBefore };
         await writeJournal(io.env, this.journal);
       },
       nowMs: io.now,

@@ -46,8 +46,11 @@ const at = { removal: 1, rescue: 3, start: 4 };
 const fromBackup = choosing({ backup: '/b.db' });
 const interruptedAtMs = probedAtMs - 60_000;
 
+/** The state of the data that `createHost` makes by default. */
+const dataVersion = `0@${interruptedAtMs - 1_000}`;
+
 const restoreAt = (step: number, change: Partial<Journal> = {}): Journal =>
-  journalOf(steps, { ...fromBackup, step, updatedAtMs: interruptedAtMs, ...change });
+  journalOf(steps, { ...fromBackup, step, updatedAtMs: interruptedAtMs, dataVersion, ...change });
 
 /** @param writtenAtMs the time of etcd's last write to its database */
 async function createHost(
@@ -102,8 +105,13 @@ test('triage advises the flag only while the data waits to be replaced, and has 
   assert.deepEqual(others, Array(others.length).fill(['repair']));
 });
 
-test('after the clock was set back, old file times do not prove that etcd has not run', async (t) => {
-  const journal = restoreAt(at.rescue, { interruptedAtMs: probedAtMs + 600_000 });
+test('a write counts although a clock that was set back dates it before the interruption', async (t) => {
+  const host = await createHost(t, undefined, interruptedAtMs - 600_000);
+  assert.deepEqual((await triage(restoreAt(at.rescue), aloneAndDown, host)).commands, ['repair']);
+});
+
+test('a journal without the state of the data does not prove that etcd has not run', async (t) => {
+  const journal = restoreAt(at.rescue, { dataVersion: undefined });
   assert.deepEqual((await triage(journal, aloneAndDown, await createHost(t))).commands, ['repair']);
 });
 
