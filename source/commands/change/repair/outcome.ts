@@ -156,6 +156,7 @@ export async function reportNoRemedy(
   diagnosis: RemedyContext,
   flags: CommandFlags,
   invocation: Invocation,
+  summary = 'nothing was done',
 ): Promise<number> {
   const { findings, choices, etcd } = diagnosis;
   const { finding, proposal } = await explainMissingInput(chosen, diagnosis);
@@ -193,7 +194,7 @@ export async function reportNoRemedy(
   return printOutcome(
     {
       outcome: 'refused',
-      message: `nothing was done: ${reason}`,
+      message: `${summary}: ${reason}`,
       reason: refusal?.reason,
       findings: findings.map((each) => (each === headline && shown ? shown : each)),
       headline: shown,

@@ -102,6 +102,7 @@ async function repair(
   if (planned === undefined) {
     if (judgement !== undefined && judgement.kind !== 'continues' && mayChange && canDropJournal(diagnosis)) {
       await dropJournal(judgement, diagnosis, io);
+      return reportNoRemedy(chosen, diagnosis, commandFlags, invocation, 'nothing else was done');
     }
     return reportNoRemedy(chosen, diagnosis, commandFlags, invocation);
   }
