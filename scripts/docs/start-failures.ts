@@ -1,13 +1,13 @@
 /** The catalogue of messages as the tables of docs/reference/start-failures.md and of its Chinese version. */
 
-import { fatalMessages, waitingMessages } from '../../source/triage/etcd/start/messages/etcd.js';
+import { fatalMessages, waitingMessages } from '../../source/triage/evidence/start/messages/etcd.js';
 import {
   kernelMessages,
   kubeletMessages,
   podMessages,
   systemdMessages,
-} from '../../source/triage/etcd/start/messages/host.js';
-import type { Catalogue, KnownMessage } from '../../source/triage/etcd/start/messages/message.js';
+} from '../../source/triage/evidence/start/messages/host.js';
+import type { Catalogue, KnownMessage } from '../../source/triage/evidence/start/messages/message.js';
 import { anchor, code, sentence, table } from './markdown.js';
 import { chineseCauses } from './start-failures.zh-CN.js';
 

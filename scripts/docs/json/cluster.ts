@@ -1,4 +1,4 @@
-import { linkIds } from '../../../source/triage/chain/links.js';
+import { linkIds } from '../../../source/triage/result/links.js';
 import { arrayOf, type Field, oneOf, type Shape } from './shape.js';
 
 const severity = oneOf('critical', 'warning', 'unknown', 'ok');

@@ -1,8 +1,8 @@
 import { type ByteString, toBytes } from '../../base/bytes/byte-string.js';
 import { byteSize, formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { describeMissingMembers } from '../../triage/evidence/cluster/responding-members.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import type { KeysEffect } from '../plans/effects/effect.js';
 import type { WriteVolume } from '../plans/effects/write-volume.js';

@@ -9,7 +9,7 @@ import { EtcdError, UnknownOutcomeError } from '../../etcd/client/errors.js';
 import { isCompacted } from '../../etcd/client/read-failure.js';
 import { KeysDiff } from '../../keyspace/history/keys-diff.js';
 import { admitWatch } from '../../keyspace/history/replay/plan-replay.js';
-import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
+import { describeMissingMembers } from '../../triage/evidence/cluster/responding-members.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import { CheckFailure } from '../plans/effects/batch-checks.js';
 import { createKeys } from '../plans/effects/effect.js';

@@ -2,7 +2,7 @@
 
 import { findRescuedRevision } from '../../../node-core/formats/membership/rescued-cluster.js';
 import { formatNumber } from '../../base/text/quantities.js';
-import type { MemberStatus } from '../../triage/etcd/evidence.js';
+import type { MemberStatus } from '../../triage/evidence/cluster/evidence.js';
 import type { UndoProof } from '../plans/undo-proof.js';
 
 export interface RestoreFacts {

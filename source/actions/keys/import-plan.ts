@@ -5,7 +5,7 @@ import { isEncrypted } from '../../kubernetes/codec/envelope.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
-import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
+import { describeMissingMembers } from '../../triage/evidence/cluster/responding-members.js';
 import { listBypassFlag, nameKey, selectKey } from '../edit/selection.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import { type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';

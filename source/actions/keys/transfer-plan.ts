@@ -3,7 +3,7 @@ import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { isEncrypted } from '../../kubernetes/codec/envelope.js';
 import { message } from '../../messages/message.js';
 import { createKeysCommand, onExamined } from '../../messages/typed-command.js';
-import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
+import { describeMissingMembers } from '../../triage/evidence/cluster/responding-members.js';
 import {
   describeMissing,
   describeSelection,

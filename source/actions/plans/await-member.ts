@@ -1,6 +1,6 @@
 /** The step of a plan between adding a learner and promoting it. */
 
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { judgeJoining } from './joining.js';
 import type { PlanStep } from './plan.js';
 

@@ -12,8 +12,8 @@ import { dropPeriod } from '../../base/text/sentence.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { findPod } from '../../etcd/distributions/pod-names.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { findRespondingLeader } from '../../triage/etcd/responding-members.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findRespondingLeader } from '../../triage/evidence/cluster/responding-members.js';
 import type { MembershipStep } from './membership-checks.js';
 import type { NewMember, PlanMember, PlanStep } from './plan.js';
 

@@ -1,14 +1,14 @@
 import { formatAge, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';
+import type { ClusterEvidence, ProbeResult } from '../../triage/evidence/cluster/evidence.js';
 import {
   describeMissingMembers,
   findRespondingLeader,
   findRespondingMembers,
   listStatuses,
   memberLabel,
-} from '../../triage/etcd/responding-members.js';
-import { describeBackupAge, findNewestBackup, saveCommand } from '../../triage/etcd/rules/backups.js';
+} from '../../triage/evidence/cluster/responding-members.js';
+import { describeBackupAge, findNewestBackup, saveCommand } from '../../triage/rules/backups/backups.js';
 import { type DatedTarget, resolveTarget } from './compact-target.js';
 import { confirmationFor } from './confirmation.js';
 import { checkDiskSpace } from './disk-checks.js';

@@ -1,8 +1,8 @@
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { findUrlHost, isLoopback } from '../../host/network/address-syntax.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { findHostEtcd } from '../../triage/etcd/host.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
 import { isMemberRecovery, type MaintenancePlan } from './plan.js';
 
 const hostAndPort = /^(?:\[[^\]]+\]|[^:/]+)(?::(?<port>\d+))?$/u;

@@ -2,7 +2,7 @@ import { formatList } from '../../base/text/format-list.js';
 import { byteSize, duration, formatCount, hexId } from '../../base/text/quantities.js';
 import type { Limits } from '../../etcd/client/errors.js';
 import type { TypedCommand } from '../../messages/typed-command.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import {
   describeMissingMembers,
   describeRefusal,
@@ -11,8 +11,8 @@ import {
   findVoters,
   memberLabel,
   type RespondingMember,
-} from '../../triage/etcd/responding-members.js';
-import { reclaimableBytes } from '../../triage/etcd/rules/storage.js';
+} from '../../triage/evidence/cluster/responding-members.js';
+import { reclaimableBytes } from '../../triage/rules/cluster/storage.js';
 import { confirmationFor } from './confirmation.js';
 import { checkDiskSpace } from './disk-checks.js';
 import { type ClusterPlan, type PlanMember, type PlanResult, type PlanStep, refusePlan } from './plan.js';

@@ -1,7 +1,7 @@
 import { formatList } from '../../base/text/format-list.js';
 import { duration, formatCount, percent } from '../../base/text/quantities.js';
 import { message } from '../../messages/message.js';
-import type { AlarmEvidence, ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
+import type { AlarmEvidence, ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import {
   describeMissingMembers,
   describeRefusal,
@@ -9,9 +9,9 @@ import {
   findVoters,
   labelOf,
   memberLabel,
-} from '../../triage/etcd/responding-members.js';
-import { alarmsOf } from '../../triage/etcd/rules/alarms.js';
-import { fullRatio, measureQuotaUse } from '../../triage/etcd/rules/storage.js';
+} from '../../triage/evidence/cluster/responding-members.js';
+import { alarmsOf } from '../../triage/rules/cluster/alarms.js';
+import { fullRatio, measureQuotaUse } from '../../triage/rules/cluster/storage.js';
 import { listPlanMembers } from './compact-plan.js';
 import { confirmationFor } from './confirmation.js';
 import { type ClusterStep, type PlanCheck, type PlanMember, type PlanResult, refusePlan } from './plan.js';

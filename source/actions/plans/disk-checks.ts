@@ -4,10 +4,10 @@ import type { FreeSpace } from '../../base/files/free-space.js';
 import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { databaseStepBytes, inodesMin } from '../../etcd/files/reserve.js';
-import type { ClusterEvidence, DiskEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
-import { findMemberOnHost } from '../../triage/etcd/host.js';
-import { memberLabel } from '../../triage/etcd/responding-members.js';
-import { lacksInodes, measureDefragmentBytes, usableBytes } from '../../triage/etcd/rules/disk-space.js';
+import type { ClusterEvidence, DiskEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
+import { memberLabel } from '../../triage/evidence/cluster/responding-members.js';
+import { lacksInodes, measureDefragmentBytes, usableBytes } from '../../triage/rules/disk/disk-space.js';
 import type { PlanCheck, PlanStep } from './plan.js';
 import { cautionCheck, failCheck, passCheck } from './plan-checks.js';
 

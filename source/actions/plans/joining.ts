@@ -7,9 +7,9 @@ import { findPod, isInSet, type Pod } from '../../etcd/distributions/pod-names.j
 import { message } from '../../messages/message.js';
 import { comment, type Script } from '../../messages/script.js';
 import { onExamined } from '../../messages/typed-command.js';
-import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
-import { findHostEtcd, findMemberOnHost, findStatefulSet } from '../../triage/etcd/host.js';
-import { findFailure } from '../../triage/etcd/probe-result.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findHostEtcd, findMemberOnHost, findStatefulSet } from '../../triage/evidence/host/own-member.js';
+import { findFailure } from '../../triage/evidence/probe-result.js';
 import {
   describeRefusal,
   findRespondingMembers,
@@ -17,8 +17,8 @@ import {
   isRunning,
   isUnstarted,
   memberLabel,
-} from '../../triage/etcd/responding-members.js';
-import { explainDataGap, learnerProgress, listUnreached } from '../../triage/etcd/rules/learner-progress.js';
+} from '../../triage/evidence/cluster/responding-members.js';
+import { explainDataGap, learnerProgress, listUnreached } from '../../triage/evidence/membership/learner-progress.js';
 import { findNewMember, findQuotaFlag, hostOf, sharePeerUrl } from './new-member.js';
 import type { ClusterStep, NewMember } from './plan.js';
 import { describeForwarding, describeStartedPod } from './pod-start.js';

@@ -5,11 +5,11 @@ import { formatCount, hexId } from '../../base/text/quantities.js';
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
 import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
-import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
-import { mayRun } from '../../triage/etcd/margin.js';
-import { findMembersInContact } from '../../triage/etcd/measured-members.js';
-import { findFailure } from '../../triage/etcd/probe-result.js';
-import { raftLag, raftLagWarning } from '../../triage/etcd/raft-lag.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { mayRun } from '../../triage/evidence/cluster/margin.js';
+import { findMembersInContact } from '../../triage/evidence/cluster/measured-members.js';
+import { findFailure } from '../../triage/evidence/probe-result.js';
+import { raftLag, raftLagWarning } from '../../triage/evidence/cluster/raft-lag.js';
 import {
   describeRefusal,
   findCutOffVoters,
@@ -21,14 +21,14 @@ import {
   mayBeHealthy,
   memberLabel,
   quorumSize,
-} from '../../triage/etcd/responding-members.js';
-import { promotionCommand } from '../../triage/etcd/rules/advised-commands.js';
-import { explainDataGap, learnerProgress, listUnreached } from '../../triage/etcd/rules/learner-progress.js';
+} from '../../triage/evidence/cluster/responding-members.js';
+import { promotionCommand } from '../../triage/rules/steps/advised-commands.js';
+import { explainDataGap, learnerProgress, listUnreached } from '../../triage/evidence/membership/learner-progress.js';
 import {
   isReadyForRemoval,
   listLeftOverMembers,
   omitLeftOverMembers,
-} from '../../triage/etcd/rules/left-over-members.js';
+} from '../../triage/rules/membership/left-over-members.js';
 import { findNewMember } from './new-member.js';
 import type { NewMember, PlanCheck, PlanMember, PlanStep } from './plan.js';
 import {

@@ -6,8 +6,8 @@ import { addsMembersItself } from '../../etcd/distributions/new-member.js';
 import { message, setting } from '../../messages/message.js';
 import { placeSettings } from '../../messages/render.js';
 import { onExamined, type TypedCommand } from '../../messages/typed-command.js';
-import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
-import { findHostEtcd } from '../../triage/etcd/host.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
 import {
   describeMissingMembers,
   describeRefusal,
@@ -15,9 +15,9 @@ import {
   findRole,
   findVoters,
   memberLabel,
-} from '../../triage/etcd/responding-members.js';
-import { learnerProgress } from '../../triage/etcd/rules/learner-progress.js';
-import { omitLeftOverMembers } from '../../triage/etcd/rules/left-over-members.js';
+} from '../../triage/evidence/cluster/responding-members.js';
+import { learnerProgress } from '../../triage/evidence/membership/learner-progress.js';
+import { omitLeftOverMembers } from '../../triage/rules/membership/left-over-members.js';
 import { confirmationFor } from './confirmation.js';
 import { findSuccessor } from './defragment-plan.js';
 import { describeStart, findNewPod, planJoining } from './joining.js';

@@ -1,6 +1,6 @@
 import { defaultQuotaBytes } from '../../etcd/distributions/installation.js';
-import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
-import { findRespondingMembers } from '../../triage/etcd/responding-members.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findRespondingMembers } from '../../triage/evidence/cluster/responding-members.js';
 import type { NewMember } from './plan.js';
 
 /** Finds the member by its peer URL, because etcd does not know its name before it has started. */

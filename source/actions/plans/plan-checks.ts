@@ -4,10 +4,10 @@ import { formatList } from '../../base/text/format-list.js';
 import { byteSize } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { Text } from '../../messages/message.js';
-import { findDefects, findFixedVersion } from '../../triage/etcd/defects.js';
-import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
-import { measureMargin } from '../../triage/etcd/margin.js';
-import { findFailure } from '../../triage/etcd/probe-result.js';
+import { findDefects, findFixedVersion } from '../../triage/evidence/cluster/defects.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { measureMargin } from '../../triage/evidence/cluster/margin.js';
+import { findFailure } from '../../triage/evidence/probe-result.js';
 import {
   describeRefusal,
   findCutOffVoters,
@@ -16,11 +16,11 @@ import {
   findVoters,
   isOutOfReach,
   memberLabel,
-} from '../../triage/etcd/responding-members.js';
-import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
-import { judgeData } from '../../triage/etcd/rules/data.js';
-import { judgeApplyLag, judgeRaftLag } from '../../triage/etcd/rules/lag.js';
-import { reclaimableBytes } from '../../triage/etcd/rules/storage.js';
+} from '../../triage/evidence/cluster/responding-members.js';
+import { hasAlarm } from '../../triage/rules/cluster/alarms.js';
+import { judgeData } from '../../triage/rules/cluster/data.js';
+import { judgeApplyLag, judgeRaftLag } from '../../triage/rules/cluster/lag.js';
+import { reclaimableBytes } from '../../triage/rules/cluster/storage.js';
 import type { PlanCheck } from './plan.js';
 
 export const passCheck = (text: Text): PlanCheck => ({ result: 'passed', text });

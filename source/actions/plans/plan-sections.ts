@@ -3,7 +3,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import { type CommandFlags, pinCluster } from '../../messages/command-flags.js';
 import { commandText } from '../../messages/command-text.js';
 import { message, type Text } from '../../messages/message.js';
-import { doubtSign } from '../../triage/repair-advice.js';
+import { doubtSign } from '../../triage/result/repair-advice.js';
 import { formatEdit, labelEdit } from './file-edit.js';
 import type { MaintenancePlan, PlanCheck, PlanPreview } from './plan.js';
 import type { SizeChange } from './steps.js';

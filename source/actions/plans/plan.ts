@@ -7,7 +7,7 @@ import type { SalvageSection } from '../../local/salvage/text.js';
 import { message, type Text } from '../../messages/message.js';
 import type { Script } from '../../messages/script.js';
 import type { TypedCommand } from '../../messages/typed-command.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import type { AccessAction, AccessStep, LeasesStep } from './access-step.js';
 import type { CheckBatch, ClusterEffect, Effects, KeysEffect, PromisedSnapshot } from './effects/effect.js';
 import type { PlanHost } from './effects/host/context.js';

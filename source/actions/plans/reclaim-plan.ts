@@ -9,16 +9,16 @@ import { byteSize, duration, formatCount, formatNumber, percent } from '../../ba
 import { safeText } from '../../base/text/safe-text.js';
 import { message, type Text } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
-import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';
+import type { ClusterEvidence, ProbeResult } from '../../triage/evidence/cluster/evidence.js';
 import {
   describeMissingMembers,
   findRespondingMembers,
   listStatuses,
   memberLabel,
   type RespondingMember,
-} from '../../triage/etcd/responding-members.js';
-import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
-import { measureQuotaUse, reclaimableBytes } from '../../triage/etcd/rules/storage.js';
+} from '../../triage/evidence/cluster/responding-members.js';
+import { hasAlarm } from '../../triage/rules/cluster/alarms.js';
+import { measureQuotaUse, reclaimableBytes } from '../../triage/rules/cluster/storage.js';
 import { listPlanMembers } from './compact-plan.js';
 import type { DatedTarget } from './compact-target.js';
 import { confirmationFor } from './confirmation.js';

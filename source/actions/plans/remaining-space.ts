@@ -1,11 +1,11 @@
 import { formatCount, percent } from '../../base/text/quantities.js';
 import { joinTexts, type Text } from '../../messages/message.js';
 import { onExamined, type TypedCommand } from '../../messages/typed-command.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { findRespondingMembers, memberLabel } from '../../triage/etcd/responding-members.js';
-import { nameSnapshot } from '../../triage/etcd/rules/advised-commands.js';
-import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
-import { measureKnownUse } from '../../triage/etcd/rules/storage.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findRespondingMembers, memberLabel } from '../../triage/evidence/cluster/responding-members.js';
+import { nameSnapshot } from '../../triage/rules/steps/advised-commands.js';
+import { hasAlarm } from '../../triage/rules/cluster/alarms.js';
+import { measureKnownUse } from '../../triage/rules/cluster/storage.js';
 import type { MaintenancePlan } from './plan.js';
 import { mostlyLivePart, nearlyFullPart, testWriteRevisions } from './reclaim-target.js';
 import type { SizeChange } from './steps.js';

@@ -8,10 +8,10 @@ import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
-import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
-import { findMeasuredMembers } from '../../triage/etcd/measured-members.js';
-import { findFailure } from '../../triage/etcd/probe-result.js';
-import { isRunning, isUnstarted, mayBeHealthy, memberLabel } from '../../triage/etcd/responding-members.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findMeasuredMembers } from '../../triage/evidence/cluster/measured-members.js';
+import { findFailure } from '../../triage/evidence/probe-result.js';
+import { isRunning, isUnstarted, mayBeHealthy, memberLabel } from '../../triage/evidence/cluster/responding-members.js';
 import { findNewPod, planJoining } from './joining.js';
 import {
   checkMembership,

@@ -1,6 +1,6 @@
 /** A plan's undo commands exist only for a run: a plan that has not run has nothing to take back. */
 
-import { listStatuses } from '../../triage/etcd/responding-members.js';
+import { listStatuses } from '../../triage/evidence/cluster/responding-members.js';
 import { findStep, type MaintenancePlan } from './plan.js';
 import { joinRevisions } from './revision-ranges.js';
 import type { StepOutcome } from './steps.js';

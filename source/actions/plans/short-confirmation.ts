@@ -1,4 +1,4 @@
-import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
+import { hasAlarm } from '../../triage/rules/cluster/alarms.js';
 import type { MaintenancePlan, PlanStep, WriteStep } from './plan.js';
 
 export const shortConfirmation = 'y';

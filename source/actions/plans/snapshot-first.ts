@@ -1,8 +1,8 @@
 import type { FreeSpace } from '../../base/files/free-space.js';
 import { formatAge } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { findRespondingMembers } from '../../triage/etcd/responding-members.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findRespondingMembers } from '../../triage/evidence/cluster/responding-members.js';
 import { listPlanMembers } from './compact-plan.js';
 import type { ClusterStep, PlanCheck } from './plan.js';
 import { cautionCheck, passCheck } from './plan-checks.js';

@@ -1,5 +1,5 @@
-import type { ClusterEvidence, MemberStatus } from '../../triage/etcd/evidence.js';
-import { raftLag, raftLagWarning } from '../../triage/etcd/raft-lag.js';
+import type { ClusterEvidence, MemberStatus } from '../../triage/evidence/cluster/evidence.js';
+import { raftLag, raftLagWarning } from '../../triage/evidence/cluster/raft-lag.js';
 import {
   describeMissingMembers,
   findLeader,
@@ -7,7 +7,7 @@ import {
   findVoters,
   quorumSize,
   type RespondingMember,
-} from '../../triage/etcd/responding-members.js';
+} from '../../triage/evidence/cluster/responding-members.js';
 
 /** The member that sends a snapshot, or the reason why none may. */
 export type SnapshotSource =

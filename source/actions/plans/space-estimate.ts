@@ -1,7 +1,7 @@
 /** Estimates the size of a database after a compaction and a defragmentation, and the pause that this costs. */
 
 import { byteSize } from '../../base/text/quantities.js';
-import type { MemberStatus } from '../../triage/etcd/evidence.js';
+import type { MemberStatus } from '../../triage/evidence/cluster/evidence.js';
 
 /** Both ends are in bytes. `low` is undefined if only an upper bound is known. */
 export interface SizeRange {

@@ -5,7 +5,7 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { saveSnapshot } from '../../etcd/snapshots/save-snapshot.js';
 import type { Text } from '../../messages/message.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import type { AccessResponse } from './access-step.js';
 import { writeTestKey } from './cluster-steps.js';
 import { defragmentTimeoutMs } from './defragment-plan.js';

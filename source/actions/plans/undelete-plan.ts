@@ -1,7 +1,7 @@
 import { byteSize, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { keyText, safeText } from '../../base/text/safe-text.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { describeMissingMembers } from '../../triage/evidence/cluster/responding-members.js';
 import { confirmationFor } from './confirmation.js';
 import { type ClusterStep, type KeyToRestore, type PlanCheck, type PlanResult, refusePlan } from './plan.js';
 import { cautionCheck, failCheck } from './plan-checks.js';

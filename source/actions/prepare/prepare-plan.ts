@@ -10,16 +10,16 @@ import { describeLeaseSpace, isMostlyUnused, type LeaseCount } from '../../keysp
 import { readFillingLeases } from '../../keyspace/leases/survey.js';
 import { message, type Text } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
-import { MetricsReader } from '../../triage/collect/metrics-reader.js';
+import { MetricsReader } from '../../triage/collect/cluster/metrics-reader.js';
 import { type ObservePorts, probeCluster } from '../../triage/collect/probe-cluster.js';
 import { buildProbeFailure, captureResult } from '../../triage/collect/requests.js';
-import type { ClusterEvidence, ProbeResult } from '../../triage/etcd/evidence.js';
-import { measureUsedBytes } from '../../triage/etcd/lease-space.js';
+import type { ClusterEvidence, ProbeResult } from '../../triage/evidence/cluster/evidence.js';
+import { measureUsedBytes } from '../../triage/evidence/writes/lease-space.js';
 import {
   describeMissingMembers,
   findRespondingMembers,
   findVoters,
-} from '../../triage/etcd/responding-members.js';
+} from '../../triage/evidence/cluster/responding-members.js';
 import { type CompactFacts, planCompact } from '../plans/compact-plan.js';
 import type { CompactTarget, DatedTarget } from '../plans/compact-target.js';
 import { type ChosenMembers, planDefragment } from '../plans/defragment-plan.js';

@@ -1,5 +1,5 @@
 import type { ObservePorts } from '../../triage/collect/probe-cluster.js';
-import { describeMissingMembers } from '../../triage/etcd/responding-members.js';
+import { describeMissingMembers } from '../../triage/evidence/cluster/responding-members.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import type { RequestStep } from '../plans/plan.js';
 import { type MaintenancePlan, type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';

@@ -2,9 +2,9 @@
 
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
 import { comment, isForOtherHost, type ScriptLine } from '../../messages/script.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { findHostEtcd, parseInitialCluster, sharesUrl } from '../../triage/etcd/host.js';
-import { findValue } from '../../triage/etcd/probe-result.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findHostEtcd, parseInitialCluster, sharesUrl } from '../../triage/evidence/host/own-member.js';
+import { findValue } from '../../triage/evidence/probe-result.js';
 import type { RecoveryGuide } from './outline.js';
 
 /** True if this host has a member that is not in the examined cluster, and whose files do not show that it was. */

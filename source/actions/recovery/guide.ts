@@ -9,25 +9,25 @@ import { chooseMember } from '../../etcd/identity/choose-side.js';
 import { editProse, message, setting, type Text } from '../../messages/message.js';
 import { placeSettings } from '../../messages/render.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
-import { isDefragmenting } from '../../triage/etcd/defragmentation.js';
+import { isDefragmenting } from '../../triage/evidence/cluster/defragmentation.js';
 import {
   findDownMember,
   isDamaged,
   isListComplete,
   listBrokenVoterPaths,
-} from '../../triage/etcd/down-member.js';
-import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
+} from '../../triage/evidence/host/down-member.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import {
   commandsOf,
   findHostEtcd,
   findMemberOnHost,
   findStatefulSet,
   isManagedCluster,
-} from '../../triage/etcd/host.js';
-import { mayRun, measureMargin } from '../../triage/etcd/margin.js';
-import { findMountFault } from '../../triage/etcd/mount-fault.js';
-import { describeWrongClusterRisk, hasNoWrites, keepOwnDataSteps } from '../../triage/etcd/own-data.js';
-import { findFailure, findValue } from '../../triage/etcd/probe-result.js';
+} from '../../triage/evidence/host/own-member.js';
+import { mayRun, measureMargin } from '../../triage/evidence/cluster/margin.js';
+import { findMountFault } from '../../triage/rules/disk/mount-fault.js';
+import { describeWrongClusterRisk, hasNoWrites, keepOwnDataSteps } from '../../triage/evidence/data-directories/own-data.js';
+import { findFailure, findValue } from '../../triage/evidence/probe-result.js';
 import {
   findCutOffVoters,
   findRespondingMembers,
@@ -40,22 +40,22 @@ import {
   memberLabel,
   namesOf,
   type RespondingMember,
-} from '../../triage/etcd/responding-members.js';
-import { judgePeerPaths } from '../../triage/etcd/rules/peer-paths.js';
-import { describeTunnelView, isLoginImpossible, isQuorumLost } from '../../triage/etcd/rules/quorum.js';
-import { findSilentEndpoints } from '../../triage/etcd/silent-endpoints.js';
+} from '../../triage/evidence/cluster/responding-members.js';
+import { judgePeerPaths } from '../../triage/rules/peers/peer-paths.js';
+import { describeTunnelView, isLoginImpossible, isQuorumLost } from '../../triage/rules/cluster/quorum.js';
+import { findSilentEndpoints } from '../../triage/evidence/cluster/silent-endpoints.js';
 import {
   describeRunning,
   describeSide,
   findRivalOfData,
   findSplitBrain,
-} from '../../triage/etcd/split-brain.js';
-import { isMisdirected, isPending } from '../../triage/etcd/start/cause.js';
-import { explainAbsentMounts } from '../../triage/etcd/start/mount-cause.js';
-import { describeDataElsewhere } from '../../triage/etcd/start-doubt.js';
-import { formatFacts } from '../../triage/facts.js';
-import { joinSteps, type Verdict } from '../../triage/finding.js';
-import type { RepairAdvice } from '../../triage/repair-advice.js';
+} from '../../triage/evidence/split-brain/sides.js';
+import { isMisdirected, isPending } from '../../triage/evidence/start/cause.js';
+import { explainAbsentMounts } from '../../triage/rules/steps/mounts.js';
+import { describeDataElsewhere } from '../../triage/evidence/start/start-doubt.js';
+import { formatFacts } from '../../triage/evidence/facts.js';
+import { joinSteps, type Verdict } from '../../triage/result/finding.js';
+import type { RepairAdvice } from '../../triage/result/repair-advice.js';
 import { describeDataDoubt, describeDifferentData, type KeyCounts } from './different-data.js';
 import { hasForeignMember, protectForeignMember } from './foreign-member.js';
 import { describeLeftCluster, describeManagedRejoin } from './left-cluster.js';

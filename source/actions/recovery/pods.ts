@@ -2,7 +2,7 @@
 
 import type { StatefulSet } from '../../etcd/distributions/installation.js';
 import { listParts } from '../../messages/message.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import {
   isForHost,
   keepVolumes,
@@ -11,9 +11,9 @@ import {
   listStepsWithoutQuorum,
   notCovered,
   type PodStep,
-} from '../../triage/etcd/pods/advice.js';
-import { namesOf } from '../../triage/etcd/responding-members.js';
-import { startSentence } from '../../triage/finding.js';
+} from '../../triage/rules/steps/pods.js';
+import { namesOf } from '../../triage/evidence/cluster/responding-members.js';
+import { startSentence } from '../../triage/result/finding.js';
 import type { RecoveryGuide, RecoveryProcedure } from './outline.js';
 
 const toProcedure = (title: string, steps: readonly PodStep[]): RecoveryProcedure => ({

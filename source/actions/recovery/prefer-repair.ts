@@ -3,12 +3,12 @@
 import { message } from '../../messages/message.js';
 import { comment, fileLine } from '../../messages/script.js';
 import { onExamined } from '../../messages/typed-command.js';
-import { isKubernetesLink } from '../../triage/chain/links.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { findMemberOnHost } from '../../triage/etcd/host.js';
-import { memberLabel } from '../../triage/etcd/responding-members.js';
-import { startSentence } from '../../triage/finding.js';
-import { findChoiceFlag, type RepairAdvice } from '../../triage/repair-advice.js';
+import { isKubernetesLink } from '../../triage/result/links.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
+import { memberLabel } from '../../triage/evidence/cluster/responding-members.js';
+import { startSentence } from '../../triage/result/finding.js';
+import { findChoiceFlag, type RepairAdvice } from '../../triage/result/repair-advice.js';
 import type { RecoveryGuide } from './outline.js';
 
 export const offersChoice = (advice: RepairAdvice | undefined, flag: string): boolean =>

@@ -25,13 +25,13 @@ import {
   listRejoinFlags,
   listSafeStartCommands,
   listWalMoveCommands,
-} from '../../triage/etcd/down-member.js';
-import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
-import { findHostEtcd, findMemberOnHost, listAbsentMembers } from '../../triage/etcd/host.js';
-import { findVoters, memberLabel } from '../../triage/etcd/responding-members.js';
-import { findRivalOfData } from '../../triage/etcd/split-brain.js';
-import { listStartDoubts } from '../../triage/etcd/start-doubt.js';
-import { joinSteps } from '../../triage/finding.js';
+} from '../../triage/evidence/host/down-member.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findHostEtcd, findMemberOnHost, listAbsentMembers } from '../../triage/evidence/host/own-member.js';
+import { findVoters, memberLabel } from '../../triage/evidence/cluster/responding-members.js';
+import { findRivalOfData } from '../../triage/evidence/split-brain/sides.js';
+import { listStartDoubts } from '../../triage/evidence/start/start-doubt.js';
+import { joinSteps } from '../../triage/result/finding.js';
 import { findQuotaFlag, guessClientUrls } from '../plans/new-member.js';
 import type { RecoveryProcedure } from './outline.js';
 import { chooseRestoreSource, findDamagedDirectory } from './restore-source.js';

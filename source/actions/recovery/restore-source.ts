@@ -9,11 +9,11 @@ import { unknownBackup } from '../../etcd/distributions/procedures/source.js';
 import { message } from '../../messages/message.js';
 import { comment, type Script } from '../../messages/script.js';
 import { withoutCluster } from '../../messages/typed-command.js';
-import { findDownMember, isDamaged, listRejoinFlags } from '../../triage/etcd/down-member.js';
-import { findEarlierData } from '../../triage/etcd/earlier-data.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { isManagedCluster } from '../../triage/etcd/host.js';
-import { findLastBackup } from '../../triage/etcd/rules/backups.js';
+import { findDownMember, isDamaged, listRejoinFlags } from '../../triage/evidence/host/down-member.js';
+import { findEarlierData } from '../../triage/evidence/data-directories/earlier-data.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { isManagedCluster } from '../../triage/evidence/host/own-member.js';
+import { findLastBackup } from '../../triage/rules/backups/backups.js';
 
 /** Undefined unless a distribution manages the damaged member. Elsewhere, `rescue` salvages the data. */
 export function findDamagedDirectory(evidence: ClusterEvidence): string | undefined {

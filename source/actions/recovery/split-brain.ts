@@ -8,8 +8,8 @@ import type { ProcedureStep } from '../../etcd/distributions/procedures/script.j
 import { distributionOf } from '../../etcd/distributions/registry.js';
 import { comment } from '../../messages/script.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { findHostEtcd, isManagedCluster } from '../../triage/etcd/host.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findHostEtcd, isManagedCluster } from '../../triage/evidence/host/own-member.js';
 import {
   describeSides,
   listNames,
@@ -17,8 +17,8 @@ import {
   nameSnapshot,
   type SplitBrain,
   saveSideCommand,
-} from '../../triage/etcd/split-brain.js';
-import type { ClusterSide } from '../../triage/etcd/split-evidence.js';
+} from '../../triage/evidence/split-brain/sides.js';
+import type { ClusterSide } from '../../triage/evidence/split-brain/evidence.js';
 
 export const beforeChoice = [
   'Stop the clients, such as API servers, on all hosts until one side is left.',

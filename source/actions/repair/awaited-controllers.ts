@@ -1,6 +1,6 @@
 /** Judges whether the scheduler and the controller manager work again after a repair. */
 
-import type { KubernetesEvidence } from '../../triage/kubernetes/evidence.js';
+import type { KubernetesEvidence } from '../../triage/evidence/kubernetes/evidence.js';
 
 const findLease = (evidence: KubernetesEvidence | undefined, program: string) =>
   evidence?.systemLeases.items.find(({ name }) => name === program);

@@ -1,12 +1,12 @@
 /** Decides whether the remedy of a confirmed repair still fits the host, from a second diagnosis. */
 
-import { rankLink } from '../../triage/chain/links.js';
-import { findDownMember } from '../../triage/etcd/down-member.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { findMemberOnHost } from '../../triage/etcd/host.js';
-import { isRunning, memberLabel, namesOf } from '../../triage/etcd/responding-members.js';
-import { hasQuorum } from '../../triage/etcd/rules/quorum.js';
-import type { Finding } from '../../triage/finding.js';
+import { rankLink } from '../../triage/result/links.js';
+import { findDownMember } from '../../triage/evidence/host/down-member.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
+import { isRunning, memberLabel, namesOf } from '../../triage/evidence/cluster/responding-members.js';
+import { hasQuorum } from '../../triage/rules/cluster/quorum.js';
+import type { Finding } from '../../triage/result/finding.js';
 import { type NoPlan, refusePlan } from '../plans/plan.js';
 import { hasChoice } from './choices.js';
 import type { ChosenRemedy } from './choose-remedy.js';

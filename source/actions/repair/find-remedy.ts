@@ -1,4 +1,4 @@
-import { isUpgradeUnderWay } from '../../triage/chain/consequences.js';
+import { isUpgradeUnderWay } from '../../triage/result/consequences.js';
 import { hasChoice } from './choices.js';
 import { findAddressRemedy } from './remedies/address.js';
 import { findCertificateRemedy } from './remedies/certificates.js';

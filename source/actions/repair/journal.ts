@@ -10,7 +10,7 @@ import { userHome } from '../../base/files/user-home.js';
 import { writeFileAtomically } from '../../base/files/write-atomically.js';
 import { noteFailedRead, tryRead } from '../../host/failed-reads.js';
 import { onOtherHost, type TypedCommand } from '../../messages/typed-command.js';
-import type { Finding } from '../../triage/finding.js';
+import type { Finding } from '../../triage/result/finding.js';
 import type { KeptData } from '../plans/plan.js';
 import type { Choices, Remedy, RemedyContext } from './remedy.js';
 

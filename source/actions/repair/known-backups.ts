@@ -9,10 +9,10 @@ import { compareListed, listSnapshots } from '../../etcd/snapshots/list-snapshot
 import { inspectFile, isBackup, type ListedSnapshot } from '../../etcd/snapshots/listed-file.js';
 import { openHost } from '../../host/host-files.js';
 import { observe } from '../../triage/collect/observe.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { findValue } from '../../triage/etcd/probe-result.js';
-import { findNewestStored } from '../../triage/etcd/store-evidence.js';
-import { LocalEvidence, type LocalEvidenceOptions } from '../../triage/host-probes/backups/local-evidence.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findValue } from '../../triage/evidence/probe-result.js';
+import { findNewestStored } from '../../triage/evidence/backups/stores.js';
+import { LocalEvidence, type LocalEvidenceOptions } from '../../triage/collect/backups/local-evidence.js';
 
 export interface KnownBackups {
   /** Newest first. They may belong to another cluster. */

@@ -4,9 +4,9 @@ import { duration, minuteMs } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { controlPlane } from '../../etcd/distributions/steps/pods.js';
 import type { RunningProcess } from '../../host/process-start.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { findValue } from '../../triage/etcd/probe-result.js';
-import type { RecordedRun } from '../../triage/etcd/run-evidence.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findValue } from '../../triage/evidence/probe-result.js';
+import type { RecordedRun } from '../../triage/evidence/logs/runs.js';
 import type { RemedyStep } from './remedy.js';
 import { isRestart } from './undo.js';
 

@@ -2,8 +2,8 @@
 
 import { formatList } from '../../base/text/format-list.js';
 import { supervisorOf } from '../../etcd/distributions/registry.js';
-import { findHostEtcd } from '../../triage/etcd/host.js';
-import type { Finding } from '../../triage/finding.js';
+import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
+import type { Finding } from '../../triage/result/finding.js';
 import { hasChoice } from './choices.js';
 import { type ChosenRemedy, listCandidates } from './choose-remedy.js';
 import { explainUnsigned } from './remedies/openssl/manual-signing.js';

@@ -2,7 +2,7 @@
 
 import { controlPlane, endProgramCommand } from '../../etcd/distributions/steps/pods.js';
 import { findProcessStart, startSlackMs } from '../../host/process-start.js';
-import { findDownMember } from '../../triage/etcd/down-member.js';
+import { findDownMember } from '../../triage/evidence/host/down-member.js';
 import type { Journal } from './journal.js';
 import type { RemedyContext, RemedyStep } from './remedy.js';
 import { changesState } from './resume.js';

@@ -4,12 +4,12 @@ import type { HostFiles } from '../../host/host-files.js';
 import type { Gap } from '../../host/probe-budget.js';
 import type { Text } from '../../messages/message.js';
 import { onExamined, type TypedCommand } from '../../messages/typed-command.js';
-import type { Change } from '../../triage/changes/evidence.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import type { Finding } from '../../triage/finding.js';
-import type { KubernetesEvidence } from '../../triage/kubernetes/evidence.js';
-import type { Examined } from '../../triage/observations.js';
-import type { AdviceItem } from '../../triage/repair-advice.js';
+import type { Change } from '../../triage/evidence/changes/evidence.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import type { Finding } from '../../triage/result/finding.js';
+import type { KubernetesEvidence } from '../../triage/evidence/kubernetes/evidence.js';
+import type { Examined } from '../../triage/evidence/observations.js';
+import type { AdviceItem } from '../../triage/result/repair-advice.js';
 import type { FileEdit } from '../plans/file-edit.js';
 
 export type { Condition, RemedyStep };

@@ -2,11 +2,11 @@
 
 import { supervisorOf } from '../../etcd/distributions/registry.js';
 import { formatUnits, listStoppedUnits, startUnits } from '../../etcd/distributions/steps/units.js';
-import { findDownMember } from '../../triage/etcd/down-member.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { findHostEtcd } from '../../triage/etcd/host.js';
-import { hasRivalQuorum } from '../../triage/etcd/rival-quorum.js';
-import { hasCompetingCluster } from '../../triage/etcd/rules/down-member.js';
+import { findDownMember } from '../../triage/evidence/host/down-member.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
+import { hasRivalQuorum } from '../../triage/evidence/split-brain/rival-quorum.js';
+import { hasCompetingCluster } from '../../triage/rules/start/down-member.js';
 import type { Journal, Programs } from './journal.js';
 import { canStart } from './remedies/services.js';
 import type { RemedyStep } from './remedy.js';

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import type { RepairJournal } from '../../triage/etcd/host-check-evidence.js';
+import type { RepairJournal } from '../../triage/evidence/host/evidence.js';
 import { findRunningRepair } from './host-lock.js';
 import { findJournal, readJournal } from './journal.js';
 import type { RemedyContext } from './remedy.js';

@@ -5,18 +5,18 @@ import { formatList } from '../../base/text/format-list.js';
 import { calendarDay, clockTime, formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { ListedSnapshot } from '../../etcd/snapshots/listed-file.js';
-import { findDownMember, isDamaged, isListComplete } from '../../triage/etcd/down-member.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { findMemberOnHost } from '../../triage/etcd/host.js';
-import { findValue } from '../../triage/etcd/probe-result.js';
+import { findDownMember, isDamaged, isListComplete } from '../../triage/evidence/host/down-member.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
+import { findValue } from '../../triage/evidence/probe-result.js';
 import {
   findRespondingMembers,
   findVoters,
   memberLabel,
   namesOf,
   newestRevision,
-} from '../../triage/etcd/responding-members.js';
-import { findOwnChoiceFlag } from '../../triage/repair-advice.js';
+} from '../../triage/evidence/cluster/responding-members.js';
+import { findOwnChoiceFlag } from '../../triage/result/repair-advice.js';
 import { describeData } from '../rescue/source-data.js';
 import type { Refusal } from './remedy.js';
 import type { Forecast } from './salvage-forecast.js';

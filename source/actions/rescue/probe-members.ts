@@ -9,16 +9,16 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
 import { requestStatus, responseTimeoutMs } from '../../triage/collect/requests.js';
-import { sharesUrl } from '../../triage/etcd/host.js';
-import { createMember } from '../../triage/host-probes/membership/merge-members.js';
-import { findResponsivePort } from '../../triage/host-probes/peers/peer-path.js';
+import { sharesUrl } from '../../triage/evidence/host/own-member.js';
+import { createMember } from '../../triage/collect/membership/merge-members.js';
+import { findResponsivePort } from '../../triage/collect/peers/peer-path.js';
 import {
   type PeerTls,
   type PortState,
   probePort,
   readPeerCluster,
   readPeerRevision,
-} from '../../triage/host-probes/peers/peer-port.js';
+} from '../../triage/collect/peers/peer-port.js';
 import { readClaim } from './cluster-claim.js';
 
 export interface CandidateMember extends KnownMember {

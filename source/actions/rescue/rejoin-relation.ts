@@ -4,7 +4,7 @@ import { findRescuedRevision } from '../../../node-core/formats/membership/rescu
 import { type ClusterIdentity, compareClusters, type Rescue } from '../../etcd/identity/compare-clusters.js';
 import { compareMembers } from '../../etcd/identity/compare-members.js';
 import { explainOtherCluster } from '../../etcd/identity/other-cluster.js';
-import { sharesUrl } from '../../triage/etcd/host.js';
+import { sharesUrl } from '../../triage/evidence/host/own-member.js';
 import type { LocalMember } from './local-member.js';
 
 /** The texts are clauses. */

@@ -3,7 +3,7 @@
 import { formatList } from '../../base/text/format-list.js';
 import { formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { chooseMember, hasNoKeys, isAhead } from '../../etcd/identity/choose-side.js';
-import { quorumSize } from '../../triage/etcd/responding-members.js';
+import { quorumSize } from '../../triage/evidence/cluster/responding-members.js';
 import type { PlanCheck } from '../plans/plan.js';
 import { cautionCheck, passCheck } from '../plans/plan-checks.js';
 import { describeRival } from './cluster-claim.js';

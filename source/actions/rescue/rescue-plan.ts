@@ -6,7 +6,7 @@ import type { ProcedureStep } from '../../etcd/distributions/procedures/script.j
 import { warnOfEarlierRevision } from '../../etcd/snapshots/revision-bump.js';
 import { message } from '../../messages/message.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
-import { quorumSize } from '../../triage/etcd/responding-members.js';
+import { quorumSize } from '../../triage/evidence/cluster/responding-members.js';
 import {
   type DataStep,
   failedChecks,

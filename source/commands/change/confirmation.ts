@@ -4,7 +4,7 @@ import { isNamedLikeMember } from '../../actions/plans/confirmation.js';
 import { listDoubts, type MaintenancePlan, type PlanDraft } from '../../actions/plans/plan.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { renderForCaller } from '../../messages/caller.js';
-import { doubtSign } from '../../triage/repair-advice.js';
+import { doubtSign } from '../../triage/result/repair-advice.js';
 import { askLine } from '../shared/ask-line.js';
 import { type CommandIo, type Invocation, UsageError } from '../shared/command.js';
 import { parseTextFlag } from '../shared/text-flag.js';

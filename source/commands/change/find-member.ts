@@ -1,6 +1,6 @@
 import { hexId } from '../../base/text/quantities.js';
-import type { ClusterEvidence, MemberEvidence } from '../../triage/etcd/evidence.js';
-import { memberLabel } from '../../triage/etcd/responding-members.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { memberLabel } from '../../triage/evidence/cluster/responding-members.js';
 import { UsageError } from '../shared/command.js';
 
 /** Finds a member by its name, hexadecimal id or peer URL. @throws UsageError that lists the members. */

@@ -5,7 +5,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { onExamined } from '../../messages/typed-command.js';
-import { describeNoMembers } from '../../triage/etcd/sql-store/store.js';
+import { describeNoMembers } from '../../triage/evidence/sql-store/store.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { formatFlag } from '../shared/output/format.js';

@@ -1,9 +1,9 @@
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { compareData } from '../../triage/collect/compare-data.js';
-import { comparisonCost } from '../../triage/etcd/comparison-cost.js';
-import type { ClusterEvidence, DataCheck, MemberEvidence } from '../../triage/etcd/evidence.js';
-import { describeRefusal, findRespondingMembers, memberLabel } from '../../triage/etcd/responding-members.js';
-import { describeNoMembers } from '../../triage/etcd/sql-store/store.js';
+import { compareData } from '../../triage/collect/cluster/compare-data.js';
+import { comparisonCost } from '../../triage/evidence/cluster/comparison-cost.js';
+import type { ClusterEvidence, DataCheck, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { describeRefusal, findRespondingMembers, memberLabel } from '../../triage/evidence/cluster/responding-members.js';
+import { describeNoMembers } from '../../triage/evidence/sql-store/store.js';
 import type { FlagSpec, Invocation } from '../shared/command.js';
 import { writeHint } from '../shared/output/hint.js';
 import { withProgress } from '../shared/progress.js';

@@ -10,18 +10,18 @@ import {
   needsMoreProbes,
   type RepeatPorts,
 } from '../../triage/collect/collect-repeatedly.js';
-import { readHostLog } from '../../triage/collect/host-checks.js';
+import { readHostLog } from '../../triage/collect/host/host-checks.js';
 import { buildProbeFailure } from '../../triage/collect/requests.js';
-import { StallWatch } from '../../triage/collect/stall-watch.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { closeGaps, listUnexplainedGaps } from '../../triage/gaps.js';
-import { noteSlowMembers } from '../../triage/host-probes/peers/slow-members.js';
-import { createLivePorts } from '../../triage/kubernetes/live-ports.js';
-import { observeKubernetes } from '../../triage/kubernetes/observe.js';
-import { observeUpgradingHost } from '../../triage/kubernetes/upgrade/observe.js';
-import { diagnose, type Examined, type Observations } from '../../triage/observations.js';
-import { needsRepairAdvice } from '../../triage/repair-advice.js';
-import { isProblem } from '../../triage/severity.js';
+import { StallWatch } from '../../triage/collect/load/stall-watch.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { closeGaps, listUnexplainedGaps } from '../../triage/result/gaps.js';
+import { noteSlowMembers } from '../../triage/collect/peers/slow-members.js';
+import { createLivePorts } from '../../triage/collect/kubernetes/live-ports.js';
+import { observeKubernetes } from '../../triage/collect/kubernetes/observe.js';
+import { observeUpgradingHost } from '../../triage/collect/kubernetes/upgrade/observe.js';
+import { diagnose, type Examined, type Observations } from '../../triage/evidence/observations.js';
+import { needsRepairAdvice } from '../../triage/result/repair-advice.js';
+import { isProblem } from '../../triage/result/severity.js';
 import type { Invocation } from '../shared/command.js';
 import { type ConnectionTarget, openClient } from '../shared/connection.js';
 import { ProgressLine, withProgress } from '../shared/progress.js';
@@ -115,7 +115,7 @@ async function compareWithPast(
   examined: Examined,
   { client, target, invocation: { io } }: Examination,
 ): Promise<Examined> {
-  const { addChanges } = await import('../../triage/changes/diagnose.js');
+  const { addChanges } = await import('../../triage/explain-changes.js');
   return withProgress(io, ({ onProgress }) => {
     onProgress('comparing this host with its last working state');
     return addChanges(examined, {

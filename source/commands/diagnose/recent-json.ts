@@ -1,6 +1,6 @@
 import type { Json } from '../../base/text/json-output.js';
 import { hexId } from '../../base/text/quantities.js';
-import type { RecentPast } from '../../triage/recent/recent-past.js';
+import type { RecentPast } from '../../triage/result/recent/recent-past.js';
 
 const formatTime = (atMs: number | undefined): string | undefined =>
   atMs === undefined ? undefined : new Date(atMs).toISOString();

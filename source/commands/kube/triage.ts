@@ -5,23 +5,23 @@ import { isOnWorker } from '../../etcd/connect/connection-error.js';
 import { openHost } from '../../host/host-files.js';
 import type { GapTally } from '../../keyspace/history/log/gap-tally.js';
 import { readNewestMoment } from '../../keyspace/history/newest-moment.js';
-import { type Diagnosis, joinJudgements } from '../../triage/chain/diagnosis.js';
-import { isKubernetesLink } from '../../triage/chain/links.js';
-import { triageExitCode } from '../../triage/etcd/judge.js';
-import { findFailure } from '../../triage/etcd/probe-result.js';
-import { isSilent } from '../../triage/etcd/responding-members.js';
-import { nameStore } from '../../triage/etcd/sql-store/store.js';
-import { type Finding, ignoreWarnings, reportUnknown, toFinding } from '../../triage/finding.js';
-import { collectKubernetesEvidence } from '../../triage/kubernetes/collect.js';
-import type { KubernetesEvidence } from '../../triage/kubernetes/evidence.js';
+import { type Diagnosis, joinJudgements } from '../../triage/result/diagnosis.js';
+import { isKubernetesLink } from '../../triage/result/links.js';
+import { triageExitCode } from '../../triage/rules/judge-etcd.js';
+import { findFailure } from '../../triage/evidence/probe-result.js';
+import { isSilent } from '../../triage/evidence/cluster/responding-members.js';
+import { nameStore } from '../../triage/evidence/sql-store/store.js';
+import { type Finding, ignoreWarnings, reportUnknown, toFinding } from '../../triage/result/finding.js';
+import { collectKubernetesEvidence } from '../../triage/collect/kubernetes/collect.js';
+import type { KubernetesEvidence } from '../../triage/evidence/kubernetes/evidence.js';
 import {
   buildKubernetesChain,
   judgeKubernetes,
   kubernetesExitCode,
   worstKubernetesSeverity,
-} from '../../triage/kubernetes/judge.js';
-import { diagnose, type Examined, findKubernetes } from '../../triage/observations.js';
-import { worseSeverity } from '../../triage/severity.js';
+} from '../../triage/rules/kubernetes/judge.js';
+import { diagnose, type Examined, findKubernetes } from '../../triage/evidence/observations.js';
+import { worseSeverity } from '../../triage/result/severity.js';
 import { examineCluster } from '../diagnose/examine.js';
 import { createObjectPorts } from '../diagnose/open-registry.js';
 import { askRepair, printDiagnosis } from '../diagnose/print-diagnosis.js';

@@ -24,7 +24,7 @@ import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { commandText } from '../../messages/command-text.js';
 import { describeKubectlTarget } from '../../messages/kubectl.js';
 import { onExamined } from '../../messages/typed-command.js';
-import { nextText } from '../../triage/finding.js';
+import { nextText } from '../../triage/result/finding.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { type ConnectionTarget, withClient } from '../shared/connection.js';
 import { withConsistency } from '../shared/consistency.js';

@@ -6,9 +6,9 @@ import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMembers } from '../../etcd/distributions/known-members.js';
 import { type HostFiles, openHost } from '../../host/host-files.js';
 import { collectGaps, describeGaps } from '../../host/probe-budget.js';
-import type { ReadHost } from '../../triage/collect/host-report.js';
+import type { ReadHost } from '../../triage/collect/host/host-report.js';
 import { observe } from '../../triage/collect/observe.js';
-import { isOfCertificate, type StartCause } from '../../triage/etcd/start/cause.js';
+import { isOfCertificate, type StartCause } from '../../triage/evidence/start/cause.js';
 import type { CommandIo } from './command.js';
 import { writeHint } from './output/hint.js';
 import { withProgress } from './progress.js';
@@ -27,7 +27,7 @@ export function addHostKnowledge(
   return {
     options: { ...options, readKnownMembers: findMember && createMemberReader(findMember, options, io) },
     async readHost(host = openHost(io.env)) {
-      const { createHostProbes, readSqlStore } = await import('../../triage/host-probes/probes.js');
+      const { createHostProbes, readSqlStore } = await import('../../triage/collect/host/probes.js');
       const { readUnfinishedRepair } = await import('../../actions/repair/unfinished.js');
       const ports = { acceptsConnections, isSwapInterrupted, addRenewal };
       return {
@@ -45,7 +45,7 @@ const isSwapInterrupted = async (host: HostFiles, etcd: HostEtcd): Promise<boole
 
 const addRenewal = async (host: HostFiles, cause: StartCause): Promise<StartCause> =>
   cause.id === 'kubelet-certificate'
-    ? (await import('../../triage/kubernetes/host/kubelet-renewal.js')).addKubeletRenewal(host, cause)
+    ? (await import('../../triage/collect/kubernetes/host/kubelet-renewal.js')).addKubeletRenewal(host, cause)
     : cause;
 
 /**
@@ -58,9 +58,9 @@ export async function hasStartFault(
   io: CommandIo,
 ): Promise<boolean> {
   const { examineConfiguration } = await import(
-    '../../triage/host-probes/configuration/examine-configuration.js'
+    '../../triage/collect/configuration/examine-configuration.js'
   );
-  const { closeGaps } = await import('../../triage/gaps.js');
+  const { closeGaps } = await import('../../triage/result/gaps.js');
   const check = async (): Promise<boolean> => {
     const { causes } = await examineConfiguration(openHost(io.env), etcd, { nowMs: io.now() });
     return causes.some((cause) => !isListening || isOfCertificate(cause));
@@ -104,7 +104,7 @@ function createMemberReader(
     if (etcd === undefined) {
       return undefined;
     }
-    const { readKnownMembers } = await import('../../triage/host-probes/membership/known-members.js');
+    const { readKnownMembers } = await import('../../triage/collect/membership/known-members.js');
     return readKnownMembers({ host: openHost(io.env), etcd, environment: io.env, canGuess });
   };
   let latest: { readonly atMs: number; readonly members: Promise<KnownMembers | undefined> } | undefined;

@@ -11,9 +11,9 @@ async function describeUnknownNames(names: readonly string[]): Promise<readonly 
     return [];
   }
   const known = [
-    ...(await import('../../triage/etcd/judge.js')).etcdRules,
-    ...(await import('../../triage/kubernetes/judge.js')).kubernetesRules,
-    ...(await import('../../triage/upgrade/judge.js')).upgradeRules,
+    ...(await import('../../triage/rules/judge-etcd.js')).etcdRules,
+    ...(await import('../../triage/rules/kubernetes/judge.js')).kubernetesRules,
+    ...(await import('../../triage/rules/upgrade/judge.js')).upgradeRules,
   ].flatMap(({ id, codes }) => [...codes, id, `${id}-ok`, `${id}-unknown`]);
   return names
     .filter((name) => !known.includes(name))

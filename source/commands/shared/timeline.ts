@@ -14,7 +14,7 @@ import {
 import type { EarlierData } from '../../keyspace/history/timeline/rescue-marks.js';
 import type { Timeline, WritersCheck } from '../../keyspace/history/timeline/timeline.js';
 import { createPacedReads } from '../../keyspace/paced-reads.js';
-import { listKeptData } from '../../triage/host-probes/data-directories/kept-data.js';
+import { listKeptData } from '../../triage/collect/data-directories/kept-data.js';
 import type { CommandIo } from './command.js';
 import type { ConnectionTarget } from './connection.js';
 import { ProgressLine } from './progress.js';

@@ -25,7 +25,7 @@ import { onExamined } from '../../messages/typed-command.js';
 import {
   type DataDirectory,
   listPlacesNextTo,
-} from '../../triage/host-probes/data-directories/older-data.js';
+} from '../../triage/collect/data-directories/older-data.js';
 import { requireYes } from '../shared/ask-line.js';
 import type { Invocation } from '../shared/command.js';
 import { writeHint } from '../shared/output/hint.js';

@@ -13,8 +13,8 @@ import {
   measureApiLoad,
   parseRequestDump,
   readApiCounters,
-} from '../../triage/kubernetes/api-load.js';
-import { openApiServer, type ReadPage } from '../../triage/kubernetes/host/api-server/read-pages.js';
+} from '../../triage/evidence/kubernetes/api-load.js';
+import { openApiServer, type ReadPage } from '../../triage/collect/kubernetes/host/api-server/read-pages.js';
 import type { CommandIo } from '../shared/command.js';
 import { linesText } from '../shared/output/write.js';
 import { formatLoadTable, roundRate, sleep } from './top-options.js';

@@ -11,8 +11,8 @@ import {
   type ClusterLoad,
   type LoadFigures,
   type LoadStep,
-} from '../../triage/etcd/cluster-load.js';
-import type { LoadSampler } from '../../triage/host-probes/load/load-sampler.js';
+} from '../../triage/evidence/load/cluster-load.js';
+import type { LoadSampler } from '../../triage/collect/load/load-sampler.js';
 import {
   describeClientScope,
   explainMissingLoad,

@@ -17,9 +17,9 @@ import {
 } from '../../keyspace/watch/rates.js';
 import { WriterBudget } from '../../keyspace/watch/writer-budget.js';
 import { observe } from '../../triage/collect/observe.js';
-import { averageSteps } from '../../triage/etcd/cluster-load.js';
-import { findValue } from '../../triage/etcd/probe-result.js';
-import { LoadSampler } from '../../triage/host-probes/load/load-sampler.js';
+import { averageSteps } from '../../triage/evidence/load/cluster-load.js';
+import { findValue } from '../../triage/evidence/probe-result.js';
+import { LoadSampler } from '../../triage/collect/load/load-sampler.js';
 import {
   isLoadDimension,
   type LoadDimension,

@@ -1,6 +1,6 @@
 /** Decides when the gain of freeing space is measured: only while the pane is shown, and only after a change. */
 
-import { listStatuses } from '../../triage/etcd/responding-members.js';
+import { listStatuses } from '../../triage/evidence/cluster/responding-members.js';
 import { step } from '../state/step.js';
 import { type Forecast, findCompaction, type SpaceState } from './space-state.js';
 import type { ActionsState, ActionsStep } from './state.js';

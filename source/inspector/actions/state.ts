@@ -13,9 +13,9 @@ import type { Discontinuity } from '../../etcd/client/continuity/discontinuity.j
 import type { SeenWrite } from '../../etcd/client/continuity/seen-history.js';
 import type { RevisionClock } from '../../keyspace/history/revision-clock.js';
 import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import type { Finding } from '../../triage/finding.js';
-import type { RepairAdvice } from '../../triage/repair-advice.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import type { Finding } from '../../triage/result/finding.js';
+import type { RepairAdvice } from '../../triage/result/repair-advice.js';
 import type { CurrentKeys } from '../state/current-keys.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, SessionFacts } from '../state/session.js';

@@ -4,7 +4,7 @@ import { PlainLines } from '../components/line.js';
 import { CaretContext } from '../components/prompt.js';
 import { SkinContext } from '../components/skin-context.js';
 import { batchUpdates, StoreContext, useAppState } from '../components/use-app-state.js';
-import type { AppEvent } from '../state/app.js';
+import type { AppEvent } from './reduce.js';
 import { type Input, parseInput, parsePaste } from './input/input.js';
 import { handleKey, isTyping, separateEscape } from './input/keyboard.js';
 import type { Runtime } from './runtime.js';

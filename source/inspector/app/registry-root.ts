@@ -2,7 +2,7 @@
 
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import { findListedRegistries, findRegistryRoots } from '../keys/registries.js';
-import type { AppState } from '../state/app.js';
+import type { AppState } from './reduce.js';
 
 function chooseRoot({ keys, triage }: AppState, roots: readonly ByteString[]): ByteString | undefined {
   const here = keys.cursor?.kind === 'child' ? `${keys.cursor.name}/` : '';

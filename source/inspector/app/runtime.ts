@@ -17,7 +17,7 @@ import {
   initialApp,
   reduceApp,
   resetApp,
-} from '../state/app.js';
+} from './reduce.js';
 import type { PaneId } from '../state/intent.js';
 import type { SessionFacts } from '../state/session.js';
 import { findAge } from '../state/staleness.js';

@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import type { AppState } from '../state/app.js';
+import type { AppState } from './reduce.js';
 import type { Runtime } from './runtime.js';
 
 /** The other effects wait no longer than this for the first response, which may run into a timeout. */

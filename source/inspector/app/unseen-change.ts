@@ -1,9 +1,9 @@
 /** Decides which changes of the state are worth no frame on an idle screen. They appear with its next frame. */
 
 import { leaseDirectories } from '../../kubernetes/codec/resources.js';
-import type { Finding } from '../../triage/finding.js';
-import { isProblem } from '../../triage/severity.js';
-import type { AppEvent, AppState } from '../state/app.js';
+import type { Finding } from '../../triage/result/finding.js';
+import { isProblem } from '../../triage/result/severity.js';
+import type { AppEvent, AppState } from './reduce.js';
 import type { PaneId } from '../state/intent.js';
 import { looksSame } from '../watch/view/watch-pane.js';
 import { describeCluster, selectStatus } from './screen/status-rows.js';

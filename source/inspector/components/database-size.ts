@@ -1,12 +1,12 @@
 import { byteSize, percent } from '../../base/text/quantities.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { findRespondingMembers, type RespondingMember } from '../../triage/etcd/responding-members.js';
-import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
-import { fullRatio, measureQuotaUse, quotaWarning } from '../../triage/etcd/rules/storage.js';
-import { describeSqlSize } from '../../triage/etcd/sql-store/size.js';
-import { formatFacts } from '../../triage/facts.js';
-import type { Finding } from '../../triage/finding.js';
-import type { Severity } from '../../triage/severity.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findRespondingMembers, type RespondingMember } from '../../triage/evidence/cluster/responding-members.js';
+import { hasAlarm } from '../../triage/rules/cluster/alarms.js';
+import { fullRatio, measureQuotaUse, quotaWarning } from '../../triage/rules/cluster/storage.js';
+import { describeSqlSize } from '../../triage/evidence/sql-store/size.js';
+import { formatFacts } from '../../triage/evidence/facts.js';
+import type { Finding } from '../../triage/result/finding.js';
+import type { Severity } from '../../triage/result/severity.js';
 
 /** The member that reaches its quota first stops the writes of all. */
 export function findFullest(evidence: ClusterEvidence): RespondingMember | undefined {

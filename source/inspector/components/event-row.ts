@@ -6,7 +6,7 @@ import type { Row, Tone } from '../../base/text/row.js';
 import { span } from '../../base/text/rows.js';
 import { formatDatedTime } from '../../keyspace/history/timeline/time-bounds.js';
 import type { TimeBounds } from '../../keyspace/history/timeline/timeline.js';
-import type { RecentEvent } from '../../triage/recent/recent-past.js';
+import type { RecentEvent } from '../../triage/result/recent/recent-past.js';
 
 /** An event is over, so none has the sign of a critical finding. */
 const signs: Readonly<Record<RecentEvent['kind'], readonly [sign: string, tone: Tone]>> = {

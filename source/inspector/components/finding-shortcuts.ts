@@ -5,20 +5,20 @@ import type { CommandFlags } from '../../messages/command-flags.js';
 import type { Part, Text } from '../../messages/message.js';
 import { isCommand, joinTexts, listParts, message } from '../../messages/message.js';
 import { isRepairCommand, nameExaminedCommand, type TypedCommand } from '../../messages/typed-command.js';
-import { isDefragmenting } from '../../triage/etcd/defragmentation.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { canRepairHost } from '../../triage/etcd/repairable-host.js';
-import type { Finding } from '../../triage/finding.js';
+import { isDefragmenting } from '../../triage/evidence/cluster/defragmentation.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { canRepairHost } from '../../triage/evidence/host/repairable-host.js';
+import type { Finding } from '../../triage/result/finding.js';
 import {
   findFindingKey,
   findHostLog,
   findObjectKey,
   findObjectsView,
   findTableCommand,
-} from '../../triage/finding-targets.js';
-import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
-import type { AdviceItem, RepairAdvice } from '../../triage/repair-advice.js';
-import { findOwnChoiceFlag, isOfOtherHosts } from '../../triage/repair-advice.js';
+} from '../../triage/result/finding-targets.js';
+import type { KubernetesCheck } from '../../triage/result/kubernetes-check.js';
+import type { AdviceItem, RepairAdvice } from '../../triage/result/repair-advice.js';
+import { findOwnChoiceFlag, isOfOtherHosts } from '../../triage/result/repair-advice.js';
 
 /** The diagnosis that a pane shows. */
 export interface FindingContext {

@@ -1,4 +1,4 @@
-import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
+import type { KubernetesCheck } from '../../triage/result/kubernetes-check.js';
 import type { FindingContext } from './finding-shortcuts.js';
 
 /** The objects of a cluster that was replaced say nothing about the Kubernetes that runs now. */

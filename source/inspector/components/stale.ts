@@ -4,7 +4,7 @@ import { formatAge } from '../../base/text/quantities.js';
 import type { Row } from '../../base/text/row.js';
 import { span } from '../../base/text/rows.js';
 import { severitySign } from '../../base/text/severity-sign.js';
-import type { Severity } from '../../triage/severity.js';
+import type { Severity } from '../../triage/result/severity.js';
 import type { PaneContent } from './pane-model.js';
 
 export const formatStale = (ageMs: number): string => `stale ${formatAge(ageMs)}`;

@@ -1,7 +1,7 @@
 import { createContext, use, useRef, useSyncExternalStore } from 'react';
 import { cacheLast } from '../../base/cache-last.js';
 import { InvariantError } from '../../base/errors/invariant-error.js';
-import type { AppState } from '../state/app.js';
+import type { AppState } from '../app/reduce.js';
 
 export interface Store {
   readonly getState: () => AppState;

@@ -1,4 +1,4 @@
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import type { Intent } from '../state/intent.js';
 import { step } from '../state/step.js';
 import {

@@ -2,7 +2,7 @@
 
 import { confirmationFor, findHostAlias } from '../../actions/plans/confirmation.js';
 import { clampIndex } from '../../base/text/list-window.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionFacts } from '../state/session.js';
 import { type Reduce, step } from '../state/step.js';

@@ -1,9 +1,9 @@
 /** A command repeats its examination with longer timeouts. The inspector gives them to its next probes. */
 
 import { collectGaps } from '../../host/probe-budget.js';
-import { listUnexplainedGaps, retryTimeoutScale } from '../../triage/gaps.js';
-import type { Examined } from '../../triage/observations.js';
-import { isProblem } from '../../triage/severity.js';
+import { listUnexplainedGaps, retryTimeoutScale } from '../../triage/result/gaps.js';
+import type { Examined } from '../../triage/evidence/observations.js';
+import { isProblem } from '../../triage/result/severity.js';
 import { perSession } from './per-session.js';
 import type { Services } from './services.js';
 

@@ -1,7 +1,7 @@
 import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { LoggedChange } from '../../keyspace/watch/log-entry.js';
 import type { ObjectKind } from '../../kubernetes/objects/kind.js';
-import type { Finding } from '../../triage/finding.js';
+import type { Finding } from '../../triage/result/finding.js';
 
 /** The states of a cursor in which a change could hit something that the operator did not choose. */
 export const cursorRefusals = {

@@ -1,8 +1,8 @@
 import { clampIndex } from '../../base/text/list-window.js';
 import type { Order, OwnMember, ProcessOrder } from '../../local/cluster/own-members.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import type { Finding } from '../../triage/finding.js';
-import { isProblem } from '../../triage/severity.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import type { Finding } from '../../triage/result/finding.js';
+import { isProblem } from '../../triage/result/severity.js';
 import type { Intent } from '../state/intent.js';
 import type { OwnCluster } from '../state/session.js';
 import { type Step, step } from '../state/step.js';

@@ -9,19 +9,19 @@ import type {
   HistoryBreak,
   LeaderChange,
   MemberEvidence,
-} from '../../triage/etcd/evidence.js';
-import type { etcdJudge } from '../../triage/etcd/judge.js';
+} from '../../triage/evidence/cluster/evidence.js';
+import type { etcdJudge } from '../../triage/rules/judge-etcd.js';
 import {
   findLeader,
   findRespondingMembers,
   isInconclusive,
   isRunning,
   labelOf,
-} from '../../triage/etcd/responding-members.js';
-import { nameStore } from '../../triage/etcd/sql-store/store.js';
-import { type Finding, ignoreWarnings } from '../../triage/finding.js';
-import type { RecentPast } from '../../triage/recent/recent-past.js';
-import { countFindings, worstSeverity } from '../../triage/severity.js';
+} from '../../triage/evidence/cluster/responding-members.js';
+import { nameStore } from '../../triage/evidence/sql-store/store.js';
+import { type Finding, ignoreWarnings } from '../../triage/result/finding.js';
+import type { RecentPast } from '../../triage/result/recent/recent-past.js';
+import { countFindings, worstSeverity } from '../../triage/result/severity.js';
 import { followRow, moveInList } from '../components/list-cursor.js';
 import type { Intent, MemberAction } from '../state/intent.js';
 import type { SessionEvent, SessionFacts, ShownFile } from '../state/session.js';

@@ -1,5 +1,5 @@
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { hasAlarm } from '../../triage/etcd/rules/alarms.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { hasAlarm } from '../../triage/rules/cluster/alarms.js';
 import { findFullest } from '../components/database-size.js';
 
 /** The file of the fullest member, in bytes. */

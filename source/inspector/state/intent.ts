@@ -5,12 +5,12 @@ import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { Gap } from '../../host/probe-budget.js';
 import type { Moment } from '../../keyspace/history/moment.js';
 import type { IncidentMark, Timeline } from '../../keyspace/history/timeline/timeline.js';
-import type { Chain } from '../../triage/chain/chain.js';
-import type { ClusterEvidence, DataCheck } from '../../triage/etcd/evidence.js';
-import type { Finding } from '../../triage/finding.js';
-import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
-import type { RecentPast } from '../../triage/recent/recent-past.js';
-import type { RepairAdvice } from '../../triage/repair-advice.js';
+import type { Chain } from '../../triage/result/chain.js';
+import type { ClusterEvidence, DataCheck } from '../../triage/evidence/cluster/evidence.js';
+import type { Finding } from '../../triage/result/finding.js';
+import type { KubernetesCheck } from '../../triage/result/kubernetes-check.js';
+import type { RecentPast } from '../../triage/result/recent/recent-past.js';
+import type { RepairAdvice } from '../../triage/result/repair-advice.js';
 import type { ObjectsQuery } from '../objects/query.js';
 
 /** The panes, in tab order. The index of a pane is its number shortcut. */

@@ -4,7 +4,7 @@ import type { Moment } from '../../keyspace/history/moment.js';
 import type { FoundKey } from '../../keyspace/tree/discovery.js';
 import type { OwnMember } from '../../local/cluster/own-members.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
-import type { Finding } from '../../triage/finding.js';
+import type { Finding } from '../../triage/result/finding.js';
 import type { ShortcutRefusal } from '../keymap/binding.js';
 import { advise } from '../keymap/refusal.js';
 

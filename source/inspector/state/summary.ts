@@ -1,4 +1,4 @@
-import type { ClusterHistory } from '../../triage/etcd/evidence.js';
+import type { ClusterHistory } from '../../triage/evidence/cluster/evidence.js';
 
 export type Health = 'unknown' | 'ok' | 'warning' | 'critical';
 

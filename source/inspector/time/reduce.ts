@@ -9,8 +9,8 @@ import { addSample, type RevisionClock } from '../../keyspace/history/revision-c
 import { logLimits } from '../../keyspace/watch/log-limits.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { onExamined } from '../../messages/typed-command.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { findRespondingMembers } from '../../triage/etcd/responding-members.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findRespondingMembers } from '../../triage/evidence/cluster/responding-members.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import { type Reduce, type Step, step } from '../state/step.js';

@@ -1,14 +1,14 @@
 /** The diagnosis that the Triage pane shows, which is the diagnosis of the commands. */
 
 import type { Gap } from '../../host/probe-budget.js';
-import type { Chain } from '../../triage/chain/chain.js';
-import { joinJudgements, replaceFindings } from '../../triage/chain/diagnosis.js';
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { type Finding, findExplained, joinUnknown } from '../../triage/finding.js';
-import { judgeUnread, type KubernetesCheck } from '../../triage/kubernetes/check.js';
-import type { Examined } from '../../triage/observations.js';
-import { isPassed } from '../../triage/passed-checks.js';
-import { isProblem } from '../../triage/severity.js';
+import type { Chain } from '../../triage/result/chain.js';
+import { joinJudgements, replaceFindings } from '../../triage/result/diagnosis.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { type Finding, findExplained, joinUnknown } from '../../triage/result/finding.js';
+import { judgeUnread, type KubernetesCheck } from '../../triage/result/kubernetes-check.js';
+import type { Examined } from '../../triage/evidence/observations.js';
+import { isPassed } from '../../triage/result/passed-checks.js';
+import { isProblem } from '../../triage/result/severity.js';
 import { selectKubernetes } from '../components/select-kubernetes.js';
 
 export interface Judgements {

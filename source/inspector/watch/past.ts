@@ -1,10 +1,10 @@
 /** Decides when the recent past is read, and from where. */
 
-import type { ClusterEvidence } from '../../triage/etcd/evidence.js';
-import { findMemberOnHost } from '../../triage/etcd/host.js';
-import { findValue } from '../../triage/etcd/probe-result.js';
-import { findKeyCount, findRespondingMembers } from '../../triage/etcd/responding-members.js';
-import type { KubernetesCheck } from '../../triage/kubernetes/check.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
+import { findValue } from '../../triage/evidence/probe-result.js';
+import { findKeyCount, findRespondingMembers } from '../../triage/evidence/cluster/responding-members.js';
+import type { KubernetesCheck } from '../../triage/result/kubernetes-check.js';
 import type { Intent } from '../state/intent.js';
 import { type Step, step } from '../state/step.js';
 import type { WatchEffect, WatchState } from './state.js';

@@ -8,7 +8,7 @@ import type { LogPosition } from '../../keyspace/watch/log-position.js';
 import type { PodScope } from '../../keyspace/watch/pod-scope.js';
 import type { ChangeRates } from '../../keyspace/watch/rates.js';
 import type { FrozenLog, LogEntries, WatchLogView } from '../../keyspace/watch/watch-log.js';
-import type { LoadStep } from '../../triage/etcd/cluster-load.js';
+import type { LoadStep } from '../../triage/evidence/load/cluster-load.js';
 import type { LoadDimension } from '../../triage/report/load-table.js';
 import type { Intent } from '../state/intent.js';
 import type { SessionEvent, ShownFile } from '../state/session.js';

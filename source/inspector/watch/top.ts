@@ -14,7 +14,7 @@ import {
   type ClusterLoad,
   type LoadStep,
   takeLastSteps,
-} from '../../triage/etcd/cluster-load.js';
+} from '../../triage/evidence/load/cluster-load.js';
 import { isLoadDimension, loadDimensions } from '../../triage/report/load-table.js';
 import { followRow, type ListCursor, moveInList } from '../components/list-cursor.js';
 

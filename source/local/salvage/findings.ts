@@ -2,13 +2,13 @@ import type { Salvage } from '../../../node-core/offline/open/salvage.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import { message } from '../../messages/message.js';
 import { withoutCluster } from '../../messages/typed-command.js';
-import type { Finding } from '../../triage/finding.js';
+import type { Finding } from '../../triage/result/finding.js';
 import { listGroups, nameGroup, stateNames } from './groups.js';
 import { describeSalvage, showKey, summarizeSalvage, uncertainStates } from './text.js';
 
 type UncertainState = (typeof uncertainStates)[number];
 
-declare module '../../triage/finding.js' {
+declare module '../../triage/result/finding.js' {
   interface CodeLists {
     readonly salvage: 'salvaged-data' | `salvaged-keys-${UncertainState}`;
   }

@@ -1,17 +1,17 @@
 import type { HostFiles } from '../../host/host-files.js';
-import { findDownMember } from '../etcd/down-member.js';
-import type { ClusterEvidence, LatencyRound } from '../etcd/evidence.js';
-import { findMeasuredMembers } from '../etcd/measured-members.js';
-import { findRespondingMembers } from '../etcd/responding-members.js';
-import { hasStall, isEvenRound } from '../etcd/rules/slow-members.js';
-import { showsSlowness } from '../etcd/slowness/plan-measurement.js';
-import { showsTrouble } from './host-checks.js';
-import { measureRefusals } from './measure-refusals.js';
-import { MetricsReader } from './metrics-reader.js';
+import { findDownMember } from '../evidence/host/down-member.js';
+import type { ClusterEvidence, LatencyRound } from '../evidence/cluster/evidence.js';
+import { findMeasuredMembers } from '../evidence/cluster/measured-members.js';
+import { findRespondingMembers } from '../evidence/cluster/responding-members.js';
+import { hasStall, isEvenRound } from '../rules/load/slow-members.js';
+import { showsSlowness } from '../evidence/load/plan-measurement.js';
+import { showsTrouble } from './host/host-checks.js';
+import { measureRefusals } from './refusals/measure-refusals.js';
+import { MetricsReader } from './cluster/metrics-reader.js';
 import { probeCluster } from './probe-cluster.js';
-import { probeLatency, roundIntervalMs } from './probe-latency.js';
+import { probeLatency, roundIntervalMs } from './load/probe-latency.js';
 import { addResults, type Probe, type ProbeSession, probes } from './probe-list.js';
-import type { WritePorts } from './recent-writes.js';
+import type { WritePorts } from './writes/recent-writes.js';
 import { responseTimeoutMs } from './requests.js';
 
 export interface RepeatPorts extends WritePorts {

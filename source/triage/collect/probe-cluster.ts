@@ -1,12 +1,12 @@
-import { mayBeBlocked } from '../etcd/defragmentation.js';
-import { findDownMember } from '../etcd/down-member.js';
-import type { ClusterEvidence } from '../etcd/evidence.js';
-import { listSplitCandidates } from '../etcd/split-brain.js';
-import { collectEvidence } from './evidence.js';
-import { addHostReport, type ReadHost, settleHost } from './host-report.js';
+import { mayBeBlocked } from '../evidence/cluster/defragmentation.js';
+import { findDownMember } from '../evidence/host/down-member.js';
+import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
+import { listSplitCandidates } from '../evidence/split-brain/sides.js';
+import { collectEvidence } from './cluster/read-status.js';
+import { addHostReport, type ReadHost, settleHost } from './host/host-report.js';
 import type { ProbePorts } from './requests.js';
-import { addSplitEvidence } from './split-brain.js';
-import { addStartEvidence } from './start-evidence.js';
+import { addSplitEvidence } from './split-brain/add-split.js';
+import { addStartEvidence } from './start/add-start.js';
 
 export interface ObservePorts extends ProbePorts {
   /** Reads this host's files, which show its member, the quota and the disks. Without it only the cluster is probed. */

@@ -7,7 +7,7 @@ import type {
   ProbeFailureReason,
   ProbeResult,
   QuotaEvidence,
-} from '../etcd/evidence.js';
+} from '../evidence/cluster/evidence.js';
 
 export interface ProbePorts<Client = EtcdClient> {
   readonly client: Client;

@@ -3,7 +3,7 @@
 import { sumOf } from '../../base/collections.js';
 import { byteSize, formatCount, formatNumber, perSecond, unknownText } from '../../base/text/quantities.js';
 import { formatCodes } from '../../etcd/metrics/failure-codes.js';
-import type { ClusterLoad, MemberLoad } from '../etcd/cluster-load.js';
+import type { ClusterLoad, MemberLoad } from '../evidence/load/cluster-load.js';
 
 export const loadDimensions = ['method', 'client'] as const;
 export type LoadDimension = (typeof loadDimensions)[number];

@@ -7,8 +7,8 @@ import { describeValue } from '../../kubernetes/codec/describe.js';
 import { selectFields } from '../../kubernetes/codec/field-selection.js';
 import { type KubeMap, textAt } from '../../kubernetes/codec/tree.js';
 import { readEventTimes } from '../../kubernetes/objects/tables/events.js';
-import type { ClusterEvidence, MemberChange } from '../etcd/evidence.js';
-import { labelOf } from '../etcd/responding-members.js';
+import type { ClusterEvidence, MemberChange } from '../evidence/cluster/evidence.js';
+import { labelOf } from '../evidence/cluster/responding-members.js';
 
 /** Something that happened in the last hour. It holds no message of a program, because messages may quote secrets. */
 export interface Notice {

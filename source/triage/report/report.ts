@@ -9,16 +9,16 @@ import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
-import type { Verdicts } from '../chain/outcome.js';
-import type { ClusterEvidence } from '../etcd/evidence.js';
-import { findMemberOnHost } from '../etcd/host.js';
-import { judgeCluster } from '../etcd/judge.js';
-import type { LogEvidence } from '../etcd/log-evidence.js';
-import { findRespondingMembers } from '../etcd/responding-members.js';
-import { omitKeyNames } from '../etcd/split-brain.js';
-import { omitWrittenKeys } from '../etcd/write-evidence.js';
-import { type Finding, ignoreWarnings } from '../finding.js';
-import { isProblem, sortWorstFirst } from '../severity.js';
+import type { Verdicts } from '../result/outcome.js';
+import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
+import { findMemberOnHost } from '../evidence/host/own-member.js';
+import { judgeCluster } from '../rules/judge-etcd.js';
+import type { LogEvidence } from '../evidence/logs/evidence.js';
+import { findRespondingMembers } from '../evidence/cluster/responding-members.js';
+import { omitKeyNames } from '../evidence/split-brain/sides.js';
+import { omitWrittenKeys } from '../evidence/writes/evidence.js';
+import { type Finding, ignoreWarnings } from '../result/finding.js';
+import { isProblem, sortWorstFirst } from '../result/severity.js';
 import { listSeenChanges, type Notice, readAuditNotices, readEventNotices } from './notices.js';
 
 /**

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { test } from 'node:test';
 import { snapshotCommand } from '../../../source/commands/snapshot/snapshot.js';
 import { formatBackupName, parseBackupName } from '../../../source/etcd/snapshots/backup-name.js';
-import { collectEvidence } from '../../../source/triage/collect/evidence.js';
+import { collectEvidence } from '../../../source/triage/collect/cluster/read-status.js';
 import { connect } from '../../support/etcd/connect.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'node:test';
 import { findMember } from '../../../source/etcd/connect/discovery/discover.js';
-import { findMissedListener } from '../../../source/triage/host-probes/configuration/network/client-listeners.js';
+import { findMissedListener } from '../../../source/triage/collect/configuration/network/client-listeners.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { filesOf } from '../../support/repair/diagnoses.js';

@@ -6,10 +6,10 @@ import type { EtcdClient, WatchMessage } from '../../../source/etcd/client/api.j
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { commandText } from '../../../source/messages/command-text.js';
 import type { TypedCommand } from '../../../source/messages/typed-command.js';
-import { collectEvidence } from '../../../source/triage/collect/evidence.js';
-import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
-import { judgeCluster, triageExitCode } from '../../../source/triage/etcd/judge.js';
-import { formatFacts } from '../../../source/triage/facts.js';
+import { collectEvidence } from '../../../source/triage/collect/cluster/read-status.js';
+import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
+import { judgeCluster, triageExitCode } from '../../../source/triage/rules/judge-etcd.js';
+import { formatFacts } from '../../../source/triage/evidence/facts.js';
 import { bytes, connect, failure, text } from '../../support/etcd/connect.js';
 import { chooseVersions, etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { collectEvidence } from '../../../source/triage/collect/evidence.js';
-import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
-import { judgeCluster } from '../../../source/triage/etcd/judge.js';
+import { collectEvidence } from '../../../source/triage/collect/cluster/read-status.js';
+import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
+import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
 import { createAuthority, loopbackHosts } from '../../support/etcd/certificates.js';
 import { connect } from '../../support/etcd/connect.js';
 import { etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';

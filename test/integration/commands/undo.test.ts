@@ -27,7 +27,7 @@ import { prefixRange } from '../../../source/commands/shared/key-range.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { createPacedReads } from '../../../source/keyspace/paced-reads.js';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
-import { collectEvidence } from '../../../source/triage/collect/evidence.js';
+import { collectEvidence } from '../../../source/triage/collect/cluster/read-status.js';
 import { connect } from '../../support/etcd/connect.js';
 import { chooseVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';

@@ -10,12 +10,12 @@ import { machineHostFiles } from '../../../source/host/host-files.js';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { commandText } from '../../../source/messages/command-text.js';
 import type { TypedCommand } from '../../../source/messages/typed-command.js';
-import { readKubernetesHost } from '../../../source/triage/kubernetes/host/read-host.js';
+import { readKubernetesHost } from '../../../source/triage/collect/kubernetes/host/read-host.js';
 import {
   renewKubelet,
   rewriteKubeconfig,
   rewriteManifest,
-} from '../../../source/triage/kubernetes/kubeadm-commands.js';
+} from '../../../source/triage/rules/steps/kubeadm-commands.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { eventually } from '../../support/eventually.js';
 import { haveKubernetes } from '../../support/kubernetes/api-server.js';

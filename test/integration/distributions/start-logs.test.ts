@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { machineHostFiles } from '../../../source/host/host-files.js';
-import { examineLogs } from '../../../source/triage/host-probes/start/examine-logs.js';
+import { examineLogs } from '../../../source/triage/collect/start/examine-logs.js';
 import { findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { spawnEtcd } from '../../support/etcd/etcd-process.js';
 import { eventually } from '../../support/eventually.js';

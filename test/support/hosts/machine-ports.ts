@@ -5,7 +5,7 @@ import { machineActor, machineFiles, openAuditLog } from '../../../source/action
 import type { MaintenancePorts } from '../../../source/actions/plans/run.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
-import { collectEvidence } from '../../../source/triage/collect/evidence.js';
+import { collectEvidence } from '../../../source/triage/collect/cluster/read-status.js';
 import { emptyFolder } from '../empty-folder.js';
 
 /** The I/O of a run: a real cluster, and an audit log that is removed after the test. */

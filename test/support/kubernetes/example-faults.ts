@@ -1,5 +1,5 @@
-import type { KeyFault, KubeconfigEvidence } from '../../../source/triage/kubernetes/evidence.js';
-import type { KubernetesRule } from '../../../source/triage/kubernetes/judge.js';
+import type { KeyFault, KubeconfigEvidence } from '../../../source/triage/evidence/kubernetes/evidence.js';
+import type { KubernetesRule } from '../../../source/triage/rules/kubernetes/judge.js';
 import { clusterOf, memberId, memberOf, silentMember, withStatus } from '../triage/cluster-evidence.js';
 import { aloneAndDown } from '../triage/start-causes.js';
 import { encryptValue, type TestProvider, testKey } from './encryption.js';

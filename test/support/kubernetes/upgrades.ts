@@ -1,6 +1,6 @@
 /** Clusters of kubeadm before, during and after an upgrade. */
 
-import type { HostUpgrade, KubeadmRun } from '../../../source/triage/kubernetes/upgrade/evidence.js';
+import type { HostUpgrade, KubeadmRun } from '../../../source/triage/evidence/kubernetes/upgrade/evidence.js';
 import type { FakeObject } from './fake-kubernetes.js';
 import { kubeadmConfig } from './installed-objects.js';
 import { lease, minuteMs, node, nowMs, pod, timeBefore } from './objects.js';

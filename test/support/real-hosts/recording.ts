@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { ReadableTypes } from '../../../source/kubernetes/objects/versions/readable-types.js';
-import type { Observations } from '../../../source/triage/observations.js';
+import type { Observations } from '../../../source/triage/evidence/observations.js';
 
 export interface Recording {
   readonly observations: Observations;

@@ -1,5 +1,5 @@
-import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
-import type { BusyKey, RecentWrites } from '../../../source/triage/etcd/write-evidence.js';
+import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
+import type { BusyKey, RecentWrites } from '../../../source/triage/evidence/writes/evidence.js';
 import { clusterOf, membersOf, probedAtMs } from './cluster-evidence.js';
 
 export const largeHotKey: BusyKey = {

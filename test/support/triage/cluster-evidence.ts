@@ -8,10 +8,10 @@ import type {
   MemberEvidence,
   MemberStatus,
   ProbeFailureReason,
-} from '../../../source/triage/etcd/evidence.js';
-import { extendHistory } from '../../../source/triage/etcd/history.js';
+} from '../../../source/triage/evidence/cluster/evidence.js';
+import { extendHistory } from '../../../source/triage/evidence/cluster/history.js';
 /** Evidence of a healthy cluster, with the values of real members, for tests to change. */
-import type { Stall } from '../../../source/triage/etcd/stall-evidence.js';
+import type { Stall } from '../../../source/triage/evidence/load/stalls.js';
 import { type ExamplePage, writeExamplePage } from '../etcd/example-page.js';
 
 export const probedAtMs = Date.UTC(2026, 10, 21, 10, 42, 7);

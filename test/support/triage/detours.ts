@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import type { TestContext } from 'node:test';
-import { collectEvidence } from '../../../source/triage/collect/evidence.js';
+import { collectEvidence } from '../../../source/triage/collect/cluster/read-status.js';
 import { connect } from '../etcd/connect.js';
 import { type EtcdVersion, findEtcd } from '../etcd/etcd-binaries.js';
 import { eventuallySucceeds } from '../eventually.js';

@@ -10,12 +10,12 @@ import type {
   MemberStatus,
   ProbeResult,
   SeenCluster,
-} from '../../../source/triage/etcd/evidence.js';
-import type { EtcdRule } from '../../../source/triage/etcd/judge.js';
-import type { LogEvidence } from '../../../source/triage/etcd/log-evidence.js';
-import type { PathFault } from '../../../source/triage/etcd/path-evidence.js';
-import type { StartCause } from '../../../source/triage/etcd/start/cause.js';
-import type { StoreContents, StoreEvidence } from '../../../source/triage/etcd/store-evidence.js';
+} from '../../../source/triage/evidence/cluster/evidence.js';
+import type { EtcdRule } from '../../../source/triage/rules/judge-etcd.js';
+import type { LogEvidence } from '../../../source/triage/evidence/logs/evidence.js';
+import type { PathFault } from '../../../source/triage/evidence/peers/evidence.js';
+import type { StartCause } from '../../../source/triage/evidence/start/cause.js';
+import type { StoreContents, StoreEvidence } from '../../../source/triage/evidence/backups/stores.js';
 import { foughtOverObject, largeHotKey, withBusyKey } from './busy-keys.js';
 import {
   calmHistory,

@@ -1,4 +1,4 @@
-import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
+import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
 import { clusterOf, probedAtMs, withStatus } from './cluster-evidence.js';
 
 type Figures = Partial<

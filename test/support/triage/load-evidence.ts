@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { readMetricsPage } from '../../../source/etcd/metrics/reading.js';
 import { summarizeReadings } from '../../../source/etcd/metrics/summarize-readings.js';
-import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
-import type { HostLoad, LoadEvidence } from '../../../source/triage/etcd/load-evidence.js';
+import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
+import type { HostLoad, LoadEvidence } from '../../../source/triage/evidence/load/evidence.js';
 import { type ExamplePage, writeExamplePage } from '../etcd/example-page.js';
 import { clusterOf, healthyPage, hostOf, memberOf, probedAtMs, withMetrics } from './cluster-evidence.js';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { collectEvidence } from '../../../source/triage/collect/evidence.js';
-import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
-import { judgeCluster } from '../../../source/triage/etcd/judge.js';
+import { collectEvidence } from '../../../source/triage/collect/cluster/read-status.js';
+import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
+import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
 import { connect } from '../etcd/connect.js';
 import type { EtcdVersion } from '../etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../etcd/start-etcd.js';

@@ -3,9 +3,9 @@
 import { chmod } from 'node:fs/promises';
 import { findRepairAdvice } from '../../../source/actions/repair/advice.js';
 import { machineHostFiles } from '../../../source/host/host-files.js';
-import { type Diagnosis, joinJudgements } from '../../../source/triage/chain/diagnosis.js';
-import { diagnose } from '../../../source/triage/observations.js';
-import { needsRepairAdvice, type RepairAdvice } from '../../../source/triage/repair-advice.js';
+import { type Diagnosis, joinJudgements } from '../../../source/triage/result/diagnosis.js';
+import { diagnose } from '../../../source/triage/evidence/observations.js';
+import { needsRepairAdvice, type RepairAdvice } from '../../../source/triage/result/repair-advice.js';
 import { createHostTree } from '../hosts/host-tree.js';
 import { exampleFaults } from '../kubernetes/example-faults.js';
 import { judgeFake } from '../kubernetes/fake-kubernetes.js';

@@ -1,7 +1,7 @@
 /** Four seconds of requests to three members that have run for 19 days. */
 
-import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
-import type { PeerTraffic, ReadSeries } from '../../../source/triage/etcd/stall-evidence.js';
+import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
+import type { PeerTraffic, ReadSeries } from '../../../source/triage/evidence/load/stalls.js';
 import type { ExamplePage } from '../etcd/example-page.js';
 import { clusterOf, memberId, withMetrics } from './cluster-evidence.js';
 import { metricsOf } from './load-evidence.js';

@@ -6,7 +6,7 @@ import type {
   MemberPeriod,
   RecentEvent,
   RecentPast,
-} from '../../../source/triage/recent/recent-past.js';
+} from '../../../source/triage/result/recent/recent-past.js';
 import { memberId } from './cluster-evidence.js';
 
 export const pastEndMs = Date.UTC(2026, 10, 21, 12);

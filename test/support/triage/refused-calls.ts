@@ -1,5 +1,5 @@
 import { LoadHistory } from '../../../source/etcd/metrics/load-history.js';
-import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
+import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
 import { clusterOf, hostOf, memberOf, observed, withMetrics } from './cluster-evidence.js';
 import { metricsOf } from './load-evidence.js';
 

@@ -1,5 +1,5 @@
-import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
-import type { ClusterSide, Rival, SideWrites } from '../../../source/triage/etcd/split-evidence.js';
+import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
+import type { ClusterSide, Rival, SideWrites } from '../../../source/triage/evidence/split-brain/evidence.js';
 import { clusterId, memberOf, probedAtMs } from './cluster-evidence.js';
 
 function sideOf(id: bigint, revision: number, ...ordinals: readonly number[]): ClusterSide {

@@ -1,8 +1,8 @@
 /** Evidence of a host whose member m1 does not start. */
 
 import { hostCommand } from '../../../source/messages/typed-command.js';
-import type { ClusterEvidence } from '../../../source/triage/etcd/evidence.js';
-import { correctBy, type StartCause } from '../../../source/triage/etcd/start/cause.js';
+import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
+import { correctBy, type StartCause } from '../../../source/triage/evidence/start/cause.js';
 import {
   clusterId,
   clusterOf,

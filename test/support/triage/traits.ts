@@ -1,6 +1,6 @@
-import { etcdRules } from '../../../source/triage/etcd/judge.js';
-import { type Finding, type FindingCode, reportOk, toFinding } from '../../../source/triage/finding.js';
-import { kubernetesRules } from '../../../source/triage/kubernetes/judge.js';
+import { etcdRules } from '../../../source/triage/rules/judge-etcd.js';
+import { type Finding, type FindingCode, reportOk, toFinding } from '../../../source/triage/result/finding.js';
+import { kubernetesRules } from '../../../source/triage/rules/kubernetes/judge.js';
 
 /** Gives a hand-made finding the traits that its code has in its rule. */
 export function addTraits<Made extends Pick<Finding, 'code' | 'traits'>>(finding: Made): Made {

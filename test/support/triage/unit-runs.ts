@@ -1,5 +1,5 @@
 import type { UnitLimit } from '../../../source/host/logs/run-end.js';
-import type { RecordedRun, RecordedUnit } from '../../../source/triage/etcd/run-evidence.js';
+import type { RecordedRun, RecordedUnit } from '../../../source/triage/evidence/logs/runs.js';
 import { clusterOf, hostOf, membersOf, observed, probedAtMs } from './cluster-evidence.js';
 
 export const startingUnit = { subState: 'start', limits: { 'start-timeout': '1min 30s' } };

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hostCommand, onExamined } from '../../../source/messages/typed-command.js';
-import { joinJudgements } from '../../../source/triage/chain/diagnosis.js';
-import { quoteOwnLog } from '../../../source/triage/facts.js';
-import type { Finding, FindingCode } from '../../../source/triage/finding.js';
-import type { RuleId } from '../../../source/triage/rule-id.js';
+import { joinJudgements } from '../../../source/triage/result/diagnosis.js';
+import { quoteOwnLog } from '../../../source/triage/evidence/facts.js';
+import type { Finding, FindingCode } from '../../../source/triage/result/finding.js';
+import type { RuleId } from '../../../source/triage/result/rule-id.js';
 import { countRows, printLines } from '../../support/triage/diagnosis.js';
 
 const findingOf = (code: string, severity: Finding['severity'], change: Partial<Finding> = {}): Finding => ({

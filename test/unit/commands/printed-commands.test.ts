@@ -323,7 +323,7 @@ const clusterless =
 const unconnected: Readonly<Record<string, string>> = {
   'source/commands/choose-command.ts': 'it quotes the command that is running',
   'source/etcd/distributions/procedures/kops.ts': 'the flags of the kops cluster follow',
-  'source/triage/etcd/rules/stores/judge-stores.ts': 'it asks for a run without the connection',
+  'source/triage/rules/backups/stores/judge-stores.ts': 'it asks for a run without the connection',
 };
 
 test('only a command that needs no cluster is printed without the connection', () => {

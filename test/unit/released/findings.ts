@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { etcdRules } from '../../../source/triage/etcd/judge.js';
-import { kubernetesRules } from '../../../source/triage/kubernetes/judge.js';
-import { upgradeRules } from '../../../source/triage/upgrade/judge.js';
+import { etcdRules } from '../../../source/triage/rules/judge-etcd.js';
+import { kubernetesRules } from '../../../source/triage/rules/kubernetes/judge.js';
+import { upgradeRules } from '../../../source/triage/rules/upgrade/judge.js';
 import type { Check } from './release.js';
 
 const rules = [...etcdRules, ...kubernetesRules, ...upgradeRules];

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Gap } from '../../../source/host/probe-budget.js';
-import type { Chain } from '../../../source/triage/chain/chain.js';
-import { listConsequences } from '../../../source/triage/chain/consequences.js';
-import { linkIds } from '../../../source/triage/chain/links.js';
-import { buildEtcdChain, judgeCluster, triageExitCode } from '../../../source/triage/etcd/judge.js';
-import type { Finding } from '../../../source/triage/finding.js';
-import { judgeKubernetes } from '../../../source/triage/kubernetes/judge.js';
-import { diagnose } from '../../../source/triage/observations.js';
-import { isProblem, worstSeverity } from '../../../source/triage/severity.js';
+import type { Chain } from '../../../source/triage/result/chain.js';
+import { listConsequences } from '../../../source/triage/result/consequences.js';
+import { linkIds } from '../../../source/triage/result/links.js';
+import { buildEtcdChain, judgeCluster, triageExitCode } from '../../../source/triage/rules/judge-etcd.js';
+import type { Finding } from '../../../source/triage/result/finding.js';
+import { judgeKubernetes } from '../../../source/triage/rules/kubernetes/judge.js';
+import { diagnose } from '../../../source/triage/evidence/observations.js';
+import { isProblem, worstSeverity } from '../../../source/triage/result/severity.js';
 import {
   apiServerLog,
   exampleFaults,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { isProblem } from '../../../source/triage/severity.js';
+import { isProblem } from '../../../source/triage/result/severity.js';
 import {
   apiServerLog,
   exampleFaults,

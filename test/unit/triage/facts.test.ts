@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
-import { listNewFacts } from '../../../source/triage/abridge.js';
+import { listNewFacts } from '../../../source/triage/result/abridge.js';
 import {
   chainFacts,
   citeFile,
@@ -9,8 +9,8 @@ import {
   formatFacts,
   nameOwnLog,
   quoteOwnLog,
-} from '../../../source/triage/facts.js';
-import { reportUnknown, toFinding } from '../../../source/triage/finding.js';
+} from '../../../source/triage/evidence/facts.js';
+import { reportUnknown, toFinding } from '../../../source/triage/result/finding.js';
 import { findingJson } from '../../../source/triage/report/finding-json.js';
 
 const report = (facts: Facts) => toFinding({ id: 'alarms' }, reportUnknown('alarms', facts));

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { collectEvidenceRepeatedly } from '../../../source/triage/collect/collect-repeatedly.js';
-import { judgeCluster } from '../../../source/triage/etcd/judge.js';
+import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
 import { demoCluster } from '../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../support/inspector/fake-client.js';
 import { nowMs } from '../../support/kubernetes/objects.js';

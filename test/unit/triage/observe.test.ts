@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { collectGaps } from '../../../source/host/probe-budget.js';
-import { addHostReport } from '../../../source/triage/collect/host-report.js';
+import { addHostReport } from '../../../source/triage/collect/host/host-report.js';
 import { observe } from '../../../source/triage/collect/observe.js';
-import { buildEtcdChain, judgeCluster } from '../../../source/triage/etcd/judge.js';
+import { buildEtcdChain, judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
 import { clusterOf, membersOf } from '../../support/triage/cluster-evidence.js';
 
 const gap = { probe: 'reading the journal', hides: 'host' } as const;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decideOutcome } from '../../../source/triage/chain/outcome.js';
+import { decideOutcome } from '../../../source/triage/result/outcome.js';
 import { buildProbeFailure } from '../../../source/triage/collect/requests.js';
-import { omitObjects } from '../../../source/triage/kubernetes/observe.js';
-import { diagnose, findKubernetes, type Observations } from '../../../source/triage/observations.js';
+import { omitObjects } from '../../../source/triage/collect/kubernetes/observe.js';
+import { diagnose, findKubernetes, type Observations } from '../../../source/triage/evidence/observations.js';
 import { machineRules } from '../../support/real-hosts/outages.js';
 import { readRecordings } from '../../support/real-hosts/recording.js';
 

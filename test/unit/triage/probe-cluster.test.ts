@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { EtcdError } from '../../../source/etcd/client/errors.js';
-import type { HostReport } from '../../../source/triage/collect/host-report.js';
+import type { HostReport } from '../../../source/triage/collect/host/host-report.js';
 import { probeCluster } from '../../../source/triage/collect/probe-cluster.js';
-import { findDownMember } from '../../../source/triage/etcd/down-member.js';
+import { findDownMember } from '../../../source/triage/evidence/host/down-member.js';
 import { demoCluster } from '../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../support/inspector/fake-client.js';
 import { test } from '../../support/untimed-test.js';

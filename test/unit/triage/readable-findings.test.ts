@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { commandText } from '../../../source/messages/command-text.js';
-import { formatFacts } from '../../../source/triage/facts.js';
-import type { Finding } from '../../../source/triage/finding.js';
-import { listDetailLines } from '../../../source/triage/finding-details.js';
-import type { RepairAdvice } from '../../../source/triage/repair-advice.js';
-import { isProblem } from '../../../source/triage/severity.js';
+import { formatFacts } from '../../../source/triage/evidence/facts.js';
+import type { Finding } from '../../../source/triage/result/finding.js';
+import { listDetailLines } from '../../../source/triage/result/finding-details.js';
+import type { RepairAdvice } from '../../../source/triage/result/repair-advice.js';
+import { isProblem } from '../../../source/triage/result/severity.js';
 import { countRows, printLines } from '../../support/triage/diagnosis.js';
 import { listExamples } from '../../support/triage/printed-examples.js';
 import { test } from '../../support/untimed-test.js';

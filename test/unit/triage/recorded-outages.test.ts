@@ -30,24 +30,24 @@ import {
   type AppState,
   initialApp,
   reduceApp,
-} from '../../../source/inspector/state/app.js';
+} from '../../../source/inspector/app/reduce.js';
 import { step } from '../../../source/inspector/state/step.js';
 import { findSelected } from '../../../source/inspector/triage/reduce.js';
 import { triagePane } from '../../../source/inspector/triage/view/pane.js';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { commandText } from '../../../source/messages/command-text.js';
 import { renderPlain } from '../../../source/messages/render.js';
-import { formatChain } from '../../../source/triage/chain/format-chain.js';
-import { isKubernetesLink, type LinkId } from '../../../source/triage/chain/links.js';
-import { createExplainer } from '../../../source/triage/changes/diagnose.js';
-import { explainDiagnosis } from '../../../source/triage/changes/explain.js';
-import { etcdJudge } from '../../../source/triage/etcd/judge.js';
-import { formatFacts } from '../../../source/triage/facts.js';
-import type { KubernetesEvidence } from '../../../source/triage/kubernetes/evidence.js';
-import { diagnose, type Examined, findKubernetes } from '../../../source/triage/observations.js';
-import { listRepairItems } from '../../../source/triage/repair-advice.js';
+import { formatChain } from '../../../source/triage/result/format-chain.js';
+import { isKubernetesLink, type LinkId } from '../../../source/triage/result/links.js';
+import { createExplainer } from '../../../source/triage/explain-changes.js';
+import { explainDiagnosis } from '../../../source/triage/rules/changes/explain.js';
+import { etcdJudge } from '../../../source/triage/rules/judge-etcd.js';
+import { formatFacts } from '../../../source/triage/evidence/facts.js';
+import type { KubernetesEvidence } from '../../../source/triage/evidence/kubernetes/evidence.js';
+import { diagnose, type Examined, findKubernetes } from '../../../source/triage/evidence/observations.js';
+import { listRepairItems } from '../../../source/triage/result/repair-advice.js';
 import { adviceJson, findingJson } from '../../../source/triage/report/finding-json.js';
-import { isProblem, worstSeverity } from '../../../source/triage/severity.js';
+import { isProblem, worstSeverity } from '../../../source/triage/result/severity.js';
 import { createHostTree } from '../../support/hosts/host-tree.js';
 import { assertPlanFits } from '../../support/inspector/plan-dialog.js';
 import { printGuide } from '../../support/printed-plans.js';

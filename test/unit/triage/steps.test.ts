@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { renderPlain } from '../../../source/messages/render.js';
 import { hostCommand } from '../../../source/messages/typed-command.js';
-import { judgeCluster } from '../../../source/triage/etcd/judge.js';
+import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
 import {
   addNote,
   buildStep,
@@ -15,8 +15,8 @@ import {
   reportOk,
   type Steps,
   toFinding,
-} from '../../../source/triage/finding.js';
-import { listAdviceItems, listDetailLines } from '../../../source/triage/finding-details.js';
+} from '../../../source/triage/result/finding.js';
+import { listAdviceItems, listDetailLines } from '../../../source/triage/result/finding-details.js';
 import { exampleFaults } from '../../support/kubernetes/example-faults.js';
 import { judgeFake } from '../../support/kubernetes/fake-kubernetes.js';
 import { nowMs } from '../../support/kubernetes/objects.js';

@@ -3,7 +3,7 @@ import { findProbeKey } from '../../../etcd/client/probe-key.js';
 import type { CommandFlags } from '../../../messages/command-flags.js';
 import { renderText } from '../../../messages/render.js';
 import { captureResult } from '../../../triage/collect/requests.js';
-import type { ClusterEvidence, MemberEvidence } from '../../../triage/etcd/evidence.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { failedChecks, type PlanCheck } from '../plan.js';
 import type { CheckPorts } from './derive-checks.js';
 import type { KeysEffect } from './effect.js';

@@ -1,7 +1,7 @@
 import { placeSettings } from '../../../messages/render.js';
-import { addHostReport } from '../../../triage/collect/host-report.js';
-import { MetricsReader } from '../../../triage/collect/metrics-reader.js';
-import { findHostEtcd } from '../../../triage/etcd/host.js';
+import { addHostReport } from '../../../triage/collect/host/host-report.js';
+import { MetricsReader } from '../../../triage/collect/cluster/metrics-reader.js';
+import { findHostEtcd } from '../../../triage/evidence/host/own-member.js';
 import { canRun, failedChecks, type PlanCheck, type PlanDraft } from '../plan.js';
 import { listEffects, type StepEffect } from '../step-kinds.js';
 import { addNeededMetrics, type CheckPorts, deriveChecks, deriveHostChecks } from './derive-checks.js';

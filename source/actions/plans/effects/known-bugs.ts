@@ -2,8 +2,8 @@
 
 import { parseVersion, type Version } from '../../../../node-core/shared/etcd-version.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
-import { memberLabel } from '../../../triage/etcd/responding-members.js';
+import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import { memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
 import type { PlanCheck, PlanMember } from '../plan.js';
 import { failCheck } from '../plan-checks.js';
 

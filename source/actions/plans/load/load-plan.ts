@@ -1,7 +1,7 @@
 import { byteSize, duration, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
-import { describeMissingMembers, findVoters } from '../../../triage/etcd/responding-members.js';
+import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import { describeMissingMembers, findVoters } from '../../../triage/evidence/cluster/responding-members.js';
 import { listPlanMembers } from '../compact-plan.js';
 import { confirmationFor } from '../confirmation.js';
 import { type LoadStep, type PlanResult, refusePlan } from '../plan.js';

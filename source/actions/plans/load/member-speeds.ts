@@ -2,14 +2,14 @@
 
 import { estimateQuantile, type Histogram, subtractHistogram } from '../../../etcd/metrics/histogram.js';
 import type { MetricsReading } from '../../../etcd/metrics/reading.js';
-import type { ClusterEvidence, MemberEvidence } from '../../../triage/etcd/evidence.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import {
   findLeader,
   findRespondingMembers,
   findVoters,
   memberLabel,
   quorumSize,
-} from '../../../triage/etcd/responding-members.js';
+} from '../../../triage/evidence/cluster/responding-members.js';
 import type { MemberSpeed, WritePath } from './find-limit.js';
 
 /** Reads from the metrics of two probes how fast the members were between them. */

@@ -10,21 +10,21 @@ import {
   findDownMember,
   listRejoinFlags,
   needsClusterData,
-} from '../../../triage/etcd/down-member.js';
-import type { ClusterEvidence, MemberEvidence } from '../../../triage/etcd/evidence.js';
-import { findMemberOnHost, findServingOnHost, sharesUrl } from '../../../triage/etcd/host.js';
-import { describeWrongClusterRisk, hasNoWrites } from '../../../triage/etcd/own-data.js';
-import { findRespondingMembers, namesOf } from '../../../triage/etcd/responding-members.js';
-import { hasQuorum } from '../../../triage/etcd/rules/quorum.js';
+} from '../../../triage/evidence/host/down-member.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import { findMemberOnHost, findServingOnHost, sharesUrl } from '../../../triage/evidence/host/own-member.js';
+import { describeWrongClusterRisk, hasNoWrites } from '../../../triage/evidence/data-directories/own-data.js';
+import { findRespondingMembers, namesOf } from '../../../triage/evidence/cluster/responding-members.js';
+import { hasQuorum } from '../../../triage/rules/cluster/quorum.js';
 import {
   describeRunning,
   describeSide,
   findRivalOfData,
   listNames,
   nameSide,
-} from '../../../triage/etcd/split-brain.js';
-import type { ClusterSide } from '../../../triage/etcd/split-evidence.js';
-import { describeJoinObstacle, listWorkingVoters } from '../../../triage/etcd/start/join-obstacle.js';
+} from '../../../triage/evidence/split-brain/sides.js';
+import type { ClusterSide } from '../../../triage/evidence/split-brain/evidence.js';
+import { describeJoinObstacle, listWorkingVoters } from '../../../triage/evidence/start/join-obstacle.js';
 import { type FindRemedy, type Refusal, type Remedy, type RemedyContext, refuse } from '../remedy.js';
 import {
   buildJoinCommand,

@@ -15,20 +15,20 @@ import {
   isListComplete,
   listBrokenVoterPaths,
   listWalMoveCommands,
-} from '../../../triage/etcd/down-member.js';
-import type { ClusterEvidence, MemberEvidence } from '../../../triage/etcd/evidence.js';
-import { findMemberOnHost, findServingOnHost, sharesUrl } from '../../../triage/etcd/host.js';
-import { isRunning, memberLabel } from '../../../triage/etcd/responding-members.js';
-import { removalCommand } from '../../../triage/etcd/rules/advised-commands.js';
-import { hasCompetingCluster } from '../../../triage/etcd/rules/down-member.js';
-import { awaitsFirstStart, describeConditionalStart } from '../../../triage/etcd/rules/first-start.js';
-import { findLoginRefusal, hasQuorum, isQuorumLost } from '../../../triage/etcd/rules/quorum.js';
+} from '../../../triage/evidence/host/down-member.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import { findMemberOnHost, findServingOnHost, sharesUrl } from '../../../triage/evidence/host/own-member.js';
+import { isRunning, memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
+import { removalCommand } from '../../../triage/rules/steps/advised-commands.js';
+import { hasCompetingCluster } from '../../../triage/rules/start/down-member.js';
+import { awaitsFirstStart, describeConditionalStart } from '../../../triage/rules/start/first-start.js';
+import { findLoginRefusal, hasQuorum, isQuorumLost } from '../../../triage/rules/cluster/quorum.js';
 import {
   describeFirstStart,
   listRequiredUnstartedVoters,
-} from '../../../triage/etcd/rules/silent-members.js';
-import { needsReplacementData } from '../../../triage/etcd/start/cause.js';
-import { describeDataElsewhere } from '../../../triage/etcd/start-doubt.js';
+} from '../../../triage/rules/cluster/silent-members.js';
+import { needsReplacementData } from '../../../triage/evidence/start/cause.js';
+import { describeDataElsewhere } from '../../../triage/evidence/start/start-doubt.js';
 import { readJournal } from '../journal.js';
 import {
   type FindRemedy,

@@ -13,7 +13,7 @@ import type { EtcdClient } from '../../../etcd/client/api.js';
 import { openHost } from '../../../host/host-files.js';
 import { renderForCaller } from '../../../messages/caller.js';
 import { onThisHost } from '../../../messages/typed-command.js';
-import { hasRivalQuorum } from '../../../triage/etcd/rival-quorum.js';
+import { hasRivalQuorum } from '../../../triage/evidence/split-brain/rival-quorum.js';
 import type { Invocation } from '../../shared/command.js';
 import { ProgressLine } from '../../shared/progress.js';
 import type { RepairSession } from './session.js';

@@ -28,7 +28,7 @@ import { explainError } from '../../../base/errors/explain-error.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import { renderForCaller } from '../../../messages/caller.js';
-import { sharesUrl } from '../../../triage/etcd/host.js';
+import { sharesUrl } from '../../../triage/evidence/host/own-member.js';
 import { withClient } from '../../shared/connection.js';
 import { ProgressLine } from '../../shared/progress.js';
 import type { RepairSession } from './session.js';

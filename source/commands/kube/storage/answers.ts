@@ -17,10 +17,10 @@ import { renderForCaller } from '../../../messages/caller.js';
 import { commandText } from '../../../messages/command-text.js';
 import { describeKubectlTarget } from '../../../messages/kubectl.js';
 import { onExamined } from '../../../messages/typed-command.js';
-import { formatNames } from '../../../triage/kubernetes/finding.js';
-import { describeObstacles, formatKey } from '../../../triage/kubernetes/rules/storage/encryption.js';
-import { formatKeys, formatResource, listLiveKinds } from '../../../triage/kubernetes/rules/storage/kinds.js';
-import { saveBefore } from '../../../triage/kubernetes/rules/storage/versions.js';
+import { formatNames } from '../../../triage/rules/kubernetes/finding.js';
+import { describeObstacles, formatKey } from '../../../triage/rules/kubernetes/storage/encryption.js';
+import { formatKeys, formatResource, listLiveKinds } from '../../../triage/rules/kubernetes/storage/kinds.js';
+import { saveBefore } from '../../../triage/rules/kubernetes/storage/versions.js';
 import { countPlain, isMeantEncrypted, type StorageReport } from './report.js';
 
 /** Paragraphs, and commands that must not be wrapped. */

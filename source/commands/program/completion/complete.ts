@@ -1,5 +1,5 @@
 import { resources } from '../../../kubernetes/codec/resources.js';
-import { targetVersions } from '../../../triage/upgrade/evidence.js';
+import { targetVersions } from '../../../triage/evidence/upgrade/evidence.js';
 import type { Command, FlagSpec } from '../../shared/command.js';
 import { nextOperands } from './operands.js';
 

@@ -25,7 +25,7 @@ import type { Timeline, TimelineMark } from '../../../keyspace/history/timeline/
 import type { CommandFlags } from '../../../messages/command-flags.js';
 import { commandText } from '../../../messages/command-text.js';
 import { onExamined } from '../../../messages/typed-command.js';
-import type { Finding } from '../../../triage/finding.js';
+import type { Finding } from '../../../triage/result/finding.js';
 import { findingText } from '../../shared/output/findings.js';
 import { indent } from '../../shared/output/indent.js';
 import { rightAligned, type Table } from '../../shared/output/table.js';

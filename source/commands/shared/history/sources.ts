@@ -21,7 +21,7 @@ import { expandPlace } from '../../../host/expand-place.js';
 import { type HostFiles, openHost } from '../../../host/host-files.js';
 import { findLogWithoutBase } from '../../../local/salvage/groups.js';
 import { observe } from '../../../triage/collect/observe.js';
-import { findValue } from '../../../triage/etcd/probe-result.js';
+import { findValue } from '../../../triage/evidence/probe-result.js';
 import type { FlagValues } from '../command.js';
 import { backupsFlag } from '../salvage-flags.js';
 import { parseTextFlag } from '../text-flag.js';

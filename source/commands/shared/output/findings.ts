@@ -1,13 +1,13 @@
 import type { Json } from '../../../base/text/json-output.js';
 import { duration, formatCount } from '../../../base/text/quantities.js';
 import type { CommandFlags } from '../../../messages/command-flags.js';
-import { formatFacts } from '../../../triage/facts.js';
-import { type Finding, findShownCode, findSign, isNamed, nextText } from '../../../triage/finding.js';
-import { listDetailLines } from '../../../triage/finding-details.js';
-import { isPassed } from '../../../triage/passed-checks.js';
+import { formatFacts } from '../../../triage/evidence/facts.js';
+import { type Finding, findShownCode, findSign, isNamed, nextText } from '../../../triage/result/finding.js';
+import { listDetailLines } from '../../../triage/result/finding-details.js';
+import { isPassed } from '../../../triage/result/passed-checks.js';
 import { findingJson } from '../../../triage/report/finding-json.js';
-import type { Severity } from '../../../triage/severity.js';
-import { countFindings } from '../../../triage/severity.js';
+import type { Severity } from '../../../triage/result/severity.js';
+import { countFindings } from '../../../triage/result/severity.js';
 import { indent } from './indent.js';
 import type { Result } from './printer.js';
 

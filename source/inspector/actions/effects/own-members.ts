@@ -16,7 +16,7 @@ import { chooseMemberName } from '../../../local/cluster/grow.js';
 import { localUrl } from '../../../local/cluster/member-process.js';
 import type { Order, OwnMembers } from '../../../local/cluster/own-members.js';
 import { findFreePorts } from '../../../local/free-port.js';
-import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
+import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 
 export async function chooseOwnMember({ members }: ClusterEvidence): Promise<NewMember> {
   return { name: chooseMemberName(members), peerUrls: (await findFreePorts(1)).map(localUrl) };

@@ -7,7 +7,7 @@ import type { RepairOutcome, RepairScreen } from '../../../actions/repair/screen
 import { explainError } from '../../../base/errors/explain-error.js';
 import { HangupError } from '../../../base/errors/hangup.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { findOwnChoiceFlag } from '../../../triage/repair-advice.js';
+import { findOwnChoiceFlag } from '../../../triage/result/repair-advice.js';
 import type { Services } from '../../effects/services.js';
 import type { ActionsEvent, RepairEffect } from '../state.js';
 

@@ -3,8 +3,8 @@ import { forecastSalvage } from '../../../actions/repair/salvage-forecast.js';
 import type { RepairOutcome } from '../../../actions/repair/screen.js';
 import { listBases, listWays, offersSalvage } from '../../../actions/repair/ways.js';
 import type { Task } from '../../../etcd/snapshots/restore-snapshot.js';
-import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
-import { findOwnChoiceFlag } from '../../../triage/repair-advice.js';
+import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import { findOwnChoiceFlag } from '../../../triage/result/repair-advice.js';
 import type { Services } from '../../effects/services.js';
 import type { WaysDialog } from '../dialog.js';
 

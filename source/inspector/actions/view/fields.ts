@@ -2,7 +2,7 @@ import { loadNames, loadSizes } from '../../../actions/plans/load/load-size.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
-import { findRespondingMembers } from '../../../triage/etcd/responding-members.js';
+import { findRespondingMembers } from '../../../triage/evidence/cluster/responding-members.js';
 import type { DialogModel } from '../../components/pane-model.js';
 import { labelledRows, paragraph } from '../../components/plan-rows.js';
 import { noSnapshot, suggestRevisionsToKeep } from '../choose.js';

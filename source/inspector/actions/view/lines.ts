@@ -7,7 +7,7 @@ import { cutRow, rowWidth, span, spreadRow } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
 import { wrapCommand } from '../../../base/text/wrap-command.js';
-import { describeMissingMembers, listStatuses } from '../../../triage/etcd/responding-members.js';
+import { describeMissingMembers, listStatuses } from '../../../triage/evidence/cluster/responding-members.js';
 import { describeSize } from '../../components/database-size.js';
 import type { PaneLine } from '../../components/pane-model.js';
 import { labelledMessages, labelledRows, paragraph } from '../../components/plan-rows.js';

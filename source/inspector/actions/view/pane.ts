@@ -4,7 +4,7 @@ import { message, type Text } from '../../../messages/message.js';
 import { renderText } from '../../../messages/render.js';
 import { onExamined, withoutCluster } from '../../../messages/typed-command.js';
 import { wrapText } from '../../../messages/wrap-text.js';
-import type { SqlStoreEvidence } from '../../../triage/etcd/evidence.js';
+import type { SqlStoreEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import type { PaneContent, PaneModel, PaneSize } from '../../components/pane-model.js';
 import { createTypingHandler, type TypingHandler } from '../../components/text-field.js';
 import type { Binding, ShortcutRefusal } from '../../keymap/binding.js';

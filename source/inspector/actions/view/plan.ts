@@ -13,7 +13,7 @@ import { wrapCommand } from '../../../base/text/wrap-command.js';
 import type { CommandFlags } from '../../../messages/command-flags.js';
 import { commandText } from '../../../messages/command-text.js';
 import { message, type Text } from '../../../messages/message.js';
-import { doubtSign } from '../../../triage/repair-advice.js';
+import { doubtSign } from '../../../triage/result/repair-advice.js';
 import { diffRows, findDiffTone, messageRows, paragraph } from '../../components/plan-rows.js';
 import { deletesOneRow, type KeysRequest } from '../keys-form.js';
 import { findUndoable } from '../session-log.js';

@@ -11,7 +11,7 @@ import { wrapCommand } from '../../../base/text/wrap-command.js';
 import type { CommandFlags } from '../../../messages/command-flags.js';
 import { commandText } from '../../../messages/command-text.js';
 import { editProse, message } from '../../../messages/message.js';
-import { startSentence } from '../../../triage/finding.js';
+import { startSentence } from '../../../triage/result/finding.js';
 import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { labelledRows, messageRows, paragraph, stepSign } from '../../components/plan-rows.js';
 import type { ActionsDialog, RunningDialog, StepProgress } from '../dialog.js';

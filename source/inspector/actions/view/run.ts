@@ -11,7 +11,7 @@ import { byteSize, duration } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { startSentence } from '../../../triage/finding.js';
+import { startSentence } from '../../../triage/result/finding.js';
 import type { DialogModel } from '../../components/pane-model.js';
 import {
   labelledMessages,

@@ -3,9 +3,9 @@ import { fit, fitRight } from '../../../base/text/cells.js';
 import { byteSize } from '../../../base/text/quantities.js';
 import type { Row, Tone } from '../../../base/text/row.js';
 import { rowWidth, span } from '../../../base/text/rows.js';
-import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
-import { findRespondingMembers, memberLabel } from '../../../triage/etcd/responding-members.js';
-import { measureQuotaUse } from '../../../triage/etcd/rules/storage.js';
+import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import { findRespondingMembers, memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
+import { measureQuotaUse } from '../../../triage/rules/cluster/storage.js';
 import { columnWidth } from '../../components/table.js';
 import type { CurrentKeys } from '../../state/current-keys.js';
 

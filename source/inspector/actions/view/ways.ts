@@ -5,7 +5,7 @@ import { formatAge } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span, spreadRow } from '../../../base/text/rows.js';
 import type { CommandFlags } from '../../../messages/command-flags.js';
-import { startSentence } from '../../../triage/finding.js';
+import { startSentence } from '../../../triage/result/finding.js';
 import type { DialogModel, PaneSize } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';
 import { listBindings } from '../../keymap/list-bindings.js';

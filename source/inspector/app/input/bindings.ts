@@ -1,5 +1,5 @@
 import type { Binding } from '../../keymap/binding.js';
-import { type AppEvent, type AppState, domainEvent } from '../../state/app.js';
+import { type AppEvent, type AppState, domainEvent } from '../reduce.js';
 import { type PaneId, paneIds } from '../../state/intent.js';
 import { placeOf } from '../../ui/places.js';
 import { hasRoomForPreview } from '../../ui/preview.js';

@@ -9,10 +9,10 @@ import {
   type ValueNature,
 } from '../../../keyspace/values/document.js';
 import { commandText } from '../../../messages/command-text.js';
-import type { Finding } from '../../../triage/finding.js';
+import type { Finding } from '../../../triage/result/finding.js';
 import type { ShortcutRefusal } from '../../keymap/binding.js';
 import { advise, formatRefusal, isRefusal } from '../../keymap/refusal.js';
-import type { AppEvent, AppState } from '../../state/app.js';
+import type { AppEvent, AppState } from '../reduce.js';
 import { listShownCommands } from '../../triage/advice.js';
 import type { TriageState } from '../../triage/reduce.js';
 import { clipboardBytesMax, escapeForClipboard, explainCopyLimit } from '../../ui/clipboard.js';

@@ -2,7 +2,7 @@
 
 import type { Binding } from '../../keymap/binding.js';
 import { cursorRefusals } from '../../keymap/subject.js';
-import type { AppState } from '../../state/app.js';
+import type { AppState } from '../reduce.js';
 import type { PaneId } from '../../state/intent.js';
 import { panes } from '../layout/panes.js';
 import { selectionOf } from './subjects/action.js';

@@ -13,7 +13,7 @@ import {
   domainEvent,
   fieldEvents,
   reduceApp,
-} from '../../state/app.js';
+} from '../reduce.js';
 import type { PaneId } from '../../state/intent.js';
 import { findDialogHost, isUnread } from '../layout/dialogs.js';
 import { isTooSmall } from '../layout/layout.js';

@@ -1,5 +1,5 @@
 import type { MaintenancePlan } from '../../../actions/plans/plan.js';
-import type { AppState } from '../../state/app.js';
+import type { AppState } from '../reduce.js';
 import { findDialogHost } from '../layout/dialogs.js';
 
 /** Returns the plan that waits for its confirmation, unless another dialog or its details cover it. */

@@ -1,4 +1,4 @@
-import type { AppEvent } from '../../state/app.js';
+import type { AppEvent } from '../reduce.js';
 
 export const closingKeys = ['?', '!', 'd', 'escape', 'q', 'return'];
 

@@ -1,4 +1,4 @@
-import type { AppEvent, AppState } from '../../state/app.js';
+import type { AppEvent, AppState } from '../reduce.js';
 
 /**
  * A view that opens once its read ends. The footer shows it, and any input but a cursor movement cancels it, so

@@ -16,7 +16,7 @@ import { findListStep, pagerKeys } from '../../keymap/list-bindings.js';
 import { certificateRows, listCertificates } from '../../members/view/certificates.js';
 import { partRows } from '../../objects/view/description.js';
 import { describeLogsPage, logsPageRows } from '../../objects/view/logs.js';
-import { type AppEvent, type AppState, fieldEvents } from '../../state/app.js';
+import { type AppEvent, type AppState, fieldEvents } from '../reduce.js';
 import type { KeyHelp, OpenHelp } from '../../ui/help.js';
 import { isFullScreenPage, type Reader } from '../../ui/reduce.js';
 import { numberedBindings } from './bindings.js';

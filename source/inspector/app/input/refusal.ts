@@ -1,6 +1,6 @@
 import { chooseBinding, type ShortcutRefusal } from '../../keymap/binding.js';
 import { formatRefusal } from '../../keymap/refusal.js';
-import type { AppState } from '../../state/app.js';
+import type { AppState } from '../reduce.js';
 import type { AppBinding } from './bindings.js';
 
 /**

@@ -12,7 +12,7 @@ import {
   type DomainEvents,
   type DomainStates,
   domainEvent,
-} from '../../state/app.js';
+} from '../reduce.js';
 import type { PaneId } from '../../state/intent.js';
 import { isFullScreenPage } from '../../ui/reduce.js';
 import { findDialogHost, isUnread } from '../layout/dialogs.js';

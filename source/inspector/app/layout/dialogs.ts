@@ -1,7 +1,7 @@
 import { cacheLast } from '../../../base/cache-last.js';
 import { rowText } from '../../../base/text/rows.js';
 import { dialogRoom, dialogTopMax } from '../../components/dialog.js';
-import type { AppState } from '../../state/app.js';
+import type { AppState } from '../reduce.js';
 import { paneIds } from '../../state/intent.js';
 import { type DialogHostId, dialogOf } from './panes.js';
 

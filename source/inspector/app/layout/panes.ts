@@ -18,7 +18,7 @@ import { keysPane } from '../../keys/view/pane.js';
 import { membersPane } from '../../members/view/pane.js';
 import { objectsPane } from '../../objects/view/pane.js';
 import { overviewPane } from '../../overview/view/pane.js';
-import type { AppState, DomainEvents, DomainStates } from '../../state/app.js';
+import type { AppState, DomainEvents, DomainStates } from '../reduce.js';
 import type { PaneId } from '../../state/intent.js';
 import { findTimeTypingHandler } from '../../time/view/bindings.js';
 import { timeDialog } from '../../time/view/dialog.js';

@@ -1,7 +1,7 @@
 import { span } from '../../../base/text/rows.js';
 import type { PaneContent } from '../../components/pane-model.js';
 import { formatStale, markStaleContent } from '../../components/stale.js';
-import type { AppState } from '../../state/app.js';
+import type { AppState } from '../reduce.js';
 import type { PaneId } from '../../state/intent.js';
 import { findAge } from '../../state/staleness.js';
 

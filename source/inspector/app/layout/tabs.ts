@@ -1,9 +1,9 @@
 /** The tab of each pane, with a count of what needs attention there. */
 
-import { memberSeverity } from '../../../triage/etcd/member-severity.js';
-import { isProblem, type Severity } from '../../../triage/severity.js';
+import { memberSeverity } from '../../../triage/result/member-severity.js';
+import { isProblem, type Severity } from '../../../triage/result/severity.js';
 import type { Tab, TabCount } from '../../components/tabs.js';
-import type { AppState } from '../../state/app.js';
+import type { AppState } from '../reduce.js';
 import { type PaneId, paneIds } from '../../state/intent.js';
 import { listOwnFindings } from '../../triage/diagnosis.js';
 import { hasKubernetes } from '../registry-root.js';

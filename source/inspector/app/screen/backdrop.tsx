@@ -1,7 +1,7 @@
 import { type ReactNode, use, useMemo } from 'react';
 import { SkinContext } from '../../components/skin-context.js';
 import { useAppState } from '../../components/use-app-state.js';
-import type { AppState } from '../../state/app.js';
+import type { AppState } from '../reduce.js';
 import type { Skin } from '../../theme/skin.js';
 
 const isCovered = ({ ui }: AppState): boolean =>

@@ -5,7 +5,7 @@ import { Palette } from '../../components/palette.js';
 import { Reader } from '../../components/reader.js';
 import type { ScreenRoom } from '../../components/screen-room.js';
 import { useAppState } from '../../components/use-app-state.js';
-import type { AppState } from '../../state/app.js';
+import type { AppState } from '../reduce.js';
 import { paletteContent } from '../input/palette/palette.js';
 import { listQuitHints, quitDialog } from '../input/quit-question.js';
 import { readerPage } from '../input/reader.js';

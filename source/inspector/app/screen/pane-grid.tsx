@@ -7,7 +7,7 @@ import { useAppState } from '../../components/use-app-state.js';
 import { findPreviewedPath } from '../../keys/preview.js';
 import { previewName, viewPreview } from '../../keys/view/preview.js';
 import { Dashboard } from '../../overview/view/dashboard.js';
-import type { AppState } from '../../state/app.js';
+import type { AppState } from '../reduce.js';
 import type { PaneId } from '../../state/intent.js';
 import { WatchPane } from '../../watch/view/watch-pane.js';
 import { paneHints } from '../input/shortcuts.js';

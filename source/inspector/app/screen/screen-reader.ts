@@ -6,7 +6,7 @@ import { rowText } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { hideValues } from '../../../base/text/value-spans.js';
 import { hintsOf } from '../../keymap/labels.js';
-import type { AppState } from '../../state/app.js';
+import type { AppState } from '../reduce.js';
 import type { Reader } from '../../ui/reduce.js';
 import { findHelpSections } from '../input/help/search.js';
 import { spokenPalette } from '../input/palette/palette.js';

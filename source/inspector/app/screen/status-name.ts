@@ -1,6 +1,6 @@
 import { confirmationFor, findHostMemberName } from '../../../actions/plans/confirmation.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { AppState } from '../../state/app.js';
+import type { AppState } from '../reduce.js';
 
 /**
  * Names the cluster and this host's member: `prod (m1)`. A loopback address is the same on every master, so it is

@@ -17,12 +17,12 @@ import {
   hasUnhealthyObjects,
   summarizeKubernetes,
   summarizeUnproven,
-} from '../../../triage/subject-verdict.js';
+} from '../../../triage/result/subject-verdict.js';
 import type { BarEnds } from '../../components/bar.js';
 import { selectKubernetes } from '../../components/select-kubernetes.js';
 import { dimRow, formatStale, markStaleRow } from '../../components/stale.js';
 import { summarizeMembers } from '../../members/reduce.js';
-import type { AppState } from '../../state/app.js';
+import type { AppState } from '../reduce.js';
 import type { ShownFile } from '../../state/session.js';
 import { findAge } from '../../state/staleness.js';
 import type { ClusterSummary, Health } from '../../state/summary.js';

@@ -2,8 +2,8 @@ import { cellWidth, cutEnd, cutMiddle } from '../../../base/text/cells.js';
 import type { Row } from '../../../base/text/row.js';
 import { rowWidth, span } from '../../../base/text/rows.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
-import { isProblem, severityOrder } from '../../../triage/severity.js';
-import type { SubjectVerdict } from '../../../triage/subject-verdict.js';
+import { isProblem, severityOrder } from '../../../triage/result/severity.js';
+import type { SubjectVerdict } from '../../../triage/result/subject-verdict.js';
 
 export type ShownVerdict = Pick<SubjectVerdict, 'severity' | 'text' | 'others'> & {
   /** Replaces `etcd`, or `Kubernetes` where there is room. */

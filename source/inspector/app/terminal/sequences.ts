@@ -1,7 +1,7 @@
 import { cutEnd } from '../../../base/text/cells.js';
 import { escapeRow } from '../../../base/text/safe-text.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
-import type { AppState } from '../../state/app.js';
+import type { AppState } from '../reduce.js';
 import { nameCluster } from '../screen/status-name.js';
 import { overallHealth } from '../screen/status-rows.js';
 

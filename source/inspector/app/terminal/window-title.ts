@@ -1,4 +1,4 @@
-import type { AppState } from '../../state/app.js';
+import type { AppState } from '../reduce.js';
 import type { Runtime } from '../runtime.js';
 import { titleSequence, windowTitle } from './sequences.js';
 import type { TerminalOutput } from './terminal.js';

@@ -5,10 +5,10 @@ import { calendarDay, formatAge } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../../../triage/etcd/evidence.js';
-import { findFailure } from '../../../triage/etcd/probe-result.js';
-import { memberLabel } from '../../../triage/etcd/responding-members.js';
-import type { HostEvidence } from '../../../triage/kubernetes/evidence.js';
+import type { CertificateEvidence, ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import { findFailure } from '../../../triage/evidence/probe-result.js';
+import { memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
+import type { HostEvidence } from '../../../triage/evidence/kubernetes/evidence.js';
 
 type Dates = Omit<CertificateEvidence, 'subject'>;
 

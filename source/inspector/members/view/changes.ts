@@ -1,6 +1,6 @@
-import type { MemberEvidence } from '../../../triage/etcd/evidence.js';
-import { findLeader, memberLabel } from '../../../triage/etcd/responding-members.js';
-import { describeNoMembers } from '../../../triage/etcd/sql-store/store.js';
+import type { MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import { findLeader, memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
+import { describeNoMembers } from '../../../triage/evidence/sql-store/store.js';
 import type { Binding } from '../../keymap/binding.js';
 import type { MemberAction } from '../../state/intent.js';
 import { explainNoPlan } from '../../state/session.js';

@@ -12,16 +12,16 @@ import {
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { describeMetrics } from '../../../triage/etcd/describe-metrics.js';
+import { describeMetrics } from '../../../triage/evidence/cluster/describe-metrics.js';
 import type {
   ClusterEvidence,
   MemberEvidence,
   MemberStatus,
   QuotaEvidence,
-} from '../../../triage/etcd/evidence.js';
-import { findFailure } from '../../../triage/etcd/probe-result.js';
-import { describeDetour } from '../../../triage/etcd/responding-members.js';
-import { isAboutMember } from '../../../triage/etcd/rules/alarms.js';
+} from '../../../triage/evidence/cluster/evidence.js';
+import { findFailure } from '../../../triage/evidence/probe-result.js';
+import { describeDetour } from '../../../triage/evidence/cluster/responding-members.js';
+import { isAboutMember } from '../../../triage/rules/cluster/alarms.js';
 
 const labelWidth = 13;
 

@@ -3,10 +3,10 @@ import { duration, formatAge, unknownText } from '../../../base/text/quantities.
 import type { Row } from '../../../base/text/row.js';
 import { rowWidth, span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { ClusterEvidence, MemberEvidence } from '../../../triage/etcd/evidence.js';
-import { chooseFigures } from '../../../triage/etcd/measured-members.js';
-import { labelOf, memberLabel } from '../../../triage/etcd/responding-members.js';
-import { describeNoMembers } from '../../../triage/etcd/sql-store/store.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import { chooseFigures } from '../../../triage/evidence/cluster/measured-members.js';
+import { labelOf, memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
+import { describeNoMembers } from '../../../triage/evidence/sql-store/store.js';
 import { markGone, withGoneRow } from '../../components/list-cursor.js';
 import type { PaneContent, PaneLine, PaneModel, PaneSize, ViewContext } from '../../components/pane-model.js';
 import { paragraph } from '../../components/plan-rows.js';

@@ -10,19 +10,19 @@ import type { Span } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
 import type { MemberMetrics, Timing } from '../../../etcd/metrics/member-metrics.js';
-import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../../../triage/etcd/evidence.js';
-import { chooseFigures } from '../../../triage/etcd/measured-members.js';
-import { memberSeverity } from '../../../triage/etcd/member-severity.js';
-import { raftLag, raftLagWarning } from '../../../triage/etcd/raft-lag.js';
+import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../../../triage/evidence/cluster/evidence.js';
+import { chooseFigures } from '../../../triage/evidence/cluster/measured-members.js';
+import { memberSeverity } from '../../../triage/result/member-severity.js';
+import { raftLag, raftLagWarning } from '../../../triage/evidence/cluster/raft-lag.js';
 import {
   findRespondingLeader,
   findRole,
   isUnstarted,
   mayBeHealthy,
   memberLabel,
-} from '../../../triage/etcd/responding-members.js';
-import { measureQuotaUse } from '../../../triage/etcd/rules/storage.js';
-import type { Finding } from '../../../triage/finding.js';
+} from '../../../triage/evidence/cluster/responding-members.js';
+import { measureQuotaUse } from '../../../triage/rules/cluster/storage.js';
+import type { Finding } from '../../../triage/result/finding.js';
 import { type Column, columnWidth } from '../../components/table.js';
 import type { OwnState } from '../own-cluster.js';
 import { describeProcess } from './own/processes.js';

@@ -1,5 +1,5 @@
-import type { Finding } from '../../../triage/finding.js';
-import { isProblem } from '../../../triage/severity.js';
+import type { Finding } from '../../../triage/result/finding.js';
+import { isProblem } from '../../../triage/result/severity.js';
 import type { Intent } from '../../state/intent.js';
 import type { OverviewState } from '../state.js';
 

@@ -2,7 +2,7 @@ import { cutEnd, wrap } from '../../../base/text/cells.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
-import { isProblem, type Severity } from '../../../triage/severity.js';
+import { isProblem, type Severity } from '../../../triage/result/severity.js';
 import type { PaneLine } from '../../components/pane-model.js';
 import type { ScreenRoom } from '../../components/screen-room.js';
 import { dimRow, markStaleRow } from '../../components/stale.js';

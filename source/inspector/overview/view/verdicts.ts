@@ -1,13 +1,13 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { clockTime, formatCount, formatNumber, formatProgress } from '../../../base/text/quantities.js';
-import { type Diagnosis, joinJudgements } from '../../../triage/chain/diagnosis.js';
-import { describeUnchecked } from '../../../triage/chain/format-chain.js';
-import { isKubernetesLink } from '../../../triage/chain/links.js';
-import { describeVerdict, findNewFault, isUnreadObjects } from '../../../triage/chain/verdict.js';
-import { describeSnapshotAge } from '../../../triage/etcd/snapshot-age.js';
-import { nameStore } from '../../../triage/etcd/sql-store/store.js';
-import { type Finding, findExplained } from '../../../triage/finding.js';
-import { essentialRules, isEssential, isProblem, severityOrder } from '../../../triage/severity.js';
+import { type Diagnosis, joinJudgements } from '../../../triage/result/diagnosis.js';
+import { describeUnchecked } from '../../../triage/result/format-chain.js';
+import { isKubernetesLink } from '../../../triage/result/links.js';
+import { describeVerdict, findNewFault, isUnreadObjects } from '../../../triage/result/verdict.js';
+import { describeSnapshotAge } from '../../../triage/evidence/backups/snapshot-age.js';
+import { nameStore } from '../../../triage/evidence/sql-store/store.js';
+import { type Finding, findExplained } from '../../../triage/result/finding.js';
+import { essentialRules, isEssential, isProblem, severityOrder } from '../../../triage/result/severity.js';
 import {
   hasUnhealthyObjects,
   isAboutBackups,
@@ -17,7 +17,7 @@ import {
   summarizeEtcd,
   summarizeKubernetes,
   summarizeUnproven,
-} from '../../../triage/subject-verdict.js';
+} from '../../../triage/result/subject-verdict.js';
 import { selectKubernetes } from '../../components/select-kubernetes.js';
 import { markStaleVerdict } from '../../components/stale.js';
 import type { ShownFile } from '../../state/session.js';

@@ -1,10 +1,10 @@
 import { explainError } from '../../../base/errors/explain-error.js';
 import { openHost } from '../../../host/host-files.js';
-import { compareData } from '../../../triage/collect/compare-data.js';
-import type { ClusterEvidence } from '../../../triage/etcd/evidence.js';
-import { memberLabel } from '../../../triage/etcd/responding-members.js';
-import { StoreMemory } from '../../../triage/host-probes/backups/stores/store-memory.js';
-import type { Examined } from '../../../triage/observations.js';
+import { compareData } from '../../../triage/collect/cluster/compare-data.js';
+import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import { memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
+import { StoreMemory } from '../../../triage/collect/backups/stores/store-memory.js';
+import type { Examined } from '../../../triage/evidence/observations.js';
 import { adjustTimeouts } from '../../effects/probe-timeouts.js';
 import type { Services } from '../../effects/services.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';
@@ -52,7 +52,7 @@ async function findAdvice(
 ): Promise<void> {
   const { environment, signal } = services;
   const { adviseCaller } = await import('../../../actions/repair/advice.js');
-  const { addChanges, createExplainer } = await import('../../../triage/changes/diagnose.js');
+  const { addChanges, createExplainer } = await import('../../../triage/explain-changes.js');
   const host = openHost(environment);
   const changed = await addChanges(examined, { ...services, host, nowMs: () => services.nowMs() });
   const found = await adviseCaller(changed, { host, environment }, services.nowMs());

@@ -7,11 +7,11 @@ import { type SurveyBudget, smallRegistryMax } from '../../../keyspace/storage/s
 import { Budget, ratesFor } from '../../../keyspace/tree/budget.js';
 import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { createKeyring } from '../../../kubernetes/encryption/create-keyring.js';
-import type { HostObservations } from '../../../triage/kubernetes/collect.js';
-import type { StorageEvidence } from '../../../triage/kubernetes/evidence.js';
-import type { KubernetesFinding, KubernetesRule } from '../../../triage/kubernetes/judge.js';
-import { createStorageProbe } from '../../../triage/kubernetes/probe-storage.js';
-import type { ObjectReader } from '../../../triage/kubernetes/read-objects.js';
+import type { HostObservations } from '../../../triage/collect/kubernetes/collect.js';
+import type { StorageEvidence } from '../../../triage/evidence/kubernetes/evidence.js';
+import type { KubernetesFinding, KubernetesRule } from '../../../triage/rules/kubernetes/judge.js';
+import { createStorageProbe } from '../../../triage/collect/kubernetes/probe-storage.js';
+import type { ObjectReader } from '../../../triage/collect/kubernetes/read-objects.js';
 import { getBackgroundReads } from '../../effects/background-reads.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';

@@ -2,7 +2,7 @@ import { cellWidth, fit, fitMiddle, fitRight } from '../../../base/text/cells.js
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { ClusterLoad } from '../../../triage/etcd/cluster-load.js';
+import type { ClusterLoad } from '../../../triage/evidence/load/cluster-load.js';
 import {
   explainMissingLoad,
   type LoadDimension,

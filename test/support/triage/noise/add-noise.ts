@@ -9,15 +9,15 @@ import { readMetricsPage } from '../../../../source/etcd/metrics/reading.js';
 import { summarizeReadings } from '../../../../source/etcd/metrics/summarize-readings.js';
 import type { Validity } from '../../../../source/host/credentials/validity.js';
 import type { HostFiles } from '../../../../source/host/host-files.js';
-import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { readLogEvidence } from '../../../../source/triage/host-probes/logs/running-member.js';
-import { findClusterTime } from '../../../../source/triage/kubernetes/cluster-time.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { readLogEvidence } from '../../../../source/triage/collect/logs/running-member.js';
+import { findClusterTime } from '../../../../source/triage/evidence/kubernetes/cluster-time.js';
 import type {
   KubernetesEvidence,
   LeaseEvidence,
   ReadObjects,
-} from '../../../../source/triage/kubernetes/evidence.js';
-import { findKubernetes, type Observations } from '../../../../source/triage/observations.js';
+} from '../../../../source/triage/evidence/kubernetes/evidence.js';
+import { findKubernetes, type Observations } from '../../../../source/triage/evidence/observations.js';
 import { type Durations, writeExamplePage } from '../../etcd/example-page.js';
 import { hostWith, lookAtFake } from '../../kubernetes/fake-kubernetes.js';
 import type { SeededRandom } from '../../seeded-random.js';

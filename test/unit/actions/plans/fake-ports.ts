@@ -7,7 +7,7 @@ import type { MaintenancePorts } from '../../../../source/actions/plans/run.js';
 import { EtcdError } from '../../../../source/etcd/client/errors.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { renderPlain } from '../../../../source/messages/render.js';
-import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { refuseStream } from '../../../support/network/refuse-stream.js';
 import { clusterId, probedAtMs } from '../../../support/triage/cluster-evidence.js';
 

@@ -15,7 +15,7 @@ import { planInterrupted, planReplacement } from '../../../../source/actions/pla
 import type { CallOptions } from '../../../../source/etcd/client/api.js';
 import type { Installation } from '../../../../source/etcd/distributions/installation.js';
 import { renderPlain } from '../../../../source/messages/render.js';
-import type { MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
+import type { MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { printScript } from '../../../support/printed-plans.js';

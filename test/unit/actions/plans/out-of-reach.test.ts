@@ -4,8 +4,8 @@ import { awaitMember } from '../../../../source/actions/plans/await-member.js';
 import { checkMembership } from '../../../../source/actions/plans/membership-checks.js';
 import { recoveryLines } from '../../../../source/actions/recovery/render-guide.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
-import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { printGuide } from '../../../support/printed-plans.js';
 import {
   clusterOf,

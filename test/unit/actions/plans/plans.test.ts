@@ -12,7 +12,7 @@ import {
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
 import { renderPlain } from '../../../../source/messages/render.js';
-import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import {
   clusterOf,
   memberId,

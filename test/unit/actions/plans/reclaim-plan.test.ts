@@ -11,7 +11,7 @@ import { planReclaim } from '../../../../source/actions/plans/reclaim-plan.js';
 import { runPlan } from '../../../../source/actions/plans/run.js';
 import type { SnapshotChoice } from '../../../../source/actions/plans/snapshot-first.js';
 import { renderPlain } from '../../../../source/messages/render.js';
-import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/etcd/evidence.js';
+import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { assertPlanFits } from '../../../support/inspector/plan-dialog.js';
 import { clusterOf, memberId, silentMember, withStatus } from '../../../support/triage/cluster-evidence.js';
 import { fakePorts } from './fake-ports.js';

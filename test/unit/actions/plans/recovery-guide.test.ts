@@ -7,8 +7,8 @@ import type {
   ClusterEvidence,
   HostEvidence,
   MemberEvidence,
-} from '../../../../source/triage/etcd/evidence.js';
-import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
+} from '../../../../source/triage/evidence/cluster/evidence.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { printGuide } from '../../../support/printed-plans.js';
 import { seededRandom, testSeed } from '../../../support/seeded-random.js';
 import {

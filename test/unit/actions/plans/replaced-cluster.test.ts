@@ -5,9 +5,9 @@ import type { Installation } from '../../../../source/etcd/distributions/install
 import { describeKopsRecovery } from '../../../../source/etcd/distributions/procedures/kops.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { renderPlain } from '../../../../source/messages/render.js';
-import { createEarlierCheck, findEarlierData } from '../../../../source/triage/etcd/earlier-data.js';
-import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { judgeSameCluster } from '../../../../source/triage/etcd/rules/same-cluster.js';
+import { createEarlierCheck, findEarlierData } from '../../../../source/triage/evidence/data-directories/earlier-data.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { judgeSameCluster } from '../../../../source/triage/rules/data-directories/same-cluster.js';
 import { printGuide, printScript } from '../../../support/printed-plans.js';
 import {
   clusterId,

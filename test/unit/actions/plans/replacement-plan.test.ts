@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { planReplacement } from '../../../../source/actions/plans/replacement-plan.js';
 import { readMetricsPage } from '../../../../source/etcd/metrics/reading.js';
 import { summarizeReadings } from '../../../../source/etcd/metrics/summarize-readings.js';
-import type { MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
+import type { MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { writeExamplePage } from '../../../support/etcd/example-page.js';
 import {
   clusterOf,

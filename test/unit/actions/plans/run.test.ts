@@ -8,7 +8,7 @@ import { planReplacement } from '../../../../source/actions/plans/replacement-pl
 import { type RunEvent, runPlan } from '../../../../source/actions/plans/run.js';
 import { PlanDroppedError } from '../../../../source/actions/plans/same-cluster.js';
 import { EtcdError, UnknownOutcomeError } from '../../../../source/etcd/client/errors.js';
-import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/etcd/evidence.js';
+import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/evidence/cluster/evidence.js';
 import {
   clusterId,
   clusterOf,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { chooseSnapshotSource } from '../../../../source/actions/plans/snapshot-source.js';
-import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import {
   clusterOf,
   memberId,

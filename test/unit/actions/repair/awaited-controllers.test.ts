@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { listAwaitedControllers } from '../../../../source/actions/repair/awaited-controllers.js';
 import type { RepairSession } from '../../../../source/commands/change/repair/session.js';
 import { verifyRepair } from '../../../../source/commands/change/repair/verify.js';
-import type { HostComponent, LeaseEvidence } from '../../../../source/triage/kubernetes/evidence.js';
+import type { HostComponent, LeaseEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
 import {
   apiServerOf,
   diagnosisOf,

@@ -5,8 +5,8 @@ import { test } from 'node:test';
 import { omitNeedlessRestarts } from '../../../../source/actions/repair/needless-restarts.js';
 import { findChangeRemedy } from '../../../../source/actions/repair/remedies/changes.js';
 import type { RemedyContext } from '../../../../source/actions/repair/remedy.js';
-import type { ManifestChange, StaticPod } from '../../../../source/triage/changes/evidence.js';
-import type { FindingChange } from '../../../../source/triage/finding.js';
+import type { ManifestChange, StaticPod } from '../../../../source/triage/evidence/changes/evidence.js';
+import type { FindingChange } from '../../../../source/triage/result/finding.js';
 import {
   allDown,
   apiServerOf,

@@ -4,9 +4,9 @@ import { type ChosenRemedy, chooseRemedy } from '../../../../source/actions/repa
 import { explainFileChange, hashFiles } from '../../../../source/actions/repair/file-hashes.js';
 import type { Choices, Remedy } from '../../../../source/actions/repair/remedy.js';
 import { hostCommand } from '../../../../source/messages/typed-command.js';
-import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
-import { isProblem } from '../../../../source/triage/severity.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
+import { isProblem } from '../../../../source/triage/result/severity.js';
 import {
   allDown,
   causeOf,

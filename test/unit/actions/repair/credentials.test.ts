@@ -11,9 +11,9 @@ import {
 } from '../../../../source/actions/repair/remedies/kubeadm/profiles.js';
 import type { RemedyContext } from '../../../../source/actions/repair/remedy.js';
 import { findMember } from '../../../../source/etcd/connect/discovery/discover.js';
-import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
-import type { Finding } from '../../../../source/triage/finding.js';
-import type { KubeconfigEvidence } from '../../../../source/triage/kubernetes/evidence.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import type { Finding } from '../../../../source/triage/result/finding.js';
+import type { KubeconfigEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
 import {
   allDown,
   causeOf,

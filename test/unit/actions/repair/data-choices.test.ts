@@ -11,7 +11,7 @@ import { findMemberRemedy } from '../../../../source/actions/repair/remedies/mem
 import { findNewClusterRemedy } from '../../../../source/actions/repair/remedies/new-cluster.js';
 import type { Choices } from '../../../../source/actions/repair/remedy.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
-import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
 import {
   allDown,

@@ -8,15 +8,15 @@ import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
 import { hostCommand } from '../../../../source/messages/typed-command.js';
-import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
-import type { StartCause } from '../../../../source/triage/etcd/start/cause.js';
+import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
+import type { StartCause } from '../../../../source/triage/evidence/start/cause.js';
 import {
   findChoiceFlag,
   listRepairItems,
   type RepairAdvice,
-} from '../../../../source/triage/repair-advice.js';
-import { isProblem } from '../../../../source/triage/severity.js';
+} from '../../../../source/triage/result/repair-advice.js';
+import { isProblem } from '../../../../source/triage/result/severity.js';
 import { printGuide } from '../../../support/printed-plans.js';
 import { listWords } from '../../../support/repair/outline.js';
 import {

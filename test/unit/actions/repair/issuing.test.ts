@@ -22,7 +22,7 @@ import { listKubeadmCredentials, readCredential } from '../../../../source/host/
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { HostReader } from '../../../../source/host/host-reader.js';
 import { hostCommand } from '../../../../source/messages/typed-command.js';
-import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { diagnosisOf, filesOf, healthy, manifests } from '../../../support/repair/diagnoses.js';

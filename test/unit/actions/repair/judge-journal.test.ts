@@ -14,8 +14,8 @@ import { supervisorOf } from '../../../../source/etcd/distributions/registry.js'
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { renderPlain } from '../../../../source/messages/render.js';
 import { hostCommand, onExamined } from '../../../../source/messages/typed-command.js';
-import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { listAdviceItems } from '../../../../source/triage/finding-details.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { listAdviceItems } from '../../../../source/triage/result/finding-details.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import {
   allDown,

@@ -4,7 +4,7 @@ import { findLastingMs, StartWatch } from '../../../../source/actions/repair/las
 import type { RepairSession } from '../../../../source/commands/change/repair/session.js';
 import { verifyRepair } from '../../../../source/commands/change/repair/verify.js';
 import { supervisorOf } from '../../../../source/etcd/distributions/registry.js';
-import type { RecordedEnd } from '../../../../source/triage/etcd/run-evidence.js';
+import type { RecordedEnd } from '../../../../source/triage/evidence/logs/runs.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
 import { diagnosisOf, healthy, journalOf } from '../../../support/repair/diagnoses.js';
 import { probedAtMs } from '../../../support/triage/cluster-evidence.js';

@@ -12,7 +12,7 @@ import { parseYaml } from '../../../../source/host/yaml/read-yaml.js';
 import { describeValue } from '../../../../source/kubernetes/codec/describe.js';
 import { compactJson } from '../../../../source/kubernetes/codec/print-json.js';
 import { renderPlain } from '../../../../source/messages/render.js';
-import { chooseMovedManifest } from '../../../../source/triage/host-probes/start/prove-manifest.js';
+import { chooseMovedManifest } from '../../../../source/triage/collect/start/prove-manifest.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { keyOf, manifestOf, mirrorOf, programs, writeMember } from '../../../support/hosts/mirror-pods.js';
 import { test } from '../../../support/untimed-test.js';

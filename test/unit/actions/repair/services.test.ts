@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { findServiceRemedy } from '../../../../source/actions/repair/remedies/services.js';
 import type { RemedyContext } from '../../../../source/actions/repair/remedy.js';
 import { hostCommand } from '../../../../source/messages/typed-command.js';
-import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { correctBy } from '../../../../source/triage/etcd/start/cause.js';
-import type { CauseId } from '../../../../source/triage/etcd/start/cause-ids.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { correctBy } from '../../../../source/triage/evidence/start/cause.js';
+import type { CauseId } from '../../../../source/triage/evidence/start/cause-ids.js';
 import {
   allDown,
   causeOf,

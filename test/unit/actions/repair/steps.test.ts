@@ -15,7 +15,7 @@ import { findUndo, predictProgress } from '../../../../source/actions/repair/und
 import type { EtcdClient } from '../../../../source/etcd/client/api.js';
 import { endProgram } from '../../../../source/etcd/distributions/steps/pods.js';
 import { hostCommand, onExamined } from '../../../../source/messages/typed-command.js';
-import { hasRivalQuorum } from '../../../../source/triage/etcd/rival-quorum.js';
+import { hasRivalQuorum } from '../../../../source/triage/evidence/split-brain/rival-quorum.js';
 import {
   apiServerOf,
   choosing,

@@ -9,9 +9,9 @@ import {
 } from '../../../../source/actions/repair/verification.js';
 import { supervisorOf } from '../../../../source/etcd/distributions/registry.js';
 import { onExamined } from '../../../../source/messages/typed-command.js';
-import type { Finding } from '../../../../source/triage/finding.js';
-import type { LeaseEvidence, NodeEvidence } from '../../../../source/triage/kubernetes/evidence.js';
-import type { Examined } from '../../../../source/triage/observations.js';
+import type { Finding } from '../../../../source/triage/result/finding.js';
+import type { LeaseEvidence, NodeEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
+import type { Examined } from '../../../../source/triage/evidence/observations.js';
 import {
   allDown,
   apiServerOf,

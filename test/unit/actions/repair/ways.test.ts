@@ -9,7 +9,7 @@ import type { Forecast } from '../../../../source/actions/repair/salvage-forecas
 import { listWays } from '../../../../source/actions/repair/ways.js';
 import type { ListedSnapshot } from '../../../../source/etcd/snapshots/listed-file.js';
 import { onExamined, type TypedCommand } from '../../../../source/messages/typed-command.js';
-import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
 import { diagnosisOf, problemOf, quorumLost, withData } from '../../../support/repair/diagnoses.js';
 import { toRefusal } from '../../../support/repair/outline.js';

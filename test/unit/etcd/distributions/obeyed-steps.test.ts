@@ -8,7 +8,7 @@ import type { HostEtcd, Installation } from '../../../../source/etcd/distributio
 import { listStartCommands, listStopCommands } from '../../../../source/etcd/distributions/printed-steps.js';
 import type { LostQuorum } from '../../../../source/etcd/distributions/procedures/script.js';
 import { distributionOf } from '../../../../source/etcd/distributions/registry.js';
-import { judgeSameCluster } from '../../../../source/triage/etcd/rules/same-cluster.js';
+import { judgeSameCluster } from '../../../../source/triage/rules/data-directories/same-cluster.js';
 import { createAuthority } from '../../../support/etcd/certificates.js';
 import { createKopsHost, kopsSuffix } from '../../../support/hosts/kops-host.js';
 import { search, tree } from '../../../support/hosts/searching.js';

@@ -6,8 +6,8 @@ import { distributionOf, supervisorOf } from '../../../../source/etcd/distributi
 import { openHost } from '../../../../source/host/host-files.js';
 import { formatForRoot } from '../../../../source/messages/command-text.js';
 import { renderPlain } from '../../../../source/messages/render.js';
-import { readKubernetesHost } from '../../../../source/triage/kubernetes/host/read-host.js';
-import { showProgram } from '../../../../source/triage/kubernetes/host-commands.js';
+import { readKubernetesHost } from '../../../../source/triage/collect/kubernetes/host/read-host.js';
+import { showProgram } from '../../../../source/triage/rules/steps/host-commands.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 
 async function createHost(t: TestContext, files: Record<string, string>) {

@@ -7,7 +7,7 @@ import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { message, setting } from '../../../../source/messages/message.js';
 import { placeSettings, renderPlain } from '../../../../source/messages/render.js';
-import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { tree } from '../../../support/hosts/searching.js';
 import { printScript } from '../../../support/printed-plans.js';
 import { hostOf } from '../../../support/triage/cluster-evidence.js';

@@ -8,11 +8,11 @@ import { planReplacement } from '../../../../source/actions/plans/replacement-pl
 import { recoveryLines } from '../../../../source/actions/recovery/render-guide.js';
 import { findPod } from '../../../../source/etcd/distributions/pod-names.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
-import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { findStatefulSet } from '../../../../source/triage/etcd/host.js';
-import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
-import { planPortForwards } from '../../../../source/triage/etcd/pods/port-forwards.js';
-import { nextText } from '../../../../source/triage/finding.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { findStatefulSet } from '../../../../source/triage/evidence/host/own-member.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
+import { planPortForwards } from '../../../../source/triage/rules/steps/port-forwards.js';
+import { nextText } from '../../../../source/triage/result/finding.js';
 import { printGuide, printScript } from '../../../support/printed-plans.js';
 import {
   clusterOf,

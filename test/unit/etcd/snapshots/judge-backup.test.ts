@@ -14,7 +14,7 @@ import { suggestsBackup } from '../../../../source/etcd/snapshots/backup-name.js
 import { judgeBackup } from '../../../../source/etcd/snapshots/judge-backup.js';
 import { findNewestSnapshot } from '../../../../source/etcd/snapshots/list-snapshots.js';
 import { isBackup } from '../../../../source/etcd/snapshots/listed-file.js';
-import { findGoodBackup } from '../../../../source/triage/host-probes/backups/stores/find-good-backup.js';
+import { findGoodBackup } from '../../../../source/triage/collect/backups/stores/find-good-backup.js';
 import { sampleDatabase, withHash } from '../../../support/etcd/snapshots.js';
 import { temporaryDirectory } from '../../../support/node-core/temporary-backend.js';
 

@@ -10,7 +10,7 @@ import { formatBackupName } from '../../../../source/etcd/snapshots/backup-name.
 import { listSnapshots } from '../../../../source/etcd/snapshots/list-snapshots.js';
 import { findSuccessors } from '../../../../source/etcd/snapshots/rescued-backups.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
-import { readBackups } from '../../../../source/triage/host-probes/backups/backup-directories.js';
+import { readBackups } from '../../../../source/triage/collect/backups/backup-directories.js';
 import { sampleDatabase, withHash } from '../../../support/etcd/snapshots.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { temporaryDirectory } from '../../../support/node-core/temporary-backend.js';

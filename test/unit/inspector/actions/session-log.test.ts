@@ -12,7 +12,7 @@ import {
   initialActions,
 } from '../../../../source/inspector/actions/state.js';
 import { actionsPane } from '../../../../source/inspector/actions/view/pane.js';
-import { reduceApp } from '../../../../source/inspector/state/app.js';
+import { reduceApp } from '../../../../source/inspector/app/reduce.js';
 import { onExamined } from '../../../../source/messages/typed-command.js';
 import { clusterOf, membersOf, withStatus } from '../../../support/triage/cluster-evidence.js';
 import { captureState } from '../app/sessions.js';

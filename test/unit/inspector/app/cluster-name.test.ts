@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { rowText } from '../../../../source/base/text/rows.js';
 import { statusRows } from '../../../../source/inspector/app/screen/status-rows.js';
-import type { AppState } from '../../../../source/inspector/state/app.js';
+import type { AppState } from '../../../../source/inspector/app/reduce.js';
 import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';

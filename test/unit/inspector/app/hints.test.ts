@@ -8,7 +8,7 @@ import { findDialogHost } from '../../../../source/inspector/app/layout/dialogs.
 import { contentOf, dialogOf } from '../../../../source/inspector/app/layout/panes.js';
 import { dialogRoom } from '../../../../source/inspector/components/dialog.js';
 import { keyLabel } from '../../../../source/inspector/keymap/labels.js';
-import { type AppState, reduceApp } from '../../../../source/inspector/state/app.js';
+import { type AppState, reduceApp } from '../../../../source/inspector/app/reduce.js';
 // Loaded here, the code of the drills is there at once, as `settle` expects.
 import '../../../../source/inspector/members/effects/own-cluster.js';
 import type { RunRepair } from '../../../../source/actions/repair/screen.js';

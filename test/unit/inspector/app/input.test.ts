@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import type { Key } from 'ink';
 import { parseInput, parsePaste } from '../../../../source/inspector/app/input/input.js';
 import { separateEscape } from '../../../../source/inspector/app/input/keyboard.js';
-import { initialApp } from '../../../../source/inspector/state/app.js';
+import { initialApp } from '../../../../source/inspector/app/reduce.js';
 
 const noKey: Key = {
   upArrow: false,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { before, describe, test } from 'node:test';
 import { isTooSmall, placementsFor } from '../../../../source/inspector/app/layout/layout.js';
-import { type AppEvent, type AppState, reduceApp } from '../../../../source/inspector/state/app.js';
+import { type AppEvent, type AppState, reduceApp } from '../../../../source/inspector/app/reduce.js';
 import { type PaneId, paneIds } from '../../../../source/inspector/state/intent.js';
 import { seededRandom, testSeed } from '../../../support/seeded-random.js';
 import { captureState, kubernetesKeys, pressKeys } from './sessions.js';

@@ -7,7 +7,7 @@ import { findCommand, parseLine } from '../../../../source/inspector/app/input/p
 import { createTextTest } from '../../../../source/inspector/app/input/reader.js';
 import { listTabbedPanes } from '../../../../source/inspector/app/layout/tabs.js';
 import { formatRefusal } from '../../../../source/inspector/keymap/refusal.js';
-import { type AppState, reduceApp } from '../../../../source/inspector/state/app.js';
+import { type AppState, reduceApp } from '../../../../source/inspector/app/reduce.js';
 import { OwnCluster } from '../members/own-cluster.js';
 import { captureState, kubernetesKeys, pressKeys } from './sessions.js';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { handleKey } from '../../../../source/inspector/app/input/keyboard.js';
-import { type AppEffect, type AppState, reduceApp } from '../../../../source/inspector/state/app.js';
-import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
+import { type AppEffect, type AppState, reduceApp } from '../../../../source/inspector/app/reduce.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { Screen, type ScreenOptions } from '../../../support/inspector/harness.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { initialApp, reduceApp } from '../../../../source/inspector/state/app.js';
+import { initialApp, reduceApp } from '../../../../source/inspector/app/reduce.js';
 import type { SessionFacts } from '../../../../source/inspector/state/session.js';
 
 const facts: SessionFacts = { contextName: 'prod-a', source: 'flags', writable: false, endpoints: [] };

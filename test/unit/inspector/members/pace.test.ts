@@ -4,7 +4,7 @@ import type { Services } from '../../../../source/inspector/effects/services.js'
 import { runMembersEffect } from '../../../../source/inspector/members/effects/run.js';
 import { collectEvidenceRepeatedly } from '../../../../source/triage/collect/collect-repeatedly.js';
 import { probes } from '../../../../source/triage/collect/probe-list.js';
-import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { test } from '../../../support/untimed-test.js';

@@ -7,11 +7,11 @@ import {
   reduceMembers,
   summarizeMembers,
 } from '../../../../source/inspector/members/reduce.js';
-import { type AppEvent, initialApp, reduceApp } from '../../../../source/inspector/state/app.js';
+import { type AppEvent, initialApp, reduceApp } from '../../../../source/inspector/app/reduce.js';
 import { revisionRates } from '../../../../source/inspector/state/summary.js';
-import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { extendHistory } from '../../../../source/triage/etcd/history.js';
-import { etcdJudge } from '../../../../source/triage/etcd/judge.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { extendHistory } from '../../../../source/triage/evidence/cluster/history.js';
+import { etcdJudge } from '../../../../source/triage/rules/judge-etcd.js';
 import {
   clusterOf,
   memberOf,

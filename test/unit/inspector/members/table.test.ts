@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { rowText, rowWidth } from '../../../../source/base/text/rows.js';
 import { tableHeading, tableRow } from '../../../../source/inspector/components/table.js';
 import { memberCells } from '../../../../source/inspector/members/view/table.js';
-import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
-import { memberSeverity } from '../../../../source/triage/etcd/member-severity.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
+import { memberSeverity } from '../../../../source/triage/result/member-severity.js';
 import {
   clusterOf,
   memberId,

@@ -14,9 +14,9 @@ import { titleRow } from '../../../../source/inspector/overview/view/tile.js';
 import { initialUndelete, reduceUndelete } from '../../../../source/inspector/undelete/reduce.js';
 import type { LoggedChange } from '../../../../source/keyspace/watch/log-entry.js';
 import { WatchLog } from '../../../../source/keyspace/watch/watch-log.js';
-import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { buildEtcdChain, judgeCluster } from '../../../../source/triage/etcd/judge.js';
-import type { RecentEvent } from '../../../../source/triage/recent/recent-past.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { buildEtcdChain, judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
+import type { RecentEvent } from '../../../../source/triage/result/recent/recent-past.js';
 import { clusterOf, memberId, membersOf, silentMember } from '../../../support/triage/cluster-evidence.js';
 import { eventAgo, killedLeader, pastEndMs, pastOf } from '../../../support/triage/recent-pasts.js';
 

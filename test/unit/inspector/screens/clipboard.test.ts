@@ -5,7 +5,7 @@ import {
   explainNothingToCopy,
 } from '../../../../source/inspector/app/input/copy-selection.js';
 import { formatRefusal } from '../../../../source/inspector/keymap/refusal.js';
-import type { AppState } from '../../../../source/inspector/state/app.js';
+import type { AppState } from '../../../../source/inspector/app/reduce.js';
 import { noNatures, prepareContent } from '../../../../source/keyspace/values/content.js';
 import type { ValueFormat } from '../../../../source/keyspace/values/document.js';
 import { eventually } from '../../../support/eventually.js';

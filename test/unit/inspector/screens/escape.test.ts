@@ -4,7 +4,7 @@ import { isTyping } from '../../../../source/inspector/app/input/keyboard.js';
 import { findPendingView } from '../../../../source/inspector/app/input/pending-view.js';
 import { listPaneShortcuts } from '../../../../source/inspector/app/input/shortcuts.js';
 import { findDialogHost } from '../../../../source/inspector/app/layout/dialogs.js';
-import { type AppState, resetApp } from '../../../../source/inspector/state/app.js';
+import { type AppState, resetApp } from '../../../../source/inspector/app/reduce.js';
 import { paneIds } from '../../../../source/inspector/state/intent.js';
 import { eventually } from '../../../support/eventually.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';

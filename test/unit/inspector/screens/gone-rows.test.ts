@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { rowText } from '../../../../source/base/text/rows.js';
 import type { AccessEvent } from '../../../../source/inspector/access/state.js';
 import { contentOf, dialogOf } from '../../../../source/inspector/app/layout/panes.js';
-import { type AppEvent, type AppState, reduceApp } from '../../../../source/inspector/state/app.js';
+import { type AppEvent, type AppState, reduceApp } from '../../../../source/inspector/app/reduce.js';
 import type { UndeleteChoice } from '../../../../source/inspector/undelete/choices.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';

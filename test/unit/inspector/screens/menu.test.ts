@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { findHelpSections } from '../../../../source/inspector/app/input/help/search.js';
 import { handleKey } from '../../../../source/inspector/app/input/keyboard.js';
 import { paletteContent } from '../../../../source/inspector/app/input/palette/palette.js';
-import { type AppState, reduceApp } from '../../../../source/inspector/state/app.js';
+import { type AppState, reduceApp } from '../../../../source/inspector/app/reduce.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { type Screen, withScreen } from '../../../support/inspector/harness.js';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import stringWidth from 'string-width';
-import { domainEvent } from '../../../../source/inspector/state/app.js';
+import { domainEvent } from '../../../../source/inspector/app/reduce.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { assertGolden, type Screen, withScreen } from '../../../support/inspector/harness.js';

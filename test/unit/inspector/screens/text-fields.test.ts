@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { before, test } from 'node:test';
-import type { AppState } from '../../../../source/inspector/state/app.js';
+import type { AppState } from '../../../../source/inspector/app/reduce.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { type Screen, withScreen } from '../../../support/inspector/harness.js';

@@ -5,7 +5,7 @@ import { EtcdError } from '../../../../source/etcd/client/errors.js';
 import type { HistoryGap } from '../../../../source/kubernetes/objects/history-gap.js';
 import { Informer } from '../../../../source/kubernetes/objects/informer.js';
 import { LiveObjects } from '../../../../source/kubernetes/serve/live-objects.js';
-import { rangeOf } from '../../../../source/triage/kubernetes/read-objects.js';
+import { rangeOf } from '../../../../source/triage/collect/kubernetes/read-objects.js';
 import { replica } from '../../../support/kubernetes/workloads.js';
 import { FakeObjects, settle } from '../tail/fake-objects.js';
 

@@ -12,8 +12,8 @@ import type { StoredObject } from '../../../../source/kubernetes/objects/object-
 import { findEndPhase, podTable } from '../../../../source/kubernetes/objects/tables/pods.js';
 import { TailSelection, type TailTarget } from '../../../../source/kubernetes/tail/selection.js';
 import { TailPicture } from '../../../../source/kubernetes/tail/tail-picture.js';
-import { readAllPods } from '../../../../source/triage/kubernetes/not-ready-pods.js';
-import type { ObjectReader, ReadRange } from '../../../../source/triage/kubernetes/read-objects.js';
+import { readAllPods } from '../../../../source/triage/collect/kubernetes/not-ready-pods.js';
+import type { ObjectReader, ReadRange } from '../../../../source/triage/collect/kubernetes/read-objects.js';
 import { checkRow } from '../../../support/kubernetes/check-row.js';
 import type { PlainObject } from '../../../support/kubernetes/encode-object.js';
 import {

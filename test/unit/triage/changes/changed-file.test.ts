@@ -1,7 +1,7 @@
 /** The files of the kubelet and the runtime, and the files that a manifest names. */
 
 import assert from 'node:assert/strict';
-import { formatFacts } from '../../../../source/triage/facts.js';
+import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import {
   controllerDown,
   day,

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findStartError } from '../../../../source/triage/host-probes/start/supervisor/pod-errors.js';
+import { findStartError } from '../../../../source/triage/collect/start/supervisor/pod-errors.js';
 
 const manifest = '/etc/kubernetes/manifests/kube-scheduler.yaml';
 const empty = `${manifest}: couldn't parse as pod(Object 'Kind' is missing in 'null'), please check config file`;

@@ -1,7 +1,7 @@
 /** "A static pod that does not run also gets the kubelet's own reason, from its journal or its Events." */
 
 import assert from 'node:assert/strict';
-import { formatFacts } from '../../../../source/triage/facts.js';
+import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import {
   addFlags,
   editObject,

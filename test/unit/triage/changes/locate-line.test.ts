@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { locateLine } from '../../../../source/triage/changes/log-errors.js';
+import { locateLine } from '../../../../source/triage/collect/changes/log-errors.js';
 
 const unit =
   '[Service]\n# --kubeconfg is an example\nEnvironment="ARGS=--kubeconfg=/etc/k.conf"\nExecStart=/usr/bin/kublet $ARGS\n';

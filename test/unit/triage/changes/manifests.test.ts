@@ -10,12 +10,12 @@ import type { EtcdClient } from '../../../../source/etcd/client/api.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { describeValue } from '../../../../source/kubernetes/codec/describe.js';
 import { compactJson } from '../../../../source/kubernetes/codec/print-json.js';
-import type { StaticPod } from '../../../../source/triage/changes/evidence.js';
-import { explainDiagnosis } from '../../../../source/triage/changes/explain.js';
-import { observeChanges } from '../../../../source/triage/changes/observe.js';
-import { formatFacts } from '../../../../source/triage/facts.js';
-import type { Finding } from '../../../../source/triage/finding.js';
-import { diagnose, findKubernetes } from '../../../../source/triage/observations.js';
+import type { StaticPod } from '../../../../source/triage/evidence/changes/evidence.js';
+import { explainDiagnosis } from '../../../../source/triage/rules/changes/explain.js';
+import { observeChanges } from '../../../../source/triage/collect/changes/observe.js';
+import { formatFacts } from '../../../../source/triage/evidence/facts.js';
+import type { Finding } from '../../../../source/triage/result/finding.js';
+import { diagnose, findKubernetes } from '../../../../source/triage/evidence/observations.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import {
   keyOf,

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { endianness } from 'node:os';
 import { parse } from 'yaml';
-import { formatFacts } from '../../../../source/triage/facts.js';
+import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import {
   addFlags,
   day,

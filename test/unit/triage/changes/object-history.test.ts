@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { formatFacts } from '../../../../source/triage/facts.js';
+import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import {
   addFlags,
   asUnready,

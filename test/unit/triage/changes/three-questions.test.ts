@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import { formatFacts } from '../../../../source/triage/facts.js';
+import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import {
   addFlags,
   asUnready,

@@ -1,7 +1,7 @@
 /** A process that still uses a file which has been replaced, such as a renewed certificate. */
 
 import assert from 'node:assert/strict';
-import { formatFacts } from '../../../../source/triage/facts.js';
+import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import {
   addFlags,
   controllerDown,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { crashLoopRule } from '../../../../source/triage/etcd/rules/crash-loop.js';
+import { crashLoopRule } from '../../../../source/triage/rules/logs/crash-loop.js';
 import {
   clusterOf,
   dayMs,

@@ -5,8 +5,8 @@ import { checkDiskSpace } from '../../../../source/actions/plans/disk-checks.js'
 import { failedChecks } from '../../../../source/actions/plans/plan.js';
 import { measureFreeSpace } from '../../../../source/base/files/free-space.js';
 import { renderPlain } from '../../../../source/messages/render.js';
-import type { ClusterEvidence, DiskEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { judgeDiskSpace } from '../../../../source/triage/etcd/rules/disk-space.js';
+import type { ClusterEvidence, DiskEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { judgeDiskSpace } from '../../../../source/triage/rules/disk/disk-space.js';
 import { clusterOf, memberId, probedAtMs, withStatus } from '../../../support/triage/cluster-evidence.js';
 
 /** Three members with 1 GB in use, seen from the host of the named one. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { extendHistory, type PreviousProbe } from '../../../../source/triage/etcd/history.js';
+import type { MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { extendHistory, type PreviousProbe } from '../../../../source/triage/evidence/cluster/history.js';
 import {
   memberId,
   memberOf,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { HostEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
+import type { HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { clusterOf, hostOf, membersOf, withStatus } from '../../../support/triage/cluster-evidence.js';
 
 const judge = (size: number, host: Partial<HostEvidence>) =>

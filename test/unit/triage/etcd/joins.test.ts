@@ -4,11 +4,11 @@ import assert from 'node:assert/strict';
 import { findMemberRemedy } from '../../../../source/actions/repair/remedies/member.js';
 import { findNewClusterRemedy } from '../../../../source/actions/repair/remedies/new-cluster.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
-import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
-import type { OwnCalls, PathFault, PeerPaths } from '../../../../source/triage/etcd/path-evidence.js';
-import { formatFacts } from '../../../../source/triage/facts.js';
-import { nextText } from '../../../../source/triage/finding.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
+import type { OwnCalls, PathFault, PeerPaths } from '../../../../source/triage/evidence/peers/evidence.js';
+import { formatFacts } from '../../../../source/triage/evidence/facts.js';
+import { nextText } from '../../../../source/triage/result/finding.js';
 import {
   causeOf,
   choosing,

@@ -3,13 +3,13 @@ import { test } from 'node:test';
 import type { HostEtcd, Installation } from '../../../../source/etcd/distributions/installation.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
-import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/etcd/evidence.js';
-import { addHostQuota } from '../../../../source/triage/etcd/host.js';
-import { type EtcdRule, judgeCluster, triageExitCode } from '../../../../source/triage/etcd/judge.js';
-import { formatFacts } from '../../../../source/triage/facts.js';
-import { type Finding, isRemark, joinUnknown } from '../../../../source/triage/finding.js';
-import type { Severity } from '../../../../source/triage/severity.js';
-import { countFindings, worstSeverity } from '../../../../source/triage/severity.js';
+import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { addHostQuota } from '../../../../source/triage/evidence/host/own-member.js';
+import { type EtcdRule, judgeCluster, triageExitCode } from '../../../../source/triage/rules/judge-etcd.js';
+import { formatFacts } from '../../../../source/triage/evidence/facts.js';
+import { type Finding, isRemark, joinUnknown } from '../../../../source/triage/result/finding.js';
+import type { Severity } from '../../../../source/triage/result/severity.js';
+import { countFindings, worstSeverity } from '../../../../source/triage/result/severity.js';
 import {
   calmHistory,
   clusterId,

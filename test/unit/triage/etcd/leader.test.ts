@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ProbeFailureReason } from '../../../../source/triage/etcd/evidence.js';
-import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
+import type { ProbeFailureReason } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { clusterOf, memberOf, notRead, silentMember } from '../../../support/triage/cluster-evidence.js';
 
 function judgeLeader(status: ProbeFailureReason, read: ProbeFailureReason) {

@@ -4,8 +4,8 @@ import { recoveryLines } from '../../../../source/actions/recovery/render-guide.
 import type { HostEtcd } from '../../../../source/etcd/distributions/installation.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
-import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { printGuide } from '../../../support/printed-plans.js';
 import { hostOf, silentMember } from '../../../support/triage/cluster-evidence.js';
 import { exampleClusters } from '../../../support/triage/example-clusters.js';

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { recoveryLines } from '../../../../source/actions/recovery/render-guide.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
-import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
-import { formatFacts } from '../../../../source/triage/facts.js';
-import { nextText } from '../../../../source/triage/finding.js';
-import { isProblem } from '../../../../source/triage/severity.js';
+import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
+import { formatFacts } from '../../../../source/triage/evidence/facts.js';
+import { nextText } from '../../../../source/triage/result/finding.js';
+import { isProblem } from '../../../../source/triage/result/severity.js';
 import { printGuide } from '../../../support/printed-plans.js';
 import {
   clusterId,

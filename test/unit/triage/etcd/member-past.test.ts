@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { findNewClusterRemedy } from '../../../../source/actions/repair/remedies/new-cluster.js';
 import { findServiceRemedy } from '../../../../source/actions/repair/remedies/services.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
-import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
-import type { StartEvidence } from '../../../../source/triage/etcd/start/cause.js';
-import { nextText } from '../../../../source/triage/finding.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
+import type { StartEvidence } from '../../../../source/triage/evidence/start/cause.js';
+import { nextText } from '../../../../source/triage/result/finding.js';
 import {
   allDown,
   causeOf,

@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { recoveryLines } from '../../../../source/actions/recovery/render-guide.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
-import { toEndpointMember } from '../../../../source/triage/collect/member-list.js';
-import type { HostEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
-import { nextText } from '../../../../source/triage/finding.js';
+import { toEndpointMember } from '../../../../source/triage/collect/cluster/member-list.js';
+import type { HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
+import { nextText } from '../../../../source/triage/result/finding.js';
 import { printGuide } from '../../../support/printed-plans.js';
 import { clusterOf, hostOf, notRead, silentMember } from '../../../support/triage/cluster-evidence.js';
 

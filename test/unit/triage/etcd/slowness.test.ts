@@ -1,23 +1,23 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { judgeCluster, triageExitCode } from '../../../../source/triage/etcd/judge.js';
-import type { HostLoad } from '../../../../source/triage/etcd/load-evidence.js';
-import type { SlowGroup } from '../../../../source/triage/etcd/log-evidence.js';
-import { hostResourcesRule } from '../../../../source/triage/etcd/rules/load/host-resources.js';
-import { peerSpeedRule } from '../../../../source/triage/etcd/rules/peer-speed.js';
-import { explainSymptoms } from '../../../../source/triage/etcd/slowness/explain-symptoms.js';
-import { planMeasurement, showsSlowness } from '../../../../source/triage/etcd/slowness/plan-measurement.js';
-import { formatFacts } from '../../../../source/triage/facts.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { judgeCluster, triageExitCode } from '../../../../source/triage/rules/judge-etcd.js';
+import type { HostLoad } from '../../../../source/triage/evidence/load/evidence.js';
+import type { SlowGroup } from '../../../../source/triage/evidence/logs/evidence.js';
+import { hostResourcesRule } from '../../../../source/triage/rules/load/host-resources.js';
+import { peerSpeedRule } from '../../../../source/triage/rules/peers/peer-speed.js';
+import { explainSymptoms } from '../../../../source/triage/rules/load/explain-symptoms.js';
+import { planMeasurement, showsSlowness } from '../../../../source/triage/evidence/load/plan-measurement.js';
+import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import {
   type Finding,
   ignoreWarnings,
   reportOk,
   reportUnknown,
   toFinding,
-} from '../../../../source/triage/finding.js';
-import { sumUpSlowRequests } from '../../../../source/triage/host-probes/logs/slow/slow-requests.js';
-import { isPassed } from '../../../../source/triage/passed-checks.js';
+} from '../../../../source/triage/result/finding.js';
+import { sumUpSlowRequests } from '../../../../source/triage/collect/logs/slow/slow-requests.js';
+import { isPassed } from '../../../../source/triage/result/passed-checks.js';
 import type { Durations } from '../../../support/etcd/example-page.js';
 import {
   clusterOf,

@@ -6,22 +6,22 @@ import type { HostEtcd, Installation } from '../../../../source/etcd/distributio
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { renderPlain } from '../../../../source/messages/render.js';
 import { commandUnless, hostCommand } from '../../../../source/messages/typed-command.js';
-import type { Change } from '../../../../source/triage/changes/evidence.js';
-import { addChange } from '../../../../source/triage/changes/finding-text.js';
-import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
-import type { StartCause } from '../../../../source/triage/etcd/start/cause.js';
-import { fatalMessages } from '../../../../source/triage/etcd/start/messages/etcd.js';
+import type { Change } from '../../../../source/triage/evidence/changes/evidence.js';
+import { addChange } from '../../../../source/triage/rules/changes/finding-text.js';
+import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
+import type { StartCause } from '../../../../source/triage/evidence/start/cause.js';
+import { fatalMessages } from '../../../../source/triage/evidence/start/messages/etcd.js';
 import {
   kernelMessages,
   kubeletMessages,
   podMessages,
   systemdMessages,
-} from '../../../../source/triage/etcd/start/messages/host.js';
-import type { Finding } from '../../../../source/triage/finding.js';
-import { listAdviceItems } from '../../../../source/triage/finding-details.js';
-import type { StaticPodEvidence } from '../../../../source/triage/kubernetes/evidence.js';
-import { judgeKubernetes } from '../../../../source/triage/kubernetes/judge.js';
+} from '../../../../source/triage/evidence/start/messages/host.js';
+import type { Finding } from '../../../../source/triage/result/finding.js';
+import { listAdviceItems } from '../../../../source/triage/result/finding-details.js';
+import type { StaticPodEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
+import { judgeKubernetes } from '../../../../source/triage/rules/kubernetes/judge.js';
 import { masterOf } from '../../../support/repair/diagnoses.js';
 import {
   clusterOf,

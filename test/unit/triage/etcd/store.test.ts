@@ -12,9 +12,9 @@ import {
   type TriageState,
   triageHealth,
 } from '../../../../source/inspector/triage/reduce.js';
-import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { buildEtcdChain, etcdJudge, judgeCluster } from '../../../../source/triage/etcd/judge.js';
-import { isPassed } from '../../../../source/triage/passed-checks.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { buildEtcdChain, etcdJudge, judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
+import { isPassed } from '../../../../source/triage/result/passed-checks.js';
 import {
   clusterOf,
   memberId,

@@ -6,10 +6,10 @@ import { type CommandIo, UsageError } from '../../../../source/commands/shared/c
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
 import { runCommandLine } from '../../../../source/startup/cli.js';
-import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/etcd/evidence.js';
-import { judgeCluster } from '../../../../source/triage/etcd/judge.js';
-import { formatFacts } from '../../../../source/triage/facts.js';
-import type { Finding } from '../../../../source/triage/finding.js';
+import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
+import { formatFacts } from '../../../../source/triage/evidence/facts.js';
+import type { Finding } from '../../../../source/triage/result/finding.js';
 import { freePorts } from '../../../support/network/free-ports.js';
 import {
   clusterId,

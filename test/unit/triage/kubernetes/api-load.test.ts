@@ -5,7 +5,7 @@ import {
   measureApiLoad,
   parseRequestDump,
   readApiCounters,
-} from '../../../../source/triage/kubernetes/api-load.js';
+} from '../../../../source/triage/evidence/kubernetes/api-load.js';
 
 const dump = `PriorityLevelName, FlowSchemaName, QueueIndex, UserName, Verb, APIPath, Namespace, Name, APIVersion, Resource, SubResource
 workload-low, service-accounts, 3, system:serviceaccount:shop:lister, list, /api/v1/pods, , , v1, pods, 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
-import { readKubernetesHost } from '../../../../source/triage/kubernetes/host/read-host.js';
+import { readKubernetesHost } from '../../../../source/triage/collect/kubernetes/host/read-host.js';
 import { createAuthority } from '../../../support/etcd/certificates.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { hostWith } from '../../../support/kubernetes/fake-kubernetes.js';

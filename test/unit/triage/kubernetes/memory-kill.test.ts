@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatFacts } from '../../../../source/triage/facts.js';
-import { judgeKubernetes } from '../../../../source/triage/kubernetes/judge.js';
+import { formatFacts } from '../../../../source/triage/evidence/facts.js';
+import { judgeKubernetes } from '../../../../source/triage/rules/kubernetes/judge.js';
 import { apiServerLog, masterFiles, refused } from '../../../support/kubernetes/example-faults.js';
 import { lookAtFake } from '../../../support/kubernetes/fake-kubernetes.js';
 import { kubernetesWith, minuteMs, nowMs } from '../../../support/kubernetes/objects.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
-import { findPodNetworkFault } from '../../../../source/triage/kubernetes/host/pod-network.js';
+import { findPodNetworkFault } from '../../../../source/triage/collect/kubernetes/host/pod-network.js';
 import { tree } from '../../../support/hosts/searching.js';
 import { formatStat } from '../../../support/triage/kernel-files.js';
 import { test } from '../../../support/untimed-test.js';

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
-import { formatFacts } from '../../../../source/triage/facts.js';
-import { nextText } from '../../../../source/triage/finding.js';
-import type { KubernetesFinding } from '../../../../source/triage/kubernetes/judge.js';
-import { judgeKubernetes, kubernetesExitCode } from '../../../../source/triage/kubernetes/judge.js';
+import { formatFacts } from '../../../../source/triage/evidence/facts.js';
+import { nextText } from '../../../../source/triage/result/finding.js';
+import type { KubernetesFinding } from '../../../../source/triage/rules/kubernetes/judge.js';
+import { judgeKubernetes, kubernetesExitCode } from '../../../../source/triage/rules/kubernetes/judge.js';
 import { exampleFaults, masterFiles, stoppedKubernetes } from '../../../support/kubernetes/example-faults.js';
 import {
   type FakeKubernetes,

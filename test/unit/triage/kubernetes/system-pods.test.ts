@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { dayMs } from '../../../../source/base/text/quantities.js';
-import { formatFacts } from '../../../../source/triage/facts.js';
-import { isProblem } from '../../../../source/triage/severity.js';
+import { formatFacts } from '../../../../source/triage/evidence/facts.js';
+import { isProblem } from '../../../../source/triage/result/severity.js';
 import { type FakeObject, judgeFake } from '../../../support/kubernetes/fake-kubernetes.js';
 import {
   crashing,

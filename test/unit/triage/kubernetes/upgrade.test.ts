@@ -7,14 +7,14 @@ import { chooseRemedy, prepareRepair } from '../../../../source/actions/repair/c
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { buildProbeFailure } from '../../../../source/triage/collect/requests.js';
-import type { ClusterEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { type Facts, formatFacts, quoteOwnLog } from '../../../../source/triage/facts.js';
-import { type Finding, nextText } from '../../../../source/triage/finding.js';
-import { readKubernetesHost } from '../../../../source/triage/kubernetes/host/read-host.js';
-import type { HostUpgrade } from '../../../../source/triage/kubernetes/upgrade/evidence.js';
-import { readHostUpgrade } from '../../../../source/triage/kubernetes/upgrade/read-host.js';
-import { diagnose } from '../../../../source/triage/observations.js';
-import { isProblem } from '../../../../source/triage/severity.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { type Facts, formatFacts, quoteOwnLog } from '../../../../source/triage/evidence/facts.js';
+import { type Finding, nextText } from '../../../../source/triage/result/finding.js';
+import { readKubernetesHost } from '../../../../source/triage/collect/kubernetes/host/read-host.js';
+import type { HostUpgrade } from '../../../../source/triage/evidence/kubernetes/upgrade/evidence.js';
+import { readHostUpgrade } from '../../../../source/triage/collect/kubernetes/upgrade/read-host.js';
+import { diagnose } from '../../../../source/triage/evidence/observations.js';
+import { isProblem } from '../../../../source/triage/result/severity.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
 import { apiServerLog, manifests, masterFiles, refused } from '../../../support/kubernetes/example-faults.js';
 import {

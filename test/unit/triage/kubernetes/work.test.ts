@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listMain } from '../../../../source/commands/diagnose/diagnosis-text.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
-import { formatFacts } from '../../../../source/triage/facts.js';
-import { nextText } from '../../../../source/triage/finding.js';
-import { summarizeWork } from '../../../../source/triage/kubernetes/work-summary.js';
-import { isProblem } from '../../../../source/triage/severity.js';
+import { formatFacts } from '../../../../source/triage/evidence/facts.js';
+import { nextText } from '../../../../source/triage/result/finding.js';
+import { summarizeWork } from '../../../../source/triage/result/work-summary.js';
+import { isProblem } from '../../../../source/triage/result/severity.js';
 import { type FakeObject, judgeFake, lookAtFake } from '../../../support/kubernetes/fake-kubernetes.js';
 import {
   cordonedNode,

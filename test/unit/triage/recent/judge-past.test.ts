@@ -9,14 +9,14 @@ import {
 import { formatBounds } from '../../../../source/keyspace/history/timeline/time-bounds.js';
 import type { Timeline, TimelineMark } from '../../../../source/keyspace/history/timeline/timeline.js';
 import { requestMetrics } from '../../../../source/triage/collect/requests.js';
-import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/etcd/evidence.js';
-import { extendHistory } from '../../../../source/triage/etcd/history.js';
-import { readRunRecord } from '../../../../source/triage/host-probes/logs/run-record.js';
-import { judgePast } from '../../../../source/triage/recent/judge-past.js';
-import { orderEvents } from '../../../../source/triage/recent/order-events.js';
-import { addProbe } from '../../../../source/triage/recent/probed-sightings.js';
-import type { RecentPast } from '../../../../source/triage/recent/recent-past.js';
-import { summarizePast } from '../../../../source/triage/recent/summarize-past.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { extendHistory } from '../../../../source/triage/evidence/cluster/history.js';
+import { readRunRecord } from '../../../../source/triage/collect/logs/run-record.js';
+import { judgePast } from '../../../../source/triage/rules/recent/judge-past.js';
+import { orderEvents } from '../../../../source/triage/rules/recent/order-events.js';
+import { addProbe } from '../../../../source/triage/rules/recent/probed-sightings.js';
+import type { RecentPast } from '../../../../source/triage/result/recent/recent-past.js';
+import { summarizePast } from '../../../../source/triage/result/recent/summarize-past.js';
 import { writeExamplePage } from '../../../support/etcd/example-page.js';
 import { tree } from '../../../support/hosts/searching.js';
 import {

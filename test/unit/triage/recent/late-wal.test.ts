@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { minuteMs } from '../../../../source/base/text/quantities.js';
-import type { RecentPast } from '../../../../source/triage/recent/recent-past.js';
+import type { RecentPast } from '../../../../source/triage/result/recent/recent-past.js';
 import { clusterOf, memberOf } from '../../../support/triage/cluster-evidence.js';
 import { diagnoseEvidence, printLines } from '../../../support/triage/diagnosis.js';
 import { eventAgo, pastEndMs, pastOf } from '../../../support/triage/recent-pasts.js';

@@ -1,5 +1,5 @@
 import { connectPort } from '../../../../host/network/connect-port.js';
-import { judgeMove } from '../../../../triage/host-probes/network/judge-move.js';
+import { judgeMove } from '../../../../triage/collect/network/judge-move.js';
 import type { PlanCheck } from '../../plan.js';
 import { doubtCheck, failCheck, passCheck } from '../../plan-checks.js';
 import type { HostContext, HostEffectOf } from './context.js';

@@ -1,8 +1,8 @@
 import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
 import type { HostEffect } from '../../../../etcd/distributions/steps/host-effect.js';
 import type { HostFiles } from '../../../../host/host-files.js';
-import type { ClusterEvidence } from '../../../../triage/etcd/evidence.js';
-import type { KubernetesEvidence } from '../../../../triage/kubernetes/evidence.js';
+import type { ClusterEvidence } from '../../../../triage/evidence/cluster/evidence.js';
+import type { KubernetesEvidence } from '../../../../triage/evidence/kubernetes/evidence.js';
 
 /** The host that the steps of a plan work on, as it is before the first step. */
 export interface PlanHost {

@@ -1,4 +1,4 @@
-import { findRestartCost } from '../../../../triage/etcd/restart-cost.js';
+import { findRestartCost } from '../../../../triage/evidence/cluster/restart-cost.js';
 import type { PlanCheck } from '../../plan.js';
 import { cautionCheck, doubtCheck, failCheck, passCheck } from '../../plan-checks.js';
 import type { HostContext } from './context.js';

@@ -12,7 +12,7 @@ import { readKubeconfig } from '../../../../host/credentials/kubeconfig.js';
 import { HostReader } from '../../../../host/host-reader.js';
 import { findYamlValue, itemsOf } from '../../../../host/yaml/yaml-value.js';
 import { hostCommand } from '../../../../messages/typed-command.js';
-import { findCallerKubeconfig } from '../../../../triage/kubernetes/host/caller.js';
+import { findCallerKubeconfig } from '../../../../triage/collect/kubernetes/host/caller.js';
 import type { Remedy, RemedyContext } from '../../remedy.js';
 import type { Credential } from './credentials.js';
 import { addLinkTargets } from './issue-steps.js';

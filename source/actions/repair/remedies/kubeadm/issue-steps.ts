@@ -13,7 +13,7 @@ import {
   moveAway,
   renewCertificate,
   runPhase,
-} from '../../../../triage/certificate-commands.js';
+} from '../../../../triage/rules/steps/certificate-commands.js';
 import type { RemedyContext, RemedyStep } from '../../remedy.js';
 import type { Credential } from './credentials.js';
 import { formatProfile, limitProfile, readKubeadmMinor, readProfiles } from './profiles.js';

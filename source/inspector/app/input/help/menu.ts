@@ -6,7 +6,7 @@ import { keyText, safeText } from '../../../../base/text/safe-text.js';
 import { chooseBinding } from '../../../keymap/binding.js';
 import { keyLabel } from '../../../keymap/labels.js';
 import { isMovement } from '../../../keymap/list-bindings.js';
-import type { AppEvent, AppState } from '../../../state/app.js';
+import type { AppEvent, AppState } from '../../reduce.js';
 import type { KeyHelp, KeySection, OpenHelp } from '../../../ui/help.js';
 import { findDialogHost } from '../../layout/dialogs.js';
 import { contentOf, panes } from '../../layout/panes.js';

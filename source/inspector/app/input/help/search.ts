@@ -1,7 +1,7 @@
 /** The search of the help, over the actions, commands and shortcuts of all panes. */
 
 import { createRowTest } from '../../../../kubernetes/objects/list-filter.js';
-import type { AppState } from '../../../state/app.js';
+import type { AppState } from '../../reduce.js';
 import type { KeyHelp, KeySection } from '../../../ui/help.js';
 import type { Reader } from '../../../ui/reduce.js';
 import { numberedBindings } from '../bindings.js';

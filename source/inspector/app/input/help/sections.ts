@@ -1,6 +1,6 @@
 import { type Binding, offeredBindings } from '../../../keymap/binding.js';
 import { keyLabels } from '../../../keymap/labels.js';
-import type { AppState } from '../../../state/app.js';
+import type { AppState } from '../../reduce.js';
 import { type PaneId, paneIds } from '../../../state/intent.js';
 import type { KeyHelp, KeySection } from '../../../ui/help.js';
 import { type PaneOf, panes } from '../../layout/panes.js';

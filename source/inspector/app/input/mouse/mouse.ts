@@ -7,7 +7,7 @@ import { findTabAt } from '../../../components/tabs.js';
 import { findPreviewedPath, listPreviewedChildren } from '../../../keys/preview.js';
 import { findTitleDirectory } from '../../../keys/view/title.js';
 import { clickOverview } from '../../../overview/view/cursor.js';
-import type { AppEvent, AppState } from '../../../state/app.js';
+import type { AppEvent, AppState } from '../../reduce.js';
 import type { PaneId } from '../../../state/intent.js';
 import { splitRange } from '../../../ui/settings.js';
 import { findDialogHost } from '../../layout/dialogs.js';

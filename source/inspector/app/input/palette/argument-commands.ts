@@ -10,7 +10,7 @@ import { keyLabels } from '../../../keymap/labels.js';
 import type { KeysEvent } from '../../../keys/reduce.js';
 import { separatorText } from '../../../keys/separator.js';
 import { sortOrders } from '../../../keys/sort.js';
-import type { AppEvent, AppState } from '../../../state/app.js';
+import type { AppEvent, AppState } from '../../reduce.js';
 import type { PaneId } from '../../../state/intent.js';
 import { findFirstPane, firstPanes, type Settings, skinNames, splitRange } from '../../../ui/settings.js';
 import { explainNoDelete, explainNoEdit, explainNoUndelete, explainNoUndo } from '../../../value/edit.js';

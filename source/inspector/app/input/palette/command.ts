@@ -1,5 +1,5 @@
 import type { ShortcutRefusal } from '../../../keymap/binding.js';
-import type { AppEvent, AppState } from '../../../state/app.js';
+import type { AppEvent, AppState } from '../../reduce.js';
 
 /** A command that the palette runs by name. */
 export interface Command {

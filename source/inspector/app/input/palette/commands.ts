@@ -10,7 +10,7 @@ import {
   type DomainEvents,
   type DomainStates,
   domainEvent,
-} from '../../../state/app.js';
+} from '../../reduce.js';
 import { type PaneId, paneIds } from '../../../state/intent.js';
 import { type PaneOf, panes } from '../../layout/panes.js';
 import { globalBindings } from '../bindings.js';

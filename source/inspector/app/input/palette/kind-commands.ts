@@ -2,7 +2,7 @@ import { resources } from '../../../../kubernetes/codec/resources.js';
 import type { KindCatalog } from '../../../../kubernetes/objects/catalog.js';
 import { helmKinds } from '../../../../kubernetes/objects/tables/helm.js';
 import type { ObjectRow } from '../../../objects/row.js';
-import type { AppEvent, AppState } from '../../../state/app.js';
+import type { AppEvent, AppState } from '../../reduce.js';
 import { explainNoRegistry, findRegistryRoot } from '../../registry-root.js';
 import type { Command } from './command.js';
 

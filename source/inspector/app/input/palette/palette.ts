@@ -7,7 +7,7 @@ import type { PaletteContent } from '../../../components/palette.js';
 import { createTypingHandler } from '../../../components/text-field.js';
 import type { KeyPress, ShortcutRefusal } from '../../../keymap/binding.js';
 import { formatRefusal } from '../../../keymap/refusal.js';
-import { type AppEvent, type AppState, fieldEvents } from '../../../state/app.js';
+import { type AppEvent, type AppState, fieldEvents } from '../../reduce.js';
 import type { UiEvent } from '../../../ui/reduce.js';
 import { storedValue } from '../../../value/state.js';
 import { explainNoRegistry } from '../../registry-root.js';

@@ -1,5 +1,5 @@
 import fuzzy from 'fuzzy';
-import type { AppState } from '../../../state/app.js';
+import type { AppState } from '../../reduce.js';
 import { hasKubernetes } from '../../registry-root.js';
 import type { Command } from './command.js';
 import { commands } from './commands.js';

@@ -1,7 +1,7 @@
-import { canRepairHost } from '../../../../triage/etcd/repairable-host.js';
-import { findHostLog, findObjectsView, findTableCommand } from '../../../../triage/finding-targets.js';
+import { canRepairHost } from '../../../../triage/evidence/host/repairable-host.js';
+import { findHostLog, findObjectsView, findTableCommand } from '../../../../triage/result/finding-targets.js';
 import { chooseRepair } from '../../../components/finding-shortcuts.js';
-import { domainEvent } from '../../../state/app.js';
+import { domainEvent } from '../../reduce.js';
 import type { Intent } from '../../../state/intent.js';
 import { explainNoPlan } from '../../../state/session.js';
 import { selectContext } from '../../../triage/advice.js';

@@ -1,7 +1,7 @@
 import { adaptBinding } from '../../../keymap/binding.js';
 import { memberChangeBindings } from '../../../members/view/changes.js';
 import { processBindings } from '../../../members/view/own/bindings.js';
-import { domainEvent } from '../../../state/app.js';
+import { domainEvent } from '../../reduce.js';
 import type { Selection, SubjectAction } from './action.js';
 
 /** The reducer of Members acts on the member under its cursor, so the cursor moves there first. */

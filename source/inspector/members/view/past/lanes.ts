@@ -9,7 +9,7 @@ import type {
   MemberPeriod,
   RecentEvent,
   RecentPast,
-} from '../../../../triage/recent/recent-past.js';
+} from '../../../../triage/result/recent/recent-past.js';
 import type { PaneSize } from '../../../components/pane-model.js';
 import { columnWidth } from '../../../components/table.js';
 import { drawAgeAxis, findCell, findCellEnd, type Scale } from './scale.js';

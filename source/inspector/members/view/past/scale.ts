@@ -4,7 +4,7 @@
  */
 
 import { minuteMs, secondMs } from '../../../../base/text/quantities.js';
-import type { RecentPast } from '../../../../triage/recent/recent-past.js';
+import type { RecentPast } from '../../../../triage/result/recent/recent-past.js';
 
 export interface Scale extends Pick<RecentPast, 'fromMs' | 'toMs'> {
   readonly cells: number;

@@ -1,5 +1,5 @@
 import { calendarDay, clockTime, dayMs, formatAge, secondMs } from '../../../../base/text/quantities.js';
-import type { MemberPast, RecentPast, Since } from '../../../../triage/recent/recent-past.js';
+import type { MemberPast, RecentPast, Since } from '../../../../triage/result/recent/recent-past.js';
 
 /** `since 10:42:07`, `since ~10:42:07`, `since 2026-11-21`, `for at least 45s`, or only `now`. */
 export function formatSince({ atMs, precision }: Since, nowMs: number): string {

@@ -5,7 +5,7 @@ import { describeMaskedChange } from '../../../../keyspace/watch/describe-change
 import { isGap, type LoggedMark } from '../../../../keyspace/watch/log-entry.js';
 import { changeRow } from '../../../../keyspace/watch/rows/change-row.js';
 import { markRow } from '../../../../keyspace/watch/rows/mark-row.js';
-import { nameStore } from '../../../../triage/etcd/sql-store/store.js';
+import { nameStore } from '../../../../triage/evidence/sql-store/store.js';
 import type { ScreenRoom } from '../../../components/screen-room.js';
 import { createUndeleteIntent } from '../../../components/undelete-intent.js';
 import { isCutOff, type LatestChanges, type OverviewState } from '../../state.js';

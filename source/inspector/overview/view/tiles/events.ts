@@ -2,7 +2,7 @@
 
 import { toBytes } from '../../../../base/bytes/byte-string.js';
 import { minuteMs } from '../../../../base/text/quantities.js';
-import type { RecentEvent, RecentPast } from '../../../../triage/recent/recent-past.js';
+import type { RecentEvent, RecentPast } from '../../../../triage/result/recent/recent-past.js';
 import { eventRow } from '../../../components/event-row.js';
 import type { Intent } from '../../../state/intent.js';
 import { type Link, linkToMember, watchLink } from '../links.js';

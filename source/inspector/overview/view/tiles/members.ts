@@ -4,9 +4,9 @@ import type { Row } from '../../../../base/text/row.js';
 import { span } from '../../../../base/text/rows.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { severitySign } from '../../../../base/text/severity-sign.js';
-import type { ClusterEvidence, MemberEvidence } from '../../../../triage/etcd/evidence.js';
-import { memberSeverity } from '../../../../triage/etcd/member-severity.js';
-import { findFailure } from '../../../../triage/etcd/probe-result.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../../triage/evidence/cluster/evidence.js';
+import { memberSeverity } from '../../../../triage/result/member-severity.js';
+import { findFailure } from '../../../../triage/evidence/probe-result.js';
 import {
   describeResponding,
   findLeader,
@@ -18,8 +18,8 @@ import {
   memberLabel,
   newestRevision,
   quorumSize,
-} from '../../../../triage/etcd/responding-members.js';
-import { isProblem, severityOrder } from '../../../../triage/severity.js';
+} from '../../../../triage/evidence/cluster/responding-members.js';
+import { isProblem, severityOrder } from '../../../../triage/result/severity.js';
 import type { ScreenRoom } from '../../../components/screen-room.js';
 import { columnWidth } from '../../../components/table.js';
 import type { ShownFile } from '../../../state/session.js';

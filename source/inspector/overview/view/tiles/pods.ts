@@ -6,7 +6,7 @@ import { formatCount, formatNumber } from '../../../../base/text/quantities.js';
 import type { Row } from '../../../../base/text/row.js';
 import { fitRow, rowWidth, span } from '../../../../base/text/rows.js';
 import { severitySign } from '../../../../base/text/severity-sign.js';
-import type { Census, JudgedKubernetes } from '../../../../triage/kubernetes/check.js';
+import type { Census, JudgedKubernetes } from '../../../../triage/result/kubernetes-check.js';
 import type { ScreenRoom } from '../../../components/screen-room.js';
 import { columnWidth } from '../../../components/table.js';
 import type { Intent } from '../../../state/intent.js';

@@ -3,7 +3,7 @@ import { byteSize } from '../../../../base/text/quantities.js';
 import type { Row, Tone } from '../../../../base/text/row.js';
 import { span, spreadRow } from '../../../../base/text/rows.js';
 import { findBytesInUse } from '../../../../etcd/client/capabilities.js';
-import { findSign } from '../../../../triage/finding.js';
+import { findSign } from '../../../../triage/result/finding.js';
 import { describeSize, type Size } from '../../../components/database-size.js';
 import type { ScreenRoom } from '../../../components/screen-room.js';
 import { sumCurrentKeys } from '../../current-keys.js';

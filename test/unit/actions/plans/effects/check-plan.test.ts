@@ -8,7 +8,7 @@ import { cautionCheck, failCheck, passCheck } from '../../../../../source/action
 import { EtcdError } from '../../../../../source/etcd/client/errors.js';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { renderPlain } from '../../../../../source/messages/render.js';
-import type { QuotaEvidence } from '../../../../../source/triage/etcd/evidence.js';
+import type { QuotaEvidence } from '../../../../../source/triage/evidence/cluster/evidence.js';
 import { emptyFolder } from '../../../../support/empty-folder.js';
 import { writeExamplePage } from '../../../../support/etcd/example-page.js';
 import {

@@ -9,7 +9,7 @@ import type {
   DiskEvidence,
   MemberEvidence,
   MemberStatus,
-} from '../../../../../source/triage/etcd/evidence.js';
+} from '../../../../../source/triage/evidence/cluster/evidence.js';
 import { emptyFolder } from '../../../../support/empty-folder.js';
 import {
   clusterOf,

@@ -16,14 +16,14 @@ import type {
 } from '../../../../../source/actions/plans/plan.js';
 import { listEffects } from '../../../../../source/actions/plans/step-kinds.js';
 import { EtcdError, type EtcdErrorKind } from '../../../../../source/etcd/client/errors.js';
-import type { HostReport } from '../../../../../source/triage/collect/host-report.js';
+import type { HostReport } from '../../../../../source/triage/collect/host/host-report.js';
 import type {
   ClusterEvidence,
   DiskEvidence,
   MemberEvidence,
   MemberStatus,
   ProbeFailureReason,
-} from '../../../../../source/triage/etcd/evidence.js';
+} from '../../../../../source/triage/evidence/cluster/evidence.js';
 import {
   clusterId,
   clusterOf,

@@ -1,5 +1,5 @@
 import type { PlanStep } from '../../../../../source/actions/plans/plan.js';
-import type { MemberEvidence } from '../../../../../source/triage/etcd/evidence.js';
+import type { MemberEvidence } from '../../../../../source/triage/evidence/cluster/evidence.js';
 import { clusterOf, silentMember, withStatus } from '../../../../support/triage/cluster-evidence.js';
 import { test } from '../../../../support/untimed-test.js';
 import { assertObjections } from './assert-checks.js';

@@ -6,7 +6,7 @@ import type {
   ClusterEvidence,
   DiskEvidence,
   MemberStatus,
-} from '../../../../../source/triage/etcd/evidence.js';
+} from '../../../../../source/triage/evidence/cluster/evidence.js';
 import { clusterOf, memberId, silentMember } from '../../../../support/triage/cluster-evidence.js';
 import { test } from '../../../../support/untimed-test.js';
 import { assertChecks, assertObjections } from './assert-checks.js';

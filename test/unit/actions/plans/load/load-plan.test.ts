@@ -16,7 +16,7 @@ import { type ExistingKeys, planLoad } from '../../../../../source/actions/plans
 import { loadSizes } from '../../../../../source/actions/plans/load/load-size.js';
 import { failedChecks } from '../../../../../source/actions/plans/plan.js';
 import { renderPlain } from '../../../../../source/messages/render.js';
-import type { ClusterEvidence } from '../../../../../source/triage/etcd/evidence.js';
+import type { ClusterEvidence } from '../../../../../source/triage/evidence/cluster/evidence.js';
 import {
   clusterOf,
   memberId,

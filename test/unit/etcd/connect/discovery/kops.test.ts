@@ -10,7 +10,7 @@ import { supervisorOf } from '../../../../../source/etcd/distributions/registry.
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { findAliasAddress } from '../../../../../source/host/network/host-aliases.js';
 import { renderPlain } from '../../../../../source/messages/render.js';
-import { readKubernetesHost } from '../../../../../source/triage/kubernetes/host/read-host.js';
+import { readKubernetesHost } from '../../../../../source/triage/collect/kubernetes/host/read-host.js';
 import { createAuthority } from '../../../../support/etcd/certificates.js';
 import {
   createKopsHost,

@@ -10,9 +10,9 @@ import { countChanges, cutSlices, findAxis } from '../../../../../source/keyspac
 import { boundRevisions } from '../../../../../source/keyspace/history/timeline/time-bounds.js';
 import type { MarkKind, Timeline } from '../../../../../source/keyspace/history/timeline/timeline.js';
 import { noCommandFlags } from '../../../../../source/messages/command-flags.js';
-import { formatFacts } from '../../../../../source/triage/facts.js';
-import { runRule } from '../../../../../source/triage/finding.js';
-import { bypassRule } from '../../../../../source/triage/kubernetes/rules/bypass.js';
+import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
+import { runRule } from '../../../../../source/triage/result/finding.js';
+import { bypassRule } from '../../../../../source/triage/rules/kubernetes/bypass.js';
 import { readScripted as read } from '../../../../support/history/read-scripted.js';
 import {
   apiServer,

@@ -6,7 +6,7 @@ import type { PlanHost } from '../../../../../../source/actions/plans/effects/ho
 import type { PlanCheck, PlanStep } from '../../../../../../source/actions/plans/plan.js';
 import type { HostEffect } from '../../../../../../source/etcd/distributions/steps/host-effect.js';
 import { machineHostFiles } from '../../../../../../source/host/host-files.js';
-import type { KubernetesEvidence } from '../../../../../../source/triage/kubernetes/evidence.js';
+import type { KubernetesEvidence } from '../../../../../../source/triage/evidence/kubernetes/evidence.js';
 import { createHostTree } from '../../../../../support/hosts/host-tree.js';
 import { probedAtMs } from '../../../../../support/triage/cluster-evidence.js';
 import { planOf } from '../example-plans.js';

@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { hostname } from 'node:os';
 import { findMember } from '../../../../../../source/etcd/connect/discovery/discover.js';
 import { machineHostFiles } from '../../../../../../source/host/host-files.js';
-import type { MemberEvidence } from '../../../../../../source/triage/etcd/evidence.js';
+import type { MemberEvidence } from '../../../../../../source/triage/evidence/cluster/evidence.js';
 import { fakeNetwork } from '../../../../../support/hosts/fake-network.js';
 import { kubeadmManifest } from '../../../../../support/hosts/host-tree.js';
 import {

@@ -1,0 +1,174 @@
+import { errorCode } from '../../../../node-core/shared/disk-error.js';
+import { errorMessage } from '../../../../node-core/shared/error-message.js';
+import { filterAsync } from '../../../base/collections.js';
+import type { EtcdClient } from '../../../etcd/client/api.js';
+import { readLiveIdentity } from '../../../etcd/client/live-identity.js';
+import { findMainManager } from '../../../etcd/connect/discovery/kops/managers.js';
+import { readRancherFlags } from '../../../etcd/connect/discovery/rancher-flags.js';
+import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { distributionOf } from '../../../etcd/distributions/registry.js';
+import { type ClusterIdentity, compareClusters } from '../../../etcd/identity/compare-clusters.js';
+import { readSnapshotIdentity } from '../../../etcd/identity/snapshot-identity.js';
+import { findNewestSnapshot, type OwnerCheck } from '../../../etcd/snapshots/list-snapshots.js';
+import { openSnapshotFile } from '../../../etcd/snapshots/snapshot-file.js';
+import { expandPlace } from '../../../host/expand-place.js';
+import type { HostFiles } from '../../../host/host-files.js';
+import { findJobDirectories } from '../../../host/jobs/backup-jobs.js';
+import { scaleTimeout } from '../../../host/probe-budget.js';
+import { directoryOf } from '../../../host/shell-words.js';
+import type { EarlierCheck } from '../../evidence/data-directories/earlier-data.js';
+import type { BackupDirectory } from '../../evidence/cluster/evidence.js';
+import { findBackupAgeMaxMs } from '../../rules/backups/backups.js';
+import { type BackupOwner, isOwnBackup } from './backup-owner.js';
+
+export type Owner = BackupOwner & { readonly client: EtcdClient | undefined };
+
+/** The time for sampling the live history. After it, only ids and members decide which cluster a backup belongs to. */
+const samplingMaxMs = 1_000;
+
+interface ReadOptions {
+  /** True if the cluster has no quorum or was replaced, so that any backup may be needed. */
+  readonly isDown?: boolean;
+  /** Set if the cluster was replaced. */
+  readonly isEarlier?: EarlierCheck | undefined;
+  /** Gets each directory before it is read, so that the caller can name a directory that hangs. */
+  readonly onRead?: (path: string) => void;
+}
+
+/**
+ * Looks for the newest backup in each directory.
+ * @param directories the directories that the operator has named, or saved backups in
+ * @param etcd the member on this host, whose installation, cron jobs or timers may save backups
+ */
+export async function readBackups(
+  host: HostFiles,
+  directories: readonly string[],
+  etcd: HostEtcd | undefined,
+  owner: Owner,
+  nowMs: number,
+  { isDown = false, isEarlier, onRead }: ReadOptions = {},
+): Promise<readonly BackupDirectory[]> {
+  const own = await findScheduledDirectory(host, etcd).catch(() => undefined);
+  const [ofKubespray] = isDown && etcd !== undefined ? await listKubesprayDirectories(host) : [];
+  const isOwn = createOwnerCheck(owner);
+  const read = (path: string, actualPath: string) => readDirectory(path, actualPath, isOwn, nowMs, isEarlier);
+  const found: BackupDirectory[] = [];
+  // The directories are read in sequence, because each file system that hangs blocks one of Node's few threads.
+  for (const path of new Set([...directories, own, ofKubespray].filter((each) => each !== undefined))) {
+    onRead?.(path);
+    const actualPath = directories.includes(path) ? path : await host.actualPath(path);
+    found.push(await read(path, actualPath));
+  }
+  const ofJobs = etcd === undefined ? [] : await findJobDirectories(host);
+  for (const { path, expectsBackup } of ofJobs) {
+    onRead?.(path);
+    const actualPath = await host.actualPath(path).catch(() => undefined);
+    if (actualPath !== undefined && !found.some((each) => [path, actualPath].includes(each.path))) {
+      const directory = await read(path, actualPath);
+      found.push(...(expectsBackup || hasUsefulBackup(directory, nowMs, isDown) ? [directory] : []));
+    }
+  }
+  return found;
+}
+
+const hasUsefulBackup = (directory: BackupDirectory, nowMs: number, isDown: boolean): boolean =>
+  directory.newest !== undefined &&
+  (isDown || nowMs - directory.newest.savedAtMs <= findBackupAgeMaxMs(directory));
+
+/** Samples the cluster's history at most once, and only if ids and members do not decide. */
+export function createOwnerCheck(owner: Owner): OwnerCheck {
+  const { cluster, rescues, client } = owner;
+  let sampling: Promise<ClusterIdentity> | undefined;
+  return async ({ kind, path, clusterId, revision }) => {
+    const isUndecided = (backup: ClusterIdentity): boolean =>
+      compareClusters(backup, cluster, rescues).relation === 'unknown';
+    const named = { clusterId, revision };
+    const backup: ClusterIdentity =
+      kind === 'snapshot' && isUndecided(named)
+        ? { ...named, ...(await readIdentity(path).catch(() => undefined)) }
+        : named;
+    if (client === undefined || backup.history === undefined || !isUndecided(backup)) {
+      return isOwnBackup(backup, owner);
+    }
+    sampling ??= readLiveIdentity(client, {
+      against: backup,
+      signal: AbortSignal.timeout(scaleTimeout(samplingMaxMs)),
+    }).catch(() => cluster);
+    return isOwnBackup(backup, { cluster: await sampling, rescues });
+  };
+}
+
+async function readIdentity(path: string): Promise<ClusterIdentity> {
+  const file = await openSnapshotFile(path);
+  return readSnapshotIdentity(file).finally(() => file.close());
+}
+
+async function readDirectory(
+  path: string,
+  actualPath: string,
+  isOwn: OwnerCheck,
+  nowMs: number,
+  isEarlier: EarlierCheck | undefined,
+): Promise<BackupDirectory> {
+  try {
+    const found = await findNewestSnapshot(actualPath, isOwn, nowMs, isEarlier);
+    const { usualGapMs, futureDated, damaged } = found;
+    const toShown = (file: string): string => path + file.slice(actualPath.length);
+    const toBackup = (file: typeof found.file): BackupDirectory['newest'] =>
+      file && {
+        path: toShown(file.path),
+        savedAtMs: file.savedAtMs,
+        state: file.kind !== 'snapshot' ? file.kind : file.isChecked ? 'checked' : 'not checked',
+      };
+    const future = futureDated === undefined ? {} : { futureDated: toShown(futureDated) };
+    const earlier = isEarlier && { ofEarlierCluster: toBackup(found.wanted) };
+    // The next backup is saved next to a snapshot that the operator has named.
+    const directory = found.file?.path === actualPath ? directoryOf(path) : path;
+    return {
+      path: directory,
+      newest: toBackup(found.file),
+      usualGapMs,
+      problem: undefined,
+      ...future,
+      ...(damaged && { damaged: { ...damaged, path: toShown(damaged.path) } }),
+      ...earlier,
+    };
+  } catch (error) {
+    // An installation that has not saved any yet has no directory either.
+    const isMissing = error instanceof Error && errorCode(error.cause) === 'ENOENT';
+    const problem = isMissing ? undefined : errorMessage(error);
+    return { path, newest: undefined, usualGapMs: undefined, problem };
+  }
+}
+
+/** The directory where the installation saves backups by itself. undefined when it has none on this host. */
+export async function findScheduledDirectory(
+  host: HostFiles,
+  etcd: HostEtcd | undefined,
+): Promise<string | undefined> {
+  const { rancherProgram, uploader, backupDirectory } = distributionOf(etcd?.installation);
+  if (rancherProgram !== undefined) {
+    const flags = await readRancherFlags(host, rancherProgram);
+    if (flags.get('etcd-disable-snapshots') === 'true') {
+      return undefined;
+    }
+    const data = flags.get('data-dir') ?? `/var/lib/rancher/${rancherProgram}`;
+    return flags.get('etcd-snapshot-dir') ?? `${data}/server/db/snapshots`;
+  }
+  if (uploader === 'kops') {
+    // Most kops clusters name a cloud bucket here, which this function does not read.
+    const manager = await findMainManager(host);
+    const path = /^file:\/\/(\/.+)$/u.exec(manager?.settings.get('backup-store') ?? '')?.[1];
+    return path === undefined ? undefined : manager?.hostPath(path);
+  }
+  return backupDirectory !== undefined && (await host.exists(backupDirectory)) ? backupDirectory : undefined;
+}
+
+/**
+ * Lists the backups that Kubespray makes before it restarts etcd, the newest first. They follow no schedule, so their
+ * age is no fault while the cluster works.
+ */
+export async function listKubesprayDirectories(host: HostFiles): Promise<readonly string[]> {
+  const paths = await expandPlace(host, '/var/backups/etcd-*/snapshot.db');
+  return (await filterAsync(paths, (path) => host.exists(path))).map(directoryOf).toSorted().toReversed();
+}

@@ -1,0 +1,122 @@
+/** Finds TLS settings with which etcd does not start, or with which its peers or clients refuse it. */
+
+import { parseChain, parseKey } from '../../../../host/credentials/go-pem.js';
+import { findMatchingKey } from '../../../../host/credentials/keys.js';
+import type { FlagUrl } from '../../../../host/network/flag-urls.js';
+import { describeSetting } from '../../../../host/setting-sources.js';
+import { message, setting } from '../../../../messages/message.js';
+import type { Correction } from '../../../evidence/start/cause.js';
+import { isEnabled, listListeners, type Member } from '../member.js';
+import { configurationCause, isResult, type Result, type Results } from '../result.js';
+import { type Authorities, checkAcceptance, type Identity, type Role } from './acceptance.js';
+import { describeReissue, type Renewal } from './renewal.js';
+import { readTlsFile } from './tls-files.js';
+
+export async function checkCertificates(member: Member): Promise<Results> {
+  return member.isLiteral
+    ? [...(await checkRole(member, 'peer')), ...(await checkRole(member, 'server'))]
+    : [];
+}
+
+export async function checkRole(member: Member, role: Role): Promise<Results> {
+  const prefix = role === 'peer' ? 'peer-' : '';
+  const isSet = (suffix: string) => Boolean(member.settings.get(`${prefix}${suffix}`));
+  const secure = listListeners(member).find(
+    ({ flag, scheme }) => scheme === 'https' && flag.includes('peer') === (role === 'peer'),
+  );
+  const hasPair = isSet('cert-file') || isSet('key-file');
+  // etcd loads the peer files even if no URL has TLS, and the client files only if a client URL has TLS.
+  if ((role === 'server' && secure === undefined) || (!hasPair && isEnabled(member, `${prefix}auto-tls`))) {
+    return [];
+  }
+  if (!hasPair && secure !== undefined) {
+    return member.isComplete ? [reportMissingPair(member, prefix, secure)] : [];
+  }
+  const [identity, asClient, authorities] = await Promise.all([
+    hasPair ? readIdentity(member, prefix) : undefined,
+    hasPair && isSet('client-cert-file') ? readIdentity(member, `${prefix}client-`) : undefined,
+    isSet('trusted-ca-file') ? readAuthorities(member, `${prefix}trusted-ca-file`) : undefined,
+  ]);
+  const problems = [identity, asClient, authorities].filter(isResult);
+  if (identity === undefined || isResult(identity) || secure === undefined) {
+    return problems;
+  }
+  const trusted = isResult(authorities) ? undefined : authorities;
+  return [...problems, ...(await checkAcceptance({ ...identity, member, role }, trusted))];
+}
+
+function reportMissingPair({ sources }: Member, prefix: string, { flag }: FlagUrl): Correction {
+  return configurationCause('certificate-file', {
+    title: `--${flag} has https, but no certificate`,
+    evidence: [describeSetting(sources, flag), `--${prefix}cert-file is not set`],
+    next: message`set ${setting(`${prefix}cert-file`)} and ${setting(`${prefix}key-file`)}`,
+  });
+}
+
+async function readIdentity(member: Member, prefix: string): Promise<Identity | Result | undefined> {
+  const { settings, sources, isComplete } = member;
+  const [flag, keyFlag] = [`${prefix}cert-file`, `${prefix}key-file`];
+  const report = (id: Correction['id'], title: string, correction: Renewal): Correction =>
+    configurationCause(id, {
+      title,
+      path: member.hostPath(settings.get(flag) ?? ''),
+      flags: [flag, keyFlag],
+      evidence: [describeSetting(sources, flag), describeSetting(sources, keyFlag)],
+      ...correction,
+    });
+  const reportUnusable = async (id: Correction['id'], title: string, next: string): Promise<Correction> =>
+    report(id, title, await describeReissue(member, flag, next));
+  if (!settings.get(flag) || !settings.get(keyFlag)) {
+    return isComplete
+      ? report('certificate-file', `--${flag} and --${keyFlag} need each other`, { next: 'set both flags' })
+      : undefined;
+  }
+  const [file, keyFile] = await Promise.all([readTlsFile(member, flag), readTlsFile(member, keyFlag)]);
+  if (isResult(file)) {
+    return file;
+  }
+  const chain = parseChain(file.blocks);
+  const [leaf] = chain;
+  if (leaf === undefined) {
+    const next = 'put the certificate back, in PEM format without a byte-order mark';
+    return reportUnusable('certificate-file', `${file.path} holds no certificate`, next);
+  }
+  if (isResult(keyFile)) {
+    // A user who may not read the key can still judge the certificate.
+    return typeof keyFile === 'string' ? { flag, path: file.path, leaf, chain, unchecked: keyFile } : keyFile;
+  }
+  const key = parseKey(keyFile.blocks);
+  if (key === undefined) {
+    const next = 'put the key back, in PEM format and without a passphrase';
+    return reportUnusable('certificate-file', `${keyFile.path} holds no usable key`, next);
+  }
+  if (leaf.checkPrivateKey(key)) {
+    return { flag, path: file.path, leaf, chain };
+  }
+  const matching = await findMatchingKey(member.host, leaf, [keyFile.path, file.path]);
+  return reportUnusable(
+    'key-mismatch',
+    `${keyFile.path} is not the key of its certificate`,
+    matching === undefined || matching === keyFile.path
+      ? 'use the two files of one pair, or make a new pair'
+      : `the matching key is ${matching}: save a copy of ${keyFile.path}, and then copy the matching key over it`,
+  );
+}
+
+async function readAuthorities(member: Member, flag: string): Promise<Authorities | Result> {
+  const file = await readTlsFile(member, flag);
+  if (isResult(file)) {
+    return file;
+  }
+  const certificates = parseChain(file.blocks);
+  // etcd refuses a CA file with any other block.
+  return certificates.length < file.blocks.length
+    ? configurationCause('certificate-file', {
+        title: `${file.path} holds more than certificates`,
+        path: file.path,
+        flags: [flag],
+        evidence: [describeSetting(member.sources, flag), 'one of its PEM blocks is a key, or is damaged'],
+        next: 'leave only the certificates of the CA in that file',
+      })
+    : { path: file.path, certificates };
+}

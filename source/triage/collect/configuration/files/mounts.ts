@@ -1,0 +1,92 @@
+/** Finds data that is not mounted, or mounted read-only: on the host, or into the pod. */
+
+import { shellWord } from '../../../../../node-core/shared/shell-word.js';
+import { maskQuote } from '../../../../base/credentials/mask-text.js';
+import { findAbsentMounts } from '../../../../host/absent-mounts.js';
+import { findMountOf, listMounts, type Mount, type PlannedMount } from '../../../../host/mount-tables.js';
+import { describeSetting, locateWord } from '../../../../host/setting-sources.js';
+import { message, setting } from '../../../../messages/message.js';
+import type { Correction } from '../../../evidence/start/cause.js';
+import { createMountCause, describeAbsentMounts } from '../../../rules/steps/mounts.js';
+import { formatFacts } from '../../../evidence/facts.js';
+import { hasName, type Member } from '../member.js';
+import { configurationCause, hostCause, type Result } from '../result.js';
+import { findVolume, lacksVolume, resolvePaths } from './volumes.js';
+
+export async function checkMounts(member: Member): Promise<readonly Result[]> {
+  const { dataDirectory, walDirectory } = member.etcd;
+  if (dataDirectory === undefined) {
+    return ["mounts and owner of the data: this host's files name no data directory"];
+  }
+  const directories = await resolvePaths(member, [dataDirectory, walDirectory]);
+  const mounts = await listMounts(member.view);
+  const absent = await findAbsentMounts(member.host, member.etcd);
+  return [
+    ...(absent.length > 0 ? [await reportAbsent(member, absent)] : findReadOnly(directories, mounts)),
+    ...checkVolumes(member),
+  ];
+}
+
+/** A WAL on a disk of its own is still there when the disk of the database is not. */
+async function describeLack({ hasWal, host, etcd }: Member): Promise<string | undefined> {
+  if (hasWal === false) {
+    return `${etcd.walDirectory ?? etcd.dataDirectory} has no WAL`;
+  }
+  const hasDatabase = await hasName(host, etcd.dataDirectory ?? '', /^member$/u);
+  return hasDatabase === false ? `${etcd.dataDirectory} has no database` : undefined;
+}
+
+async function reportAbsent(member: Member, absent: readonly PlannedMount[]): Promise<Result> {
+  const lack = await describeLack(member);
+  // The line may be obsolete, or etcd has begun a new member on the disk below. Only the cluster shows which.
+  return lack === undefined
+    ? `whether ${member.etcd.dataDirectory} has the member's own data: ${formatFacts(describeAbsentMounts(absent))}`
+    : createMountCause(absent, lack);
+}
+
+function findReadOnly(directories: readonly string[], mounts: readonly Mount[]): readonly Correction[] {
+  const holding = directories.map((directory) => findMountOf(directory, mounts));
+  return [...new Set(holding)].flatMap((mount) =>
+    mount?.isReadOnly
+      ? hostCause('read-only-directory', {
+          title: 'the file system of its data is read-only',
+          evidence: `${maskQuote(mount.device)} is mounted read-only on ${mount.point}`,
+          next: [
+            'the kernel remounts a file system read-only after disk errors: read dmesg, and check the file system if it shows any',
+            `make it writable with "mount -o remount,rw ${shellWord(mount.point)}"`,
+          ],
+        })
+      : [],
+  );
+}
+
+export function checkVolumes(member: Member): readonly Correction[] {
+  const { settings, sources, hasWal, isLiteral } = member;
+  return ['data-dir', 'wal-dir'].flatMap((flag) => {
+    const path = isLiteral ? settings.get(flag) : undefined;
+    if (path !== undefined && findVolume(member, path)?.isReadOnly) {
+      return configurationCause('read-only-directory', {
+        title: 'the pod mounts its data read-only',
+        evidence: `the volume for ${path} in ${locateWord(sources, 'volumeMounts')} has readOnly`,
+        next: 'remove readOnly from that volumeMount',
+      });
+    }
+    if (path === undefined || !lacksVolume(member, path)) {
+      return [];
+    }
+    if (hasWal !== true && member.isServing === true) {
+      return configurationCause('missing-volume', {
+        title: 'it keeps its data inside its container',
+        evidence: `${describeSetting(sources, flag)} is ${path}, which is in no volumeMount`,
+        next: message`set ${setting(flag)} back to the path that the pod mounts. The writes since etcd's last start are then lost: to keep a copy, save a snapshot first`,
+      });
+    }
+    return hasWal === true
+      ? configurationCause('missing-volume', {
+          title: 'its data is not mounted into the pod',
+          evidence: `${describeSetting(sources, flag)} is ${path}, which has data on the host, but is in no volumeMount`,
+          next: message`to continue with the data in ${path}, set both mountPath and hostPath of the data volume to it. That leaves the later writes in the former directory behind. To keep them, set ${setting(flag)} back to the path that the pod mounts`,
+        })
+      : [];
+  });
+}

@@ -1,0 +1,207 @@
+/** Examines the clock, the disks and the data of this host. The code that reads data is loaded when it is needed. */
+
+import { findRescuedRevision } from '../../../../node-core/formats/membership/rescued-cluster.js';
+import { parseVersion } from '../../../../node-core/shared/etcd-version.js';
+import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { supervisorOf } from '../../../etcd/distributions/registry.js';
+import { findAbsentMounts } from '../../../host/absent-mounts.js';
+import { readClock } from '../../../host/clock/read-clock.js';
+import type { HostFiles } from '../../../host/host-files.js';
+import { findSecondWal } from '../../../host/member-data/second-wal.js';
+import { readLoadedState } from '../../../host/systemd/loaded-state.js';
+import { needsDataExamination } from './host-report.js';
+import { observe, observeOrDefault } from '../observe.js';
+import { buildProbeFailure } from '../requests.js';
+import type { ClusterEvidence, HostEvidence } from '../../evidence/cluster/evidence.js';
+import { findMemberOnHost, plainUrl } from '../../evidence/host/own-member.js';
+import { listUnreachedEndpoints } from '../../evidence/host/missed-listener.js';
+import { isRunning, isUnstarted } from '../../evidence/cluster/responding-members.js';
+import { readClusterBeforeRescue } from '../data-directories/kept-data.js';
+import { explainFullDisks, readDisks } from '../disk/data-disk.js';
+import { findHungDisk } from '../disk/hung-disk.js';
+
+export interface ExaminationPorts {
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly nowMs: () => number;
+  acceptsConnections(endpoint: string): Promise<boolean>;
+  isSwapInterrupted(host: HostFiles, etcd: HostEtcd): Promise<boolean>;
+}
+
+/** Longer than timedatectl may take. */
+const clockTimeoutMs = 5_000;
+
+export async function examineHost(
+  host: HostFiles,
+  evidence: ClusterEvidence & { readonly host: HostEvidence },
+  ports: ExaminationPorts,
+): Promise<HostEvidence> {
+  const { etcd } = evidence.host;
+  const hungDisk =
+    etcd && (await findHungDisk(host, etcd, needsDataExamination(evidence) || hasStalledRead(evidence)));
+  if (etcd !== undefined && hungDisk !== undefined) {
+    const stored = buildProbeFailure('timeout', `the disk of ${etcd.dataDirectory} does not respond`);
+    const data = needsDataExamination(evidence) && { stored, isListening: await isListening(etcd, ports) };
+    return { ...evidence.host, ...data, hungDisk };
+  }
+  const gap = { probe: 'checking the clock', hides: 'host' } as const;
+  const clock = observe(gap, readClock(host, etcd, ports.nowMs()), clockTimeoutMs);
+  const proven = { ...evidence.host, provenMemberId: await identifyLoopbackMember(host, evidence) };
+  const loading = etcd && addReloadNeed(host, etcd);
+  const ofMember = etcd && (await examineMember(host, { ...evidence, host: proven }, etcd, ports));
+  const missedListener = await examineListeners(host, evidence, ports.nowMs());
+  return {
+    ...proven,
+    ...ofMember,
+    etcd: await loading,
+    ...(missedListener && { missedListener }),
+    clock: await clock,
+  };
+}
+
+/** Endpoints from this host's files are judged with its member. */
+async function examineListeners(
+  host: HostFiles,
+  evidence: ClusterEvidence,
+  nowMs: number,
+): Promise<HostEvidence['missedListener']> {
+  const endpoints = evidence.host?.isSource ? [] : listUnreachedEndpoints(evidence);
+  if (endpoints.length === 0) {
+    return undefined;
+  }
+  const { findMissedListener } = await import('../configuration/network/client-listeners.js');
+  const search = findMissedListener(host, evidence.host?.etcd, endpoints, nowMs);
+  return observe("the search for etcd's listeners", search);
+}
+
+/** All checks judge the files of the unit, so each start must use them too. */
+async function addReloadNeed(host: HostFiles, etcd: HostEtcd): Promise<HostEtcd> {
+  const { etcdUnit } = supervisorOf(etcd);
+  const state = etcdUnit === undefined ? undefined : await readLoadedState(host, etcdUnit);
+  return state?.needsReload ? { ...etcd, needsReload: true } : etcd;
+}
+
+/** A member that cannot write still responds with its status, but applies nothing, so linearizable reads wait. */
+const hasStalledRead = ({ quorumRead, hasReadTimeout }: ClusterEvidence): boolean =>
+  hasReadTimeout === true || (!quorumRead.known && quorumRead.why.reason === 'timeout');
+
+async function examineMember(
+  host: HostFiles,
+  evidence: ClusterEvidence,
+  etcd: HostEtcd,
+  ports: ExaminationPorts,
+): Promise<Partial<HostEvidence>> {
+  const data = needsDataExamination(evidence) ? await examineData(host, etcd, ports) : undefined;
+  const [disks, absentMounts, oldWal] = await Promise.all([
+    readDisks(host, etcd).then((read) => explainFullDisks(host, read)),
+    observe({ probe: 'reading the mount tables', hides: 'host' }, findAbsentMounts(host, etcd)),
+    examineWalDirectory(host, etcd),
+  ]);
+  const silentIds = listLeftOverCandidates(evidence);
+  const isRescued = findRescuedRevision(evidence.clusterId) !== undefined;
+  const kept = isRescued ? await readClusterBeforeRescue(host, etcd) : undefined;
+  return {
+    ...data,
+    disks,
+    absentMounts,
+    oldWal,
+    leftOver:
+      silentIds.length > 0
+        ? await (await import('../membership/left-over-members.js')).findLeftOverMembers(host, etcd, silentIds)
+        : undefined,
+    indexAheadOfLog: await findIndexAheadOfLog(host, evidence),
+    membersBeforeRescue: kept?.members,
+    revisionBeforeRescue: kept?.revision,
+    awaitedMembers: isRescued
+      ? await (await import('../membership/awaited-members.js')).readAwaitedMembers(
+          host,
+          evidence,
+          ports.environment,
+        )
+      : undefined,
+  };
+}
+
+async function examineWalDirectory(
+  host: HostFiles,
+  { dataDirectory, walDirectory }: HostEtcd,
+): Promise<HostEvidence['oldWal']> {
+  if (dataDirectory === undefined || walDirectory === undefined) {
+    return undefined;
+  }
+  const read = async () =>
+    (await findSecondWal(host, dataDirectory, walDirectory)) === undefined
+      ? undefined
+      : (await import('../../../host/member-data/old-wal.js')).findOldWal(host, dataDirectory, walDirectory);
+  return observeOrDefault({ probe: 'the search for an old WAL', hides: 'host' }, read(), undefined);
+}
+
+/**
+ * Finds this host's member when its files have only loopback URLs, as Debian's do. A tunnel to another cluster may have
+ * the same port, and every etcd with default flags has the same ids, so both must agree.
+ */
+async function identifyLoopbackMember(
+  host: HostFiles,
+  evidence: ClusterEvidence,
+): Promise<bigint | undefined> {
+  const etcd = evidence.host?.etcd;
+  if (etcd === undefined || findMemberOnHost(evidence) !== undefined) {
+    return undefined;
+  }
+  const toAddress = (url: string): string => plainUrl(url).replace(/^localhost:/u, '127.0.0.1:');
+  const member = evidence.members.find(
+    ({ endpoint = '', status }) =>
+      status.known && etcd.clientUrls.map(toAddress).includes(toAddress(endpoint)),
+  );
+  const ids = member && (await (await import('../membership/stored-ids.js')).readIds(host, etcd));
+  return ids?.clusterId === evidence.clusterId && ids?.memberId === member?.id ? member?.id : undefined;
+}
+
+/**
+ * Lists the silent members that a restore may have left in the database. Only etcd 3.6 is affected: 3.5 does not list
+ * such members, and 3.7 makes them voters.
+ */
+function listLeftOverCandidates(evidence: ClusterEvidence): readonly bigint[] {
+  const status = findMemberOnHost(evidence)?.status;
+  return status?.known === true && (parseVersion(status.value.version)?.minor ?? 0) === 6
+    ? evidence.members.flatMap((member) =>
+        isRunning(member) || isUnstarted(member) ? [] : (member.id ?? []),
+      )
+    : [];
+}
+
+/**
+ * Returns the applied index of the database if this host's member leads, and its WAL ends before that index. A
+ * follower's database is ahead of its WAL while it catches up, but a leader's never is.
+ */
+async function findIndexAheadOfLog(host: HostFiles, evidence: ClusterEvidence): Promise<number | undefined> {
+  const status = findMemberOnHost(evidence)?.status;
+  const directory = evidence.host?.etcd?.dataDirectory;
+  if (status?.known !== true || status.value.leader !== status.value.memberId || directory === undefined) {
+    return undefined;
+  }
+  const { readAppliedIndex } = await import('../membership/applied-index.js');
+  const index = (await readAppliedIndex(host, directory)) ?? 0;
+  return index > status.value.raftIndex ? index : undefined;
+}
+
+async function examineData(
+  host: HostFiles,
+  etcd: HostEtcd,
+  ports: ExaminationPorts,
+): Promise<Partial<HostEvidence>> {
+  const gap = { probe: 'the search for an interrupted swap', hides: 'member' } as const;
+  const message = `a swap of ${etcd.dataDirectory} was interrupted: finish it with the same command, rescue or rejoin`;
+  // The files are then a mix of the old data and the new, and must not be taken for either.
+  const stored = (await observeOrDefault(gap, ports.isSwapInterrupted(host, etcd), false))
+    ? buildProbeFailure('failed', message)
+    : await (await import('../membership/known-members.js')).readHostData(host, etcd);
+  const survey = await (await import('../data-directories/newer-data.js')).surveyData(host, etcd);
+  return {
+    stored,
+    newerData: survey.known ? { known: true, value: survey.value.newer } : survey,
+    isListening: await isListening(etcd, ports),
+  };
+}
+
+const isListening = async ({ clientUrls: [url] }: HostEtcd, ports: ExaminationPorts): Promise<boolean> =>
+  url !== undefined && ports.acceptsConnections(url);

@@ -1,0 +1,92 @@
+import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { noteGap } from '../../../host/probe-budget.js';
+import type { ClusterEvidence, HostChecks, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import {
+  findHostEtcd,
+  findServingOnHost,
+  isSilentAtAdvertisedUrl,
+  listOutdatedPeerUrls,
+} from '../../evidence/host/own-member.js';
+import { findValue } from '../../evidence/probe-result.js';
+import { type HostProbes, type ReadHost, settleHost } from './host-report.js';
+import { settle } from '../observe.js';
+
+/** Checks this host's services, the setup of its member, and the paths to the peers, in parallel. Never rejects. */
+export async function checkHost(
+  evidence: ClusterEvidence,
+  before: HostChecks | undefined,
+  read: ReadHost | undefined,
+): Promise<HostChecks | undefined> {
+  const etcd = findHostEtcd(evidence);
+  if (etcd === undefined || read === undefined) {
+    return undefined;
+  }
+  const files = await settleHost(read());
+  if (!files.known) {
+    return { services: files };
+  }
+  const report = files.value;
+  const own = findServingOnHost(evidence);
+  const [services, setup, paths] = await Promise.all([
+    report.examineServices(etcd),
+    own === undefined || evidence.host?.hungDisk !== undefined
+      ? undefined
+      : report.examineSetup(etcd, {
+          provenUrls: listProvenUrls(evidence, own, etcd),
+          outdatedPeerUrls: listOutdatedPeerUrls(evidence),
+        }),
+    own && evidence.start === undefined
+      ? report.probePeerPaths(etcd, evidence, before?.paths?.broken ?? [])
+      : undefined,
+  ]);
+  if (own !== undefined && isSilentAtAdvertisedUrl(own, etcd) && setup?.causes.length === 0) {
+    noteGap({ probe: `the request to ${own.clientUrls.join()}`, hides: 'member', isTentative: true });
+  }
+  return { services, setup, paths };
+}
+
+/**
+ * True if any check of this host or any linearizable read has found a fault.
+ * @param checked has the latest results of `checkHost` and `readFromEachMember`
+ */
+export function showsTrouble({ hasReadTimeout, start }: ClusterEvidence, checked?: ClusterEvidence): boolean {
+  const { services, setup, paths } = checked?.hostChecks ?? {};
+  const failedReads = checked?.memberReads?.filter(({ result }) => !result.known);
+  const faults = [findValue(services)?.causes, setup?.causes, paths?.broken, failedReads];
+  return hasReadTimeout === true || start !== undefined || faults.some((each) => each?.length);
+}
+
+/**
+ * Lists the URLs at which this host's member is known to respond. A client that is configured from this host's files
+ * uses the first client URL, so that URL works unless the probe has reported a dead endpoint.
+ */
+function listProvenUrls(
+  { host, deadEndpoints, cutOff }: ClusterEvidence,
+  own: MemberEvidence,
+  etcd: HostEtcd,
+): readonly string[] {
+  const isConnected = host?.isSource === true && deadEndpoints.length === 0 && cutOff === undefined;
+  return [own.endpoint ?? '', ...etcd.clientUrls.slice(0, isConnected ? 1 : 0)];
+}
+
+const logAgeMaxMs = 60_000;
+
+/** Reads the log of this host's member while it runs, at most once a minute. Never rejects. */
+export async function readHostLog(
+  evidence: ClusterEvidence,
+  before: ClusterEvidence['hostLog'],
+  read: (() => Promise<Pick<HostProbes, 'readLog'>>) | undefined,
+): Promise<ClusterEvidence['hostLog']> {
+  const { host, probedAtMs } = evidence;
+  const etcd = host?.etcd;
+  const isRunning = findServingOnHost(evidence) !== undefined || host?.isListening === true;
+  if (read === undefined || etcd === undefined || !isRunning) {
+    return undefined;
+  }
+  if (before !== undefined && probedAtMs - before.readAtMs < logAgeMaxMs) {
+    return before;
+  }
+  const reading = read().then(({ readLog }) => readLog(etcd));
+  const settled = await settle({ probe: 'reading the log of etcd', hides: 'host' }, reading);
+  return { ...(settled.known ? settled.value : settled), readAtMs: probedAtMs };
+}

@@ -1,0 +1,22 @@
+import type { KubeconfigEvidence, KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
+
+const findHost = (server: string): string | undefined => URL.parse(server)?.host;
+
+/** The kubeconfigs of this host that name the server. */
+export const listKubeconfigsFor = (
+  { kubeconfigs = [] }: KubernetesEvidence,
+  server: string,
+): KubeconfigEvidence[] => kubeconfigs.filter((config) => findHost(config.server) === findHost(server));
+
+/**
+ * Returns the URL of the cluster's endpoint. A kubeconfig alone decides only if the cluster declares no endpoint: Kubespray
+ * and operators in an outage point `admin.conf` at the local API server.
+ */
+export function selectEndpoint(evidence: KubernetesEvidence): string | undefined {
+  const declared = evidence.essentials?.endpoints ?? [];
+  const ofUser = (name: string) => evidence.kubeconfigs?.find(({ user }) => user === name)?.server ?? '';
+  const [admin, kubelet] = [ofUser('admin'), ofUser('kubelet')];
+  return [...declared.filter((each) => findHost(each) === findHost(admin)), ...declared, admin, kubelet].find(
+    (server) => URL.parse(server)?.protocol === 'https:',
+  );
+}

@@ -1,0 +1,72 @@
+import { parseYaml, YamlError } from '../../../../host/yaml/read-yaml.js';
+import { findYamlValue, itemsOf, textOf, type YamlValue } from '../../../../host/yaml/yaml-value.js';
+import { type KubeMap, listAt, mapAt, textAt } from '../../../../kubernetes/codec/tree.js';
+import type { StoredObject } from '../../../../kubernetes/objects/object-source.js';
+import { numberAt } from '../../../../kubernetes/objects/tables/read-fields.js';
+import { readConditions, timeAt } from '../../../evidence/kubernetes/object-evidence.js';
+import {
+  type ClusterConfiguration,
+  type ControlPlanePod,
+  configurationFields,
+  upgradedPrograms,
+} from '../../../evidence/kubernetes/upgrade/evidence.js';
+import { parseImageVersion, parseVersion } from '../../../evidence/kubernetes/upgrade/versions.js';
+
+/** Undefined for any other pod, and for an image without a version. */
+export function readControlPlanePod(
+  object: KubeMap,
+  { namespace, name }: StoredObject,
+): ControlPlanePod | undefined {
+  const node = textAt(object, 'spec', 'nodeName');
+  const program = upgradedPrograms.find((each) => namespace === 'kube-system' && name === `${each}-${node}`);
+  const container = listAt(object, 'spec', 'containers').find((each) => textAt(each, 'name') === program);
+  const version = program && parseImageVersion(program, textAt(container, 'image'));
+  const status = listAt(object, 'status', 'containerStatuses').find(
+    (each) => textAt(each, 'name') === program,
+  );
+  const ended = mapAt(status, 'lastState', 'terminated');
+  const lastRun = {
+    startMs: timeAt(ended, 'startedAt'),
+    endMs: timeAt(ended, 'finishedAt'),
+    exitCode: numberAt(ended, 'exitCode'),
+    reason: textAt(ended, 'reason'),
+  };
+  return (
+    program &&
+    version && {
+      program,
+      node,
+      version,
+      createdAtMs: timeAt(object, 'metadata', 'creationTimestamp'),
+      isReady: readConditions(object).some(({ type, status }) => type === 'Ready' && status === 'True'),
+      ...(lastRun.startMs > 0 && { lastRun }),
+    }
+  );
+}
+
+/** It keeps no value of a flag, because values may be secret. */
+export function readClusterConfiguration(text: string): ClusterConfiguration {
+  const document = text.includes('extraArgs') ? parseOrNull(text) : null;
+  const listFlags = (field: string): readonly string[] => {
+    const args = findYamlValue(document, ...field.split('.'));
+    // They are a map up to v1beta3, and a list since v1beta4.
+    return args instanceof Map
+      ? [...args.keys()]
+      : itemsOf(args).flatMap((each) => textOf(findYamlValue(each, 'name')) ?? []);
+  };
+  return {
+    version: parseVersion(/^kubernetesVersion: ["']?([^\s"']+)/mu.exec(text)?.[1] ?? ''),
+    flags: Object.fromEntries(upgradedPrograms.map((each) => [each, listFlags(configurationFields[each])])),
+  };
+}
+
+function parseOrNull(text: string): YamlValue {
+  try {
+    return parseYaml(text);
+  } catch (error) {
+    if (error instanceof YamlError) {
+      return null;
+    }
+    throw error;
+  }
+}

@@ -1,0 +1,133 @@
+/** Joins etcd's log with the records of systemd and containerd. */
+
+import { hourMs } from '../../../base/text/quantities.js';
+import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { supervisorOf } from '../../../etcd/distributions/registry.js';
+import { type PodRun, readPodRuns } from '../../../host/containers/pod-runs.js';
+import { ignoreFailedReads } from '../../../host/failed-reads.js';
+import type { HostFiles } from '../../../host/host-files.js';
+import { findRuns, isServing, type Run } from '../../../host/logs/runs.js';
+import { ignoreGaps } from '../../../host/probe-budget.js';
+import { readLoadedState } from '../../../host/systemd/loaded-state.js';
+import { buildProbeFailure } from '../requests.js';
+import type { ProbeResult } from '../../evidence/cluster/evidence.js';
+import {
+  findContainerEnd,
+  type RecordedEnd,
+  type RecordedRun,
+  type RecordedUnit,
+  type RunRecord,
+} from '../../evidence/logs/runs.js';
+import { readEtcdLog } from './etcd-log.js';
+import { findOomKill } from './kernel-log.js';
+import { readLeaderLines } from './leader-lines.js';
+
+/** Works whether etcd runs or not. */
+export async function readRunRecord(
+  host: HostFiles,
+  etcd: HostEtcd,
+  nowMs: number,
+): Promise<ProbeResult<RunRecord>> {
+  const log = await readEtcdLog(host, etcd);
+  const runs = findRuns(log);
+  if (runs.length === 0) {
+    return buildProbeFailure('failed', `the log of etcd was not read: ${log.problem ?? 'it is empty'}`);
+  }
+  const containers = runs.some(({ pod }) => pod)
+    ? await ignoreFailedReads(() => readPodRuns(host, 'etcd'))
+    : [];
+  const recorded = runs.map((run) => recordRun(run, containers, nowMs));
+  const killedAt = recorded.findLastIndex(
+    (run, at) => run !== undefined && nowMs - run.toMs < hourMs && mayBeOomKill(run, at === runs.length - 1),
+  );
+  const kill =
+    killedAt < 0
+      ? undefined
+      : await ignoreGaps(() =>
+          findOomKill({ host, etcd, runs }, runs.slice(killedAt, killedAt + 1), nowMs, 500),
+        );
+  const explained = recorded.flatMap((run, at): RecordedRun | [] =>
+    run && at === killedAt && kill?.cause ? { ...run, end: { reason: 'oom-kill' } } : (run ?? []),
+  );
+  const unit = await recordUnit(host, etcd, runs);
+  return { known: true, value: { runs: explained, restarts: countRestarts(runs), unit } };
+}
+
+async function recordUnit(
+  host: HostFiles,
+  etcd: HostEtcd,
+  runs: readonly Run[],
+): Promise<RecordedUnit | undefined> {
+  const name = supervisorOf(etcd).etcdUnit;
+  const state = name === undefined ? undefined : await readLoadedState(host, name);
+  if (name === undefined || state === undefined) {
+    return undefined;
+  }
+  const { subState, type, activity, startTimeout, watchdog, runtimeMax } = state;
+  const hasStarted = /^(?:running|exited|reload)/u.test(subState ?? '');
+  const limits = {
+    'start-timeout': hasStarted ? undefined : startTimeout,
+    watchdog,
+    'time-limit': runtimeMax,
+  };
+  const hasIgnoredNotification = (runs.findLast(({ hasServed }) => hasServed)?.entries ?? []).some(
+    ({ kind, message }) => kind === 'systemd' && message.includes('but reception only permitted for'),
+  );
+  return { name, subState, type, limits: activity === 'stopped' ? {} : limits, hasIgnoredNotification };
+}
+
+/** With cgroup v1, and if the whole host lacks memory, only the kernel's log names the OOM killer. */
+const mayBeOomKill = ({ end }: RecordedRun, isLast: boolean): boolean =>
+  end === undefined ? !isLast : end.reason === 'signal' && end.signal === 'KILL';
+
+function countRestarts(runs: readonly Run[]): number | undefined {
+  const counts = runs
+    .slice(-2)
+    .flatMap(({ entries }) => entries.filter(({ kind }) => kind === 'systemd'))
+    .flatMap(({ message }) => /restart counter is at (\d{1,9})\b/u.exec(message)?.[1] ?? []);
+  return runs.at(-1)?.restarts ?? (counts.length === 0 ? undefined : Number(counts.at(-1)));
+}
+
+/** The runtime may note a start after the first line of the process. */
+const startSlackMs = 1_000;
+
+/** Returns undefined for lines without a time, and for lines of systemd about a process that never ran. */
+function recordRun(run: Run, containers: readonly PodRun[], nowMs: number): RecordedRun | undefined {
+  const { startMs, endMs, isCut, entries } = run;
+  if (startMs === undefined || endMs === undefined) {
+    return undefined;
+  }
+  const container = containers
+    .filter((each) => each.startMs > 0 && each.startMs - startSlackMs <= startMs)
+    .find((each) => startMs <= (each.endMs || Infinity));
+  const ofContainer = container && findContainerEnd(container);
+  const toMs = Math.max(endMs, (ofContainer ? container?.endMs : run.end?.entry.atMs) ?? 0);
+  return {
+    fromMs: container?.startMs ?? startMs,
+    toMs,
+    isCut: isCut && container === undefined,
+    servedMs: run.hasServed ? nowMs - (entries.find(isServing)?.atMs ?? startMs) : undefined,
+    end: findEnd(run, ofContainer),
+    ...readLeaderLines(entries, toMs),
+  };
+}
+
+function findEnd(
+  { end, fatal, isStopped }: Run,
+  ofContainer: RecordedEnd | undefined,
+): RecordedEnd | undefined {
+  if (end !== undefined && end.reason !== 'exit') {
+    const { entry: _, ...reason } = end;
+    return reason;
+  }
+  if (ofContainer?.reason === 'oom-kill') {
+    return ofContainer;
+  }
+  if (isStopped) {
+    return { reason: 'planned' };
+  }
+  if (end !== undefined) {
+    return { reason: 'exit', code: end.code };
+  }
+  return ofContainer ?? (fatal && { reason: 'fatal-error' });
+}

@@ -1,0 +1,73 @@
+/** Gathers the members of this host's cluster from its files, for when its own member cannot list them. */
+
+import { errorMessage } from '../../../../node-core/shared/error-message.js';
+import { stateDirectory } from '../../../base/files/state-directory.js';
+import { userHome } from '../../../base/files/user-home.js';
+import { findApiServer } from '../../../etcd/connect/discovery/api-server.js';
+import { splitUrls } from '../../../etcd/connect/discovery/etcd-server.js';
+import { ignoreUnreadable } from '../../../etcd/connect/discovery/optional-files.js';
+import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import type { KnownMembers } from '../../../etcd/distributions/known-members.js';
+import type { HostFiles } from '../../../host/host-files.js';
+import { readStoredCluster, type StoredCluster } from '../../../host/member-data/stored-cluster.js';
+import { scaleTimeout } from '../../../host/probe-budget.js';
+import { observeOrDefault } from '../observe.js';
+import { buildProbeFailure } from '../requests.js';
+import type { ProbeResult } from '../../evidence/cluster/evidence.js';
+import { plainUrl } from '../../evidence/host/own-member.js';
+import { findValue } from '../../evidence/probe-result.js';
+import { KnownClusters } from './known-clusters.js';
+import { mergeMembers } from './merge-members.js';
+
+export interface MemberSearch {
+  readonly host: HostFiles;
+  readonly etcd: HostEtcd;
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  /** False keeps a password from being sent without TLS to a URL that is only a guess. */
+  readonly canGuess: boolean;
+}
+
+/** Never rejects: a source that cannot be read is left out. */
+export async function readKnownMembers(search: MemberSearch): Promise<KnownMembers> {
+  const { host, etcd, environment, canGuess } = search;
+  const [stored, apiServer, remembered] = await Promise.all([
+    readHostData(host, etcd),
+    etcd.isChosenByEndpoint ? undefined : ignoreUnreadable(findApiServer(host)),
+    observeOrDefault(
+      { probe: 'reading the remembered members', hides: 'member' },
+      new KnownClusters(stateDirectory(environment, userHome())).findByPeer(etcd.peerUrls.map(plainUrl)),
+      undefined,
+    ),
+  ]);
+  return mergeMembers({
+    etcd,
+    stored: findValue(stored),
+    etcdServers: splitUrls(apiServer?.settings.get('etcd-servers') ?? ''),
+    remembered,
+    canGuess,
+  });
+}
+
+/** A disk that hangs may be the reason why the member is silent. */
+const readTimeoutMs = 10_000;
+
+/** Reads the cluster in the data directory of this host's member. The value is undefined when there is no data. */
+export async function readHostData(
+  host: HostFiles,
+  { dataDirectory, walDirectory }: HostEtcd,
+): Promise<ProbeResult<StoredCluster | undefined>> {
+  if (dataDirectory === undefined) {
+    return buildProbeFailure('not-asked', "this host's files name no data directory");
+  }
+  const read = async (): Promise<ProbeResult<StoredCluster | undefined>> => {
+    try {
+      const wal = walDirectory === undefined ? undefined : await host.actualPath(walDirectory);
+      return { known: true, value: await readStoredCluster(await host.actualPath(dataDirectory), wal) };
+    } catch (error) {
+      return buildProbeFailure('failed', errorMessage(error));
+    }
+  };
+  const message = `${dataDirectory} was not read within ${scaleTimeout(readTimeoutMs) / 1000} s: check its disk`;
+  const gap = { probe: `reading ${dataDirectory}`, hides: 'member' } as const;
+  return observeOrDefault(gap, read(), buildProbeFailure('timeout', message), readTimeoutMs);
+}

@@ -1,0 +1,111 @@
+/**
+ * Lists the former members of this host's cluster. Any single source may lack them. etcd's log is not a source, because
+ * a host may have no log.
+ */
+
+import { readdir } from 'node:fs/promises';
+import { isIP } from 'node:net';
+import { join } from 'node:path';
+import { findRaftSnapshots } from '../../../../node-core/formats/raft-snapshot.js';
+import { findSegments } from '../../../../node-core/formats/wal/segment-name.js';
+import { formatEndpointUrl, parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
+import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import type { KnownMember } from '../../../etcd/distributions/known-members.js';
+import type { Rescue } from '../../../etcd/identity/compare-clusters.js';
+import type { HostFiles } from '../../../host/host-files.js';
+import { findDataPaths } from '../../../host/member-data/member-data.js';
+import { readDatabase, readRaftSnapshot } from '../../../host/member-data/membership.js';
+import { listAddedMembers, readWalChanges } from '../../../host/member-data/wal.js';
+import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
+import { listHostsAtPort } from '../../../host/network/sockets.js';
+import { observeOrDefault } from '../observe.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { sharesUrl } from '../../evidence/host/own-member.js';
+import type { MemberSearch } from '../membership/known-members.js';
+import { addClientUrls, addMember, createMember, listConfigured } from '../membership/merge-members.js';
+import { type EarlierCluster, findEarlierCluster } from './earlier-cluster.js';
+
+interface Sources extends Omit<MemberSearch, 'canGuess'> {
+  readonly rescues: readonly Rescue[];
+}
+
+interface FormerMembers {
+  readonly former: readonly KnownMember[];
+  /** The part of `former` that only the record of a rescue names. Its backup may be of another cluster. */
+  readonly ofBackup: readonly KnownMember[];
+  readonly earlier: EarlierCluster | undefined;
+}
+
+const membersMax = 16;
+/** The number of Raft snapshots that etcd keeps by default. */
+const snapshotsMax = 5;
+
+/** Never rejects: a source that cannot be read is left out. */
+export async function findFormerMembers(
+  evidence: ClusterEvidence,
+  { host, etcd, environment, rescues }: Sources,
+): Promise<FormerMembers> {
+  const listed = [...evidence.members.flatMap(({ peerUrls }) => peerUrls), ...etcd.peerUrls];
+  const gap = { probe: 'the search for former members', hides: 'member' } as const;
+  const [earlier, removed, callers] = await Promise.all([
+    observeOrDefault(gap, findEarlierCluster(evidence, { host, etcd, environment }), undefined),
+    observeOrDefault(gap, readRemovedMembers(host, etcd), []),
+    observeOrDefault(gap, listCallers(etcd, listed), []),
+  ]);
+  const rescue = rescues.find(({ clusterId }) => clusterId === evidence.clusterId);
+  const replaced = evidence.host?.membersBeforeRescue ?? [];
+  const others = [...listConfigured(etcd).slice(1), ...(earlier?.members ?? []), ...removed, ...callers];
+  const former = [...replaced, ...(rescue?.previous.members.map(createMember) ?? []), ...others]
+    .filter(({ peerUrls }) => peerUrls.length > 0 && !sharesUrl(peerUrls, listed))
+    .reduce(addMember, [])
+    .slice(0, membersMax)
+    .map((member) => addClientUrls(member, [], { etcd, canGuess: true }));
+  const ofHost = [...replaced, ...others].flatMap(({ peerUrls }) => peerUrls);
+  return { former, ofBackup: former.filter(({ peerUrls }) => !sharesUrl(peerUrls, ofHost)), earlier };
+}
+
+/** `--force-new-cluster` removes the other members. The database keeps their ids, and older files their URLs. */
+async function readRemovedMembers(host: HostFiles, etcd: HostEtcd): Promise<readonly KnownMember[]> {
+  if (etcd.dataDirectory === undefined) {
+    return [];
+  }
+  const { snap, wal } = await findDataPaths(host, etcd.dataDirectory, etcd.walDirectory);
+  const { hasRemovedMembers, members } = await readDatabase(join(snap, 'db'));
+  if (!hasRemovedMembers) {
+    return [];
+  }
+  const files = findRaftSnapshots(await readdir(snap))
+    .slice(0, snapshotsMax)
+    .reverse();
+  const snapshots = await Promise.all(files.map(({ file }) => readRaftSnapshot(snap, [file])));
+  // The members of a young cluster may be in no snapshot yet.
+  const added =
+    members.length === 1 && files.length < snapshotsMax
+      ? listAddedMembers(await readWalChanges(wal, findSegments(await readdir(wal)), 0, { segmentsMax: 1 }))
+      : [];
+  return [...snapshots.flatMap((snapshot) => snapshot.members), ...added];
+}
+
+/**
+ * After a restore on kubeadm's first master, no file there names the old members. But they keep connecting to its
+ * peer port.
+ */
+async function listCallers(
+  { peerUrls }: HostEtcd,
+  listed: readonly string[],
+): Promise<readonly KnownMember[]> {
+  const own = parseEndpointUrl(peerUrls.find((url) => !isLoopbackUrl(url)) ?? '');
+  if (own === undefined) {
+    return [];
+  }
+  const known = new Set(
+    listed.flatMap((url) => (isLoopbackUrl(url) ? [] : (parseEndpointUrl(url)?.host ?? []))),
+  );
+  const urls = (await listHostsAtPort(own.port))
+    .filter((host) => !known.has(host))
+    .map((host) => formatEndpointUrl({ ...own, host }))
+    .filter((url) => !isLoopbackUrl(url));
+  // Each member that is listed by a DNS name explains one address.
+  const isExplained = urls.length <= [...known].filter((host) => isIP(host) === 0).length;
+  return isExplained ? [] : urls.map((url) => createMember({ peerUrls: [url] }));
+}

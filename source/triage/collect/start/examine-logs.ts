@@ -1,0 +1,37 @@
+import { safeText } from '../../../base/text/safe-text.js';
+import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import type { HostFiles } from '../../../host/host-files.js';
+import { findRuns } from '../../../host/logs/runs.js';
+import { observeOrDefault } from '../observe.js';
+import type { Examination, LastRun } from '../../evidence/start/cause.js';
+import { describeLastRun, findEtcdCauses } from '../logs/etcd-causes.js';
+import { readEtcdLog } from '../logs/etcd-log.js';
+import { dropUnreadCauses } from './drop-unread-causes.js';
+import { examineSupervisor } from './supervisor/examine-supervisor.js';
+
+/** A cause in etcd's own log must not wait for the journals of others, which can be slow to open. */
+const timeoutsMs = { withCause: 500, withoutCause: 2_000 };
+
+/** Finds why etcd does not serve: in its own log, and in the layer that starts it. Never rejects. */
+export async function examineLogs(
+  host: HostFiles,
+  etcd: HostEtcd,
+  { nowMs }: { readonly nowMs: number },
+): Promise<Examination & { readonly lastRun: LastRun | undefined }> {
+  const log = await readEtcdLog(host, etcd);
+  const runs = findRuns(log);
+  const own = findEtcdCauses(runs, nowMs);
+  const timeoutMs = own.length > 0 ? timeoutsMs.withCause : timeoutsMs.withoutCause;
+  const below = await observeOrDefault(
+    { probe: 'the examination of the services that start etcd', hides: 'host' },
+    dropUnreadCauses(() => examineSupervisor({ host, etcd, runs, nowMs, timeoutMs })),
+    { causes: [], unchecked: ['what starts etcd: reading its files and logs takes too long'] },
+    timeoutMs + 250,
+  );
+  const unread = log.problem === undefined ? [] : [`the log of etcd: ${log.problem}`];
+  return {
+    causes: [...own, ...below.causes],
+    unchecked: [...unread, ...below.unchecked].map((text) => safeText(text)),
+    lastRun: describeLastRun(runs),
+  };
+}

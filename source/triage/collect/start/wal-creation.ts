@@ -1,0 +1,14 @@
+import type { StartCause } from '../../evidence/start/cause.js';
+import { findLogLine } from '../../evidence/facts.js';
+
+/** Corrects a logged denial that concerns the parent of the wal-dir, and not the data directory (etcd: wal.Create). */
+export function explainWalCreation(logged: StartCause): StartCause {
+  const wal = /mkdir (\/[^:]+)\.tmp: permission denied/u.exec(findLogLine(logged.evidence))?.[1];
+  return wal === undefined || wal.endsWith('/member/wal') || logged.concerns !== 'host'
+    ? logged
+    : {
+        ...logged,
+        title: 'it may not write to the parent of its wal-dir',
+        next: `set wal-dir to a subdirectory of a directory that the user of etcd owns, such as ${wal}/wal. etcd creates ${wal}.tmp and renames it, so wal-dir cannot be a mount point`,
+      };
+}

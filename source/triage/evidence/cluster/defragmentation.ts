@@ -1,0 +1,42 @@
+import { duration, secondMs } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { ClusterEvidence } from './evidence.js';
+import { findMemberOnHost } from '../host/own-member.js';
+import { findValue } from '../probe-result.js';
+import { isFrozenOrBlocked } from '../start/cause.js';
+
+/** True if this host's member may run, and leaves requests unanswered. Before 3.6, it may still return its status. */
+export function mayBeBlocked(evidence: ClusterEvidence): boolean {
+  const { host, hasReadTimeout, memberReads = [] } = evidence;
+  const member = findMemberOnHost(evidence);
+  if (member === undefined || host?.hungDisk !== undefined) {
+    return false;
+  }
+  return member.status.known
+    ? hasReadTimeout === true || memberReads.some(({ id, result }) => id === member.id && !result.known)
+    : host?.isListening === true;
+}
+
+/** Lists the facts which show that a defragmentation blocks this host's member now. */
+export function listDefragmentationSigns(evidence: ClusterEvidence): readonly string[] {
+  // A frozen process keeps its files open, and waiting does not help.
+  if (!mayBeBlocked(evidence) || evidence.start?.causes.some(isFrozenOrBlocked)) {
+    return [];
+  }
+  const { defragmentationFile: file, probedAtMs } = evidence;
+  // A process that is killed during the check logs no end either.
+  const hasEnded = findValue(evidence.hostChecks?.services)?.inactiveUnit !== undefined;
+  const sinceMs = hasEnded ? undefined : findValue(evidence.hostLog)?.defragmentingSinceMs;
+  const ageMs = probedAtMs + evidence.durationMs - (sinceMs ?? 0);
+  const age = ageMs < secondMs ? 'just now' : `${duration(ageMs)} ago`;
+  return [
+    ...(file === undefined ? [] : [`etcd is writing the new database file ${safeText(file)}`]),
+    ...(sinceMs === undefined ? [] : [`its log shows a start ${age}, and no end`]),
+  ];
+}
+
+export const isDefragmenting = (evidence: ClusterEvidence): boolean =>
+  listDefragmentationSigns(evidence).length > 0;
+
+export const waitForDefragmentation =
+  'wait until the defragmentation has finished, then run triage again. Do not restart etcd: a restart discards the work, and can take longer than the wait';

@@ -1,0 +1,243 @@
+/** Queries about the members in the evidence: which members respond, which member leads, and how to name them. */
+
+import { cacheLast } from '../../../base/cache-last.js';
+import { formatList } from '../../../base/text/format-list.js';
+import { hexId } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
+import type { ClusterEvidence, MemberEvidence, MemberStatus, ProbeFailure } from './evidence.js';
+import { findFailure, findValue } from '../probe-result.js';
+
+/** A member that returned its status. */
+export interface RespondingMember {
+  readonly member: MemberEvidence;
+  readonly status: MemberStatus;
+}
+
+export const listStatuses = ({ members }: ClusterEvidence): readonly MemberStatus[] =>
+  members.flatMap(({ status }) => findValue(status) ?? []);
+
+export const findRespondingMembers = cacheLast((evidence: ClusterEvidence): readonly RespondingMember[] => {
+  return evidence.members.flatMap((member) =>
+    member.status.known ? [{ member, status: member.status.value }] : [],
+  );
+});
+
+/** True when the member responds, or cannot be asked but is connected to a member that responds. */
+export const isRunning = ({ status, contact }: MemberEvidence): boolean =>
+  status.known || contact?.isConnected === true;
+
+export const isOutOfReach = ({ status }: MemberEvidence): boolean =>
+  !status.known && status.why.reason === 'out-of-reach';
+
+/** The role of a member that runs. Undefined behind a proxy, where each status may come from another member. */
+export function findRole(
+  evidence: ClusterEvidence,
+  member: MemberEvidence,
+): 'leader' | 'follower' | 'learner' | undefined {
+  if (!isRunning(member) || evidence.isProxied === true) {
+    return undefined;
+  }
+  if (member.status.known ? member.status.value.isLearner : member.isLearner) {
+    return 'learner';
+  }
+  const leader = findLeader(listStatuses(evidence));
+  return leader !== undefined && leader.id === member.id ? 'leader' : 'follower';
+}
+
+/** `2 of 3 responding`, or `3 of 3 running, 1 reached from here`. `all` is the text after "of". */
+export function describeResponding({ members }: ClusterEvidence, all: string): string {
+  const responding = members.filter(({ status }) => status.known).length;
+  const running = members.filter(isRunning).length;
+  return running === responding
+    ? `${responding} of ${all} responding`
+    : `${running} of ${all} running, ${responding} reached from here`;
+}
+
+export function findVoters(evidence: ClusterEvidence): readonly MemberEvidence[] {
+  return evidence.members.filter((member) => !member.isLearner);
+}
+
+/** The number of voters that must agree before an entry is committed. */
+export function quorumSize(voterCount: number): number {
+  return Math.floor(voterCount / 2) + 1;
+}
+
+/** The member's name for a screen. If it has none: its endpoint, else its peer URL, else its id. */
+export function memberLabel(member: MemberEvidence): string {
+  const place = member.name || member.endpoint || member.peerUrls[0];
+  return safeText(place ?? (member.id === undefined ? 'a member' : hexId(member.id)));
+}
+
+export const namesOf = (members: readonly MemberEvidence[]): string => formatList(members.map(memberLabel));
+
+/** The name of the member with this id, or the id as etcdctl prints it. */
+export function labelOf(evidence: ClusterEvidence, id: bigint): string {
+  const member = evidence.members.find((each) => each.id === id);
+  return member === undefined || evidence.isProxied === true ? hexId(id) : memberLabel(member);
+}
+
+/**
+ * The leader in the newest term for which a member reports one. Undefined when no member sees a leader. A learner
+ * counts only if no voter responds: it starts no election, so it names its last leader forever.
+ */
+export function findLeader(
+  statuses: readonly MemberStatus[],
+): { readonly id: bigint; readonly term: number } | undefined {
+  const voters = statuses.filter(({ isLearner }) => !isLearner);
+  const newest = (voters.length > 0 ? voters : statuses)
+    .toSorted((a, b) => b.term - a.term)
+    .find((status) => status.leader !== undefined);
+  return newest?.leader === undefined ? undefined : { id: newest.leader, term: newest.term };
+}
+
+/**
+ * Voters that serve clients but have no contact with the leader that a majority follows. They do not count
+ * for the quorum. Empty while no majority agrees on a leader.
+ */
+export function findCutOffVoters(evidence: ClusterEvidence): readonly MemberEvidence[] {
+  const leader = findLeader(listStatuses(evidence));
+  const voters = findVoters(evidence);
+  const isFollowing = ({ status }: MemberEvidence): boolean =>
+    status.known && status.value.leader === leader?.id;
+  return leader === undefined || voters.filter(isFollowing).length < quorumSize(voters.length)
+    ? []
+    : voters.filter((member) => member.status.known && !isFollowing(member));
+}
+
+/** The leader with its own status. Undefined when there is no leader, or it does not respond. */
+export function findRespondingLeader(evidence: ClusterEvidence): RespondingMember | undefined {
+  const leader = findLeader(listStatuses(evidence));
+  return findRespondingMembers(evidence).find(
+    ({ member }) => member.id !== undefined && member.id === leader?.id,
+  );
+}
+
+/**
+ * True when a missing response says nothing about the member's health: it refused this user, it was never
+ * asked, or no way leads to it from here.
+ */
+export function isInconclusive({ reason }: ProbeFailure): boolean {
+  return reason === 'not-permitted' || reason === 'not-asked' || reason === 'out-of-reach';
+}
+
+/**
+ * Like `isInconclusive`, but also true when only a certificate prevents the request. Such a member runs and
+ * votes.
+ */
+export function mayBeHealthy(why: ProbeFailure): boolean {
+  return isInconclusive(why) || why.reason === 'tls';
+}
+
+type Advertised = Pick<MemberEvidence, 'id' | 'clientUrls' | 'peerUrls'>;
+
+/**
+ * True when a member advertises only loopback URLs although clients on other hosts use it: its peer URL is no
+ * loopback, or another member advertises the same URL. Such a URL leads each client to its own host, so what
+ * responds there must not be taken for the member.
+ */
+export function advertisesLoopback(member: Advertised, all: readonly Advertised[]): boolean {
+  const { clientUrls, peerUrls } = member;
+  if (clientUrls.length === 0 || !clientUrls.every(isLoopbackUrl) || all.length < 2) {
+    return false;
+  }
+  const others = all.filter(({ id }) => id !== member.id).flatMap((other) => other.clientUrls);
+  return peerUrls.some((url) => !isLoopbackUrl(url)) || clientUrls.some((url) => others.includes(url));
+}
+
+/** True for a member that was added and has never started. One rule reports it, and the others skip it. */
+export function isUnstarted({ status }: MemberEvidence): boolean {
+  return !status.known && status.why.reason === 'not-started';
+}
+
+/**
+ * True for a silent member of the list without a client URL, which etcd publishes at the end of a member's first start.
+ * A member from `--initial-cluster` has its name before that, and an added member has none.
+ */
+export const isUnpublished = ({ id, clientUrls, status }: MemberEvidence): boolean =>
+  id !== undefined && clientUrls.length === 0 && !status.known;
+
+/** `m2 at https://10.0.0.2:2379 and m3 at https://10.0.0.3:2379`. */
+export const formatAddresses = (members: readonly MemberEvidence[]): string =>
+  formatList(
+    members.map((member) =>
+      member.name === '' || member.clientUrls[0] === undefined
+        ? memberLabel(member)
+        : `${memberLabel(member)} at ${safeText(member.clientUrls[0])}`,
+    ),
+  );
+
+const withheldReason = 'the login may leave a tunnel only over verified TLS';
+
+/** Says why this host has no status of these members. The text has no full stop. */
+export function describeOutOfReach(members: readonly MemberEvidence[]): string {
+  return members.some(({ isWithheld }) => isWithheld)
+    ? `${formatAddresses(members)} ${members.length === 1 ? 'is' : 'are'} not probed, because ${withheldReason}`
+    : `this host cannot reach ${formatAddresses(members)}`;
+}
+
+/** Says why a member responds only at another URL than it advertises. */
+export const describeDetour = ({ isWithheld }: MemberEvidence): string =>
+  isWithheld === true
+    ? `its advertised URL is not probed, because ${withheldReason}`
+    : 'its advertised URL cannot be reached from here';
+
+/**
+ * The reason why one of these members does not serve this client although it may run: the network, TLS, or the user.
+ * The text has no full stop.
+ */
+export function describeRefusal(members: readonly MemberEvidence[]): string | undefined {
+  const hidden = members.filter(isOutOfReach);
+  if (hidden.length > 0) {
+    const host = hidden.some(({ isWithheld }) => isWithheld) ? "a member's host" : 'a host that can';
+    return `${describeOutOfReach(hidden)}: run etcdscope on ${host}, or forward a port to each member and name them all with --endpoints`;
+  }
+  const refused = members.find(
+    ({ status }) => !status.known && ['not-permitted', 'tls'].includes(status.why.reason),
+  );
+  return refused && findFailure(refused.status)?.replace(/\.$/u, '');
+}
+
+/** The reason why nothing can be done to any member. The text has no full stop. */
+export function describeMissingMembers({ members }: ClusterEvidence): string {
+  return describeRefusal(members) ?? 'no member responds';
+}
+
+/** New log entries a second over the last ten probes. 0 when there was only one probe. */
+export function entriesPerSecond(evidence: ClusterEvidence): number {
+  const recent = evidence.history.samples.slice(-10);
+  const first = recent[0];
+  const last = recent.at(-1);
+  if (first === undefined || last === undefined || last.atMs <= first.atMs) {
+    return 0;
+  }
+  const newest = (indexes: readonly { readonly raftIndex: number }[]) =>
+    Math.max(0, ...indexes.map(({ raftIndex }) => raftIndex));
+  const grown = newest(last.members) - newest(first.members);
+  return Math.max(0, (grown * 1000) / (last.atMs - first.atMs));
+}
+
+/**
+ * True if neither a status nor a read was served. Both are needed, because a user who may not ask for a status can
+ * still read.
+ */
+export const isSilent = (evidence: ClusterEvidence): boolean =>
+  findRespondingMembers(evidence).length === 0 && !evidence.quorumRead.known;
+
+/** The newest revision that a member reports; 0 when none responds. */
+export const newestRevision = (evidence: ClusterEvidence): number =>
+  Math.max(0, ...listStatuses(evidence).map(({ revision }) => revision));
+
+/**
+ * True if the cluster has provably begun with data, as after a restore: a Raft entry raises the revision by at most one.
+ * Entries that write no key can hide that later.
+ */
+export const isFromSnapshot = (evidence: ClusterEvidence): boolean =>
+  listStatuses(evidence).some(({ revision, raftIndex }) => raftIndex > 0 && revision > raftIndex + 1);
+
+/** Returns the highest number of keys in the members' metrics. Undefined if no metrics have a key. */
+export const findKeyCount = ({ members }: ClusterEvidence): number | undefined =>
+  Math.max(
+    0,
+    ...members.map(({ metrics }) => (metrics?.known && metrics.value.readings.at(-1)?.keys) || 0),
+  ) || undefined;

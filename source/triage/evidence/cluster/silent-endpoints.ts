@@ -1,0 +1,60 @@
+/** Judges given endpoints at which nothing responds. On a node, the advice for hosts would act on another etcd. */
+
+import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
+import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
+import type { ClusterEvidence, MemberEvidence } from './evidence.js';
+import { findHostEtcd, findStatefulSet, listListenedUrls, sharesUrl } from '../host/own-member.js';
+import { findValue } from '../probe-result.js';
+import { namesOf } from './responding-members.js';
+
+export interface SilentEndpoints {
+  /** `nothing responds at URL`. */
+  readonly title: string;
+  /** True if this host has a member, and its files name none of the endpoints. False if no member is known here. */
+  readonly isForeign: boolean;
+  /** True if all endpoints are loopback addresses with another port than the default, as most tunnels have. */
+  readonly isLikelyTunnel: boolean;
+}
+
+export const reopenTunnel =
+  'a tunnel or a port forward to the cluster may have ended: if you use one, open it again. A forward of kubectl ends with its pod, so choose a pod that is ready';
+
+/** Undefined if the endpoints' cluster is known, or if they may lead to this host's known member or a remote host. */
+export function findSilentEndpoints(evidence: ClusterEvidence): SilentEndpoints | undefined {
+  const { host, members, quorumRead } = evidence;
+  if (
+    members.length === 0 ||
+    !members.every(isSilentEndpoint) ||
+    quorumRead.known ||
+    host?.isSource === true ||
+    findValue(host?.missedListener) !== undefined ||
+    findHostEtcd(evidence) !== undefined ||
+    findStatefulSet(evidence) !== undefined
+  ) {
+    return undefined;
+  }
+  const urls = members.flatMap(({ clientUrls }) => clientUrls);
+  const [isForeign, isLocal] = [host?.etcd !== undefined, urls.every(isLoopbackUrl)];
+  const mayBeOwn = urls.some((url) => mayBeOwnUrl(url, host?.etcd));
+  const title = `nothing responds at ${namesOf(members)}`;
+  return (isForeign ? mayBeOwn : !isLocal)
+    ? undefined
+    : { title, isForeign, isLikelyTunnel: isLocal && !mayBeOwn };
+}
+
+const isSilentEndpoint = ({ id, peerUrls, status }: MemberEvidence): boolean =>
+  id === undefined &&
+  peerUrls.length === 0 &&
+  !status.known &&
+  ['unreachable', 'timeout'].includes(status.why.reason);
+
+const defaultClientUrl = 'http://127.0.0.1:2379';
+const portOf = (url: string) => parseEndpointUrl(url)?.port;
+
+/** A loopback address has several spellings, so only its port is compared. */
+function mayBeOwnUrl(url: string, etcd: HostEtcd | undefined): boolean {
+  const known = [...(etcd?.clientUrls ?? []), ...listListenedUrls(etcd)];
+  const own = known.length === 0 ? [defaultClientUrl] : known;
+  return isLoopbackUrl(url) ? own.map(portOf).includes(portOf(url)) : sharesUrl([url], own);
+}

@@ -1,0 +1,57 @@
+/** Weighs the data directory of this host against a cluster that runs without it, for triage, `repair` and `recover`. */
+
+import { findRescuedRevision } from '../../../../node-core/formats/membership/rescued-cluster.js';
+import { formatNumber } from '../../../base/text/quantities.js';
+import { chooseSide, hasNoKeys, type Side, type SideChoice } from '../../../etcd/identity/choose-side.js';
+import type { StoredCluster } from '../../../host/member-data/stored-cluster.js';
+import type { ClusterEvidence } from '../cluster/evidence.js';
+import { findValue } from '../probe-result.js';
+import { newestRevision } from '../cluster/responding-members.js';
+
+/** True if a member on this data is a quorum by itself. */
+export function isOnlyVoter({ members, memberId }: StoredCluster): boolean {
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  return voters.length === 1 && voters[0]?.id === memberId;
+}
+
+function describeOwnSide({ host, start }: ClusterEvidence): Side {
+  const stored = findValue(host?.stored);
+  return {
+    clusterId: stored?.clusterId,
+    revision: stored?.revision,
+    mayHaveMore: start?.causes.some(({ concerns }) => concerns === 'data'),
+    // A member needs a leader to publish its client URLs.
+    hadLeader: stored?.members.some(({ clientUrls }) => clientUrls.length > 0),
+  };
+}
+
+/**
+ * True if this host's database is undamaged and has no key, so that it is no reason to stop another cluster. `rejoin`
+ * also reads the WAL, and refuses to give up writes that it finds there.
+ */
+export const hasNoWrites = (evidence: ClusterEvidence): boolean => hasNoKeys(describeOwnSide(evidence));
+
+/** Undefined unless this host's data is known to belong to another cluster than the cluster that responds. */
+export function weighOwnData(evidence: ClusterEvidence): SideChoice | undefined {
+  const { clusterId, quorumRead } = evidence;
+  const own = describeOwnSide(evidence);
+  const cluster = { clusterId, revision: newestRevision(evidence) || undefined, isServing: quorumRead.known };
+  return (own.clusterId ?? clusterId) === clusterId ? undefined : chooseSide(own, cluster);
+}
+
+export const keepOwnDataSteps =
+  'save a snapshot of that cluster, stop it, start the member of this host, and rejoin the others';
+
+/** Says why the cluster that responds may be the wrong cluster, in sentences. Undefined if nothing suggests that. */
+export function describeWrongClusterRisk(evidence: ClusterEvidence): string | undefined {
+  const keep = weighOwnData(evidence)?.keep;
+  if (keep !== 'own') {
+    return keep === 'undecided'
+      ? `Each side may have writes that the other lacks, and either may have been bootstrapped by accident. Only if that cluster lacks your data, ${keepOwnDataSteps}.`
+      : undefined;
+  }
+  const rescued = findRescuedRevision(describeOwnSide(evidence).clusterId);
+  return rescued === undefined
+    ? 'That cluster has no keys. If nobody has rebuilt it on purpose, it was bootstrapped by accident: stop it, and start the member of this host.'
+    : `This host’s member was rescued at revision ${formatNumber(rescued)}, and that cluster lacks the writes that were made here since the rescue. To keep them, ${keepOwnDataSteps}.`;
+}

@@ -1,0 +1,186 @@
+/** Works out the state of this host's member while it does not serve, and whether it may be started. */
+
+import { formatNumber, hexId } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { listStartCommands, listStopCommands } from '../../../etcd/distributions/printed-steps.js';
+import { isAhead } from '../../../etcd/identity/choose-side.js';
+import type { ManifestProof } from '../../../host/last-run/last-run.js';
+import { repairCommand, type TypedCommand } from '../../../messages/typed-command.js';
+import { isDefragmenting } from '../cluster/defragmentation.js';
+import type { ClusterEvidence, MemberEvidence, ProbeFailure } from '../cluster/evidence.js';
+import { findHostEtcd, findMemberOnHost } from './own-member.js';
+import { mayAdviseMove } from '../start/manifest-doubt.js';
+import { hasNoWrites } from '../data-directories/own-data.js';
+import type { BrokenPath } from '../peers/evidence.js';
+import { findFailure, findValue } from '../probe-result.js';
+import { findVoters, mayBeHealthy, newestRevision } from '../cluster/responding-members.js';
+import { isOutOfConnections, needsReplacementData, type StartCause } from '../start/cause.js';
+import { judgeMemberPast, type MemberPast } from '../start/member-past.js';
+import { type DataState, selectCauses } from '../../rules/start/select-causes.js';
+
+export interface DownMember {
+  readonly etcd: HostEtcd;
+  /** Undefined when the cluster does not list it. */
+  readonly member: MemberEvidence | undefined;
+  readonly data: DataState;
+  /** Set if it has no data, or only the data of a failed first start. */
+  readonly past?: MemberPast | undefined;
+  /** The reasons why it does not serve. Empty when no reason is known. */
+  readonly causes: readonly StartCause[];
+  /** True when its client port accepts connections: the process runs, or is frozen. */
+  readonly isRunning: boolean;
+  /**
+   * Whether its manifest is the one that ran last. Only set if the manifest was moved out of the kubelet's directory.
+   */
+  readonly manifestProof?: ManifestProof | undefined;
+}
+
+/** Returns undefined when this host's member responds or may be healthy, and when its data directory is not known. */
+export function findDownMember(evidence: ClusterEvidence): DownMember | undefined {
+  const [etcd, member] = [findHostEtcd(evidence), findMemberOnHost(evidence)];
+  const { stored, isListening = false } = evidence.host ?? {};
+  if (etcd?.dataDirectory === undefined || stored === undefined) {
+    return undefined;
+  }
+  const data = classifyData(evidence, member);
+  // This host's files may name a member that is listed in another way, for example by a DNS name.
+  const isDown =
+    member === undefined
+      ? !isListening || data === 'other-cluster' || data === 'unlisted'
+      : !member.status.known &&
+        (!mayBeHealthy(member.status.why) || isUnprobedAndClosed(evidence, member.status.why));
+  if (!isDown) {
+    return undefined;
+  }
+  // A member that defragments has started, whatever older lines of its log say.
+  const causes = isDefragmenting(evidence)
+    ? []
+    : selectCauses(evidence, data, () => describeData(evidence, { etcd, data }));
+  // The kernel drops new connections once the backlog is full.
+  const isRunning = isListening || causes.some(isOutOfConnections);
+  return {
+    etcd,
+    member,
+    data,
+    past: judgeMemberPast(evidence),
+    causes,
+    isRunning,
+    manifestProof: evidence.start?.manifestProof,
+  };
+}
+
+/** The commands that stop etcd, and move a misplaced WAL to where etcd looks for it. Empty for any other fault. */
+export const listWalMoveCommands = (down: DownMember | undefined): readonly TypedCommand[] =>
+  down?.causes.flatMap((cause) =>
+    'walMove' in cause ? [...listStopCommands(down.etcd), cause.walMove] : [],
+  ) ?? [];
+
+/** True if a join gives the member the data that it cannot get by a start. */
+export const needsClusterData = (down: DownMember | undefined): boolean =>
+  down?.causes.some(
+    (cause) => needsReplacementData(cause) || (cause.id === 'member-list' && down.data === 'empty'),
+  ) === true;
+
+export const isDamaged = (down: DownMember | undefined): boolean =>
+  down?.causes.some(({ concerns }) => concerns === 'data') === true;
+
+/**
+ * These faults show only in contact with the other members. `rejoin` finds the files intact, and so needs this flag.
+ */
+export const listRejoinFlags = (down: DownMember | undefined): readonly string[] =>
+  down?.causes.some(({ id }) => id === 'lost-entries' || id === 'inconsistent-data')
+    ? ['--allow-intact-data']
+    : [];
+
+/**
+ * The broken network paths to other voters. Those voters may still run, so a new cluster must not be advised while
+ * there is such a path.
+ */
+export const listBrokenVoterPaths = ({ start }: ClusterEvidence): readonly BrokenPath[] =>
+  start?.paths?.broken.filter(({ isLearner, fault }) => !isLearner && fault.step !== 'inbound') ?? [];
+
+/**
+ * True if the members are known from the member list or the data directory. A configuration is not enough, because on
+ * kubeadm's first master it names no other member.
+ */
+export const isListComplete = ({ knownFrom }: ClusterEvidence): boolean =>
+  knownFrom.includes('cluster') || knownFrom.includes('data');
+
+/** True when it is certain that the cluster has no other voting member. */
+export function isAlone(evidence: ClusterEvidence, { member }: DownMember): boolean {
+  return isListComplete(evidence) && findVoters(evidence).every((voter) => voter === member);
+}
+
+/** True for a member that was not probed, because its advertised URL is outdated, and whose own port is closed. */
+const isUnprobedAndClosed = ({ host }: ClusterEvidence, { reason }: ProbeFailure): boolean =>
+  reason === 'not-asked' && host?.isSource === true && host.isListening === false;
+
+function classifyData(evidence: ClusterEvidence, member: MemberEvidence | undefined): DataState {
+  const { host, membership, members, clusterId } = evidence;
+  if (host?.stored?.known !== true) {
+    return 'unreadable';
+  }
+  const stored = host.stored.value;
+  if (stored === undefined) {
+    return 'empty';
+  }
+  if (!membership.known) {
+    return 'intact';
+  }
+  if (stored.clusterId !== undefined && stored.clusterId !== clusterId) {
+    return 'other-cluster';
+  }
+  const memberId = stored.memberId ?? member?.id;
+  if (!members.some(({ id }) => id === memberId)) {
+    return 'unlisted';
+  }
+  // A member that runs may have applied more since the others were asked.
+  const hasLaterWrites =
+    evidence.quorumRead.known &&
+    host.isListening === false &&
+    isAhead(stored.revision, newestRevision(evidence));
+  return hasLaterWrites ? 'ahead' : 'intact';
+}
+
+export function describeData(evidence: ClusterEvidence, down: Pick<DownMember, 'etcd' | 'data'>): string {
+  const { host, clusterId = 0n } = evidence;
+  const directory = safeText(down.etcd.dataDirectory ?? '');
+  const stored = findValue(host?.stored);
+  switch (down.data) {
+    case 'intact':
+      return `this host has its data in ${directory}`;
+    case 'ahead':
+      return `${directory} on this host has revision ${formatNumber(stored?.revision ?? 0)}, so its data has diverged from the data of the cluster`;
+    case 'unreadable':
+      return findFailure(host?.stored) ?? '';
+    case 'empty':
+      return `${directory} on this host is empty or missing`;
+    case 'other-cluster':
+      return `${directory} on this host ${hasNoWrites(evidence) ? 'has no keys. It ' : ''}belongs to cluster ${hexId(stored?.clusterId ?? 0n)}, and cluster ${hexId(clusterId)} responds`;
+    case 'unlisted':
+      return `${directory} on this host belongs to ${stored?.memberId === undefined ? 'a member' : `member ${hexId(stored.memberId)}`}, which the cluster does not list`;
+  }
+}
+
+/**
+ * The commands that start the member, or restart it if it runs. Empty if the start is known to fail, or could bootstrap
+ * a second cluster because the data is missing or `force-new-cluster` is set.
+ */
+export function listSafeStartCommands({
+  etcd,
+  data,
+  causes,
+  isRunning,
+  manifestProof,
+}: DownMember): readonly TypedCommand[] {
+  const wouldFail = causes.some(({ concerns }) => concerns !== 'self-repair');
+  if (wouldFail || data !== 'intact' || etcd.forceNewClusterIn !== undefined) {
+    return [];
+  }
+  // If the manifest may be outdated, `repair` is advised, because its plan shows the differences and asks for
+  // confirmation.
+  return mayAdviseMove(manifestProof)
+    ? listStartCommands(etcd, isRunning ? 'running' : 'down')
+    : [repairCommand];
+}

@@ -1,0 +1,229 @@
+/**
+ * Identifies this host's member among the members of the cluster, and derives commands, quota and URLs from its
+ * configuration.
+ */
+
+import { cacheLast } from '../../../base/cache-last.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { Distribution } from '../../../etcd/distributions/distribution.js';
+import type { HostEtcd, StatefulSet } from '../../../etcd/distributions/installation.js';
+import type { KnownMember } from '../../../etcd/distributions/known-members.js';
+import { findCommonSet } from '../../../etcd/distributions/pod-names.js';
+import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
+import type { Supervisor } from '../../../etcd/distributions/supervisors/supervisor.js';
+import { findUrlHost, isLoopbackUrl, isWildcard } from '../../../host/network/address-syntax.js';
+import type { Text } from '../../../messages/message.js';
+import { isCommand, joinTexts, listParts, mapProse, message, setting } from '../../../messages/message.js';
+import type { ClusterEvidence, MemberEvidence, QuotaEvidence } from '../cluster/evidence.js';
+import type { PeerPaths } from '../peers/evidence.js';
+import { findValue } from '../probe-result.js';
+
+/**
+ * The member of this cluster that runs on this host. Undefined when there is none, or when this host's files
+ * do not show which one it is.
+ */
+export const findMemberOnHost = cacheLast(
+  ({ host, members, deadEndpoints }: ClusterEvidence): MemberEvidence | undefined => {
+    const etcd = host?.etcd;
+    if (etcd === undefined) {
+      return undefined;
+    }
+    const stored = findValue(host?.stored);
+    // The only member of a cluster is on another host if it responds while this host's endpoint does not.
+    const isOwnDead = deadEndpoints.some(({ endpoint }) => sharesUrl([endpoint], etcd.clientUrls));
+    const mayBeOwn = ({ route, clientUrls }: MemberEvidence): boolean =>
+      route === 'configured' ||
+      sharesUrl(clientUrls, etcd.clientUrls) ||
+      (etcd.peerUrls.length === 0 && !isOwnDead);
+    // The ways to identify the member, the most reliable first. The first that matches exactly one member wins.
+    const candidates = [
+      members.filter(({ peerUrls }) => sharesUrl(peerUrls, etcd.peerUrls)),
+      // A member that is left over from before a restore may have the same URL.
+      members.filter(({ peerUrls, status }) => status.known && sharesUrl(peerUrls, etcd.peerUrls)),
+      members.filter(({ id }) => id !== undefined && id === stored?.memberId && host?.isSource === true),
+      members.filter(({ id }) => id !== undefined && id === host?.provenMemberId),
+      // Without a response there is no member list. The evidence then has only the endpoints that were asked.
+      members.filter(({ id, clientUrls }) => id === undefined && sharesUrl(clientUrls, etcd.clientUrls)),
+      members.filter(({ name }) => name !== '' && name === etcd.name),
+      host?.isSource === true && etcd.peerUrls.length === 0
+        ? members.filter(({ clientUrls }) => sharesUrl(clientUrls, etcd.clientUrls))
+        : [],
+      host?.isSource === true ? members.filter((member) => members.length === 1 && mayBeOwn(member)) : [],
+    ];
+    return candidates.find(({ length }) => length === 1)?.[0];
+  },
+);
+
+/** The member on this host, if it has returned its status. */
+export function findServingOnHost(evidence: ClusterEvidence): MemberEvidence | undefined {
+  const member = findMemberOnHost(evidence);
+  return member?.status.known === true ? member : undefined;
+}
+
+/**
+ * The etcd on this host, if it belongs to this cluster. The other members are assumed to be installed and set
+ * up in the same way.
+ */
+export function findHostEtcd(evidence: ClusterEvidence): HostEtcd | undefined {
+  const { host } = evidence;
+  const isOfCluster =
+    host?.isSource === true || host?.etcd?.isChosenByEndpoint || findMemberOnHost(evidence) !== undefined;
+  return isOfCluster ? host?.etcd : undefined;
+}
+
+/** Returns the StatefulSet whose pods the members are, unless this host's files show that its member is run otherwise. */
+export const findStatefulSet = cacheLast((evidence: ClusterEvidence): StatefulSet | undefined => {
+  const set = findCommonSet(evidence.members.map(({ peerUrls, clientUrls }) => [...peerUrls, ...clientUrls]));
+  return set && !isManagedCluster(evidence) && supervisorOf(findHostEtcd(evidence)).stop().length === 0
+    ? set
+    : undefined;
+});
+
+/** The URLs at which other hosts reach this member. Once it has joined, its files may name only its listeners. */
+export const listOwnPeerUrls = ({ peerUrls, settings }: HostEtcd): readonly string[] =>
+  [...new Set([...peerUrls, ...(settings?.get('listen-peer-urls')?.split(',') ?? [])])].filter(
+    (url) => url !== '' && !isLoopbackUrl(url) && !isWildcard(findUrlHost(url)),
+  );
+
+/** The peer URLs of `--initial-cluster` by name. The flag repeats a name for each of its URLs. */
+export function parseInitialCluster({ settings }: HostEtcd): ReadonlyMap<string, readonly string[]> {
+  const urlsByName = new Map<string, readonly string[]>();
+  for (const pair of (settings?.get('initial-cluster') ?? '').split(',')) {
+    const [, member, url] = /^\s*([^=]+)=(\S+)\s*$/u.exec(pair) ?? [];
+    if (member !== undefined && url !== undefined) {
+      urlsByName.set(member, [...(urlsByName.get(member) ?? []), url]);
+    }
+  }
+  return urlsByName;
+}
+
+/** True if a distribution manages this cluster's members. `rescue`, `rejoin` and `repair` then refuse. */
+export const isManagedCluster = (evidence: ClusterEvidence): boolean =>
+  distributionOf(findHostEtcd(evidence)?.installation).isManaged;
+
+/** Returns the probed paths from this host to the other members, whether its own member serves or not. */
+export const findPeerPaths = ({ start, hostChecks }: ClusterEvidence): PeerPaths | undefined =>
+  start?.paths ?? hostChecks?.paths;
+
+/** Commands to type on the hosts of this cluster's members. */
+export const commandsOf = cacheLast(
+  (evidence: ClusterEvidence): Supervisor['commands'] & Pick<Distribution, 'renewal' | 'quota'> => {
+    const set = findStatefulSet(evidence);
+    if (set !== undefined) {
+      const { renewal, quota } = distributionOf(set);
+      return { ...supervisorOf({ installation: set }).commands, renewal, quota };
+    }
+    const etcd = findHostEtcd(evidence);
+    const { commands, log: source } = supervisorOf(etcd);
+    const { renewal, quota } = distributionOf(etcd?.installation);
+    const { file, exceptions } = etcd?.settingPlace ?? {};
+    const hasQuotaInFile = file !== undefined && !exceptions?.includes('quota-backend-bytes');
+    return {
+      ...commands,
+      log: joinTexts(
+        listParts(commands.log).map((part) =>
+          isCommand(part) ? { ...part, log: { name: 'etcd', source } } : part,
+        ),
+      ),
+      renewal,
+      quota: mapProse(
+        hasQuotaInFile ? message`${setting('quota-backend-bytes')} in ${file}` : quota,
+        (prose) => safeText(prose),
+      ),
+    };
+  },
+);
+
+/** Advises how to check the service and read the log on the host of a member that does not serve. */
+export function describeFirstChecks(evidence: ClusterEvidence): Text {
+  const { status, log } = commandsOf(evidence);
+  return message`check etcd: ${status}; read its log: ${log}`;
+}
+
+/**
+ * Adds the quota in this host's files to members that do not report their own. It is known for the member on
+ * this host and assumed for the others. If the files do not show which member is on this host, it is assumed
+ * for all.
+ */
+export function addHostQuota(evidence: ClusterEvidence): ClusterEvidence {
+  const own = findMemberOnHost(evidence);
+  const bytes = findHostEtcd(evidence)?.quotaBytes;
+  if (bytes === undefined) {
+    return evidence;
+  }
+  const members = evidence.members.map((member) => {
+    const { status } = member;
+    if (!status.known || status.value.quota.kind !== 'not-reported') {
+      return member;
+    }
+    const quota: QuotaEvidence =
+      bytes === 'none' ? { kind: 'none' } : { kind: 'configured', bytes, isOwn: member === own };
+    return { ...member, status: { known: true, value: { ...status.value, quota } } as const };
+  });
+  return { ...evidence, members };
+}
+
+/**
+ * Drops what does not matter when URLs are compared: `http://10.0.0.1:2380/` and `HTTPS://10.0.0.1:2380` are
+ * the same place.
+ */
+export function plainUrl(url: string): string {
+  return url
+    .toLowerCase()
+    .replace(/^https?:\/\//u, '')
+    .replace(/\/+$/u, '');
+}
+
+export const sharesUrl = (urls: readonly string[], others: readonly string[]): boolean =>
+  urls.some((url) => others.map(plainUrl).includes(plainUrl(url)));
+
+/** Lists the members from before a rescue that have not joined again. Empty once others have taken their places. */
+export function listAbsentMembers(evidence: ClusterEvidence): readonly KnownMember[] {
+  const { host, members } = evidence;
+  const own = findMemberOnHost(evidence);
+  const before =
+    own === undefined ? [] : [...(host?.membersBeforeRescue ?? [own]), ...(host?.awaitedMembers ?? [])];
+  const listed = members.flatMap(({ peerUrls }) => peerUrls);
+  return members.length >= before.length ? [] : before.filter(({ peerUrls }) => !sharesUrl(peerUrls, listed));
+}
+
+/**
+ * The old peer URLs that the member list still has after the manifest of a single master was edited. Empty if there are
+ * other members, because the probes of the peer paths then show whether the listed URLs work.
+ */
+export function listOutdatedPeerUrls(evidence: ClusterEvidence): readonly string[] {
+  const [etcd, member] = [findHostEtcd(evidence), findServingOnHost(evidence)];
+  return etcd !== undefined &&
+    distributionOf(etcd.installation).canIssueCertificates &&
+    evidence.members.length === 1
+    ? (member?.peerUrls.filter((url) => !etcd.peerUrls.includes(url)) ?? [])
+    : [];
+}
+
+/**
+ * True if the member did not respond at an advertised URL, although it is configured to listen there. Only a probe of
+ * the port shows why.
+ */
+export function isSilentAtAdvertisedUrl(member: MemberEvidence, etcd: HostEtcd | undefined): boolean {
+  // A container may advertise a URL that works only in its own network.
+  const listened =
+    etcd !== undefined && distributionOf(etcd.installation).isContainer
+      ? etcd.clientUrls
+      : listListenedUrls(etcd);
+  return member.isAdvertisedSilent === true && member.clientUrls.some((url) => mayLeadTo(url, listened));
+}
+
+export const listListenedUrls = (etcd: HostEtcd | undefined): readonly string[] =>
+  etcd?.settings?.get('listen-client-urls')?.split(',') ?? [];
+
+/** True if the URL is among `served`, or one of them is the wildcard address with its port. */
+export function mayLeadTo(url: string, served: readonly string[]): boolean {
+  const port = plainUrl(url).split(':').at(-1);
+  return served.some((each) => [plainUrl(url), `0.0.0.0:${port}`, `[::]:${port}`].includes(plainUrl(each)));
+}
+
+/** Quotes the most repeated recent error of this host's member, as a part of a finding's evidence. */
+export function describeRepeatedError({ hostLog }: ClusterEvidence): readonly string[] {
+  const error = findValue(hostLog)?.repeatedError;
+  return error === undefined ? [] : [`its log has ${error.count} × "${error.line}"`];
+}

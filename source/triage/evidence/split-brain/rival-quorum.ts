@@ -1,0 +1,20 @@
+import { findDownMember } from '../host/down-member.js';
+import type { ClusterEvidence } from '../cluster/evidence.js';
+import { isOnlyVoter } from '../data-directories/own-data.js';
+import { findValue } from '../probe-result.js';
+import { hasQuorum } from '../../rules/cluster/quorum.js';
+
+/** True if a quorum works that this host's data does not belong to. */
+export function hasRivalQuorum(evidence: ClusterEvidence): boolean {
+  const data = findDownMember(evidence)?.data;
+  return hasQuorum(evidence)
+    ? data === 'other-cluster' || data === 'ahead'
+    : evidence.split?.rivals.some((rival) => rival.hasQuorum) === true;
+}
+
+/** True if this host's stopped member would be a quorum by itself on this directory, next to a rival quorum. */
+export function startsSecondCluster(evidence: ClusterEvidence, directory: string): boolean {
+  const stored = findValue(evidence.host?.stored);
+  const isExamined = findDownMember(evidence)?.etcd.dataDirectory === directory;
+  return isExamined && stored !== undefined && isOnlyVoter(stored) && hasRivalQuorum(evidence);
+}

@@ -1,0 +1,248 @@
+import type { RemedyStep } from '../../../etcd/distributions/steps/remedy-step.js';
+import type { ManifestProof } from '../../../host/last-run/last-run.js';
+import type { Entry } from '../../../host/logs/entry.js';
+import { quoteLine } from '../../../host/logs/quote.js';
+import { isRepairCommand, type TypedCommand } from '../../../messages/typed-command.js';
+import { citeLine, type Facts } from '../facts.js';
+import type { FindingCode, Steps } from '../../result/finding.js';
+import { type Trait, type TraitTable, validityTraits } from '../../result/traits.js';
+import type { PeerPaths } from '../peers/evidence.js';
+import type { CauseId } from './cause-ids.js';
+import { type Catalogue, type KnownMessage, matchesMessage } from './messages/message.js';
+import type { Dismissal, RequiredFact, Witness } from './witness.js';
+
+export const causeTraits: TraitTable<CauseId> = {
+  'certificate-expired': validityTraits.expired,
+  'certificate-file': ['about-certificate', 'about-credentials'],
+  'certificate-authority': ['about-certificate', 'about-credentials'],
+  'certificate-names': ['about-certificate', 'about-credentials'],
+  'certificate-usage': ['about-certificate', 'about-credentials'],
+  'key-mismatch': ['about-certificate', 'about-credentials'],
+  'certificate-rejected': ['about-certificate', 'about-credentials', 'about-tls'],
+  'kubelet-certificate': [
+    'about-kubelet',
+    'about-certificate',
+    'about-dates',
+    'about-credentials',
+    'blames-no-file',
+  ],
+  'kubelet-kubeconfig': ['about-kubelet', 'about-credentials'],
+  'kubelet-swap': ['about-kubelet', 'blames-no-file'],
+  'kubelet-down': ['about-kubelet'],
+  'kubelet-flag': ['about-kubelet'],
+  'kubelet-config': ['about-kubelet'],
+  'kubelet-checkpoint': ['about-kubelet'],
+  'kubelet-cgroups': ['about-kubelet'],
+  'kubelet-cgroup-v1': ['about-kubelet'],
+  'runtime-down': ['about-runtime'],
+  'runtime-without-cri': ['about-runtime'],
+  'ignored-directory': ['about-other-data'],
+  'missing-volume': ['about-other-data'],
+  'unmounted-directory': ['about-other-data', 'blames-no-file'],
+  'duplicate-manifest': ['about-other-data', 'about-manifest-copy', 'blames-no-file'],
+  'disk-full': ['blames-no-file'],
+  'disk-error': ['blames-no-file'],
+  'disk-hung': ['blames-no-file'],
+  'process-frozen': ['blames-no-file'],
+  'cgroup-frozen': ['blames-no-file'],
+  'port-blocked': ['blames-no-file'],
+  // If the operator has changed the user of etcd, the remedy is to change the owner of the data, and not to revert that
+  // edit.
+  'wrong-owner': ['blames-no-file'],
+  'start-pending': ['follows-restart'],
+  'port-in-use': ['follows-restart'],
+  'data-locked': ['follows-restart'],
+  'database-locked': ['follows-restart'],
+  'peers-unreachable': ['follows-restart'],
+  'no-quorum': ['follows-restart'],
+  'unknown-flag': ['follows-new-version'],
+  'conflicting-flags': ['follows-new-version'],
+  'invalid-flag': ['follows-new-version'],
+  'image-missing': ['follows-new-version'],
+  'cannot-execute': ['follows-new-version'],
+  'version-mismatch': ['follows-new-version'],
+  'cluster-version': ['follows-new-version'],
+  'leftover-learners': ['follows-new-version'],
+  'unknown-failure': ['follows-new-version'],
+};
+
+/** Takes any finding code, and is false for a code that is no start cause. */
+export const hasCauseTrait = (id: FindingCode | undefined, trait: Trait): boolean =>
+  causeTraits[id as CauseId]?.includes(trait) === true;
+
+/** A reason why this host's member does not start, or does not serve. */
+export type StartCause = {
+  /** Names the kind of cause, such as `stale-database`. A file and a log line that show the same kind are one cause. */
+  readonly id: CauseId;
+  /** Follows "m1 does not start: ". Lower case, at most about 60 characters. */
+  readonly title: string;
+  /** The facts that were read, with the file, and the line or offset. */
+  readonly evidence: Facts;
+  /** The settings that the evidence cites, as flags without dashes. */
+  readonly flags?: readonly string[];
+  /** The TLS file at fault, on the host; for a pair, its certificate. */
+  readonly path?: string | undefined;
+  /** Set if etcd may start in spite of it. */
+  readonly isNoFailure?: true;
+  /** Set if only a log line shows it. */
+  readonly witness?: Witness;
+} & (
+  | {
+      /**
+       * For `configuration` and `host`, the correction leaves the data unchanged. `unknown` is a fatal log line without
+       * a known cause.
+       */
+      readonly concerns: 'configuration' | 'host' | 'unknown';
+      /** The correction in words, without the start that follows it. */
+      readonly next: Steps;
+      /** The correction as commands, if one is certainly right. The start that follows is not among them. */
+      readonly commands?: readonly TypedCommand[];
+      /** Set by `correctBy` if `repair` may run the commands. */
+      readonly steps?: readonly RemedyStep[];
+      /** Set if the correction also starts the member. */
+      readonly isLastStep?: true;
+      /** Set if an etcd that runs continues its start after the correction. */
+      readonly needsNoRestart?: true;
+      /** Set if the files only suggest it, as behind a script, so that a log line must confirm it. */
+      readonly needsWitness?: true;
+      /** Set if etcd runs, and has as many connections as it accepts. */
+      readonly isOutOfConnections?: true;
+      /** Set if etcd finds existing data after the correction, although its present directory has none. */
+      readonly leadsToData?: true;
+      /** Moves the other manifests of etcd's pod out of the kubelet's directory. */
+      readonly copyMoves?: readonly TypedCommand[];
+      /** Set for an ignored key. It is a cause only if a failure follows from the flag that it leaves unset. */
+      readonly remark?: { readonly unsetFlag: string | undefined; readonly key?: string };
+    }
+  | {
+      /**
+       * These causes have no correction of their own, because the remedy depends on the other members. `data`: the data
+       * is damaged. `membership`: the data is missing, or the cluster does not accept it. `self-repair`: etcd repairs
+       * the damage at its next start.
+       */
+      readonly concerns: 'data' | 'membership' | 'self-repair';
+      /** Moves a WAL that was found elsewhere to the directory in which etcd looks for it. */
+      readonly walMove?: TypedCommand;
+    }
+);
+
+/** A cause that comes with its correction, and needs no replacement of the member's data. */
+export type Correction = Extract<StartCause, { readonly next: unknown }>;
+
+/** Returns the fields of a correction that `repair` can run. The advice then prints the same commands. */
+export const correctBy = (steps: readonly RemedyStep[]) => ({
+  steps,
+  commands: steps.map(({ command }) => command),
+});
+
+/** The result of one examination of this host. */
+export interface Examination {
+  /** The most decisive first. */
+  readonly causes: readonly StartCause[];
+  /** The ignored keys of the configuration file that explain no fault. */
+  readonly remarks?: readonly Correction[];
+  /** The subjects that could not be examined, each with its reason. */
+  readonly unchecked: readonly string[];
+}
+
+/** The end of the last run of etcd, from its log. */
+export interface LastRun {
+  /** A file, or a journal's unit. */
+  readonly source: string;
+  /** The line with which the run failed. Undefined if it has none: etcd runs, or was stopped or killed. */
+  readonly fatal: { readonly text: string; readonly atMs: number | undefined } | undefined;
+  /**
+   * The number of runs in a row that have failed, and the wall time of the first of these runs that the log
+   * still has.
+   */
+  readonly failures: { readonly count: number; readonly sinceMs: number | undefined };
+  /** True if a later run has begun, and has neither served nor failed yet. */
+  readonly isRetried?: boolean;
+  /** True if any run in the log has served clients. */
+  readonly hasEverServed?: boolean;
+  /** The restarts that the kubelet or systemd has counted. The kubelet keeps only the logs of the last two runs. */
+  readonly restarts?: number | undefined;
+  /** The reason for the last end of a run, according to systemd. Undefined if the present run has served. */
+  readonly ending?: string | undefined;
+  /** The last lines that differ in more than their numbers, quoted, the oldest first. */
+  readonly lastLines?: readonly string[];
+  /** The quoted line with which the present run has begun to receive a snapshot, unless that transfer has failed. */
+  readonly snapshotTransfer?: Facts | undefined;
+}
+
+/** All examinations of this host while its member does not serve. */
+export interface StartEvidence extends Examination {
+  readonly lastRun: LastRun | undefined;
+  /** The log lines that this host's files contradict. */
+  readonly dismissed?: readonly Dismissal[];
+  /** True if the log has an error about a certificate, and the peer certificate of this host has passed all checks. */
+  readonly hasValidPeerCertificate?: boolean;
+  readonly paths?: PeerPaths | undefined;
+  /** Set if the manifest is parked. */
+  readonly manifestProof?: ManifestProof | undefined;
+  /** False while only the quick checks of the data have run. */
+  readonly isThorough: boolean;
+  /** Wall time in milliseconds. */
+  readonly examinedAtMs: number;
+}
+
+/** True if the member's data must be replaced, by a rejoin or a rescue. */
+export const needsReplacementData = ({ concerns }: StartCause): boolean =>
+  concerns === 'data' || concerns === 'membership';
+
+/** True for a TLS file of etcd. */
+export const isOfCertificate = ({ id }: Pick<StartCause, 'id'>): boolean =>
+  hasCauseTrait(id, 'about-certificate') && !hasCauseTrait(id, 'about-kubelet');
+
+export const createWitness = (requires: readonly RequiredFact[], entry: Entry): Witness => ({
+  requires,
+  line: quoteLine(entry),
+  atMs: entry.atMs,
+});
+
+/**
+ * The cause that a log line claims, for `checkWitnesses`. Undefined if the catalogue does not have the line.
+ * @param message the text to match, if it is more than the line
+ */
+export function findCause(
+  catalogue: Catalogue,
+  source: string,
+  entry: Entry,
+  message = entry.message,
+): StartCause | undefined {
+  const [id, known] = Object.entries(catalogue).find(([, each]) => matchesMessage(each, message)) ?? [];
+  return id === undefined || known === undefined
+    ? undefined
+    : { ...buildCause(id, known, citeLine(source, entry)), witness: createWitness(known.requires, entry) };
+}
+
+/** @param key a key of one of the catalogues */
+export function buildCause(key: string, known: KnownMessage, evidence: Facts): StartCause {
+  const [id, { title }] = [key as CauseId, known];
+  return 'next' in known
+    ? { id, title, evidence, concerns: known.concerns, next: known.next }
+    : { id, title, evidence, concerns: known.concerns };
+}
+
+/** True if the correction also starts the member, as `repair` does. */
+export const includesStart = (cause: StartCause): boolean =>
+  'next' in cause && (cause.isLastStep ?? cause.commands?.some(isRepairCommand)) === true;
+
+/** True if a mistake in the settings sends etcd to another directory, which says nothing about the member's data. */
+export const isMisdirected = ({ id }: StartCause): boolean => id === 'ignored-directory';
+
+/** True while the kubelet is about to start the member. */
+export const isPending = ({ id }: StartCause): boolean => id === 'start-pending';
+
+/** True if the member's process runs, but is frozen or cannot be reached. The member needs no restart. */
+export const isFrozenOrBlocked = ({ id }: StartCause): boolean =>
+  id === 'port-blocked' || id === 'process-frozen' || id === 'cgroup-frozen';
+
+export const needsNoRestart = (cause: StartCause): boolean => 'needsNoRestart' in cause;
+
+export const isOutOfConnections = (cause: StartCause): cause is Correction & { isOutOfConnections: true } =>
+  'isOutOfConnections' in cause;
+
+/** True for the causes that make reads of the disk fail. */
+export const isFailingDisk = (id: FindingCode | undefined): boolean =>
+  id === 'disk-error' || id === 'disk-hung' || id === 'read-only-directory';

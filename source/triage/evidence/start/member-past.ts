@@ -1,0 +1,118 @@
+/** Decides whether this host's member has ever run. On its own host, a new member looks like a member that was wiped. */
+
+import type { KnownMember } from '../../../etcd/distributions/known-members.js';
+import type { ClusterEvidence } from '../cluster/evidence.js';
+import { findHostEtcd, findMemberOnHost, sharesUrl } from '../host/own-member.js';
+import { hasNoWrites } from '../data-directories/own-data.js';
+import type { PeerList } from '../peers/evidence.js';
+import { findValue } from '../probe-result.js';
+import { quorumSize } from '../cluster/responding-members.js';
+import type { CauseId } from './cause-ids.js';
+
+/**
+ * - `lost`: the member or its cluster has run.
+ * - `added`: the other members prove that it was added, and has not joined.
+ * - `never-started`: its settings allow no first start, and nothing shows an earlier run. A reinstalled host can look
+ *   the same, so this changes only the advice: it permits no start, and no text states it as a fact.
+ */
+export type MemberPast = 'lost' | 'added' | 'never-started' | 'unknown';
+
+/** Undefined unless the data directory is known to be empty, or to be from a failed first start. */
+export function judgeMemberPast(evidence: ClusterEvidence): MemberPast | undefined {
+  const { host, start } = evidence;
+  if (host?.stored?.known !== true || host.stored.value !== undefined) {
+    return findOtherInitialList(evidence) && 'never-started';
+  }
+  const addition = findAddition(evidence);
+  if (addition !== undefined) {
+    return isAdditionProven(evidence, addition) ? 'added' : 'unknown';
+  }
+  if (showsEarlierRun(evidence)) {
+    return 'lost';
+  }
+  return start?.causes.some(({ id }) => settingCauses.includes(id)) ? 'never-started' : 'unknown';
+}
+
+/** Finds a peer that has bootstrapped with other members or another token than this host, if neither has ever had a leader. */
+export function findOtherInitialList(evidence: ClusterEvidence): PeerList | undefined {
+  const own = findValue(evidence.host?.stored)?.members ?? [];
+  if (own.length === 0 || hasHadLeader(own) || !hasNoWrites(evidence) || showsEarlierRun(evidence)) {
+    return undefined;
+  }
+  // etcd derives a member's id from its peer URLs and the token.
+  const hasOtherId = ({ id }: KnownMember) =>
+    id !== undefined && own.every((each) => each.id !== undefined && each.id !== id);
+  return evidence.start?.paths?.lists?.find(
+    ({ members }) => members.length > 0 && (!haveSameUrls(members, own) || members.every(hasOtherId)),
+  );
+}
+
+const joinUrls = (members: readonly KnownMember[]): string =>
+  members
+    .flatMap(({ peerUrls }) => peerUrls)
+    .toSorted()
+    .join();
+
+export const haveSameUrls = (one: readonly KnownMember[], other: readonly KnownMember[]): boolean =>
+  joinUrls(one) === joinUrls(other);
+
+/** A member needs a leader to publish its client URLs. */
+const hasHadLeader = (members: readonly KnownMember[]): boolean =>
+  members.some(({ clientUrls }) => clientUrls.length > 0);
+
+const settingCauses: readonly CauseId[] = [
+  'initial-cluster',
+  'duplicate-name',
+  'unknown-flag',
+  'invalid-flag',
+  'conflicting-flags',
+];
+
+/** A member list, and the entry of this host's member in it. */
+export interface Addition {
+  readonly members: readonly KnownMember[];
+  readonly own: KnownMember;
+}
+
+/** Undefined unless every member list that was read shows this host's member as unstarted. The lists may be stale. */
+export function findAddition(evidence: ClusterEvidence): Addition | undefined {
+  const urls = (findMemberOnHost(evidence) ?? findHostEtcd(evidence))?.peerUrls ?? [];
+  const lists = listMemberLists(evidence);
+  const entries = lists.map((members) => members.find(({ peerUrls }) => sharesUrl(peerUrls, urls)));
+  const [[members], [own]] = [lists, entries];
+  // A member publishes its name and its client URLs at the end of its first start.
+  const isUnstarted = entries.every(
+    (each) => each?.id === own?.id && each?.name === '' && each.clientUrls.length === 0,
+  );
+  return members && own && isUnstarted ? { members, own } : undefined;
+}
+
+function listMemberLists({ membership, members, quorumRead, start }: ClusterEvidence) {
+  const ofClient: readonly (readonly KnownMember[])[] = membership.known ? [members] : [];
+  const ofPeers = quorumRead.known ? [] : (start?.paths?.lists ?? []);
+  return [...ofClient, ...ofPeers.map((list) => list.members)];
+}
+
+/**
+ * A voter that was down or cut off has missed the member's start. An empty member would give that voter a quorum, and
+ * the writes since then would be lost. So the voters that were not asked must be too few for a quorum with the member.
+ * A learner cannot join without a quorum.
+ */
+function isAdditionProven({ quorumRead, start }: ClusterEvidence, { members, own }: Addition): boolean {
+  const asked = start?.paths?.lists?.flatMap(({ peerUrls }) => peerUrls) ?? [];
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  const others = voters.filter(({ peerUrls }) => !sharesUrl(peerUrls, asked));
+  return quorumRead.known || (!own.isLearner && others.length < quorumSize(voters.length));
+}
+
+function showsEarlierRun(evidence: ClusterEvidence): boolean {
+  const { start, host, knownFrom, backups = [] } = evidence;
+  return (
+    listMemberLists(evidence).some(hasHadLeader) ||
+    start?.lastRun?.hasEverServed === true ||
+    start?.causes.some(({ id }) => id === 'empty-directory') === true ||
+    knownFrom.includes('memory') ||
+    backups.some(({ newest }) => newest !== undefined) ||
+    [host?.newerData, host?.absentMounts].some((found) => findValue<readonly unknown[]>(found)?.length)
+  );
+}

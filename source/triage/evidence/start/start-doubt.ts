@@ -1,0 +1,66 @@
+/** Explains why a stopped member might start on the wrong data. Findings and the checks of plans share these texts. */
+
+import { formatList } from '../../../base/text/format-list.js';
+import { formatAge, formatNumber } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { PlannedMount } from '../../../host/mount-tables.js';
+import { formatFacts } from '../facts.js';
+import type { DownMember } from '../host/down-member.js';
+import type { ClusterEvidence, NewerData, OlderData } from '../cluster/evidence.js';
+import { findFailure, findValue } from '../probe-result.js';
+import { isMisdirected } from './cause.js';
+import { describeAbsentMounts, describeObsoleteMounts, isOfContainer } from '../../rules/steps/mounts.js';
+
+export const describeDirectory = ({ path, revision, writtenAtMs }: OlderData, nowMs: number): string =>
+  `${safeText(path)} (revision ${formatNumber(revision)}, last write ${formatAge(nowMs - writtenAtMs)} ago)`;
+
+const signs = {
+  restored: 'was restored from a snapshot, and has not been started',
+  'later-revision': 'has a later revision than the member’s data',
+  'later-write': 'was created or written after the member’s last write',
+  copy: 'is a copy of the member’s present data',
+} as const;
+
+export function explainNewerData(newer: readonly NewerData[], nowMs: number): string {
+  const found = newer.map((data) => `${describeDirectory(data, nowMs)} ${signs[data.sign]}`);
+  return `${found.join('; ')}. Somebody may be restoring or moving the data: first find out which directory is right`;
+}
+
+/** Names the data on this host that a member with an empty directory may have lost sight of. It beats any backup. */
+export function describeDataElsewhere(
+  { host, probedAtMs }: ClusterEvidence,
+  down: DownMember | undefined,
+): readonly string[] {
+  const found = (findValue(host?.newerData) ?? []).map((data) => describeDirectory(data, probedAtMs));
+  return down?.data !== 'empty' || found.length === 0
+    ? []
+    : [
+        `the member’s directory ${safeText(down.etcd.dataDirectory ?? '')} is empty, but this host has data in ${formatList(found)}. If that is the member’s data, correct its data directory and start it, and restore nothing`,
+      ];
+}
+
+export const explainMountDoubt = (absent: readonly PlannedMount[]): string =>
+  absent.every(isOfContainer)
+    ? `${formatFacts(describeAbsentMounts(absent))}, so etcd does not start on the files that are there now`
+    : `${formatFacts(describeAbsentMounts(absent))}, so the member’s real data may be on that volume: mount it before etcd starts. ${describeObsoleteMounts(absent)}`;
+
+export const explainUnreadData = (directory: string): string =>
+  `${safeText(directory)} and the directories next to it were not read in time: check their disks`;
+
+/** Lists what the operator must check before starting a stopped member. */
+export function listStartDoubts(
+  { host, probedAtMs }: ClusterEvidence,
+  down: DownMember | undefined,
+): readonly string[] {
+  if (down?.data !== 'intact' || down.isRunning || down.causes.some(isMisdirected)) {
+    return [];
+  }
+  const [absentMounts = [], newerData = []] = [findValue(host?.absentMounts), findValue(host?.newerData)];
+  const directory = host?.etcd?.dataDirectory;
+  const isUnread = directory !== undefined && findFailure(host?.absentMounts, host?.newerData) !== undefined;
+  return [
+    ...(absentMounts.length === 0 ? [] : [explainMountDoubt(absentMounts)]),
+    ...(newerData.length === 0 ? [] : [explainNewerData(newerData, probedAtMs)]),
+    ...(isUnread ? [explainUnreadData(directory)] : []),
+  ];
+}

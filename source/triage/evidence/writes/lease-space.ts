@@ -1,0 +1,25 @@
+import {
+  describeLeaseSpace,
+  fillsDatabase,
+  isMostlyUnused,
+  revokeUnusedCommand,
+} from '../../../keyspace/leases/pile.js';
+import type { ClusterEvidence } from '../cluster/evidence.js';
+import { findValue } from '../probe-result.js';
+import { listStatuses } from '../cluster/responding-members.js';
+
+export const measureUsedBytes = (evidence: ClusterEvidence): number =>
+  Math.max(0, ...listStatuses(evidence).map(({ dbSize, dbSizeInUse = dbSize }) => dbSizeInUse));
+
+/** Describes the leases if most have no keys, and they may take this share of the database. */
+export function describeFillingLeases(evidence: ClusterEvidence, share?: number): string | undefined {
+  const [leases, usedBytes] = [findValue(evidence.leases), measureUsedBytes(evidence)];
+  return leases && isMostlyUnused(leases) && fillsDatabase(leases, usedBytes, share)
+    ? describeLeaseSpace(leases, usedBytes)
+    : undefined;
+}
+
+export const revokeUnusedAdvice = {
+  next: 'stop the client that leaks leases, and revoke the leases without keys',
+  commands: [revokeUnusedCommand],
+};

@@ -1,0 +1,50 @@
+import { collectFailedReads } from '../host/failed-reads.js';
+import { describeGaps } from '../host/probe-budget.js';
+import { joinJudgements } from './result/diagnosis.js';
+import { observe } from './collect/observe.js';
+import { buildProbeFailure } from './collect/requests.js';
+import type { Finding } from './result/finding.js';
+import { type Examined, findKubernetes } from './evidence/observations.js';
+import { explainDiagnosis, listExplainable } from './rules/changes/explain.js';
+import { type ChangePorts, observeChanges, searchMaxMs } from './collect/changes/observe.js';
+
+/**
+ * Compares the failing parts of this host with their last working state, and adds the changes to the findings. A
+ * healthy host is not compared.
+ */
+export async function addChanges(examined: Examined, ports: ChangePorts): Promise<Examined> {
+  const { observations } = examined;
+  const observed = { etcd: observations.etcd, kubernetes: findKubernetes(observations) };
+  const parts = listExplainable(examined, observed).map((each) => each.parts);
+  if (parts.length === 0) {
+    return examined;
+  }
+  const { value: changes, failed } = await collectFailedReads(() =>
+    observe(
+      'the comparison with the last working state',
+      observeChanges(observed, parts, ports),
+      searchMaxMs + 5_000,
+    ),
+  );
+  if (failed.length === 0) {
+    return explainDiagnosis({ ...examined, observations: { ...observations, changes } });
+  }
+  // After a failed read no change is reported, because an unread file would look deleted or empty.
+  const gaps = [...observations.gaps, ...failed];
+  return {
+    ...examined,
+    ...joinJudgements(examined.ofEtcd, examined.ofKubernetes, gaps),
+    observations: { ...observations, gaps, changes: buildProbeFailure('failed', describeGaps(failed)) },
+  };
+}
+
+/** Returns a function that applies the changes to a later diagnosis, and lists the findings that they explain. */
+export const createExplainer =
+  (changes: Examined['observations']['changes']) =>
+  (examined: Examined): readonly Finding[] =>
+    changes === undefined
+      ? []
+      : explainDiagnosis({
+          ...examined,
+          observations: { ...examined.observations, changes },
+        }).findings.filter((each) => !examined.findings.includes(each));

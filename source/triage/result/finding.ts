@@ -1,0 +1,382 @@
+import { formatList } from '../../base/text/format-list.js';
+import { formatAge } from '../../base/text/quantities.js';
+import { capitalize } from '../../base/text/sentence.js';
+import { severitySign } from '../../base/text/severity-sign.js';
+import type { SettingPlace } from '../../host/setting-place.js';
+import type { CommandFlags } from '../../messages/command-flags.js';
+import { commandText } from '../../messages/command-text.js';
+import type { Text } from '../../messages/message.js';
+import { editProse, isMessage, joinTexts } from '../../messages/message.js';
+import { placeSettings, renderText } from '../../messages/render.js';
+import type { TypedCommand } from '../../messages/typed-command.js';
+import type { LinkId } from './links.js';
+import { type Facts, formatFacts } from '../evidence/facts.js';
+import type { RuleId } from './rule-id.js';
+import { isProblem, type Severity, sortWorstFirst } from './severity.js';
+import type { Trait, TraitTable } from './traits.js';
+
+/** Each list of rules adds its codes here by declaration merging, because this file must not import the rules. */
+// biome-ignore lint/suspicious/noEmptyInterface: the lists of rules augment it
+export interface CodeLists {}
+
+export type FindingCode = CodeLists[keyof CodeLists];
+
+export type CodeOf<Rules extends readonly { readonly id: string; readonly codes: readonly string[] }[]> =
+  Rules[number]['codes'][number] | `${Rules[number]['id']}-${'ok' | 'unknown'}`;
+
+/** One result of a triage rule: what is wrong, why it matters and what to do next. */
+export interface Finding<Rule extends RuleId = RuleId> {
+  readonly rule: Rule;
+  /** Names the kind of finding. It never changes, is unique among all rules, and is the anchor in the manual. */
+  readonly code: FindingCode;
+  /** The traits that the rule declares for this code, and any that the rule adds for this finding. Not in the JSON. */
+  readonly traits?: readonly Trait[];
+  /** The heading under which a passed check is listed. It is not in the JSON. */
+  readonly group?: RuleSubject | undefined;
+  readonly severity: Severity;
+  /** The link of the chain that this problem breaks. */
+  readonly link?: LinkId | undefined;
+  /** The names of the members it is about as one text, such as `m1 and m2`, or `cluster`. */
+  readonly subject: string;
+  /** The same names as a list. May be missing when `subject` is a single name. */
+  readonly members?: readonly string[];
+  /** Set for a warning that the operator has accepted. Its severity is then `ok`. */
+  readonly ignored?: true;
+  /** Set for a measured cause of slowness. `explainSymptoms` links it to its symptoms. It is not in the JSON. */
+  readonly explainsSlowness?: true;
+  /** The symptoms because of which this finding was raised from `ok` to a warning. It is not in the JSON. */
+  readonly raisedBy?: readonly Finding[];
+  /** The static pod of this host that it is about. It is not in the JSON. */
+  readonly program?: string | undefined;
+  /** The object of Kubernetes that it is about, or the first of several. It is not in the JSON. */
+  readonly object?: ObjectName | undefined;
+  /**
+   * The links whose fault can have caused this problem, because they are seen to fail in a way that reaches its subject.
+   * Without it, each earlier link can. It is not in the JSON.
+   */
+  readonly suspects?: readonly LinkId[];
+  /** Set if an upgrade that is under way causes it. It is not in the JSON. */
+  readonly followsUpgrade?: true;
+  /** Set for an `ok` finding about a fault that is still inside its grace period. It is not in the JSON. */
+  readonly isInGrace?: true;
+  /** Set for an `ok` finding that is no good news, such as a missing protection. It is not in the JSON. */
+  readonly isNeutral?: true;
+  /** Set for an `ok` finding that needs an action, so that its commands are shown. It is not in the JSON. */
+  readonly awaitsOperator?: true;
+  /** The file whose change explains it. */
+  readonly change?: FindingChange | undefined;
+  /** The id of a `StartCause`. */
+  readonly cause?: CodeLists['causes'];
+  readonly title: string;
+  /** Replaces the title in the inspector's top line. It is not in the JSON. */
+  readonly shortTitle?: string;
+  /** The reason to care. Empty for an ok finding with nothing to add. */
+  readonly why: string;
+  /** The facts behind it. Empty when the title has them. */
+  readonly evidence: Facts;
+  /** The next safe steps in words. An empty string when there is nothing to do. */
+  readonly next: Steps;
+  /** The commands for those steps, in the order to type them. */
+  readonly commands?: readonly StepCommand[];
+}
+
+/** `kind` is a name that kubectl takes. */
+export interface ObjectName {
+  readonly kind: string;
+  readonly namespace?: string;
+  readonly name: string;
+}
+
+/** `step` is the text of the step that the command carries out. Without it, the command follows the last step. */
+type StepCommand = TypedCommand & { readonly step?: Text };
+
+export interface FindingChange {
+  readonly path: string;
+  /** The part of this host that reads the file. */
+  readonly program: string;
+  /**
+   * `cause`: evidence links the change to the fault. `correlation`: only their times match. `not-loaded`: the file is
+   * newer than the process that reads it.
+   */
+  readonly basis: 'cause' | 'correlation' | 'not-loaded';
+  /** Wall times in milliseconds. */
+  readonly changedAtMs: number | undefined;
+  readonly workedUntilMs?: number | undefined;
+  readonly lines: readonly DiffLine[];
+  /**
+   * Set if the edit can be fixed in place. It is then the first step of the finding, and the other steps are an
+   * alternative.
+   */
+  readonly correction?: Correction | undefined;
+}
+
+/** Says how to fix a faulty edit of a file without reverting the edit. */
+export interface Correction {
+  readonly text: string;
+  /** Lines for the file, with their indentation there. */
+  readonly pastes: readonly { readonly place: string; readonly lines: readonly string[] }[];
+}
+
+/** A line that a file had (`-`) or has (`+`), without secrets. */
+export interface DiffLine {
+  /** The line number in the current version of the file. */
+  readonly number: number;
+  readonly sign: '-' | '+';
+  readonly text: string;
+}
+
+/** The fields that name the members a finding is about. */
+export function buildSubject(names: readonly string[]): Pick<Finding, 'subject' | 'members'> {
+  return { subject: formatList(names), members: names };
+}
+
+export function isAbout({ subject, members }: Finding, name: string): boolean {
+  return subject === name || members?.includes(name) === true;
+}
+
+/**
+ * A text is one step, with its explanation or its alternatives. A list is actions to do one after the other, and is
+ * printed with numbers. A template string would join a list with commas: use `joinSteps`.
+ */
+export type Steps = Text | readonly Text[];
+
+export type Advice = Pick<Finding, 'next' | 'commands'>;
+
+export const listSteps = (...parts: readonly (Steps | undefined)[]): readonly Text[] =>
+  parts.flatMap<Text>((part) => part ?? []).filter((step) => step !== '');
+
+/** Joins advice that is followed in this order. The commands of a part stay with its last step. */
+export function joinAdvice(...parts: readonly (Steps | Partial<Advice> | undefined)[]): Required<Advice> {
+  const all = parts.map((part) => (isSteps(part) ? { next: part } : { ...part }));
+  return {
+    next: listSteps(...all.map(({ next }) => next)),
+    commands: all.flatMap(({ next, commands = [] }: Partial<Advice>) => {
+      const step = listSteps(next).at(-1);
+      return commands.map((command) => (step === undefined ? command : { step, ...command }));
+    }),
+  };
+}
+
+const isSteps = (value: unknown): value is Steps =>
+  typeof value === 'string' || isMessage(value) || Array.isArray(value);
+
+export const buildStep = (next: Steps, ...commands: readonly TypedCommand[]): Advice => ({ next, commands });
+
+/** Capitalizes the text, unless it begins with the name of a program or continues a sentence with "and". */
+export const startSentence = <T extends Text>(text: T) =>
+  editProse(text, 0, (prose) =>
+    /^(?:etcd|kube|and )/u.test(prose) ? prose : capitalize(prose),
+  ) as T extends string ? string : Text;
+
+export const joinSteps = (...parts: readonly (Steps | undefined)[]): Text =>
+  joinTexts(
+    listSteps(...parts).map((step, index) => (index === 0 ? step : startSentence(step))),
+    '. ',
+  );
+
+/** Writes the settings in the advice as this host has them. */
+export function placeAdvice<T extends Advice>(advice: T, place: SettingPlace | undefined): T {
+  const { next, commands } = advice;
+  const write = (text: Text) => placeSettings(text, place);
+  return {
+    ...advice,
+    next: typeof next === 'string' || isMessage(next) ? write(next) : next.map(write),
+    ...(commands && {
+      commands: commands.map((each) => (each.step ? { ...each, step: write(each.step) } : each)),
+    }),
+  };
+}
+
+/** Puts a condition before the first step. */
+export const prefixSteps = (prefix: string, steps: Steps): Steps =>
+  listSteps(steps).map((step, index) => (index === 0 ? joinTexts([prefix, step]) : step));
+
+/** Adds an explanation or an alternative to the last step, so that it gets no number of its own. */
+export function addNote(steps: Steps, note: Steps): readonly Text[] {
+  const listed = listSteps(steps);
+  return listSteps(listed.slice(0, -1), joinSteps(listed.at(-1), note));
+}
+
+/** Returns the next steps and their commands as one text. */
+export function nextText({ next, commands = [] }: Advice, flags: CommandFlags): string {
+  const lines = commands.map((command) => commandText(command, flags));
+  return [renderText(joinSteps(next), flags), lines.join('; ')].filter((part) => part !== '').join(': ');
+}
+
+/**
+ * Accepts the warnings whose code or rule is in `names`, and the causes that are warnings only because of them. Critical
+ * and unknown findings are never ignored, so that neither an outage nor a check that could not run can look healthy.
+ */
+export function ignoreWarnings<Id extends RuleId>(
+  findings: readonly Finding<Id>[],
+  names: readonly string[],
+): readonly Finding<Id>[] {
+  const isAccepted = (finding: Finding): boolean =>
+    finding.severity === 'warning' &&
+    (isNamed(finding, names) || finding.raisedBy?.every(isAccepted) === true);
+  return sortWorstFirst(
+    findings.map((finding) =>
+      isAccepted(finding)
+        ? { ...finding, severity: 'ok', ignored: true, title: `ignored: ${finding.title}` }
+        : finding,
+    ),
+  );
+}
+
+export const isNamed = ({ code, rule }: Finding, names: readonly string[]): boolean =>
+  names.includes(code) || names.includes(rule);
+
+/** The code of a problem, also of an ignored problem. The codes of other findings are only in the JSON. */
+export const findShownCode = ({ severity, ignored, code }: Finding): string | undefined =>
+  isProblem(severity) || ignored ? code : undefined;
+
+const joinedMax = 3;
+
+/** Joins findings that could not be judged for the same reason, so that it is read once. */
+export function joinUnknown<Rule extends RuleId>(
+  findings: readonly Finding<Rule>[],
+): readonly Finding<Rule>[] {
+  const canJoin = ({ severity, next }: Finding<Rule>): boolean => severity === 'unknown' && next === '';
+  const alike = Map.groupBy(findings.filter(canJoin), ({ evidence }) => formatFacts(evidence));
+  return findings.flatMap((finding) => {
+    const group = (canJoin(finding) ? alike.get(formatFacts(finding.evidence)) : undefined) ?? [finding];
+    if (group.length === 1) {
+      // Callers recognize a finding by its identity.
+      return [finding];
+    }
+    const titles = group.map((each) => each.title);
+    const more = titles.length - joinedMax;
+    const title =
+      more > 1 ? `${titles.slice(0, joinedMax).join(', ')} and ${more} more checks` : titles.join(', ');
+    return group[0] === finding ? [{ ...finding, title }] : [];
+  });
+}
+
+/**
+ * A finding as a rule returns it, before `toFinding` adds the rule's id, link and traits. A warning or a critical
+ * verdict needs a `Code`. Other verdicts get `RULE-ok` or `RULE-unknown` unless they have a code.
+ */
+export type Verdict<Code extends string = string> = Omit<
+  Finding,
+  'rule' | 'code' | 'group' | 'link' | 'subject'
+> & {
+  /** Without it, the verdict is about the whole cluster. */
+  readonly subject?: string;
+  /** The link that a problem breaks, if it is not the link of its rule. `none` is a risk. */
+  readonly link?: LinkId | 'none' | undefined;
+} & ({ readonly code: Code } | NonProblem<Code>);
+
+interface NonProblem<Code> {
+  readonly severity: 'ok' | 'unknown';
+  readonly code?: Code;
+}
+
+/** The heading under which the passed checks of a rule are listed. */
+export type RuleSubject =
+  | ('store' | 'members' | 'Raft' | 'storage' | 'latency' | 'processes' | 'TLS')
+  | ('API' | 'control' | 'nodes' | 'objects');
+
+export interface Rule<Evidence, Id extends RuleId = RuleId, Code extends string = FindingCode> {
+  readonly id: Id;
+  /** Undefined for a rule whose passed checks are not listed, such as a rule of `check upgrade`. */
+  readonly subject: RuleSubject | undefined;
+  readonly codes: readonly Code[];
+  readonly traits: TraitTable<string>;
+  /**
+   * Judges all of the evidence. Returns `unknown` when it cannot judge, and nothing only when the rule does not apply
+   * or another rule reports the same problem.
+   */
+  readonly judge: (evidence: Evidence) => readonly Verdict<Code>[];
+}
+
+/** The compiler refuses a `judge` that can return a code which is not in `codes`. */
+export const defineRule = <Evidence, Id extends RuleId, Code extends string = never>(
+  id: Id,
+  subject: RuleSubject | undefined,
+  codes: readonly Code[],
+  judge: (evidence: Evidence) => readonly Verdict<NoInfer<Code>>[],
+  traits: TraitTable<NoInfer<Code>> = {},
+): Rule<Evidence, Id, Code> => ({ id, subject, codes, judge, traits });
+
+/** @param ruleLink the link that the rule belongs to */
+export function toFinding<Id extends RuleId>(
+  { id, subject: group, traits = {} }: { readonly id: Id } & Partial<Pick<Rule<never>, 'subject' | 'traits'>>,
+  { code, link: ownLink, ...verdict }: Verdict<FindingCode>,
+  ruleLink?: LinkId,
+): Finding<Id> {
+  const link = ownLink ?? ruleLink ?? 'none';
+  const { severity, subject = wholeCluster } = verdict;
+  return {
+    rule: id,
+    code: code ?? (`${id}-${verdict.severity}` as FindingCode),
+    group,
+    // The JSON has the subject before the title.
+    ...(verdict.subject === undefined && { severity, subject }),
+    ...verdict,
+    subject,
+    traits: [code && traits['all'], code && traits[code], verdict.traits].flatMap((each) => each ?? []),
+    ...(link !== 'none' && isProblem(verdict.severity) && { link }),
+  };
+}
+
+export const runRule = <Evidence, Id extends RuleId>(
+  rule: Rule<Evidence, Id>,
+  evidence: Evidence,
+  link?: LinkId,
+): readonly Finding<Id>[] => rule.judge(evidence).map((verdict) => toFinding(rule, verdict, link));
+
+/** An ok or unknown verdict without a code, which every rule may return. */
+type PlainVerdict = Omit<Verdict, 'code' | 'severity'> & NonProblem<never>;
+
+export const wholeCluster = 'cluster';
+
+export function reportOk(title: string, subject: string = wholeCluster): PlainVerdict {
+  return { severity: 'ok', subject, title, why: '', evidence: '', next: '' };
+}
+
+export const reportNeutral = (title: string, subject?: string): PlainVerdict => ({
+  ...reportOk(title, subject),
+  isNeutral: true,
+});
+
+/**
+ * Reports a fault that is too new to be a warning.
+ * @param title must include the age of the fault
+ */
+export const reportInGrace = (title: string, graceMs: number): PlainVerdict => ({
+  ...reportOk(title),
+  why: `this may end by itself. It is a warning after ${formatAge(graceMs)}`,
+  isInGrace: true,
+});
+
+/** A remark is an `ok` finding that is worth showing, because it has an explanation in `why`. */
+export function isRemark({ severity, why }: Verdict): boolean {
+  return severity === 'ok' && why !== '';
+}
+
+/** The green sign is only for a passed check. A remark, a neutral fact and an ignored warning get a neutral sign. */
+export const findSign = (finding: Finding): ReturnType<typeof severitySign> =>
+  isRemark(finding) || finding.ignored || finding.isNeutral
+    ? { text: '•', tone: 'plain' }
+    : severitySign(finding.severity);
+
+export function reportUnknown(
+  title: string,
+  evidence: Facts,
+  next: Text = '',
+  subject: string = wholeCluster,
+): PlainVerdict {
+  return { severity: 'unknown', subject, title, why: '', evidence, next };
+}
+
+/** Returns a key that identifies a fault across probes. It omits the title, because the figures in a title change. */
+export const identifyFault = ({ code, cause, subject, severity }: Finding): string =>
+  [code, cause, subject, severity].join();
+
+/**
+ * Returns the finding in `explained` that is about the same fault and names the changed file, or else `finding` itself.
+ */
+export const findExplained = <Found extends Finding>(
+  finding: Found,
+  explained: readonly Finding[] = [],
+): Found | Finding => explained.find((each) => identifyFault(each) === identifyFault(finding)) ?? finding;

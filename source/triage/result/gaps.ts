@@ -1,0 +1,73 @@
+/** A master in trouble is slow. A diagnosis whose probes ran out of time is repeated with longer timeouts. */
+
+import type { Gap } from '../../host/probe-budget.js';
+import { isUpgradeUnderWay } from './consequences.js';
+import { type LinkId, rankLink } from './links.js';
+import { findRespondingMembers } from '../evidence/cluster/responding-members.js';
+import { isFailingDisk } from '../evidence/start/cause.js';
+import type { Examined } from '../evidence/observations.js';
+import { hasTrait } from './traits.js';
+
+/**
+ * Lists the gaps that could change the headline. A gap at a link after a critical problem does not count.
+ * @param last if set, gaps up to this link count, whichever link is broken
+ */
+export function listGaps({ observations, headline }: Examined, last?: LinkId): readonly Gap[] {
+  const { etcd, gaps } = observations;
+  // A failing disk explains the failed reads, and another attempt would only delay that finding.
+  const isDiskFailing = last === undefined && isFailingDisk(headline?.cause);
+  const all = gaps.filter(({ isFailedRead }) => !(isFailedRead && isDiskFailing));
+  const { membership } = etcd;
+  if (!membership.known && membership.why.reason === 'timeout' && findRespondingMembers(etcd).length > 0) {
+    all.push({ probe: 'reading the member list', hides: 'member' });
+  }
+  const broken = headline?.severity === 'critical' ? headline.link : undefined;
+  return all.filter(({ hides }) => rankLink(hides) <= rankLink(last ?? broken));
+}
+
+/**
+ * Lists the gaps that are worth a retry. Longer timeouts help only on the host of a member, and only while no cause is
+ * known.
+ */
+export function listUnexplainedGaps(examined: Examined): readonly Gap[] {
+  const { observations, headline } = examined;
+  const isCritical = headline?.severity === 'critical';
+  const isExplained = (isCritical && headline.cause !== undefined) || isUpgradeUnderWay(headline);
+  if (observations.etcd.host?.isSource !== true || isExplained) {
+    return [];
+  }
+  const isApiServerExplained = isCritical && headline.link === 'api-server' && !hasTrait(headline, 'symptom');
+  return listGaps(examined, isApiServerExplained ? 'consensus' : undefined);
+}
+
+interface Attempts<Result> {
+  /** @param scale multiplies the timeouts of the probes */
+  diagnose(scale: number): Promise<Result>;
+  /** Selects the gaps that are worth another attempt. */
+  listGaps(result: Result): readonly Gap[];
+  report(text: string): void;
+  nowMs(): number;
+}
+
+/** Multiplies the timeouts of the second attempt. */
+export const retryTimeoutScale = 3;
+/** No third attempt begins after this time, so that all end within about a minute. */
+const retryMaxMs = 40_000;
+
+/** Diagnoses up to three times, with longer timeouts each time. The result may still have gaps. */
+export async function closeGaps<Result>({
+  diagnose,
+  listGaps,
+  report,
+  nowMs,
+}: Attempts<Result>): Promise<Result> {
+  const startMs = nowMs();
+  const repeat = (scale: number): Promise<Result> => {
+    report('some checks were slow or failed: checking again with more time …');
+    return diagnose(scale);
+  };
+  const first = await diagnose(1);
+  const second = listGaps(first).length === 0 ? first : await repeat(retryTimeoutScale);
+  const isOpen = listGaps(second).some(({ isTentative }) => isTentative !== true);
+  return isOpen && nowMs() - startMs < retryMaxMs ? repeat(6) : second;
+}

@@ -1,0 +1,79 @@
+import type { Gap } from '../../host/probe-budget.js';
+import type { Judgement } from './diagnosis.js';
+import { reportUnknown, toFinding } from './finding.js';
+import type { KubernetesEvidence, ObjectName } from '../evidence/kubernetes/evidence.js';
+import type { Judgements } from '../rules/kubernetes/upgrade/explain.js';
+
+/** The known state of the Kubernetes whose API server keeps its objects in this etcd. */
+export type KubernetesCheck =
+  /** It is not known yet whether an API server keeps anything here. */
+  | { readonly kind: 'searching' }
+  /** `dropsVerdict` is true after a gap in the history, which makes the earlier verdict void. */
+  | { readonly kind: 'reading'; readonly dropsVerdict?: true }
+  /** No API server keeps anything here. */
+  | { readonly kind: 'absent' }
+  /** `isFound` is false if nothing shows that there is a Kubernetes at all. */
+  | { readonly kind: 'failed'; readonly message: string; readonly isFound: boolean }
+  | JudgedKubernetes;
+
+/** @param reason why nothing is known about Kubernetes */
+export const judgeUnread = (reason: string): Judgement => ({
+  findings: [toFinding({ id: 'reading' }, reportUnknown('Kubernetes', reason))],
+  chain: [],
+});
+
+export interface JudgedKubernetes extends Judgement {
+  readonly kind: 'judged';
+  /** The root of the registry, as a ByteString. Undefined if only this host was examined. */
+  readonly root: string | undefined;
+  readonly evidence: KubernetesEvidence;
+  readonly gaps: readonly Gap[];
+  /** The function is passed with the result, so that the inspector does not load its code before the first frame. */
+  readonly explainUpgrade?: (judgements: Judgements, evidence: KubernetesEvidence) => Judgements;
+  /** The verdict does not wait for nodes and pods: each is undefined until it is counted. */
+  readonly nodes: Census<UnhealthyNode> | undefined;
+  readonly pods: Census<UnhealthyPod> | undefined;
+  /** A workload counts as unhealthy if it has fewer ready pods than it wants. */
+  readonly workloads?: Census<UnreadyWorkload> | undefined;
+  /** True until the stored values are surveyed, which comes last and may add findings. */
+  readonly isReading: boolean;
+}
+
+/** The health of all objects of one kind. */
+export interface Census<Item> {
+  readonly total: number;
+  /** The objects whose health is known. If they are fewer than `total`, `unhealthy` is a lower bound. */
+  readonly read: number;
+  readonly unhealthy: number;
+  /** Pods that failed, and whose work others have taken over. They count as neither healthy nor unhealthy. */
+  readonly superseded?: number;
+  /** The first few unhealthy objects, worst first. */
+  readonly worst: readonly Item[];
+  /** The reason why not all were read. */
+  readonly problem: string | undefined;
+}
+
+export interface UnhealthyNode {
+  readonly name: string;
+  /** `NotReady`, `DiskPressure`, or `silent` if its lease is not renewed. */
+  readonly status: string;
+}
+
+export interface UnreadyWorkload extends ObjectName {
+  /** Otherwise its pods show why it is not ready. */
+  readonly lacksPods: boolean;
+  readonly kind: string;
+  /** `0/3 ready, FailedCreate` */
+  readonly status: string;
+}
+
+export interface UnhealthyPod extends ObjectName {
+  /** Its key in etcd, as a ByteString. */
+  readonly key: string;
+  /** As `kubectl get pods` shows it, with what is wrong if that is not in it: `Running, not ready`. */
+  readonly status: string;
+  readonly severity: 'critical' | 'warning';
+  readonly restarts: number;
+  /** Set if it is the worst of several pods of one workload with one cause. */
+  readonly group?: { readonly id: string; readonly workload: string; readonly pods: number };
+}

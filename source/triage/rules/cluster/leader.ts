@@ -1,0 +1,289 @@
+import { formatList } from '../../../base/text/format-list.js';
+import { formatAge, formatCount, formatNumber } from '../../../base/text/quantities.js';
+import { message } from '../../../messages/message.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import type { ClusterEvidence, ClusterHistory, LeaderChange } from '../../evidence/cluster/evidence.js';
+import { commandsOf } from '../../evidence/host/own-member.js';
+import { measureMargin } from '../../evidence/cluster/margin.js';
+import { findMeasuredMembers, presentUptimeMs } from '../../evidence/cluster/measured-members.js';
+import {
+  findLeader,
+  findRespondingMembers,
+  findVoters,
+  isInconclusive,
+  labelOf,
+  memberLabel,
+} from '../../evidence/cluster/responding-members.js';
+import { diskCheck } from './lag.js';
+import { isQuorumLost } from './quorum.js';
+
+const codes = ['no-leader', 'leader-disagreement'] as const;
+type Code = (typeof codes)[number];
+export const leaderRule = defineRule('leader', 'Raft', codes, judgeLeader, { all: ['follows-restart'] });
+
+function judgeLeader(evidence: ClusterEvidence): readonly Verdict<Code>[] {
+  const all = findRespondingMembers(evidence);
+  if (all.length === 0) {
+    return [reportUnknown('leader', 'no member returned its status')];
+  }
+  const leader = findLeader(all.map(({ status }) => status));
+  if (leader === undefined && isQuorumLost(evidence)) {
+    // The finding about the quorum names the members that are down, and there can be no leader without them.
+    return [];
+  }
+  if (leader === undefined) {
+    return [reportNoLeader(all.length, Math.max(...all.map(({ status }) => status.term)))];
+  }
+  const name = labelOf(evidence, leader.id);
+  const others = all.filter(({ status }) => status.leader !== leader.id);
+  if (others.length === 0) {
+    return [
+      hasFailed(evidence, leader.id)
+        ? reportUnknown('leader', `${name} was the leader, and does not respond`)
+        : reportOk(`leader ${name}, term ${formatNumber(leader.term)}`),
+    ];
+  }
+  const isLast = measureMargin(evidence).spare === 0;
+  return others.map(({ member, status }) => {
+    const sees = status.leader === undefined ? 'no leader' : `${labelOf(evidence, status.leader)} as leader`;
+    return {
+      severity: 'warning',
+      code: 'leader-disagreement',
+      subject: memberLabel(member),
+      title: `${memberLabel(member)} sees ${sees}, the others see ${name}`,
+      why: `a member that is cut off from the leader serves stale data, and its clients’ watches and writes fail. It does not count for the quorum${isLast ? ': the next failure stops the cluster' : ''}`,
+      evidence: `term ${formatNumber(status.term)} on ${memberLabel(member)}, ${formatNumber(leader.term)} on the others`,
+      next: `check the peer port (usually 2380) between ${memberLabel(member)} and ${name}, in both directions`,
+    };
+  });
+}
+
+/**
+ * True when the members still name a leader that has just died: they notice it after the election timeout. A read that
+ * was refused to this user says nothing about a leader that cannot be asked.
+ */
+function hasFailed({ members, quorumRead }: ClusterEvidence, leaderId: bigint): boolean {
+  const status = members.find(({ id }) => id === leaderId)?.status;
+  if (quorumRead.known || status?.known !== false) {
+    return false;
+  }
+  return !(isInconclusive(quorumRead.why) && isInconclusive(status.why));
+}
+
+function reportNoLeader(members: number, term: number): Verdict<Code> {
+  return {
+    severity: 'critical',
+    code: 'no-leader',
+    title: 'no leader: nothing can be written',
+    why: 'without a leader every write and every linearizable read fails; Kubernetes cannot change anything',
+    evidence: `no leader in the status of ${formatCount(members, 'member')}, term ${formatNumber(term)}`,
+    next: [
+      'check that a majority of the members run and reach each other on the peer port',
+      'read their logs',
+    ],
+  };
+}
+
+const windowMs = 10 * 60_000;
+const changesWarning = 2;
+const changesCritical = 4;
+
+/** A restart of the old leader explains an election if the two were seen at most this far apart. */
+const restartMs = 60_000;
+
+/** The longest time between an election and the end of the defragmentation that explains it. */
+const defragmentationMs = 5 * 60_000;
+
+const hasKnownCause = (evidence: ClusterEvidence, change: LeaderChange): boolean =>
+  change.isOwn === true || wasRestarted(evidence.history, change) || wasDefragmented(evidence, change);
+
+/** A member that went down more than once was not simply restarted, so its elections count. */
+function wasRestarted(
+  { memberChanges, reconnections }: ClusterHistory,
+  { atMs, from }: LeaderChange,
+): boolean {
+  const losses = [...memberChanges.filter(({ what }) => what === 'lost'), ...reconnections].filter(
+    (loss) => loss.id === from && Math.abs(loss.atMs - atMs) <= windowMs,
+  );
+  const [loss] = losses;
+  return losses.length === 1 && loss !== undefined && Math.abs(loss.atMs - atMs) <= restartMs;
+}
+
+/**
+ * True when the old leader was defragmented. Some programs move the leadership first, and a busy disk can move it
+ * meanwhile. A member that lost the leadership more than once has another problem, so its elections count.
+ */
+function wasDefragmented(evidence: ClusterEvidence, { atMs, from }: LeaderChange): boolean {
+  const isOnce =
+    evidence.history.leaderChanges.filter(
+      (other) => other.from === from && Math.abs(other.atMs - atMs) <= windowMs,
+    ).length === 1;
+  return (
+    isOnce &&
+    findDefragmentations(evidence, from).some(
+      (endMs) => endMs >= atMs - restartMs && endMs <= atMs + defragmentationMs,
+    )
+  );
+}
+
+/**
+ * The times at which a member was seen to have been defragmented: its metrics count that, and nothing else makes
+ * its file smaller.
+ */
+function findDefragmentations({ history, members }: ClusterEvidence, id: bigint): readonly number[] {
+  const sizes = history.samples.flatMap((sample) =>
+    sample.members.filter((member) => member.id === id).map(({ dbSize }) => ({ dbSize, atMs: sample.atMs })),
+  );
+  const metrics = members.find((member) => member.id === id)?.metrics;
+  const readings = metrics?.known === true ? metrics.value.readings : [];
+  return [
+    ...sizes.filter(({ dbSize }, index) => dbSize < (sizes[index - 1]?.dbSize ?? 0)),
+    ...readings.filter(
+      ({ defragmentations = 0 }, index) =>
+        defragmentations > (readings[index - 1]?.defragmentations ?? Number.POSITIVE_INFINITY),
+    ),
+  ].map(({ atMs }) => atMs);
+}
+
+export const leaderStabilityRule = defineRule(
+  'leader-stability',
+  'Raft',
+  ['frequent-elections'],
+  judgeLeaderStability,
+  { all: ['follows-restart'] },
+);
+
+/**
+ * Counts the elections of the last ten minutes that have no known cause. A single election may be a planned
+ * move. Until the session has lasted that long, the members' own counts say whether elections are frequent.
+ */
+function judgeLeaderStability(evidence: ClusterEvidence): readonly Verdict<'frequent-elections'>[] {
+  const { history, probedAtMs } = evidence;
+  const counted = probedAtMs - history.sinceMs < windowMs ? findElectionCount(evidence) : undefined;
+  if (history.probes < 2 && counted === undefined) {
+    const next = findRespondingMembers(evidence).length === 0 ? '' : 'keep the inspector open';
+    return [reportUnknown('leader stability', 'elections show only over several probes', next)];
+  }
+  const all = history.leaderChanges.filter(({ atMs }) => probedAtMs - atMs <= windowMs);
+  const [only, ...others] = findVoters(evidence);
+  if (
+    only !== undefined &&
+    others.length === 0 &&
+    all.length > 0 &&
+    all.every(({ from }) => from === only.id)
+  ) {
+    return [reportRestarts(memberLabel(only), all, evidence)];
+  }
+  const recent = all.filter((change) => !hasKnownCause(evidence, change));
+  if (recent.length < changesWarning && counted !== undefined && areFrequent(counted)) {
+    return [reportFrequentElections(counted, recent.length > 0 || counted.uptimeMs <= presentUptimeMs)];
+  }
+  const last = recent.at(-1) ?? all.at(-1);
+  if (last === undefined) {
+    return counted === undefined ? reportStableLeader(evidence) : [reportOk(formatElectionCount(counted))];
+  }
+  const moved = `${labelOf(evidence, last.to)} was elected ${formatAge(probedAtMs - last.atMs)} ago`;
+  if (recent.length < changesWarning) {
+    return [
+      reportOk(`${moved}${recent.length < all.length ? '' : `, once in ${formatWatchedTime(evidence)}`}`),
+    ];
+  }
+  const terms = recent.reduce((sum, change) => sum + change.terms, 0);
+  return [
+    {
+      severity: recent.length >= changesCritical ? 'critical' : 'warning',
+      title: `leader unstable: ${formatCount(recent.length, 'election')} in ${formatWatchedTime(evidence)}`,
+      ...causeOfElections,
+      evidence: [
+        moved,
+        `${formatCount(terms, 'term')} passed`,
+        `leaders ${formatList(recent.map(({ to }) => labelOf(evidence, to)))}`,
+      ],
+    },
+  ];
+}
+
+/** A single member has nobody to lose an election to. It elects itself once after each start. */
+function reportRestarts(
+  name: string,
+  changes: readonly LeaderChange[],
+  evidence: ClusterEvidence,
+): Verdict<'frequent-elections'> {
+  const times = ['once', 'twice'][changes.length - 1] ?? `${changes.length} times`;
+  const title = `${name} restarted ${times} in ${formatWatchedTime(evidence)}`;
+  const why = 'the cluster serves nothing while its only member restarts';
+  return changes.length < changesCritical
+    ? { ...reportOk(title, name), why: changes.length < changesWarning ? '' : why }
+    : {
+        severity: 'warning',
+        code: 'frequent-elections',
+        subject: name,
+        title,
+        why,
+        evidence: `it last started ${formatAge(evidence.probedAtMs - (changes.at(-1)?.atMs ?? 0))} ago`,
+        next: message`unless the restarts were intended, read its log: ${commandsOf(evidence).log}`,
+      };
+}
+
+const causeOfElections = {
+  code: 'frequent-elections' as const,
+  why: 'each election stops writes for about a second. A slow disk or network causes elections; nothing is wrong if a person or a program moved the leadership on purpose',
+  next: 'check the disk of each member first (I/O wait is column wa of vmstat on its host), then packet loss between them',
+  commands: [diskCheck],
+};
+
+/** The elections that a member saw since it was started. */
+interface ElectionCount {
+  readonly name: string;
+  readonly elections: number;
+  readonly uptimeMs: number;
+}
+
+/** Returns the count of the member that has run the longest. */
+function findElectionCount(evidence: ClusterEvidence): ElectionCount | undefined {
+  const counts = findMeasuredMembers(evidence).flatMap(
+    ({ name, metrics: { leaderChanges, uptimeMs } }): readonly ElectionCount[] =>
+      leaderChanges === undefined || uptimeMs === undefined
+        ? []
+        : [{ name, elections: leaderChanges.sinceStart, uptimeMs }],
+  );
+  return counts.toSorted((one, other) => other.uptimeMs - one.uptimeMs)[0];
+}
+
+/** A rolling restart of all members causes fewer elections than this. */
+const electionsMin = 6;
+const electionsPerHour = 4;
+
+function areFrequent({ elections, uptimeMs }: ElectionCount): boolean {
+  return elections >= electionsMin && elections >= (electionsPerHour * uptimeMs) / 3_600_000;
+}
+
+function reportFrequentElections(counted: ElectionCount, isPresent: boolean): Verdict<'frequent-elections'> {
+  return {
+    severity: isPresent ? 'warning' : 'ok',
+    title: `${isPresent ? 'leader' : 'the leader has been'} unstable: ${formatElectionCount(counted)}`,
+    ...causeOfElections,
+    evidence: `${counted.name} counted the elections since its start`,
+  };
+}
+
+const formatElectionCount = ({ elections, uptimeMs }: ElectionCount): string =>
+  `${formatCount(elections, 'election')} in ${formatAge(uptimeMs)}`;
+
+/** Counts from the first probe that saw the leader: it may have been elected just before. */
+function reportStableLeader({
+  history,
+  probedAtMs,
+}: ClusterEvidence): readonly Verdict<'frequent-elections'>[] {
+  if (history.leader === undefined) {
+    return [reportUnknown('leader stability', 'no leader was seen yet')];
+  }
+  const seenMs = probedAtMs - history.leader.sinceMs;
+  return seenMs <= 0
+    ? [reportUnknown('leader stability', 'a single probe cannot show elections')]
+    : [reportOk(`no election in ${formatAge(Math.min(windowMs, seenMs))}`)];
+}
+
+function formatWatchedTime({ history, probedAtMs }: ClusterEvidence): string {
+  return formatAge(Math.min(windowMs, probedAtMs - history.sinceMs));
+}

@@ -1,0 +1,343 @@
+import { formatList } from '../../../base/text/format-list.js';
+import { formatCount } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { dropPeriod } from '../../../base/text/sentence.js';
+import { distributionOf } from '../../../etcd/distributions/registry.js';
+import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
+import { joinTexts, message, setting } from '../../../messages/message.js';
+import { onOtherHost } from '../../../messages/typed-command.js';
+import {
+  type Advice,
+  defineRule,
+  reportNeutral,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+} from '../../result/finding.js';
+import { findDownMember } from '../../evidence/host/down-member.js';
+import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import { commandsOf, describeFirstChecks, findHostEtcd, findPeerPaths, isManagedCluster } from '../../evidence/host/own-member.js';
+import { countUnseenVoters, type Margin, measureMargin } from '../../evidence/cluster/margin.js';
+import { findFailure } from '../../evidence/probe-result.js';
+import {
+  findRespondingMembers,
+  findVoters,
+  isRunning,
+  isSilent,
+  isUnstarted,
+  memberLabel,
+  namesOf,
+  quorumSize,
+} from '../../evidence/cluster/responding-members.js';
+import { promotionCommand } from '../steps/advised-commands.js';
+import { nameOf, suggestWithoutQuorum } from '../start/down-member.js';
+import { learnerProgress } from '../../evidence/membership/learner-progress.js';
+
+const codes = ['quorum-lost', 'linearizable-reads-fail'] as const;
+type Code = (typeof codes)[number];
+export const quorumRule = defineRule('quorum', 'members', codes, judgeQuorum, {
+  all: ['follows-restart', 'follows-stall'],
+  'quorum-lost': ['about-lost-quorum'],
+});
+
+/**
+ * Judges by a linearizable read first. It succeeds only with a quorum, even if some members cannot be reached
+ * from here.
+ */
+function judgeQuorum(evidence: ClusterEvidence): readonly Verdict<Code>[] {
+  const { membership, quorumRead } = evidence;
+  const margin = measureMargin(evidence);
+  if (isSilent(evidence) && !isLoginImpossible(evidence)) {
+    return [judgeByPeerPorts(evidence) ?? reportUnknown('quorum', 'no member returned its status')];
+  }
+  if (!quorumRead.known && cannotServe.has(quorumRead.why.reason)) {
+    return [reportFailedReads(evidence, margin)];
+  }
+  if (isReadUnconfirmed(evidence) || !membership.known) {
+    const doubt = isReadUnconfirmed(evidence)
+      ? 'a linearizable read timed out on one member, and another member served it'
+      : `${quorumRead.known ? 'a quorum serves linearizable reads, but ' : ''}the members are not known: ${findFailure(membership)}`;
+    return [reportUnknown('quorum margin', doubt)];
+  }
+  return [quorumRead.known ? judgeWorking(margin) : judgeByCount(evidence, margin)];
+}
+
+/** On k0s, only this host's member can be asked, and after a restart without a quorum it serves no request. */
+function judgeByPeerPorts(evidence: ClusterEvidence): Verdict<Code> | undefined {
+  const down = isSilent(evidence) ? findDownMember(evidence) : undefined;
+  if (down === undefined || distributionOf(down.etcd.installation).clientReach !== 'own-host') {
+    return undefined;
+  }
+  const { voters, needed, unprobed } = measureMargin(evidence);
+  const closed = findVoters(evidence).filter(
+    (each) => each !== down.member && findPeerPaths(evidence)?.closed?.includes(each.name),
+  );
+  if (unprobed === 0 || unprobed - closed.length >= needed) {
+    return undefined;
+  }
+  const names = namesOf(closed);
+  return {
+    severity: 'critical',
+    code: 'quorum-lost',
+    title: `quorum is lost: ${nameOf(down)} does not serve${names && `, and ${names} cannot be reached`}`,
+    why: needsQuorum,
+    evidence: [
+      `a quorum needs ${needed} of ${formatCount(voters, 'voting member')}`,
+      names && `no connection to the peer port of ${names} succeeds`,
+    ],
+    ...suggestWithoutQuorum(
+      evidence,
+      message`run ${onOtherHost('triage')} on the other hosts, which shows how to start their members`,
+    ),
+  };
+}
+
+const needsQuorum = 'every write and every linearizable read needs a quorum, and fails';
+
+/**
+ * True if all members respond, but the first linearizable read timed out, and the members have not yet been asked one
+ * by one.
+ */
+export const isReadUnconfirmed = ({
+  quorumRead,
+  hasReadTimeout,
+  memberReads,
+  members,
+}: ClusterEvidence): boolean =>
+  quorumRead.known &&
+  hasReadTimeout === true &&
+  memberReads === undefined &&
+  members.every(({ status }) => status.known);
+
+/** etcd 3.6 tells its status only after a login, and a member without a leader serves no login. */
+export const isLoginImpossible = ({ quorumRead, members }: ClusterEvidence): boolean =>
+  !quorumRead.known &&
+  quorumRead.why.reason === 'no-leader' &&
+  members.some(({ status }) => !status.known && status.why.reason === 'not-permitted');
+
+/** Returns the refusal if the cluster wants another login. The text has no full stop. */
+export function findLoginRefusal(evidence: ClusterEvidence): string | undefined {
+  const results = [evidence.quorumRead, ...evidence.members.map(({ status }) => status)];
+  const refused = results.find((result) => !result.known && result.why.reason === 'not-permitted');
+  return refused === undefined || isLoginImpossible(evidence)
+    ? undefined
+    : dropPeriod(findFailure(refused) ?? '');
+}
+
+const cannotServe: ReadonlySet<string> = new Set(['no-leader', 'timeout', 'unreachable', 'failed']);
+
+/**
+ * True when the quorum is lost. The finding about the quorum then names the members that are down, so other
+ * rules do not.
+ */
+export function isQuorumLost(evidence: ClusterEvidence): boolean {
+  const { quorumRead } = evidence;
+  const { responding, spare, unprobed } = measureMargin(evidence);
+  // A failed read says nothing about members that were not asked, unless a member that runs has failed it.
+  return (
+    spare + countUnseenVoters(evidence) < 0 &&
+    !quorumRead.known &&
+    ((responding > 0 && cannotServe.has(quorumRead.why.reason)) ||
+      spare + unprobed < 0 ||
+      judgeByPeerPorts(evidence) !== undefined)
+  );
+}
+
+/** True when a linearizable read was served, or when enough members respond and this user may not read. */
+export function hasQuorum(evidence: ClusterEvidence): boolean {
+  const { quorumRead, membership } = evidence;
+  return (
+    quorumRead.known ||
+    (quorumRead.why.reason === 'not-permitted' && membership.known && measureMargin(evidence).spare >= 0)
+  );
+}
+
+/** Replaces "quorum is lost" behind a tunnel, where the other members may have a quorum without those that respond. */
+export function describeTunnelView(evidence: ClusterEvidence): string | undefined {
+  const voters = findVoters(evidence);
+  const unreached = voters.filter(({ contact }) => contact?.isConnected === false);
+  const reached = findRespondingMembers(evidence).map(({ member }) => member);
+  return findHostEtcd(evidence) === undefined && unreached.length >= quorumSize(voters.length)
+    ? `no quorum at ${namesOf(reached)}`
+    : undefined;
+}
+
+function reportFailedReads(evidence: ClusterEvidence, margin: Margin): Verdict<Code> {
+  const failure = findFailure(evidence.quorumRead) ?? '';
+  // A member that runs as another cluster is left out: another rule reports it, and starting it again would
+  // not help.
+  const silent = findVoters(evidence).filter(
+    ({ status, contact }) =>
+      !status.known &&
+      !['other-cluster', 'not-permitted', 'out-of-reach'].includes(status.why.reason) &&
+      !contact?.isConnected,
+  );
+  const names = namesOf(silent);
+  const refusing = isLoginImpossible(evidence) ? margin.unprobed : 0;
+  const isLost = margin.spare + Math.max(refusing, countUnseenVoters(evidence)) < 0 && silent.length > 0;
+  const { log } = commandsOf(evidence);
+  const { member: own, past } = findDownMember(evidence) ?? {};
+  const others = silent.filter((member) => member !== own && !isUnstarted(member)).map(memberLabel);
+  const added = silent
+    .filter((member) => isUnstarted(member) && (member !== own || past === undefined))
+    .map(
+      (member) =>
+        message`The member ${memberLabel(member)} was added and has never started: if you can, start it with ${setting('initial-cluster-state', 'existing')}`,
+    );
+  // Behind a tunnel, a member that is cut off looks like the last one that runs.
+  const isOneSided =
+    evidence.members.some(({ route }) => route === 'configured') &&
+    silent.every(({ contact }) => contact !== undefined);
+  const doubt = isOneSided
+    ? `first run triage on the host of ${formatList(others)}, because they may have a quorum without the member that responds. If they are down, `
+    : '';
+  const start = message`${doubt}start ${formatList(others)}${others.length === 1 ? '' : ', one after the other'}, but only with the existing data. On the host, ${describeFirstChecks(evidence)}. Do not remove a member while the quorum is lost`;
+  return {
+    severity: 'critical',
+    code: isLost ? 'quorum-lost' : 'linearizable-reads-fail',
+    title: isLost
+      ? `${describeTunnelView(evidence) ?? 'quorum is lost'}: ${names} ${silent.length === 1 ? 'does' : 'do'} not respond`
+      : 'linearizable reads are not served',
+    why: needsQuorum,
+    evidence:
+      evidence.isProxied === true
+        ? failure
+        : [describeResponding({ ...margin, responding: margin.responding + refusing }), failure],
+    ...(isLost
+      ? suggestWithoutQuorum(evidence, joinTexts([...(others.length === 0 ? [] : [start]), ...added], '. '))
+      : {
+          next: message`find out why the members do not agree on a leader. Read the log on their hosts: ${log}`,
+        }),
+  };
+}
+
+function judgeWorking(margin: Margin): Verdict<Code> {
+  if (margin.spare < 0) {
+    return reportUnknown(
+      'quorum margin',
+      `linearizable reads work, although ${describeResponding(margin)}: some members run but cannot be reached from here`,
+      'run etcdscope on a host that can reach every client URL',
+    );
+  }
+  return judgeSpare(margin);
+}
+
+function judgeByCount(evidence: ClusterEvidence, margin: Margin): Verdict<Code> {
+  if (margin.spare + margin.unprobed < 0) {
+    return reportFailedReads(evidence, margin);
+  }
+  // etcd refuses a user only after the quorum has confirmed the read.
+  return hasQuorum(evidence) || margin.unprobed > 0
+    ? judgeSpare(margin)
+    : reportUnknown('quorum', `no linearizable read was served: ${findFailure(evidence.quorumRead)}`);
+}
+
+/** Returns ok even when members are missing, because another rule reports them. */
+function judgeSpare({ voters: all, responding, spare, unprobed }: Margin): Verdict<Code> {
+  if (unprobed > 0) {
+    return reportUnknown('quorum margin', `${formatCount(unprobed, 'voting member')} could not be probed`);
+  }
+  const margin = all === 1 ? '' : `, survives ${formatCount(spare, 'failure')}`;
+  return (spare > 0 ? reportOk : reportNeutral)(`quorum ${responding}/${all}${margin}`);
+}
+
+function describeResponding(margin: Margin): string {
+  return `${margin.responding} of ${formatCount(margin.voters, 'voting member')} ${margin.responding === 1 ? 'responds' : 'respond'}, ${margin.needed} ${margin.needed === 1 ? 'is' : 'are'} needed`;
+}
+
+const countCodes = ['even-member-count', 'single-member'] as const;
+type CountCode = (typeof countCodes)[number];
+export const memberCountRule = defineRule('member-count', 'members', countCodes, judgeMemberCount);
+
+function judgeMemberCount(evidence: ClusterEvidence): readonly Verdict<CountCode>[] {
+  if (!evidence.membership.known) {
+    return [reportUnknown('member count', findFailure(evidence.membership) ?? '')];
+  }
+  const all = findVoters(evidence);
+  if (all.length === 1) {
+    return [judgeSingle(evidence, all)];
+  }
+  if (all.length % 2 === 1) {
+    return [reportOk(formatCount(all.length, 'voting member'))];
+  }
+  // If one voter of an even number is missing, it was probably replaced already. The finding about it says to
+  // remove it.
+  return all.every(isRunning) ? [judgeEven(evidence, all.length)] : [];
+}
+
+function judgeEven(evidence: ClusterEvidence, count: number): Verdict<CountCode> {
+  const survives = count - quorumSize(count);
+  const learner = evidence.members.find(({ isLearner }) => isLearner);
+  const absent = listNonMembers(evidence);
+  return {
+    severity: 'warning',
+    code: 'even-member-count',
+    ...(absent.length === 1 && { link: 'membership' }),
+    title:
+      absent.length === 1
+        ? `${absent.join()} is configured, but is not a member: the cluster has ${count} voting members`
+        : `an even number of voting members: ${count}`,
+    why: `${count} members survive ${formatCount(survives, 'failure')}, the same as ${formatCount(count - 1, 'member')}, so the extra member only adds a risk of failure`,
+    evidence: [
+      `a quorum needs ${quorumSize(count)} of ${count} members`,
+      absent.length === 0
+        ? ''
+        : `--initial-cluster on this host names ${formatList(absent)}, and the member list does not`,
+    ],
+    ...suggestNextMember(evidence, learner),
+  };
+}
+
+/** etcd ignores `--initial-cluster` after its first start, so an outdated value only explains another finding. */
+function listNonMembers(evidence: ClusterEvidence): readonly string[] {
+  const configured =
+    findHostEtcd(evidence)
+      ?.settings?.get('initial-cluster')
+      ?.match(/[^\s,=]+(?==)/gu) ?? [];
+  const names = [...new Set(configured)];
+  // With as many members as names, the missing member was replaced.
+  return names.length > evidence.members.length
+    ? names
+        .filter((name) => !evidence.members.some((each) => each.name === name))
+        .map((name) => safeText(name))
+    : [];
+}
+
+function suggestNextMember(evidence: ClusterEvidence, learner: MemberEvidence | undefined): Advice {
+  if (learner?.id === undefined) {
+    return { next: 'add one member, or remove a member that is not needed' };
+  }
+  const name = memberLabel(learner);
+  return learnerProgress(evidence, learner)?.isReady === true
+    ? { next: `promote the learner ${name}`, commands: [promotionCommand(learner.id)] }
+    : { next: `promote the learner ${name} once it has caught up` };
+}
+
+/** This is a remark and not a warning, because kind, minikube and a first k3s server have a single member. */
+function judgeSingle(evidence: ClusterEvidence, all: readonly MemberEvidence[]): Verdict<CountCode> {
+  if (all.every(({ clientUrls }) => clientUrls.length > 0 && clientUrls.every(isLoopbackUrl))) {
+    return {
+      ...reportOk('a single member, for clients on its own host only'),
+      ...explainDefaultListener(evidence),
+    };
+  }
+  return {
+    ...reportOk('a single member: any failure stops the cluster'),
+    code: 'single-member',
+    why: 'if its disk or host is lost, only a snapshot that is kept elsewhere still has the data',
+  };
+}
+
+/** Makes a remark of etcd's default listener, which an operator may have overlooked. */
+function explainDefaultListener(evidence: ClusterEvidence): Pick<Verdict, 'why' | 'next'> | undefined {
+  const etcd = findHostEtcd(evidence);
+  const urls = etcd?.settings && (etcd.settings.get('listen-client-urls') ?? defaultListener);
+  return urls === defaultListener && !isManagedCluster(evidence)
+    ? {
+        why: `etcd listens only on its default, ${defaultListener}, so this host refuses clients on other hosts`,
+        next: message`if they need it, add an address of this host to ${setting('listen-client-urls')} and ${setting('advertise-client-urls')}, and restart etcd`,
+      }
+    : undefined;
+}
+
+const defaultListener = 'http://localhost:2379';

@@ -1,0 +1,375 @@
+import { type Group, listGroups } from '../../../base/collections.js';
+import { formatList } from '../../../base/text/format-list.js';
+import { hexId } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { dropPeriod } from '../../../base/text/sentence.js';
+import { findValidityState } from '../../../host/credentials/validity.js';
+import type { Text } from '../../../messages/message.js';
+import { message, setting } from '../../../messages/message.js';
+import { onExamined, onOtherHost } from '../../../messages/typed-command.js';
+import {
+  type Advice,
+  buildStep,
+  buildSubject,
+  joinAdvice,
+  joinSteps,
+  reportUnknown,
+  type Verdict,
+} from '../../result/finding.js';
+import { findDownMember, isDamaged, isListComplete } from '../../evidence/host/down-member.js';
+import type { ClusterEvidence, MemberEvidence, ProbeFailureReason } from '../../evidence/cluster/evidence.js';
+import { commandsOf, describeFirstChecks, findHostEtcd, findMemberOnHost, findPeerPaths } from '../../evidence/host/own-member.js';
+import { mayRun, measureMargin } from '../../evidence/cluster/margin.js';
+import { findMembersInContact } from '../../evidence/cluster/measured-members.js';
+import { findFailure, findValue } from '../../evidence/probe-result.js';
+import {
+  describeOutOfReach,
+  findVoters,
+  formatAddresses,
+  isInconclusive,
+  isOutOfReach,
+  isRunning,
+  isUnpublished,
+  isUnstarted,
+  memberLabel,
+  namesOf,
+  quorumSize,
+} from '../../evidence/cluster/responding-members.js';
+import {
+  describeReplacement,
+  removalCommand,
+  replacementCommand,
+  suggestRecover,
+} from '../steps/advised-commands.js';
+import { isLoginImpossible, isQuorumLost } from './quorum.js';
+
+export const silentCodes = [
+  'member-down',
+  'member-unreachable',
+  'member-behind-tunnel',
+  'member-tls-failed',
+  'learner-down',
+  'member-never-started',
+] as const;
+type Code = (typeof silentCodes)[number];
+
+/** Reports members that did not return their status, with one finding for each cause. */
+export function judgeSilentMembers(
+  evidence: ClusterEvidence,
+  silent: readonly MemberEvidence[],
+): readonly Verdict<Code>[] {
+  const unstarted = silent.filter(isUnstarted);
+  // The host of a member needs no tunnel. So on such a host it is a fault if another member runs but cannot be reached.
+  const connected = silent.filter((each) => isOutOfReach(each) && isRunning(each));
+  const blocked = findHostEtcd(evidence) === undefined ? [] : connected.filter((each) => !each.isWithheld);
+  const unprobed = silent.filter(
+    (member) => !member.status.known && isInconclusive(member.status.why) && !connected.includes(member),
+  );
+  const untrusted = silent.filter(({ status }) => !status.known && status.why.reason === 'tls');
+  const down = silent.filter(
+    (member) => ![...unstarted, ...connected, ...unprobed, ...untrusted].includes(member),
+  );
+  // If the quorum is lost, the finding about it names these members.
+  const downVoters = isQuorumLost(evidence) ? [] : down.filter(({ isLearner }) => !isLearner);
+  const heardLearners = down.filter(
+    ({ isLearner, id }) => isLearner && findMembersInContact(evidence, id).length > 0,
+  );
+  const downLearners = down.filter((member) => member.isLearner && !heardLearners.includes(member));
+  const hidden = [...blocked, ...heardLearners, ...downVoters.filter((member) => mayRun(evidence, member))];
+  const lost = downVoters.filter((member) => !hidden.includes(member));
+  return [
+    ...(lost.length === 0 ? [] : [judgeDownVoters(evidence, lost)]),
+    ...(hidden.length === 0 ? [] : [reportUnreachable(evidence, hidden)]),
+    ...(connected.length === blocked.length ? [] : [reportConnected(connected)]),
+    ...(downLearners.length === 0 ? [] : [judgeDownLearners(evidence, downLearners)]),
+    ...untrusted.filter((member) => !hasBadDates(member, evidence.probedAtMs)).map(reportTlsFailure),
+    // Without a quorum no member can be removed, and the finding about it leads to `recover`.
+    ...unstarted
+      .filter(({ isLearner }) => isLearner || !isQuorumLost(evidence))
+      .map((member) => judgeAdded(evidence, member)),
+    ...listGroups(unprobed, reasonOf).map((group) => judgeUnprobed(evidence, group)),
+  ];
+}
+
+const reasonOf = ({ status }: MemberEvidence): ProbeFailureReason | undefined =>
+  status.known ? undefined : status.why.reason;
+
+/** The reasons why these members gave no response. Reasons that differ only in the endpoint appear once. */
+export function describeFailures(members: readonly MemberEvidence[]): readonly string[] {
+  const results = members.map((member) => ({
+    member,
+    message: dropPeriod(findFailure(member.status) ?? ''),
+  }));
+  const endpoints = members.flatMap(({ endpoint }) => endpoint ?? []);
+  const causeOf = (message: string) => endpoints.reduce((rest, url) => rest.replaceAll(url, ''), message);
+  const byCause = listGroups(results, ({ message }) => causeOf(message));
+  return byCause.flatMap(([{ message }, ...others]) => {
+    const isOfEndpoint = others.some((other) => other.message !== message);
+    return isOfEndpoint ? [message, `the same at ${namesOf(others.map(({ member }) => member))}`] : message;
+  });
+}
+
+function judgeDownVoters(evidence: ClusterEvidence, down: readonly MemberEvidence[]): Verdict<Code> {
+  const names = namesOf(down);
+  const [verb, host] = down.length === 1 ? ['does', 'its host'] : ['do', 'their hosts'];
+  const isLast = measureMargin(evidence).spare === 0;
+  const replacement = suggestReplacement(evidence, down);
+  return {
+    severity: 'warning',
+    code: 'member-down',
+    ...buildSubject(down.map(memberLabel)),
+    title: `${names} ${verb} not respond${isLast ? ': the next failure stops the cluster' : ''}`,
+    why: 'a member counts for the quorum even when it is down. Until it is back, do not restart, defragment or upgrade another member',
+    evidence: describeFailures(down),
+    next: message`on ${host}, ${describeFirstChecks(evidence)}. ${joinSteps(replacement.next)}`,
+    commands: replacement.commands,
+  };
+}
+
+/** Recommends no replacement, because the members may be healthy. */
+function reportUnreachable(evidence: ClusterEvidence, hidden: readonly MemberEvidence[]): Verdict<Code> {
+  const [verb, object, host] =
+    hidden.length === 1 ? ['does', 'it', 'its host'] : ['do', 'them', 'their hosts'];
+  const { status, log } = commandsOf(evidence);
+  const isOnMember = findHostEtcd(evidence) !== undefined;
+  const contacts = hidden.map(({ id }) => findMembersInContact(evidence, id));
+  const names = [...new Set(contacts.flat())];
+  // A follower hears from the leader only.
+  const reason = contacts.every(({ length }) => length > 0)
+    ? `${formatList(names)} ${names.length === 1 ? 'hears' : 'hear'} from ${object}`
+    : 'the cluster has a quorum';
+  return {
+    severity: 'warning',
+    code: 'member-unreachable',
+    ...buildSubject(hidden.map(memberLabel)),
+    title: `${namesOf(hidden)} ${verb} not respond here, but ${reason}`,
+    why: isOnMember
+      ? `clients on this host cannot fail over to ${object}, and etcdscope cannot judge ${object}`
+      : `this host cannot reach ${object}, so etcdscope cannot judge ${object}`,
+    evidence: describeFailures(hidden),
+    next: message`${isOnMember ? message`run ${onOtherHost('triage')} on ${host}, which shows whether etcd still accepts connections. If it does, check the firewall and the route to ${formatAddresses(hidden)}` : `run etcdscope on a host that reaches ${formatAddresses(hidden)}, or name more endpoints with --endpoints`}. If that does not help, check etcd on ${host}: ${status}; read its log: ${log}`,
+  };
+}
+
+function reportConnected(members: readonly MemberEvidence[]): Verdict<Code> {
+  const witnesses = formatList([...new Set(members.map(({ contact }) => safeText(contact?.witness ?? '')))]);
+  const [verb, their] = members.length === 1 ? ['runs', 'its'] : ['run', 'their'];
+  return {
+    severity: 'ok',
+    code: 'member-behind-tunnel',
+    ...buildSubject(members.map(memberLabel)),
+    title: `${namesOf(members)} ${verb}: connected to ${witnesses}`,
+    why: `${their} size, lag and disk are not judged, which is normal behind a tunnel or a load balancer`,
+    evidence: describeOutOfReach(members),
+    next: '',
+  };
+}
+
+/** Replaces only the first member, because etcd accepts no second new member before the first has caught up. */
+function suggestReplacement(evidence: ClusterEvidence, [first]: readonly MemberEvidence[]): Required<Advice> {
+  if (first === undefined || !evidence.quorumRead.known) {
+    return { next: '', commands: [] };
+  }
+  // With an even number of voters, the replacement was probably added already.
+  const isReplaced = findVoters(evidence).length % 2 === 0;
+  const step = isReplaced ? 'remove the member: the others are enough' : describeReplacement('the new host');
+  return {
+    next: `If the host or the disk of ${memberLabel(first)} is gone permanently, ${step}`,
+    commands:
+      first.id === undefined ? [] : [isReplaced ? removalCommand(first.id) : replacementCommand(first)],
+  };
+}
+
+/** True when the certificate is outside its validity period. The finding about certificates then reports the member. */
+export function hasBadDates({ certificate }: MemberEvidence, nowMs: number): boolean {
+  const served = findValue(certificate);
+  return served !== undefined && findValidityState(served, nowMs) !== 'valid';
+}
+
+function reportTlsFailure(member: MemberEvidence): Verdict<Code> {
+  const name = memberLabel(member);
+  return {
+    severity: 'warning',
+    subject: name,
+    code: 'member-tls-failed',
+    title: `no TLS connection to ${name}`,
+    why: 'it may run and vote, but clients that verify certificates cannot use it',
+    evidence: describeFailures([member]),
+    next: message`compare its certificate and its ${setting('trusted-ca-file')} with the certificates and the CA of the other members`,
+  };
+}
+
+function judgeDownLearners(evidence: ClusterEvidence, down: readonly MemberEvidence[]): Verdict<Code> {
+  const names = namesOf(down);
+  const [first] = down;
+  return {
+    severity: 'warning',
+    ...buildSubject(down.map(memberLabel)),
+    code: 'learner-down',
+    title: down.length === 1 ? `learner ${names} does not respond` : `learners ${names} do not respond`,
+    why: 'it cannot catch up, and etcd accepts no other learner while this learner is a member',
+    evidence: describeFailures(down),
+    next: message`on its host, ${describeFirstChecks(evidence)}. If the learner is not needed any more, remove it`,
+    commands: first?.id === undefined ? [] : [removalCommand(first.id)],
+  };
+}
+
+const adviceByReason: Readonly<Partial<Record<ProbeFailureReason, string>>> = {
+  // Only the client knows whether it is logged in. If it is not, its message names the flag.
+  'not-permitted':
+    'run etcdscope as an etcd user that may read the status, such as a user with the role root',
+  'out-of-reach':
+    'run etcdscope on a host that reaches every member, or name more endpoints with --endpoints',
+  'not-asked': 'name an endpoint that leads to it with --endpoints',
+};
+
+function judgeUnprobed(evidence: ClusterEvidence, members: Group<MemberEvidence>): Verdict<Code> {
+  const names = namesOf(members);
+  if (members.every((member) => isUnpublished(member) && !isRunning(member))) {
+    const next = message`on ${members.length === 1 ? 'its host' : 'their hosts'}, ${describeFirstChecks(evidence)}`;
+    return {
+      ...reportUnknown(`${names}: status`, describeFailures(members), next, names),
+      traits: ['about-absent-member'],
+    };
+  }
+  // No flag helps before the quorum is back.
+  const reason = isLoginImpossible(evidence) ? undefined : reasonOf(members[0]);
+  return reportUnknown(
+    `${names}: status`,
+    describeFailures(members),
+    members.every(isRunning)
+      ? message`it is connected to its peers. To see its status, run ${onOtherHost('triage')} on its own host`
+      : ((reason && adviceByReason[reason]) ?? ''),
+    names,
+  );
+}
+
+/** A new member votes for some seconds before it publishes its name. A read that needs such a vote shows that. */
+function judgeAdded(evidence: ClusterEvidence, member: MemberEvidence): Verdict<Code> {
+  const voters = findVoters(evidence);
+  const isNeeded = voters.filter((each) => !isUnstarted(each)).length < quorumSize(voters.length);
+  if (member.isLearner || !isNeeded || !evidence.quorumRead.known) {
+    return {
+      ...judgeUnstarted(member, measureMargin(evidence).spare === 0),
+      ...blameAddress(evidence, member),
+    };
+  }
+  const name = memberLabel(member);
+  return reportUnknown(
+    `${name}: status`,
+    'it has no name and no client URL yet, but linearizable reads work, which they could not without a new member',
+    'it is probably starting: check again in a few seconds',
+    name,
+  );
+}
+
+function judgeUnstarted(member: MemberEvidence, isLast: boolean): Verdict<Code> {
+  const id = hexId(member.id ?? 0n);
+  return {
+    severity: 'warning',
+    subject: memberLabel(member),
+    code: 'member-never-started',
+    link: 'membership',
+    traits: ['about-absent-member'],
+    title: `never started: the member added for ${safeText(member.peerUrls[0] ?? 'an unknown peer URL')}`,
+    why: member.isLearner
+      ? 'etcd accepts no other learner while this learner is a member'
+      : `it counts for the quorum already: ${isLast ? 'the next failure stops the cluster' : 'the cluster survives one failure fewer'}`,
+    evidence: `member ${id} has no name and no client URL`,
+    ...(member.isLearner
+      ? {
+          next: 'start the member: the member promote command shows how, waits for the member and promotes it. If the member is not needed, remove it instead',
+          commands: [onExamined('member', 'promote', id, '--wait'), removalCommand(member.id ?? 0n)],
+        }
+      : {
+          next: message`start etcd on that host with ${setting('initial-cluster-state', 'existing')}. If the member is not needed, remove it`,
+          commands: [removalCommand(member.id ?? 0n)],
+        }),
+  };
+}
+
+/**
+ * Replaces the advice to start and promote a new member if its peer URL does not work, because it must not be promoted
+ * then.
+ */
+function blameAddress(
+  evidence: ClusterEvidence,
+  { id = 0n, peerUrls }: MemberEvidence,
+): Pick<Verdict, 'title' | 'evidence' | 'next' | 'commands'> | undefined {
+  const unreached = findPeerPaths(evidence)?.unreached?.find(({ url }) => peerUrls.includes(url));
+  if (unreached === undefined) {
+    return undefined;
+  }
+  const { url, isSilent, caller } = unreached;
+  const removal = (condition: string) => buildStep(`${condition}remove the member`, removalCommand(id));
+  return {
+    title: `never started: ${isSilent ? 'this host cannot reach ' : ''}the member added for ${safeText(url)}`,
+    ...(caller === undefined
+      ? {
+          evidence: 'a connection to that peer URL is neither accepted nor refused',
+          ...joinAdvice(
+            message`check that its host is up and its peer port open, and run ${onOtherHost('triage')} there`,
+            removal('if that address is wrong or the host is gone, '),
+          ),
+        }
+      : {
+          evidence: [
+            `it calls from ${caller}`,
+            'etcd rejects these calls, because its certificate lacks that address',
+          ],
+          ...joinAdvice(
+            removal(''),
+            message`on its host, run ${onOtherHost('triage')}, which shows how to join again`,
+          ),
+        }),
+  };
+}
+
+/**
+ * Lists the voters that were added and have never started, and so have no name. Empty if a quorum is possible without
+ * them.
+ */
+export function listRequiredUnstartedVoters(evidence: ClusterEvidence): readonly MemberEvidence[] {
+  // Only the database has the name of a member that joined after the last Raft snapshot.
+  const hasNames = evidence.membership.known || !isDamaged(findDownMember(evidence));
+  const voters = hasNames && isListComplete(evidence) ? findVoters(evidence) : [];
+  const own = findMemberOnHost(evidence);
+  const awaited = voters.filter((each) => each.name === '' && each !== own && !isRunning(each));
+  return voters.length - awaited.length < quorumSize(voters.length) ? awaited : [];
+}
+
+export const describeFirstStart = (awaited: readonly MemberEvidence[]): Text =>
+  message`start etcd at ${formatList(awaited.map(({ peerUrls }) => safeText(peerUrls.join())))} with ${setting('initial-cluster-state', 'existing')}, and all members in ${setting('initial-cluster')}`;
+
+/**
+ * The finding does not depend on whether the remaining members respond. Before their first quorum, some versions of
+ * etcd serve no request, and only the data shows the added member. Other versions return their status and member list.
+ */
+export function judgeRequiredUnstartedVoters(evidence: ClusterEvidence): readonly Verdict<Code>[] {
+  const awaited = listRequiredUnstartedVoters(evidence);
+  const urls = awaited.map(({ peerUrls }) => safeText(peerUrls.join()));
+  const voters = findVoters(evidence).length;
+  const isListed = evidence.membership.known;
+  const isProven = isListed ? isQuorumLost(evidence) : findDownMember(evidence)?.data === 'intact';
+  return awaited.length === 0 || !isProven
+    ? []
+    : [
+        {
+          severity: 'critical',
+          ...buildSubject(urls),
+          code: 'member-never-started',
+          link: 'membership',
+          traits: ['blames-no-file'],
+          title: `no quorum: ${formatList(urls)} ${urls.length === 1 ? 'was' : 'were'} added, and never started`,
+          why: 'a new voting member counts at once, and no member can be removed without a quorum',
+          evidence: [
+            `${isListed ? 'the cluster' : 'the data of this host'} lists ${voters} voting members, ${awaited.length} without a name`,
+            `a quorum needs ${quorumSize(voters)}`,
+          ],
+          ...joinAdvice(
+            describeFirstStart(awaited),
+            suggestRecover('if that is not possible, continue alone: the recover command shows how'),
+          ),
+        },
+      ];
+}

@@ -1,0 +1,302 @@
+import { sumOf } from '../../../base/collections.js';
+import { formatList } from '../../../base/text/format-list.js';
+import { byteSize, formatAge, formatCount, percent } from '../../../base/text/quantities.js';
+import { defaultQuotaBytes } from '../../../etcd/distributions/installation.js';
+import { message } from '../../../messages/message.js';
+import { onExamined } from '../../../messages/typed-command.js';
+import {
+  buildSubject,
+  defineRule,
+  reportNeutral,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+} from '../../result/finding.js';
+import type { ClusterEvidence, MemberStatus } from '../../evidence/cluster/evidence.js';
+import { forecastFastFill, forecastFull, type Growth, roughTime } from '../../evidence/writes/forecast.js';
+import { commandsOf } from '../../evidence/host/own-member.js';
+import { findRespondingMembers, memberLabel, type RespondingMember } from '../../evidence/cluster/responding-members.js';
+import { adviseMissingVoters, freeSpaceCommands } from '../steps/advised-commands.js';
+
+export const quotaWarning = 0.8;
+/** A member that uses this share of its quota counts as full. */
+export const fullRatio = 0.95;
+
+/** A member's quota in bytes, and the share of it that is used. */
+export interface QuotaUse {
+  readonly bytes: number;
+  readonly ratio: number;
+  /**
+   * True when the member's own quota is not known. `bytes` is then the quota of the member on this host, or
+   * else etcd's default.
+   */
+  readonly assumed: boolean;
+}
+
+/**
+ * Returns undefined when there is no quota to compare with: it is turned off, or it is unknown and the size
+ * of the file contradicts the quota that would be assumed.
+ */
+export function measureQuotaUse({ status }: RespondingMember): QuotaUse | undefined {
+  const { quota, dbSize } = status;
+  switch (quota.kind) {
+    case 'none':
+      return undefined;
+    case 'reported':
+    case 'configured':
+      return quota.kind === 'reported' || quota.isOwn
+        ? { bytes: quota.bytes, ratio: dbSize / quota.bytes, assumed: false }
+        : assumeQuotaUse(status, quota.bytes);
+    case 'not-reported':
+      return assumeQuotaUse(status, defaultQuotaBytes);
+  }
+}
+
+/** Undefined also if the quota is only assumed. */
+export function measureKnownUse(responding: RespondingMember): QuotaUse | undefined {
+  const use = measureQuotaUse(responding);
+  return use?.assumed === false ? use : undefined;
+}
+
+/** Free pages at the end can make a full file a little larger than its quota. */
+const fullMax = 1.1;
+
+/**
+ * Checks an assumed quota. A NOSPACE alarm confirms it if the file is about as large, and contradicts it
+ * otherwise. A file that is larger than the quota also contradicts it.
+ */
+function assumeQuotaUse(status: MemberStatus, bytes: number): QuotaUse | undefined {
+  const { memberId, alarms, dbSize } = status;
+  const ratio = dbSize / bytes;
+  const isFull = alarms.some((each) => each.memberId === memberId && each.alarm === 'NOSPACE');
+  if (isFull) {
+    return ratio >= fullRatio && ratio < fullMax ? { bytes, ratio, assumed: false } : undefined;
+  }
+  return ratio > 1 ? undefined : { bytes, ratio, assumed: true };
+}
+
+const codes = ['quota-almost-full', 'quota-full-soon'] as const;
+type Code = (typeof codes)[number];
+export const quotaRule = defineRule('quota', 'storage', codes, judgeQuota);
+
+function judgeQuota(evidence: ClusterEvidence): readonly Verdict<Code>[] {
+  const all = findRespondingMembers(evidence);
+  if (all.length === 0) {
+    return [reportUnknown('quota', 'no member returned its status')];
+  }
+  if (hasNoSpaceAlarm(all)) {
+    return [];
+  }
+  const commands = commandsOf(evidence);
+  const filling = all.flatMap((responding) => {
+    const use = measureQuotaUse(responding);
+    return use === undefined || use.ratio < quotaWarning
+      ? []
+      : [{ name: memberLabel(responding.member), dbSize: responding.status.dbSize, use }];
+  });
+  const unknown = all
+    .filter(
+      (responding) => measureQuotaUse(responding) === undefined && responding.status.quota.kind !== 'none',
+    )
+    .map((responding) => reportUnknownQuota(responding, memberLabel(responding.member), commands));
+  const soonest = findSoonestFull(evidence, all);
+  const isSoon = soonest !== undefined && soonest.growth.leftMs < soonMs;
+  const notable = [
+    ...(filling.length === 0 ? [] : [judgeFilling(evidence, filling, commands, soonest)]),
+    ...(filling.length === 0 && isSoon ? [reportSoonFull(evidence, soonest)] : []),
+    ...unknown,
+  ];
+  return notable.length > 0 ? notable : [summarizeQuota(all, soonest)];
+}
+
+/** etcd's own alert rules warn this long before the quota is full. */
+const soonMs = 4 * 3_600_000;
+
+interface SoonFull {
+  readonly responding: RespondingMember;
+  readonly growth: Growth;
+  readonly quotaBytes: number;
+}
+
+/** The member whose database will be full first. Undefined when that cannot be said of any. */
+function findSoonestFull(
+  { history, databaseSizes = [] }: ClusterEvidence,
+  all: readonly RespondingMember[],
+): SoonFull | undefined {
+  const growing = all.flatMap((responding): readonly SoonFull[] => {
+    const use = measureKnownUse(responding);
+    const growth =
+      use &&
+      (forecastFastFill(databaseSizes, responding, use.bytes) ??
+        forecastFull(history, responding, use.bytes));
+    return use === undefined || growth === undefined ? [] : [{ responding, growth, quotaBytes: use.bytes }];
+  });
+  return growing.toSorted((one, other) => one.growth.leftMs - other.growth.leftMs)[0];
+}
+
+function reportSoonFull(
+  evidence: ClusterEvidence,
+  { responding, growth, quotaBytes }: SoonFull,
+): Verdict<Code> {
+  return {
+    severity: 'warning',
+    code: 'quota-full-soon',
+    title: `the quota will be full in ${roughTime(growth.leftMs)}`,
+    why: 'when the quota is full the cluster refuses writes until space is freed by hand',
+    evidence: [
+      `${memberLabel(responding.member)} grew by ${byteSize(growth.grownBytes)} in ${formatAge(growth.watchedMs)}, and has ${byteSize(responding.status.dbSize)} of ${byteSize(quotaBytes)}`,
+      describeHeaviest(evidence),
+    ],
+    next: [
+      ...adviseMissingVoters(evidence),
+      'stop the client that writes so much',
+      'see what uses the space, and free space',
+    ],
+    commands: freeSpaceCommands(evidence),
+  };
+}
+
+function describeHeaviest({ recentWrites }: ClusterEvidence): string {
+  if (!recentWrites?.known || recentWrites.value.heaviest === undefined) {
+    return '';
+  }
+  const { heaviest, bytes, revisions } = recentWrites.value;
+  return `${heaviest.name} got ${percent(heaviest.bytes / bytes)} of the bytes in the last ${formatCount(revisions, 'revision')}`;
+}
+
+const forecastText = (soonest: SoonFull | undefined): string =>
+  soonest === undefined ? '' : `, full in ${roughTime(soonest.growth.leftMs)} at this rate`;
+
+/**
+ * True when NOSPACE is active. The finding about that alarm then has the figures and the next steps, and the
+ * rules here stay silent.
+ */
+function hasNoSpaceAlarm(all: readonly RespondingMember[]): boolean {
+  return all.some(({ status }) => status.alarms.some(({ alarm }) => alarm === 'NOSPACE'));
+}
+
+interface Filling {
+  readonly name: string;
+  readonly dbSize: number;
+  readonly use: QuotaUse;
+}
+
+/** Reports all filling members as one finding: they hold the same data, so they fill up together. */
+function judgeFilling(
+  evidence: ClusterEvidence,
+  filling: readonly Filling[],
+  { quota }: ReturnType<typeof commandsOf>,
+  soonest: SoonFull | undefined,
+): Verdict<Code> {
+  const names = filling.map(({ name }) => name);
+  const sizes = filling.map(({ name, dbSize, use }) => `${name} ${byteSize(dbSize)} of ${quotaText(use)}`);
+  const most = Math.max(...filling.map(({ use }) => use.ratio));
+  const isAssumed = filling.every(({ use }) => use.assumed);
+  const isFull = filling.some(({ use }) => use.ratio >= fullRatio && !use.assumed);
+  const [have, their] = filling.length === 1 ? ['has', 'its'] : ['have', 'their'];
+  return {
+    code: 'quota-almost-full',
+    severity: isFull ? 'critical' : 'warning',
+    ...buildSubject(names),
+    title: `${formatList(names)} ${isAssumed ? 'may have' : have} used ${percent(most)} of ${their} quota`,
+    why: 'when the quota is full the cluster refuses writes until space is freed by hand',
+    evidence: [
+      `${sizes.join(', ')}${forecastText(soonest)}`,
+      soonest === undefined ? '' : describeHeaviest(evidence),
+    ],
+    next: [
+      ...adviseMissingVoters(evidence),
+      message`see what uses the space, and free space. Raise the quota only after that, to 8 GB at most (${quota})`,
+    ],
+    commands: freeSpaceCommands(evidence),
+  };
+}
+
+function reportUnknownQuota(
+  { status }: RespondingMember,
+  name: string,
+  commands: ReturnType<typeof commandsOf>,
+): Verdict<Code> {
+  const [bytes, whose] =
+    status.quota.kind === 'configured'
+      ? [status.quota.bytes, 'the quota of the member on this host']
+      : [defaultQuotaBytes, 'the default'];
+  const refuted =
+    status.dbSize > bytes
+      ? `the file of ${byteSize(status.dbSize)} is larger than ${whose}`
+      : `NOSPACE at a file of ${byteSize(status.dbSize)} contradicts ${whose}`;
+  return reportUnknown(
+    `${name}: quota`,
+    `this version does not report its quota, and ${refuted}`,
+    message`check where it is set (${commands.quota}), or read etcd_server_quota_backend_bytes in its metrics`,
+    name,
+  );
+}
+
+function summarizeQuota(all: readonly RespondingMember[], soonest: SoonFull | undefined): Verdict<Code> {
+  const [fullest] = all
+    .flatMap((responding) => measureQuotaUse(responding) ?? [])
+    .toSorted((one, other) => other.ratio - one.ratio || Number(one.assumed) - Number(other.assumed));
+  return fullest === undefined
+    ? reportNeutral('no quota set')
+    : reportOk(`quota ${percent(fullest.ratio)} of ${quotaText(fullest)}${forecastText(soonest)}`);
+}
+
+function quotaText({ bytes, assumed }: QuotaUse): string {
+  return assumed ? `${byteSize(bytes)} (assumed: only 3.6 and later report it)` : byteSize(bytes);
+}
+
+/** The fewest free bytes in a database file that justify a defragmentation, which blocks the member for a while. */
+const reclaimableMin = 100 * 1000 ** 2;
+const fragmentedMin = 0.5;
+/** etcd reuses free pages, so they do no harm in a file that takes less of its quota. */
+const harmfulQuotaUse = 0.5;
+
+/** The bytes that a defragmentation frees. Undefined when the server does not report how much is in use. */
+export function reclaimableBytes({ status }: RespondingMember): number | undefined {
+  return status.dbSizeInUse === undefined ? undefined : Math.max(0, status.dbSize - status.dbSizeInUse);
+}
+
+export const fragmentationRule = defineRule(
+  'fragmentation',
+  'storage',
+  ['database-fragmented'],
+  judgeFragmentation,
+);
+
+/** Leaves out learners, which refuse to be defragmented. */
+function judgeFragmentation(evidence: ClusterEvidence): readonly Verdict<'database-fragmented'>[] {
+  const all = findRespondingMembers(evidence).filter(({ member }) => !member.isLearner);
+  if (hasNoSpaceAlarm(all)) {
+    return [];
+  }
+  const known = all.flatMap((responding) => {
+    const bytes = reclaimableBytes(responding);
+    const ratio = (bytes ?? 0) / Math.max(1, responding.status.dbSize);
+    const quotaUse = responding.status.quota.kind === 'none' ? 0 : measureQuotaUse(responding)?.ratio;
+    return bytes === undefined ? [] : [{ name: memberLabel(responding.member), bytes, ratio, quotaUse }];
+  });
+  if (known.length === 0 || known.length < all.length) {
+    const why =
+      all.length === 0 ? 'no member returned its status' : 'a member does not report how much is in use';
+    return [reportUnknown('fragmentation', why)];
+  }
+  const bad = known.filter(({ bytes, ratio }) => bytes >= reclaimableMin && ratio >= fragmentedMin);
+  if (bad.length === 0) {
+    return [reportOk(`fragmentation ${percent(Math.max(...known.map(({ ratio }) => ratio)))}`)];
+  }
+  const total = sumOf(bad, ({ bytes }) => bytes);
+  const figures = bad.map(({ name, bytes, ratio }) => `${name} ${byteSize(bytes)} (${percent(ratio)})`);
+  return [
+    {
+      severity: bad.some(({ quotaUse = 1 }) => quotaUse >= harmfulQuotaUse) ? 'warning' : 'ok',
+      ...(bad.length < all.length && buildSubject(bad.map(({ name }) => name))),
+      code: 'database-fragmented',
+      title: `the database is fragmented: ${byteSize(total)} can be freed`,
+      why: 'the quota counts the whole file, with its free pages. A member with a smaller file also starts faster',
+      evidence: figures.join(', '),
+      next: 'when all members are healthy, defragment them one at a time, with the leader last',
+      commands: [onExamined('defrag')],
+    },
+  ];
+}

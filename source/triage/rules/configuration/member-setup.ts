@@ -1,0 +1,101 @@
+/** Reports faults in the addresses, ports, certificates and files of this host's member while it responds. */
+
+import { safeText } from '../../../base/text/safe-text.js';
+import { distributionOf } from '../../../etcd/distributions/registry.js';
+import { message, setting } from '../../../messages/message.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import { findHostEtcd, findServingOnHost, isSilentAtAdvertisedUrl, listOutdatedPeerUrls } from '../../evidence/host/own-member.js';
+import { memberLabel } from '../../evidence/cluster/responding-members.js';
+import { isOfCertificate, isOutOfConnections, type StartCause } from '../../evidence/start/cause.js';
+
+const consequences = {
+  'member-address-unusable': 'etcd runs, but whatever uses that address cannot reach it',
+  'member-certificate-unusable': 'existing connections continue, but new TLS connections can fail',
+  'member-files-deleted': 'the member loses its data when its process ends',
+  'member-on-other-data':
+    'each directory may have writes that the other lacks, and the next edit of a manifest or setting can switch between them',
+} as const;
+type Code = keyof typeof consequences;
+
+const dataCodes: Partial<Record<StartCause['id'], Code>> = {
+  'missing-file': 'member-files-deleted',
+  'missing-volume': 'member-files-deleted',
+  'ignored-directory': 'member-on-other-data',
+  'duplicate-manifest': 'member-on-other-data',
+};
+
+export const memberSetupRule = defineRule(
+  'member-setup',
+  'members',
+  Object.keys(consequences) as Code[],
+  judgeMemberSetup,
+  { 'member-certificate-unusable': ['about-certificate', 'about-tls', 'about-credentials'] },
+);
+
+function judgeMemberSetup(evidence: ClusterEvidence): readonly Verdict<Code>[] {
+  const [member, setup] = [findServingOnHost(evidence), evidence.hostChecks?.setup];
+  if (member === undefined || setup === undefined) {
+    return [];
+  }
+  const name = memberLabel(member);
+  if (setup.causes.length > 0) {
+    return setup.causes
+      .filter((cause) => !isReported(evidence, cause))
+      .map((cause) => reportCause(name, cause, listOutdatedPeerUrls(evidence).length > 0));
+  }
+  if (setup.unchecked.length > 0) {
+    return [reportUnknown(`the setup of ${name}`, setup.unchecked, '', name)];
+  }
+  if (member.route === 'advertised') {
+    return [reportOk(`${name} serves at its advertised URL`, name)];
+  }
+  const etcd = findHostEtcd(evidence);
+  // Other installations may advertise a URL that only works from other hosts.
+  if (etcd === undefined || distributionOf(etcd.installation).clientReach !== 'everywhere') {
+    return [];
+  }
+  return isSilentAtAdvertisedUrl(member, etcd)
+    ? [reportUnknown(`whether ${name} serves at its advertised URL`, 'it did not respond in time', '', name)]
+    : [reportAdvertised(member)];
+}
+
+/** Other rules report a full port, dates, unusable files, and the configuration of a member without a leader. */
+function isReported({ start, certificateFiles }: ClusterEvidence, cause: StartCause): boolean {
+  return (
+    isOutOfConnections(cause) ||
+    (cause.concerns === 'configuration' && start?.causes.some(({ id }) => id === cause.id) === true) ||
+    (cause.id === 'certificate-expired' && certificateFiles !== undefined) ||
+    (cause.id === 'certificate-file' &&
+      certificateFiles?.problems.some(({ path }) => safeText(path) === cause.path) === true)
+  );
+}
+
+/** @param isEdited true if the flags already have a new address, so that etcd can restart without the old address */
+function reportCause(name: string, cause: StartCause, isEdited: boolean): Verdict<Code> {
+  const ofNetwork = isOfCertificate(cause) ? 'member-certificate-unusable' : 'member-address-unusable';
+  const code = dataCodes[cause.id] ?? ofNetwork;
+  return {
+    severity: cause.id in dataCodes || (cause.id === 'address-missing' && !isEdited) ? 'critical' : 'warning',
+    code,
+    cause: cause.id,
+    ...(cause.id === 'address-missing' && { traits: ['about-lost-address'] }),
+    subject: name,
+    title: `${name}: ${cause.title}`,
+    why: consequences[code],
+    evidence: cause.evidence,
+    ...('next' in cause ? { next: cause.next, commands: cause.commands ?? [] } : { next: '' }),
+  };
+}
+
+const reportAdvertised = (member: MemberEvidence): Verdict<Code> => ({
+  severity: 'warning',
+  code: 'member-address-unusable',
+  subject: memberLabel(member),
+  title: `${memberLabel(member)} does not respond at its advertised client URL`,
+  why: consequences['member-address-unusable'],
+  evidence: safeText(
+    `it advertises ${member.clientUrls.join() || 'no URL'}, and responds only at ${member.endpoint}`,
+  ),
+  next: message`compare ${setting('advertise-client-urls')} with ${setting('listen-client-urls')}, and check the firewall of this host`,
+});

@@ -1,0 +1,120 @@
+/** Judges the free space under this host's member. etcd does not report it, so it is not known for other members. */
+
+import { walSegmentBytes } from '../../../../node-core/formats/wal/segment-size.js';
+import { byteSize, formatNumber } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { databaseStepBytes, inodesMin } from '../../../etcd/files/reserve.js';
+import { hostCommand } from '../../../messages/typed-command.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import type { Severity } from '../../result/severity.js';
+import { findDownMember } from '../../evidence/host/down-member.js';
+import type { ClusterEvidence, DiskEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { memberLabel } from '../../evidence/cluster/responding-members.js';
+
+/** The kubelet begins to evict pods at this share of free inodes. */
+const inodeShareMin = 0.05;
+
+/** The bytes that etcd can write. */
+export const usableBytes = ({ freeBytes, reservedBytes }: DiskEvidence): number => freeBytes + reservedBytes;
+
+/** The bytes that etcd takes from this disk the next time that one of its files is full. */
+const growthBytes = ({ holds }: DiskEvidence): number =>
+  holds === 'database' ? databaseStepBytes : walSegmentBytes;
+
+export const isAlmostFull = (disk: DiskEvidence): boolean => usableBytes(disk) < 2 * growthBytes(disk);
+
+export const lacksInodes = ({ inodes }: DiskEvidence): boolean => (inodes?.free ?? Infinity) < inodesMin;
+
+/**
+ * The bytes that must stay free for etcd's own writes while a new file is written. A small file needs less, because it
+ * is written quickly.
+ */
+export const measureHeadroomBytes = (disk: DiskEvidence, fileBytes: number): number =>
+  Math.min(growthBytes(disk), Math.max(databaseStepBytes, fileBytes));
+
+/** Space for the copy that a defragmentation writes before it removes the old file, and for the writes meanwhile. */
+export function measureDefragmentBytes({ status }: MemberEvidence, disk: DiskEvidence): number {
+  const usedBytes = status.known ? (status.value.dbSizeInUse ?? status.value.dbSize) : 0;
+  // etcd fills the pages of the copy to 90 %.
+  const copyBytes = disk.holds === 'log' ? 0 : usedBytes / 0.9;
+  return copyBytes + measureHeadroomBytes(disk, copyBytes);
+}
+
+const codes = [
+  'disk-almost-full',
+  'inodes-exhausted',
+  'no-space-for-copy',
+  'only-root-reserve',
+  'few-inodes',
+] as const;
+type Code = (typeof codes)[number];
+export const diskSpaceRule = defineRule('disk-space', 'storage', codes, judgeDiskSpace, {
+  all: ['blames-no-file'],
+});
+
+export function judgeDiskSpace(evidence: ClusterEvidence): readonly Verdict<Code>[] {
+  const [member, disks] = [findMemberOnHost(evidence), evidence.host?.disks];
+  const isReported = findDownMember(evidence)?.causes.some(({ id }) => id === 'disk-full') === true;
+  if (member === undefined || disks === undefined || isReported) {
+    return [];
+  }
+  const name = memberLabel(member);
+  return disks.known
+    ? disks.value.map((disk) => judgeDisk(member, disk))
+    : [reportUnknown(`${name}: disk space`, safeText(disks.why.message), '', name)];
+}
+
+function judgeDisk(member: MemberEvidence, disk: DiskEvidence): Verdict<Code> {
+  const subject = memberLabel(member);
+  const name = `the ${disk.holds === 'log' ? 'WAL disk' : 'disk'} of ${subject}`;
+  const report = (severity: Severity, code: Code, lack: string, of: 'bytes' | 'inodes' = 'bytes') => ({
+    severity,
+    code,
+    link: severity === 'critical' ? ('host' as const) : undefined,
+    subject,
+    title: `${name} ${lack}`,
+    why: 'etcd exits when a write fails, and does not start until there is free space',
+    ...describeShortage(disk, of),
+  });
+  if (isAlmostFull(disk)) {
+    return report('critical', 'disk-almost-full', 'is almost full');
+  }
+  if (lacksInodes(disk)) {
+    return report('critical', 'inodes-exhausted', 'has almost no free inodes', 'inodes');
+  }
+  if (usableBytes(disk) < measureDefragmentBytes(member, disk)) {
+    const why = 'a defragmentation needs that space, and so does a Raft snapshot from the leader';
+    return { ...report('warning', 'no-space-for-copy', 'has no space for a copy of its database'), why };
+  }
+  if (disk.freeBytes < 2 * growthBytes(disk)) {
+    return report('warning', 'only-root-reserve', 'has only the space left that is reserved for root');
+  }
+  return disk.inodes !== undefined && disk.inodes.free < inodeShareMin * disk.inodes.total
+    ? report('warning', 'few-inodes', 'has few free inodes', 'inodes')
+    : reportOk(`free space on ${name}`);
+}
+
+export function describeShortage(
+  disk: DiskEvidence,
+  of: 'bytes' | 'inodes',
+): Pick<Verdict, 'evidence' | 'next' | 'commands'> {
+  const { directory, freeBytes, reservedBytes, inodes, largestFiles } = disk;
+  if (of === 'inodes' && inodes !== undefined) {
+    return {
+      evidence: `${formatNumber(inodes.free)} of ${formatNumber(inodes.total)} inodes free for ${safeText(directory)}`,
+      next: 'remove other files from that file system: each takes an inode, however small it is. Do not remove anything below member/, or any *.wal file',
+      commands: [hostCommand('df', '-i', directory)],
+    };
+  }
+  const reserve = reservedBytes > 0 ? `, and ${byteSize(reservedBytes)} more for root` : '';
+  return {
+    evidence: [
+      `${byteSize(freeBytes)} free for ${safeText(directory)}${reserve}`,
+      isAlmostFull(disk) ? `etcd needs ${byteSize(2 * growthBytes(disk))} to grow` : [],
+      largestFiles ?? [],
+    ].flat(),
+    next: 'enlarge the file system, or remove other files from it, such as logs and old backups. Do not remove anything below member/, or any *.wal file',
+    commands: [hostCommand('df', '-h', directory)],
+  };
+}

@@ -1,0 +1,242 @@
+import { clockTime, formatAge } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { distributionOf } from '../../../etcd/distributions/registry.js';
+import { hostCommand } from '../../../messages/typed-command.js';
+import { listFacts } from '../../evidence/facts.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import { findClusterTime, findOldLeases } from '../../evidence/kubernetes/cluster-time.js';
+import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
+import { formatNames, type KubernetesVerdict, thisHost } from './finding.js';
+import { describeLastLogLine, showProgram } from '../steps/host-commands.js';
+import { findHostname, hasJustStarted, leaseTakeoverMs } from '../../evidence/kubernetes/host-state.js';
+import { findRemovedNodes } from '../../evidence/kubernetes/node-lifecycle.js';
+import { judgeRestarts } from './api-server-restarts.js';
+import { findOutage, judgeEndpoint } from './endpoint.js';
+import { isEtcdOut } from './etcd.js';
+import { compareEtcdServers, judgeOtherEtcds } from './etcd-servers.js';
+import {
+  hostApiServerCodes,
+  isHostApiServerDown,
+  judgeFailingLists,
+  judgeHostApiServer,
+} from './host-api-server.js';
+import { accessCodes, judgeAccess } from './kubeconfigs.js';
+import { judgeKubeletAccess, kubeletAccessCodes } from './kubelet-access.js';
+import { readinessTopic } from './reading.js';
+import { judgeThrottling } from './throttling.js';
+
+const codes = [
+  'api-server-stopped',
+  'api-server-cut-off',
+  'api-server-instance-down',
+  'leases-not-renewed',
+  'api-server-uses-other-etcd',
+  'readyz-not-checked',
+  'api-server-throttles',
+  ...hostApiServerCodes,
+  ...accessCodes,
+  'api-server-denies-probes',
+  ...kubeletAccessCodes,
+] as const;
+type Code = (typeof codes)[number];
+
+export const apiServerRule = defineRule('api-server', 'API', codes, judgeApiServer, {
+  'api-server-stopped': ['symptom', 'about-program', 'follows-restart'],
+  'api-server-cut-off': ['symptom', 'follows-restart'],
+  'api-server-instance-down': ['follows-restart'],
+  'leases-not-renewed': ['symptom', 'follows-restart'],
+  'api-server-uses-other-etcd': ['blames-no-file'],
+  'api-server-throttles': ['stops-no-program', 'blames-no-file'],
+  'api-server-unhealthy': ['symptom', 'follows-restart'],
+  'api-server-cannot-listen': ['follows-restart'],
+  'api-server-cannot-read-file': ['symptom', 'about-credentials'],
+  'api-server-etcd-tls': ['about-tls', 'about-credentials'],
+  'api-server-etcd-unreachable': ['follows-restart'],
+  'api-server-rejects-clients': ['symptom', 'about-tls', 'about-credentials'],
+  'api-server-denies-probes': ['follows-restart'],
+  'api-server-cannot-reach-kubelet': ['follows-restart'],
+});
+
+const program = 'kube-apiserver';
+
+/** Judges whether an API server runs. Everything else in Kubernetes depends on it. */
+function judgeApiServer(evidence: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {
+  const own = [...judgeHostApiServer(evidence), ...judgeAccess(evidence)];
+  const all = [...judgeEndpoint(evidence), ...judgeLeases(evidence)];
+  return own.length === 0
+    ? [
+        ...judgeRestarts(evidence),
+        ...all,
+        ...reportReadyzUnchecked(evidence),
+        ...judgeThrottling(evidence),
+        ...judgeKubeletAccess(evidence),
+        ...judgeOtherEtcds(evidence),
+        ...judgeFailingLists(evidence),
+      ]
+    : [...own, ...all.filter(({ severity }) => severity !== 'ok')];
+}
+
+/** Reports that `/readyz` was not checked. Leases show only that an API server writes, not that it serves requests. */
+function reportReadyzUnchecked({
+  etcd,
+  host,
+  hostApiServer,
+}: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {
+  const readiness = hostApiServer?.readiness;
+  if (readiness === undefined) {
+    const title = '/readyz was not checked: this host is not known as a master of the cluster';
+    const why =
+      'an API server can renew its lease and still fail requests; run kube triage on a master to check /readyz';
+    return etcd === undefined ? [] : [{ ...reportOk(title), code: 'readyz-not-checked', why }];
+  }
+  const sudo = host?.forbidden.length === 0 ? '' : 'run with sudo, or ';
+  const next = `${sudo}check whether the kubeconfigs of this host have expired`;
+  // A server that denies every client may be broken, so the cluster is not called healthy.
+  return readiness.kind === 'unchecked' && readiness.isDenied
+    ? [reportUnknown(readinessTopic, safeText(readiness.reason), next, thisHost)]
+    : [];
+}
+
+function judgeLeases(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
+  const { aliveApiServers, systemLeases, nodeLeases } = evidence;
+  const { judgedAtMs, halt } = findClusterTime(evidence);
+  const kind = evidence.hostApiServer?.readiness.kind;
+  const isRunning = kind === 'ready' || kind === 'not-ready' || kind === 'untrusted' || kind === 'blocked';
+  if (isEtcdOut(evidence)) {
+    return halt === undefined ? [] : [reportStaleLeases(evidence, judgedAtMs)];
+  }
+  if (halt !== undefined && kind === 'ready' && hasJustStarted(evidence, 'kubelet', leaseTakeoverMs)) {
+    const reason = 'this host has just started, and no lease was renewed yet';
+    return [reportUnknown('whether the components reach the API server', reason, 'check again in a minute')];
+  }
+  if (halt === 'stopped') {
+    const report = isRunning ? reportStaleLeases : reportStopped;
+    return [judgeMove(evidence, judgedAtMs) ?? report(evidence, judgedAtMs)];
+  }
+  if (halt === 'cut-off') {
+    return [reportCutOff(evidence, judgedAtMs)];
+  }
+  const alive = aliveApiServers.items.length;
+  if (alive === 0 && systemLeases.items.length + nodeLeases.items.length === 0) {
+    const why = aliveApiServers.problem ?? 'etcd holds no lease of an API server';
+    return [reportUnknown('whether an API server runs', safeText(why))];
+  }
+  const servers = `${alive > 1 ? `${alive} API servers` : 'API server'}${kind === 'ready' ? ', ready on this host' : ''}`;
+  return [judgeSilentServers(evidence) ?? reportOk(`${servers}, last write ${describeLastWrite(evidence)}`)];
+}
+
+function describeLastWrite({ systemLeases, nodeLeases, probedAtMs }: KubernetesEvidence): string {
+  const ages = [...systemLeases.items, ...nodeLeases.items]
+    .map(({ renewedAtMs }) => probedAtMs - renewedAtMs)
+    .filter((ageMs) => ageMs >= 0);
+  return ages.length === 0 ? 'just now' : `${formatAge(Math.min(...ages))} ago`;
+}
+
+/** `/readyz` checks etcd, so a ready API server that writes nothing here writes elsewhere. */
+function judgeMove(evidence: KubernetesEvidence, writtenAtMs: number): Verdict<Code> | undefined {
+  const servers =
+    evidence.hostApiServer?.readiness.kind === 'ready' ? compareEtcdServers(evidence) : undefined;
+  return (
+    servers && {
+      code: 'api-server-uses-other-etcd',
+      severity: 'critical',
+      title: 'the API server of this host is ready, but uses another etcd',
+      why: 'this etcd has old data, so its backups and all other findings about objects describe the past',
+      evidence: listFacts(servers.evidence, `the last lease here was renewed at ${clockTime(writtenAtMs)}`),
+      next: 'examine the etcd that --etcd-servers names, with --endpoints. If the cluster was moved on purpose, stop this etcd',
+    }
+  );
+}
+
+/** Reports that all leases are old, although an API server runs or may run. */
+function reportStaleLeases(evidence: KubernetesEvidence, writtenAtMs: number): Verdict<Code> {
+  const isExplained = isEtcdOut(evidence) || isHostApiServerDown(evidence);
+  return {
+    code: 'leases-not-renewed',
+    severity: 'critical',
+    title: `no lease has been renewed for ${formatAge(evidence.probedAtMs - writtenAtMs)}`,
+    why: 'all other findings about objects describe the cluster at the time of the last write',
+    evidence: `the last lease was renewed at ${clockTime(writtenAtMs)}`,
+    ...(isExplained
+      ? { next: 'fix the findings above, which cause this problem' }
+      : {
+          next: 'the API server of this host is ready. If etcd was just repaired, check again in a minute; otherwise check whether its --etcd-servers flag points to this etcd',
+          commands: showProgram(evidence.host, program),
+        }),
+  };
+}
+
+function reportStopped(evidence: KubernetesEvidence, stoppedAtMs: number): Verdict<Code> {
+  const { host, probedAtMs } = evidence;
+  const sign = evidence.aliveApiServers.problem === undefined ? ['etcd holds no lease of an API server'] : [];
+  const place = host?.isMaster === true ? 'on this host' : 'on a master';
+  return {
+    code: 'api-server-stopped',
+    severity: 'critical',
+    title: `no API server has run for ${formatAge(probedAtMs - stoppedAtMs)}`,
+    why: 'kubectl does not respond, and no pod is scheduled, replaced or updated; running containers continue. All other findings describe the cluster at the time when the API server stopped',
+    evidence: [
+      `the last lease was renewed at ${clockTime(stoppedAtMs)}`,
+      ...sign,
+      ...describeLastLogLine(host, program),
+    ],
+    next: `${place}, find out why the API server does not run. If there are other masters, check them too`,
+    commands: showProgram(host, program),
+  };
+}
+
+/** Certificates that expired on the same day are the usual cause. */
+function reportCutOff(evidence: KubernetesEvidence, cutOffAtMs: number): Verdict<Code> {
+  const { host } = evidence;
+  return {
+    code: 'api-server-cut-off',
+    ...(findOutage(evidence) && { link: 'endpoint' }),
+    severity: 'critical',
+    title: `the API server runs, but no node or controller has reached it for ${formatAge(evidence.probedAtMs - cutOffAtMs)}`,
+    why: 'nodes and controllers cannot use the API server, so no pod is scheduled, replaced or updated. All other findings describe the cluster at the time when they lost contact',
+    evidence: `the API server renews its own lease in etcd, but all other leases were last renewed at ${clockTime(cutOffAtMs)} or before`,
+    next: 'check whether certificates have expired, whether the address that nodes use leads to the API server, and whether a webhook rejects Lease updates. The API server’s log shows the clients that it rejects',
+    commands: [
+      ...(host === undefined || distributionOf(host).canIssueCertificates
+        ? [hostCommand('kubeadm', 'certs', 'check-expiration')]
+        : []),
+      ...showProgram(evidence.host, program),
+    ],
+  };
+}
+
+/** True if the host has neither a Node nor an etcd member, in a cluster whose other API servers have both. */
+function isRemovedMaster(hostname: string, evidence: KubernetesEvidence): boolean {
+  const { etcd, systemLeases } = evidence;
+  const isRemoved = findRemovedNodes(evidence);
+  const members = etcd?.membership.known ? etcd.members.map(({ name }) => name) : [];
+  return (
+    isRemoved(hostname) &&
+    !members.includes(hostname) &&
+    systemLeases.items.some(
+      (lease) => lease.isApiServer && members.includes(lease.hostname) && !isRemoved(lease.hostname),
+    )
+  );
+}
+
+/** Reports API servers that stopped while others run. The lease of a stopped server stays for an hour. */
+function judgeSilentServers(evidence: KubernetesEvidence): Verdict<Code> | undefined {
+  const leases = evidence.systemLeases.items.filter(({ isApiServer }) => isApiServer);
+  // A server cannot renew its lease while etcd refuses writes, and needs a moment afterwards.
+  const ready = evidence.hostApiServer?.readiness.kind === 'ready' ? findHostname(evidence.host) : undefined;
+  const hosts = findOldLeases(leases, evidence)
+    .filter(({ hostname }) => hostname !== ready && !isRemovedMaster(hostname, evidence))
+    .map(({ hostname, name }) => safeText(hostname || name));
+  return hosts.length === 0
+    ? undefined
+    : {
+        code: 'api-server-instance-down',
+        severity: 'warning',
+        title: `the API server on ${formatNames(hosts)} does not run`,
+        why: 'requests that are routed to this API server fail, and one more failure may stop the control plane',
+        evidence:
+          'it stopped renewing its lease within the last hour, while other API servers still renew their leases',
+        next: 'on that host, find out why the API server does not run. If it was removed on purpose, this finding disappears within an hour',
+        commands: showProgram(evidence.host, program),
+      };
+}

@@ -1,0 +1,14 @@
+import { findClockProblem, isClockWrong, reportClock } from '../host/clock-problem.js';
+import { defineRule } from '../../result/finding.js';
+import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
+
+export const hostClockRule = defineRule(
+  'host-clock',
+  'TLS',
+  ['kube-clock-wrong'],
+  (evidence: KubernetesEvidence) => {
+    const problem = findClockProblem(evidence.etcd, evidence);
+    return isClockWrong(problem) ? [{ ...reportClock(problem), code: 'kube-clock-wrong' as const }] : [];
+  },
+  { all: ['about-clock', 'follows-clock', 'blames-no-file'] },
+);

@@ -1,0 +1,254 @@
+import { sumOf } from '../../../base/collections.js';
+import { formatAge, formatNumber } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { quoteLine } from '../../../host/logs/quote.js';
+import { hostCommand } from '../../../messages/typed-command.js';
+import { findInnermostClause } from '../../result/abridge.js';
+import { buildStep, defineRule, joinAdvice, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
+import { type KubernetesEvidence, type PendingWork, type ReadObjects, stepMaxMs } from '../../evidence/kubernetes/evidence.js';
+import { formatNames } from './finding.js';
+import { showKubelet, showProgram } from '../steps/host-commands.js';
+import {
+  describeRepeatedError,
+  findComponent,
+  findOwnNodeName,
+  findRecentStart,
+  isReconnecting,
+} from '../../evidence/kubernetes/host-state.js';
+import { findJoiningNodes, isLeaving, isNodeReady } from '../../evidence/kubernetes/node-lifecycle.js';
+import { isAwaitingLease, isControllerDown } from './controllers.js';
+import { judgeDeletions } from './deletions.js';
+import { isEtcdOut } from './etcd.js';
+import { blameNetworkPods } from './network-pods.js';
+
+const codes = [
+  'deployments-not-observed',
+  'pods-not-scheduled',
+  'pods-not-started',
+  'deletion-stuck',
+  'controller-starting',
+] as const;
+type Code = (typeof codes)[number];
+
+export const controllerWorkRule = defineRule('controller-work', 'control', codes, judgeWork, {
+  'deployments-not-observed': ['symptom', 'follows-restart'],
+  'pods-not-scheduled': ['symptom', 'follows-restart'],
+  'pods-not-started': ['symptom', 'follows-restart'],
+});
+
+/** A new instance waits 15 s for the lease of the old instance, and then fills its caches. */
+const takeoverMaxMs = 25_000;
+
+const programs = {
+  observe: 'kube-controller-manager',
+  schedule: 'kube-scheduler',
+  start: 'kubelet',
+  sandbox: 'kubelet',
+} as const;
+
+/** Returns the work of one step that has waited for too long, the oldest first. */
+export const listOverdueWork = (
+  { work }: KubernetesEvidence,
+  step: PendingWork['step'],
+): readonly PendingWork[] => work?.items.filter((each) => each.step === step && each.isOverdue) ?? [];
+
+export const listUnstartedPods = (evidence: KubernetesEvidence): readonly PendingWork[] => [
+  ...listOverdueWork(evidence, 'sandbox'),
+  ...listOverdueWork(evidence, 'start'),
+];
+
+/**
+ * Keeps the innermost clause of a sandbox error, and the one outer clause that names the sandbox image or the CNI
+ * plugin. The other clauses do not say where to look.
+ */
+function abridgeSandboxError(message: string): string {
+  const inner = findInnermostClause(message);
+  const [part] =
+    /failed to (?:get sandbox|pull) image "[^"]+"|plugin type="[^"]+" failed/u.exec(message) ?? [];
+  return part === undefined || inner.includes(part) ? inner : `${part}: … ${inner}`;
+}
+
+export function describeWaiting(work: readonly PendingWork[], evidence: KubernetesEvidence): string {
+  const { namespace, name, sinceMs = 0, message } = work[0] ?? {};
+  const others = sumOf(work, ({ count }) => count) - 1;
+  const more = others > 0 ? `, and ${formatNumber(others)} more ${others === 1 ? 'is' : 'are'} waiting` : '';
+  const cause = message === undefined ? '' : `: ${quoteLine({ message: abridgeSandboxError(message) })}`;
+  const waited = formatAge(findClusterTime(evidence).judgedAtMs - sinceMs);
+  return `${safeText(`${namespace}/${name}`)} has waited for ${waited}${more}${cause}`;
+}
+
+export const explainSandboxes = (pods: readonly PendingWork[], evidence: KubernetesEvidence) =>
+  explainNoAddress(pods, evidence) ??
+  (pods.every(({ step }) => step === 'sandbox') ? blameNetworkPods(pods, evidence) : undefined);
+
+/** Explains pods without a sandbox if the IPAM plugin host-local has no address left. The kubelet works then. */
+function explainNoAddress(
+  pods: readonly PendingWork[],
+  evidence: KubernetesEvidence,
+): Pick<Verdict, 'title' | 'why' | 'evidence' | 'next' | 'commands' | 'traits'> | undefined {
+  const waiting = pods.filter(({ message }) => message?.includes('no IP addresses available in range set'));
+  if (waiting.length === 0 || waiting.length < pods.length) {
+    return undefined;
+  }
+  const nodes = formatNames([...new Set(waiting.map(({ node }) => safeText(node)))]);
+  const brief = waiting.map((pod) => ({ ...pod, message: findInnermostClause(pod.message ?? '') }));
+  return {
+    title: `pods do not start on ${nodes}: no pod address is free`,
+    why: 'host-local keeps a file for each address in use, and a file can outlive its pod',
+    evidence: describeWaiting(brief, evidence),
+    next: `on ${nodes}, compare the files in /var/lib/cni/networks with the sandboxes. Each file has the ID of its sandbox. Remove only the files whose sandbox is gone`,
+    commands: [
+      hostCommand('grep', '-r', '-m1', '.', '/var/lib/cni/networks'),
+      hostCommand('crictl', 'pods', '-q'),
+    ],
+    traits: ['blames-no-file'],
+  };
+}
+
+/** A program can renew its lease and still do no work, so this rule looks for objects that wait for it. */
+function judgeWork(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
+  const { work } = evidence;
+  if (work === undefined || isEtcdOut(evidence) || findClusterTime(evidence).halt !== undefined) {
+    return [];
+  }
+  const verdicts = [
+    judgeController(evidence, 'observe'),
+    judgeController(evidence, 'schedule'),
+    judgeStart(evidence, 'start'),
+    judgeKubelets(evidence),
+    ...judgeDeletions(evidence),
+  ].filter((verdict) => verdict !== undefined);
+  const hasFault =
+    verdicts.some(({ severity }) => severity !== 'ok') ||
+    Object.values(programs).some((program) => isControllerDown(program, evidence));
+  return hasFault ? verdicts : [...verdicts, ...reportNoWaiting(work, evidence)];
+}
+
+function reportNoWaiting(
+  work: ReadObjects<PendingWork>,
+  evidence: KubernetesEvidence,
+): readonly Verdict<Code>[] {
+  // The rules about reading and encryption say why pods cannot be read.
+  if (evidence.pods.problem !== undefined) {
+    return [];
+  }
+  if (work.problem !== undefined || work.read < work.total) {
+    const part = `only ${formatNumber(work.read)} of ${formatNumber(work.total)} pods and Deployments were read`;
+    return [reportUnknown('whether the controllers do their work', safeText(work.problem ?? part))];
+  }
+  return work.total === 0 ? [] : [reportOk('no Deployment or pod waits for a controller')];
+}
+
+const stalls = {
+  observe: {
+    code: 'deployments-not-observed',
+    title: 'the controller manager does not act on Deployments',
+    why: 'new and changed Deployments get no pods',
+  },
+  schedule: {
+    code: 'pods-not-scheduled',
+    title: 'the scheduler does not act on new pods',
+    why: 'new pods stay Pending, without a reason in their status',
+  },
+} as const;
+
+/** True while a program that has just started waits for its lease, or fills its caches. */
+function isTakingOver(program: string, evidence: KubernetesEvidence): boolean {
+  const { acquiredAtMs = 0 } = evidence.systemLeases.items.find(({ name }) => name === program) ?? {};
+  const hasNewLease = evidence.probedAtMs - acquiredAtMs < stepMaxMs.first;
+  return (
+    findRecentStart(evidence, program) !== undefined ||
+    (hasNewLease && findComponent(evidence, program)?.keepsRestarting !== true)
+  );
+}
+
+const reportStarting = (program: string, observation: string): Verdict<Code> => ({
+  ...reportUnknown(
+    `whether ${program} works`,
+    `it or the API server has just started, and ${observation}`,
+    'check again in a minute',
+  ),
+  code: 'controller-starting',
+});
+
+/**
+ * A component needs up to half a minute to connect after its start. While work waits for it in that time, its health is
+ * reported as unknown.
+ */
+function judgeStart(evidence: KubernetesEvidence, step: PendingWork['step']): Verdict<Code> | undefined {
+  const program = programs[step];
+  if (isAwaitingLease(program, evidence)) {
+    return reportStarting(program, 'it does not hold its lease yet');
+  }
+  const waiting = evidence.work?.items.filter((each) => each.step === step) ?? [];
+  return waiting.length > 0 && findRecentStart(evidence, program) !== undefined
+    ? reportStarting(program, describeWaiting(waiting, evidence))
+    : undefined;
+}
+
+function judgeController(evidence: KubernetesEvidence, step: keyof typeof stalls): Verdict<Code> | undefined {
+  const [program, overdue] = [programs[step], listOverdueWork(evidence, step)];
+  const lease = evidence.systemLeases.items.find(({ name }) => name === program);
+  const component = findComponent(evidence, program);
+  // A bare API server has no controllers.
+  if ((lease ?? component) === undefined) {
+    return undefined;
+  }
+  if (overdue.length === 0) {
+    return judgeStart(evidence, step);
+  }
+  const isNew = isTakingOver(program, evidence);
+  const waitedMs = evidence.probedAtMs - (overdue[0]?.sinceMs ?? 0);
+  if ((isNew && waitedMs < takeoverMaxMs) || isReconnecting(evidence, program)) {
+    return reportStarting(program, describeWaiting(overdue, evidence));
+  }
+  const leader = safeText(lease?.holder.replace(/_[^_]*$/u, '') || 'each master');
+  return {
+    ...stalls[step],
+    severity: 'warning',
+    subject: program,
+    evidence: [describeWaiting(overdue, evidence), ...describeRepeatedError(component?.repeatedError)],
+    ...joinAdvice(
+      isNew ? ['it has just started, so check again in a minute'] : [],
+      buildStep(
+        `on ${leader}, read the log of ${program}`,
+        ...showProgram(evidence.host, program, lease?.holder ? leader : undefined),
+      ),
+      'check its flags and its permissions',
+    ),
+  };
+}
+
+/** Other rules report this host's kubelet, nodes that are not ready, and system pods. */
+function judgeKubelets(evidence: KubernetesEvidence): Verdict<Code> | undefined {
+  const ready = new Set(
+    evidence.nodes.items.filter((node) => isNodeReady(node) && !isLeaving(node)).map(({ name }) => name),
+  );
+  // A new node is Ready once its network plugin is configured, which is before the plugin works.
+  const joining = findJoiningNodes(evidence);
+  const own =
+    findComponent(evidence, 'kubelet') || evidence.downServices?.length
+      ? findOwnNodeName(evidence)
+      : undefined;
+  const pods = listUnstartedPods(evidence)
+    .filter(({ node, step }) => node !== own && ready.has(node) && !(step === 'sandbox' && joining.has(node)))
+    .filter(
+      ({ namespace, name }) =>
+        !evidence.pods.items.some((pod) => pod.namespace === namespace && pod.name === name),
+    );
+  const nodes = formatNames([...new Set(pods.map(({ node }) => safeText(node)))]);
+  return pods.length === 0
+    ? undefined
+    : {
+        code: 'pods-not-started',
+        severity: 'warning',
+        subject: nodes,
+        title: `pods do not start on ${nodes}`,
+        why: 'the scheduler keeps sending pods to a node that is Ready',
+        evidence: describeWaiting(pods, evidence),
+        next: `on ${nodes}, read the log of the kubelet`,
+        commands: showKubelet(evidence.host, nodes),
+        ...explainSandboxes(pods, evidence),
+      };
+}

@@ -1,0 +1,288 @@
+import { dayMs, formatAge } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { listFacts } from '../../evidence/facts.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import { adviseFirewall } from '../../collect/network/firewall.js';
+import { findClusterTime, findOldLeases } from '../../evidence/kubernetes/cluster-time.js';
+import type { KubernetesEvidence, LeaseEvidence } from '../../evidence/kubernetes/evidence.js';
+import { formatNames, thisHost } from './finding.js';
+import { describeLastLogLine, showProgram } from '../steps/host-commands.js';
+import {
+  componentStates,
+  describeRepeatedError,
+  describeRestarts,
+  findComponent,
+  findHostname,
+  findRecentStart,
+  findUnit,
+} from '../../evidence/kubernetes/host-state.js';
+import { isEtcdOut } from './etcd.js';
+import { isHostApiServerDown } from './host-api-server.js';
+import { explainMemoryKill, killedForMemory } from './memory-kill.js';
+import { addRestart, adviseOnEnd, describeUnit, isUnitDown, needsOnlyStart } from './units.js';
+
+const codes = ['controller-manager-down', 'scheduler-down', 'cloud-controller-manager-down'] as const;
+type Code = (typeof codes)[number];
+
+export const controllersRule = defineRule('controllers', 'control', codes, judgeControllers, {
+  all: ['about-program'],
+  'controller-manager-down': ['follows-restart'],
+  'scheduler-down': ['follows-restart'],
+});
+
+interface Controller {
+  readonly code: Code;
+  /** The name in a title. */
+  readonly what: string;
+  readonly severity: 'critical' | 'warning';
+  readonly why: string;
+}
+
+/** The programs that elect a leader, by the name of their lease. */
+const controllers: Readonly<Record<string, Controller>> = {
+  'kube-controller-manager': {
+    code: 'controller-manager-down',
+    what: 'controller manager',
+    severity: 'critical',
+    why: 'lost pods are not replaced, endpoints are not updated, certificates are not signed, and namespaces are not deleted',
+  },
+  'kube-scheduler': {
+    code: 'scheduler-down',
+    what: 'scheduler',
+    severity: 'critical',
+    why: 'new pods are not scheduled and stay Pending',
+  },
+  'cloud-controller-manager': {
+    code: 'cloud-controller-manager-down',
+    what: 'cloud controller manager',
+    severity: 'warning',
+    why: 'new nodes keep the uninitialized taint, and load balancers are not updated',
+  },
+};
+
+/** Judges this host's scheduler and controller manager, and the leases of all. Without leader election they have no leases. */
+function judgeControllers(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
+  const leases = listUsedLeases(evidence);
+  const verdicts = Object.entries(controllers).flatMap(([program, controller]) => {
+    const lease = leases.find(({ name }) => name === program);
+    const silent = lease && isControllerSilent(program, evidence) ? reportSilent(lease, evidence) : undefined;
+    const unseen = lease === undefined ? reportUnseen(program, controller, evidence) : undefined;
+    const verdict = judgeLocal(program, controller, evidence) ?? silent ?? unseen;
+    return verdict === undefined
+      ? []
+      : { ...verdict, program, ...explainLostLease(verdict, program, evidence) };
+  });
+  const remarks = evidence.systemLeases.items
+    .filter((lease) => isRetired(lease, evidence))
+    .map((lease) => reportRetired(lease, evidence));
+  if (
+    verdicts.length > 0 ||
+    leases.length === 0 ||
+    leases.some(({ name }) => isAwaitingLease(name, evidence))
+  ) {
+    return [...verdicts, ...remarks];
+  }
+  const names = leases.flatMap(({ name }) => controllers[name]?.what ?? []);
+  const { halt } = findClusterTime(evidence);
+  const verb = names.length === 1 ? 'works' : 'work';
+  return [
+    reportOk(`${formatNames(names)} ${halt === undefined ? verb : 'worked until the outage'}`),
+    ...remarks,
+  ];
+}
+
+/** Nothing deletes a lease, so it outlives an uninstalled controller, and an election that was turned off. */
+const listUsedLeases = (evidence: KubernetesEvidence): readonly LeaseEvidence[] =>
+  evidence.systemLeases.items
+    .filter(({ name }) => Object.hasOwn(controllers, name))
+    .filter((lease) => !isRetired(lease, evidence) && !worksWithoutLease(lease.name, evidence));
+
+function worksWithoutLease(program: string, evidence: KubernetesEvidence): boolean {
+  const component = findComponent(evidence, program);
+  return component?.skipsLease === true && component.state === 'healthy';
+}
+
+const cloudControllerName = /cloud-(?:controller|provider)|\b(?:ccm|cpi)\b/u;
+
+/**
+ * Only the cloud controller manager is optional. It may run where triage sees no pod, so its lease counts for a day
+ * without another sign of it.
+ */
+function isRetired({ name, renewedAtMs }: LeaseEvidence, evidence: KubernetesEvidence): boolean {
+  const { pods, workloads, nodes } = evidence;
+  return (
+    name === 'cloud-controller-manager' &&
+    findClusterTime(evidence).judgedAtMs - renewedAtMs > dayMs &&
+    pods.problem === undefined &&
+    ![...pods.items, ...(workloads?.items ?? [])].some((each) => cloudControllerName.test(each.name)) &&
+    !nodes.items.some(({ taints }) =>
+      taints?.some(({ key }) => key === 'node.cloudprovider.kubernetes.io/uninitialized'),
+    )
+  );
+}
+
+const reportRetired = (
+  { name, renewedAtMs }: LeaseEvidence,
+  evidence: KubernetesEvidence,
+): Verdict<Code> => ({
+  ...reportOk(
+    `the lease ${name} has not been renewed for ${formatAge(findClusterTime(evidence).judgedAtMs - renewedAtMs)}`,
+    name,
+  ),
+  why: 'this controller was probably uninstalled: no failing pod of it was found, and no node waits for it',
+});
+
+/** Says why a program of this host has ended, if it could not renew its lease. Each renewal is a write to etcd. */
+export function explainLostLease(
+  verdict: Verdict,
+  program: string | undefined,
+  evidence: KubernetesEvidence,
+): Partial<Pick<Verdict, 'evidence' | 'traits'>> {
+  const atMs = program === undefined ? undefined : findComponent(evidence, program)?.lostLeaseAtMs;
+  return atMs === undefined
+    ? {}
+    : {
+        evidence: listFacts(
+          `it exited ${formatAge(evidence.probedAtMs - atMs)} ago, because it could not renew its lease`,
+          verdict.evidence,
+        ),
+        traits: ['follows-disk-stall'],
+      };
+}
+
+export const isControllerSilent = (program: string, evidence: KubernetesEvidence): boolean =>
+  findRecentStart(evidence, program) === undefined &&
+  findOldLeases(
+    listUsedLeases(evidence).filter(({ name }) => name === program),
+    evidence,
+  ).length > 0;
+
+/** True if no instance of the program works. */
+export function isControllerDown(program: string, evidence: KubernetesEvidence): boolean {
+  const { state = 'healthy' } =
+    (Object.hasOwn(controllers, program) && findComponent(evidence, program)) || {};
+  const isStopped = state !== 'healthy' && state !== 'blocked';
+  return isControllerSilent(program, evidence) || (isStopped && !hasOtherLeader(program, evidence));
+}
+
+/** True if no instance has renewed the lease since this host's instance could. */
+export function isAwaitingLease(program: string, evidence: KubernetesEvidence): boolean {
+  const leases = listUsedLeases(evidence).filter(({ name }) => name === program);
+  const startMs = findRecentStart(evidence, program) ?? 0;
+  // The clock of another leader's host may differ, so only the usual limit applies to its lease.
+  return (
+    leases.some(({ renewedAtMs }) => renewedAtMs < startMs) &&
+    (!hasOtherLeader(program, evidence) || findOldLeases(leases, evidence).length > 0)
+  );
+}
+
+/** The holder has the form `HOST_UUID`. */
+const hasOtherLeader = (program: string, { systemLeases, host }: KubernetesEvidence): boolean =>
+  systemLeases.items.some(
+    ({ name, holder }) =>
+      name === program && holder !== '' && !holder.toLowerCase().startsWith(`${findHostname(host)}_`),
+  );
+
+function judgeLocal(
+  program: string,
+  { code, what, why }: Controller,
+  evidence: KubernetesEvidence,
+): Verdict<Code> | undefined {
+  const component = findComponent(evidence, program);
+  // Both programs exit when they lose the API server, and their supervisor starts them again.
+  const isApiDown = isHostApiServerDown(evidence) || isEtcdOut(evidence);
+  if (component === undefined || component.state === 'healthy' || isApiDown) {
+    return undefined;
+  }
+  const { state, observation, repeatedError, memoryKill } = component;
+  const fatal = state === 'down' ? describeLastLogLine(evidence.host, program) : [];
+  const flag = /(?<![\w-])--[a-z][a-z\d-]{0,80}/u.exec(fatal.join())?.[0];
+  const isUnavailable = isControllerDown(program, evidence);
+  const unit = findUnit(evidence.host, program);
+  const history = [
+    ...describeRestarts(component),
+    ...(fatal.length > 0 ? [] : describeRepeatedError(repeatedError)),
+  ];
+  const advice = {
+    next:
+      component.keepsRestarting === true || fatal.length > 0
+        ? `fix the error in the log of the ${what}`
+        : `if the ${what} was just started, check again in a minute; otherwise fix the error in its log`,
+    commands: showProgram(evidence.host, program),
+  };
+  return {
+    code,
+    severity: isUnavailable ? 'critical' : 'warning',
+    subject: thisHost,
+    title: `the ${what} of this host ${flag === undefined ? componentStates[state] : `fails: it rejects ${flag}`}`,
+    why: isUnavailable ? why : `a ${what} still holds the lease, but one more failure may stop its work`,
+    evidence: [
+      ...fatal,
+      ...describeUnit(unit),
+      observation,
+      ...(unit?.end?.reason === 'planned' ? [] : history),
+    ],
+    ...advice,
+    ...(isUnitDown(unit) &&
+      (fatal.length === 0 || needsOnlyStart(unit) ? adviseOnEnd(unit) : addRestart(advice, unit))),
+    ...(state === 'blocked' && adviseFirewall(evidence.firewalls, 'the kubelet’s probes of this port')),
+    ...(memoryKill && {
+      title: `the ${what} of this host ${killedForMemory}`,
+      ...explainMemoryKill(memoryKill, program, evidence),
+    }),
+  };
+}
+
+/** Reports a program without a lease whose manifest on this host turns the health endpoint off. */
+function reportUnseen(
+  program: string,
+  { what }: Controller,
+  evidence: KubernetesEvidence,
+): Verdict<Code> | undefined {
+  const { host, components, systemLeases } = evidence;
+  const hasManifest = host?.staticPods.some((pod) => pod.program === program && pod.state.kind === 'there');
+  const wasProbed = components !== undefined && systemLeases.problem === undefined && !isEtcdOut(evidence);
+  return hasManifest && wasProbed && findComponent(evidence, program) === undefined
+    ? reportUnknown(`whether the ${what} runs`, 'it has neither a lease nor a health port')
+    : undefined;
+}
+
+function reportSilent(lease: LeaseEvidence, evidence: KubernetesEvidence): Verdict<Code> | undefined {
+  const controller = controllers[lease.name];
+  if (controller === undefined) {
+    return undefined;
+  }
+  const { judgedAtMs, halt } = findClusterTime(evidence);
+  const { code, severity, what, why } = controller;
+  // The holder has the form `HOST_UUID`.
+  const holder = safeText(lease.holder.replace(/_[^_]*$/u, ''));
+  const own = findComponent(evidence, lease.name);
+  const silence = formatAge(judgedAtMs - lease.renewedAtMs);
+  return {
+    code,
+    severity,
+    subject: lease.name,
+    title:
+      halt === undefined
+        ? `no ${what} has worked for ${silence}`
+        : `the ${what} had stopped ${silence} before ${halt === 'stopped' ? 'the API server did' : 'the other components lost contact with the API server'}`,
+    why,
+    evidence: [
+      holder === '' ? 'its lease has no holder' : `the last active instance ran on ${holder}`,
+      ...describeLastLogLine(evidence.host, lease.name),
+      ...describeUnit(findUnit(evidence.host, lease.name)),
+      ...describeRestarts(own),
+      ...describeRepeatedError(own?.repeatedError),
+    ],
+    next:
+      own?.state === 'healthy'
+        ? `the ${what} runs on this host, but does not renew its lease: fix the error in its log`
+        : `on ${holder === '' ? 'each master' : holder}, find out why the ${what} does not run`,
+    commands: showProgram(
+      evidence.host,
+      lease.name,
+      own?.state === 'healthy' ? undefined : holder || undefined,
+    ),
+    ...(own?.memoryKill && explainMemoryKill(own.memoryKill, lease.name, evidence)),
+  };
+}

@@ -1,0 +1,36 @@
+import { formatNumber } from '../../../../base/text/quantities.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import { type Proof, unchecked } from '../../../result/chain.js';
+import { findClusterTime } from '../../../evidence/kubernetes/cluster-time.js';
+import type { KubernetesEvidence, ReadObjects } from '../../../evidence/kubernetes/evidence.js';
+import { isEtcdOut } from '../etcd.js';
+import { hasOtherApiServer, isHostApiServerDown } from '../host-api-server.js';
+
+type Reading = Omit<ReadObjects<unknown>, 'items'>;
+
+/**
+ * Undefined if all these objects were read and decoded. Any other object may have a fault.
+ * @param readings by the plural name of their objects
+ */
+export function explainUnread(readings: Readonly<Record<string, Reading | undefined>>): Proof | undefined {
+  const problem = Object.entries(readings)
+    .map(([what, reading]) => (reading ? describeUnread(what, reading) : 'the objects were not read yet'))
+    .find((each) => each !== undefined);
+  return problem === undefined ? undefined : unchecked(safeText(problem));
+}
+
+function describeUnread(what: string, { read, total, undecoded = 0, problem }: Reading): string | undefined {
+  const known = read - undecoded;
+  return (
+    problem ??
+    (known < total ? `only ${formatNumber(known)} of ${formatNumber(total)} ${what} were read` : undefined)
+  );
+}
+
+/** Without an API server, the objects show only the past. */
+export function explainStale(evidence: KubernetesEvidence): Proof | undefined {
+  const isDown = isHostApiServerDown(evidence) && !hasOtherApiServer(evidence);
+  return isDown || isEtcdOut(evidence) || findClusterTime(evidence).halt !== undefined
+    ? unchecked('no API server writes the objects')
+    : undefined;
+}

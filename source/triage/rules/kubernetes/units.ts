@@ -1,0 +1,70 @@
+/** The evidence and the advice for a program of the control plane that runs as a systemd unit. */
+
+import { safeText } from '../../../base/text/safe-text.js';
+import { reloadUnits, showService } from '../../../etcd/distributions/supervisors/unit.js';
+import { hostCommand } from '../../../messages/typed-command.js';
+import { type Advice, buildStep, joinAdvice } from '../../result/finding.js';
+import type { ComponentUnit } from '../../evidence/kubernetes/evidence.js';
+import { adviseOnHostMemory } from './memory-kill.js';
+
+export const isUnitDown = (unit: ComponentUnit | undefined): unit is ComponentUnit =>
+  unit?.state === 'stopped' || unit?.state === 'restarting';
+
+/** With these lines, a program gives up because etcd or the API server does not respond. */
+const followsOutage = /leaderelection lost|storage (?:factory|backend)|PostStartHook|deadline exceeded/iu;
+
+/** True if systemd does not start the unit by itself, and nothing shows that it would fail again. */
+export const needsOnlyStart = ({ state, end, lastLogLine }: ComponentUnit): boolean =>
+  state === 'stopped' &&
+  (lastLogLine === undefined
+    ? end === undefined || ['planned', 'signal', 'exit'].includes(end.reason)
+    : followsOutage.test(lastLogLine));
+
+/** Parts of the evidence. */
+export function describeUnit(found: ComponentUnit | undefined): readonly string[] {
+  if (found === undefined) {
+    return [];
+  }
+  const { unit, state, end, isDisabled, needsReload } = found;
+  const name = `${safeText(unit)}.service`;
+  const activity = state === 'restarting' ? 'waits for its restart' : 'does not run';
+  return [
+    ...(isUnitDown(found) ? [`${name} ${activity}${end === undefined ? '' : `: ${end.text}`}`] : []),
+    ...(isUnitDown(found) && isDisabled ? ['the unit is disabled'] : []),
+    ...(needsReload ? [`systemd has not loaded the changed files of ${name}`] : []),
+  ];
+}
+
+/** @param needsReload true if the operator may have edited the unit */
+function adviseStart({ unit, isDisabled }: ComponentUnit, next: string, needsReload: boolean): Advice {
+  return buildStep(
+    next,
+    ...(needsReload ? [reloadUnits.command] : []),
+    ...(isDisabled ? [hostCommand('systemctl', 'enable', unit)] : []),
+    hostCommand('systemctl', 'restart', unit),
+  );
+}
+
+/** Adds the restart after a correction. Unlike the kubelet, systemd does not act on a changed file. */
+export const addRestart = (advice: Advice, unit: ComponentUnit | undefined): Advice =>
+  unit === undefined
+    ? advice
+    : joinAdvice(advice, adviseStart(unit, `restart ${safeText(unit.unit)}.service`, true));
+
+/** The advice for a unit that is down, if its log names no cause. */
+export function adviseOnEnd(found: ComponentUnit): Advice {
+  const { unit, end, needsReload } = found;
+  const name = `${safeText(unit)}.service`;
+  if (needsOnlyStart(found)) {
+    return adviseStart(found, `start ${name}, unless it was stopped on purpose`, needsReload);
+  }
+  const search = buildStep(
+    `find in the journal why ${name} has ended, and correct that`,
+    ...showService(unit),
+  );
+  const limit = buildStep(
+    'raise or remove the MemoryMax of the unit, if it has one',
+    hostCommand('systemctl', 'show', '--property=MemoryMax', unit),
+  );
+  return addRestart(end?.reason === 'oom-kill' ? joinAdvice(limit, adviseOnHostMemory) : search, found);
+}

@@ -1,0 +1,86 @@
+/** Makes an upgrade that is under way the headline, and the restarts its consequences. */
+
+import { isUpgradeUnderWay } from '../../../result/consequences.js';
+import { type Judgement, replaceFindings } from '../../../result/diagnosis.js';
+import { rankLink } from '../../../result/links.js';
+import { listFacts } from '../../../evidence/facts.js';
+import { type Finding, type FindingCode, toFinding } from '../../../result/finding.js';
+import { sortWorstFirst } from '../../../result/severity.js';
+import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
+import { explainInterruption, reportUnderWay, upgradeRule } from '../upgrade.js';
+import { findPodFailure, isOfFailure } from './failure.js';
+import { findUpgrade } from '../../../evidence/kubernetes/upgrade/state.js';
+import { isSymptom } from './symptoms.js';
+
+export interface Judgements {
+  readonly ofEtcd: Judgement;
+  readonly ofKubernetes: Judgement | undefined;
+}
+
+/**
+ * Rewrites findings about a port that is in use. During an upgrade, the old pod holds the port until it has ended, so
+ * no other process is to blame.
+ */
+const restarting: { readonly [Code in FindingCode]?: Partial<Finding> } = {
+  'port-in-use': { code: 'start-pending', cause: 'start-pending', title: 'etcd is being restarted' },
+  'api-server-cannot-listen': { code: 'api-server-unhealthy', title: 'the API server is being restarted' },
+};
+
+/** The symptoms keep their severity, because the outage is real. They lose their steps, which would disturb the upgrade. */
+export function explainUpgrade(judgements: Judgements, evidence: KubernetesEvidence | undefined): Judgements {
+  if (evidence === undefined) {
+    return judgements;
+  }
+  const { ofEtcd, ofKubernetes } = judgements;
+  const upgrade = findUpgrade(evidence);
+  const { activity, activities } = upgrade;
+  if (activity === undefined) {
+    return upgrade.isHalfDone ? nameInterruption(judgements, evidence) : judgements;
+  }
+  const all = [...ofEtcd.findings, ...(ofKubernetes?.findings ?? [])];
+  const symptoms = all.filter((each) => activities.some((cause) => isSymptom(each, cause, evidence)));
+  const [worst] = sortWorstFirst(symptoms.toSorted((a, b) => rankLink(a.link) - rankLink(b.link)));
+  if (worst === undefined) {
+    return judgements;
+  }
+  const silence = (finding: Finding): Finding => ({
+    ...finding,
+    ...restarting[finding.code],
+    followsUpgrade: true,
+    traits: [...(finding.traits ?? []), 'blames-no-file'],
+    next: 'wait, because an upgrade is under way',
+    commands: [],
+  });
+  const verdict = reportUnderWay(activity, upgrade, evidence, silence(worst));
+  const headline = toFinding(upgradeRule, verdict, worst.link);
+  const silenced = new Map(symptoms.map((each) => [each, silence(each)]));
+  const explain = (judgement: Judgement): Judgement =>
+    replaceFindings(judgement, (each) => silenced.get(each) ?? each);
+  const addHeadline = ({ findings, chain }: Judgement): Judgement => ({
+    findings: sortWorstFirst([headline, ...findings.filter((each) => !isUpgradeUnderWay(each))]),
+    chain,
+  });
+  return ofKubernetes === undefined
+    ? { ofEtcd: addHeadline(explain(ofEtcd)), ofKubernetes }
+    : { ofEtcd: explain(ofEtcd), ofKubernetes: addHeadline(explain(ofKubernetes)) };
+}
+
+/**
+ * Mentions an interrupted upgrade in the findings about the failing pod, because the separate warning may not fit on
+ * the screen.
+ */
+function nameInterruption(judgements: Judgements, evidence: KubernetesEvidence): Judgements {
+  const failure =
+    evidence.hostUpgrade?.kubeadm?.state === 'interrupted' ? findPodFailure(evidence) : undefined;
+  if (failure === undefined) {
+    return judgements;
+  }
+  const { ofEtcd, ofKubernetes } = judgements;
+  const note = explainInterruption(failure, evidence);
+  const name = (finding: Finding): Finding =>
+    isOfFailure(finding, failure) ? { ...finding, evidence: listFacts(finding.evidence, note) } : finding;
+  return {
+    ofEtcd: replaceFindings(ofEtcd, name),
+    ofKubernetes: ofKubernetes && replaceFindings(ofKubernetes, name),
+  };
+}

@@ -1,0 +1,144 @@
+/**
+ * Reports a cause that stops many workloads, or all. The problem of a single workload is left to its owner, and is only
+ * counted.
+ */
+
+import { formatAge, formatCount, minuteMs } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { quoteLine } from '../../../host/logs/quote.js';
+import { changeWithKubectl } from '../../../messages/kubectl.js';
+import { hostCommand } from '../../../messages/typed-command.js';
+import { buildStep, defineRule, joinAdvice, reportInGrace, reportOk, type Verdict } from '../../result/finding.js';
+import { isProblem } from '../../result/severity.js';
+import { showObjects } from '../steps/view-commands.js';
+import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
+import type { BlockedGroup, KubernetesEvidence, PodCount } from '../../evidence/kubernetes/evidence.js';
+import { formatNames } from './finding.js';
+import { hasAutoscaler, scaleUpMaxMs } from '../../collect/kubernetes/scale-up.js';
+import { explainClosedNodes } from './closed-nodes.js';
+import { isEtcdOut } from './etcd.js';
+import { judgeNodes } from './nodes.js';
+import { judgeRejectedPods } from './rejected-pods.js';
+
+const code = 'workloads-blocked';
+type Blockage = Verdict<typeof code>;
+
+export const workloadsRule = defineRule(
+  'workloads',
+  'nodes',
+  [code],
+  (evidence: KubernetesEvidence): readonly Blockage[] => [
+    ...judgeRejectedPods(evidence, many),
+    ...judgeWorkloads(evidence),
+  ],
+  {
+    all: ['blames-no-file'],
+  },
+);
+
+/** Any large cluster has a few workloads with the same mistake, so the share of all pods counts too. */
+const many = { workloads: 3, share: 0.25 } as const;
+/** The pods of a drain that works have another node within seconds. */
+const cordonGraceMs = minuteMs;
+/** A workload floods the cluster with failed pods if it has this many, and this many of them are recent. */
+const flood = { pods: 50, recent: 10 } as const;
+
+const blockage = { code, severity: 'warning' } as const;
+
+function judgeWorkloads(evidence: KubernetesEvidence): readonly Blockage[] {
+  const { judgedAtMs, halt } = findClusterTime(evidence);
+  const groups = evidence.podTally?.items ?? [];
+  if (groups.length === 0 || halt !== undefined || isEtcdOut(evidence)) {
+    return [];
+  }
+  const failed = groups.filter(({ first }) => first.stage === 'failed');
+  // A node that is down explains the pods that wait for a node.
+  const hasNodeFault = judgeNodes(evidence).some(
+    ({ severity, isInGrace }) => isProblem(severity) || isInGrace,
+  );
+  const waiting = groups.filter(
+    ({ first }) => first.stage === 'starting' || (first.stage === 'pending' && !hasNodeFault),
+  );
+  return [
+    ...waiting.map((group) => judgeWaiting(group, evidence, judgedAtMs)),
+    ...failed.map(judgeFlood),
+  ].filter((verdict) => verdict !== undefined);
+}
+
+const nameWorkloads = ({ workloadNames, workloads }: PodCount): string =>
+  formatNames(workloadNames, workloads);
+
+function describeWait({ first, oldestMs, all }: BlockedGroup, nowMs: number): readonly string[] {
+  const waited = all.pods === 1 ? 'has waited for' : 'have waited for up to';
+  return [
+    first.sharedCause,
+    `${formatCount(all.pods, 'pod')} of ${nameWorkloads(all)} ${waited} ${formatAge(nowMs - oldestMs)}`,
+  ];
+}
+
+function judgeWaiting(
+  group: BlockedGroup,
+  evidence: KubernetesEvidence,
+  nowMs: number,
+): Blockage | undefined {
+  const waitedMs = nowMs - group.oldestMs;
+  const shared = judgeShared(group, evidence, nowMs);
+  const closed =
+    waitedMs > cordonGraceMs ? explainClosedNodes(group, evidence, shared !== undefined) : undefined;
+  const why = 'new and evicted pods stay Pending until a node accepts them';
+  const verdict = closed ? { ...blockage, why, evidence: describeWait(group, nowMs), ...closed } : shared;
+  const mayGetNode = group.first.cause === 'FailedScheduling' && waitedMs <= scaleUpMaxMs;
+  if (verdict === undefined || !mayGetNode || !hasAutoscaler(group, evidence)) {
+    return verdict;
+  }
+  const title = `pods of ${nameWorkloads(group.all)} have waited ${formatAge(waitedMs)} for a node from the autoscaler`;
+  const recent = reportInGrace(title, scaleUpMaxMs);
+  // A cluster is not called healthy while a large share of its pods waits.
+  return { ...(shared ? recent : reportOk(title)), why: recent.why, evidence: verdict.evidence };
+}
+
+function judgeShared(
+  group: BlockedGroup,
+  { podTally }: KubernetesEvidence,
+  nowMs: number,
+): Blockage | undefined {
+  const { first, all, overdue } = group;
+  const { wanted = 0, total = 0, read = 0 } = podTally ?? {};
+  if (overdue.workloads < many.workloads || overdue.pods < many.share * (wanted + total - read)) {
+    return undefined;
+  }
+  return {
+    ...blockage,
+    subject: nameWorkloads(overdue),
+    title: `pods of ${formatCount(all.workloads, 'workload')} do not start: ${safeText(first.cause)}`,
+    why: 'these workloads share one cause, so it probably lies outside them',
+    evidence: describeWait(group, nowMs),
+    next: 'fix this cause. The pods then start by themselves',
+    commands: [showObjects('pods', { isEverywhere: true, onlyUnhealthy: true })],
+  };
+}
+
+function judgeFlood({ firstRecent: first, all, overdue }: BlockedGroup): Blockage | undefined {
+  if (first === undefined || all.pods < flood.pods || all.pods - overdue.pods < flood.recent) {
+    return undefined;
+  }
+  const { namespace, workload, workloadName, cause } = first;
+  const name = `${workload.kind.toLowerCase()}/${workload.name}`;
+  return {
+    ...blockage,
+    subject: workloadName,
+    title: `${workloadName} keeps creating pods that fail: ${safeText(cause)}`,
+    why: 'each failed pod is replaced at once and stays in etcd, which loads the whole control plane',
+    evidence: [quoteLine(first), `at least ${formatCount(all.pods, 'pod')} have failed`],
+    ...joinAdvice(
+      buildStep(
+        `correct the ${workload.kind}, so that its pods fit their node. A pod with spec.nodeName bypasses the scheduler`,
+        changeWithKubectl('edit', '-n', namespace, name),
+      ),
+      buildStep(
+        'list the failed pods, and delete them when you no longer need them',
+        hostCommand('kubectl', 'get', 'pods', '-n', namespace, '--field-selector=status.phase=Failed'),
+      ),
+    ),
+  };
+}

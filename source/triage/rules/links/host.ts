@@ -1,0 +1,45 @@
+import { formatList } from '../../../base/text/format-list.js';
+import { distributionOf } from '../../../etcd/distributions/registry.js';
+import { type Proof, proven, unchecked } from '../../result/chain.js';
+import { findDownMember } from '../../evidence/host/down-member.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { findHostEtcd, findServingOnHost } from '../../evidence/host/own-member.js';
+import { findFailure, findValue } from '../../evidence/probe-result.js';
+import { clockRule } from '../host/clock.js';
+import { crashLoopRule } from '../logs/crash-loop.js';
+import { repairRule } from '../host/repair.js';
+import { supervisorRule } from '../services/supervisor.js';
+import { unitLimitRule } from '../logs/unit-limit.js';
+import { explainMissingMember } from './without-member.js';
+
+export const hostLink = {
+  id: 'host',
+  rules: [clockRule, repairRule, supervisorRule, unitLimitRule, crashLoopRule],
+  prove: proveHost,
+} as const;
+
+function proveHost(evidence: ClusterEvidence): Proof {
+  const { host, hostChecks, hostLog, start } = evidence;
+  if (host === undefined || findHostEtcd(evidence) === undefined) {
+    return explainMissingMember(evidence);
+  }
+  // If the member is down, the log of its last run was read instead of `hostLog`.
+  const log = start?.lastRun === undefined ? [hostLog] : [];
+  const needed = [hostChecks?.services, host.disks, host.absentMounts, host.clock, host.repair, ...log];
+  if (!needed.every((each) => each?.known)) {
+    return unchecked(findFailure(...needed) ?? 'not all of its checks have run');
+  }
+  const { running = [], inactiveUnit } = findValue(hostChecks?.services) ?? {};
+  if (inactiveUnit !== undefined) {
+    // The finding about the member reports a stopped etcd, at a later link.
+    return findDownMember(evidence)?.isRunning === false
+      ? proven(`systemd runs, and ${inactiveUnit} is stopped; the disks have space`)
+      : unchecked(`${inactiveUnit} is not active`);
+  }
+  const hasContainer =
+    distributionOf(host.etcd?.installation).isContainer && findServingOnHost(evidence) !== undefined;
+  const parts = [...running, ...(hasContainer ? ["etcd's container"] : [])];
+  return parts.length === 0
+    ? unchecked('the state of its services is not known')
+    : proven(`running: ${formatList(parts)}; the disks have space; the log shows no crash loop`);
+}

@@ -1,0 +1,36 @@
+import { formatCount } from '../../../base/text/quantities.js';
+import { type Proof, proven, unchecked } from '../../result/chain.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { findHostEtcd, findServingOnHost } from '../../evidence/host/own-member.js';
+import { findFailure } from '../../evidence/probe-result.js';
+import { membershipRule } from '../membership/membership.js';
+import { sameClusterRule } from '../data-directories/same-cluster.js';
+import { splitBrainRule } from '../split-brain/split-brain.js';
+import { explainMissingMember } from './without-member.js';
+
+export const membershipLink = {
+  id: 'membership',
+  rules: [splitBrainRule, sameClusterRule, membershipRule],
+  needs: ['membership'],
+  prove: proveMembership,
+} as const;
+
+function proveMembership(evidence: ClusterEvidence): Proof {
+  const { membership, members, split, otherClusters, host, hostFiles, hostLog } = evidence;
+  if (findHostEtcd(evidence) === undefined) {
+    return explainMissingMember(evidence);
+  }
+  if (!membership.known) {
+    return unchecked(`the member list was not read: ${findFailure(membership)}`);
+  }
+  if (findServingOnHost(evidence) === undefined || split === undefined || split.unfinished !== undefined) {
+    return unchecked(findFailure(hostFiles) ?? 'no search for a second cluster was made');
+  }
+  if (split.rivals.length + otherClusters.length > 0) {
+    return unchecked('a second cluster responds');
+  }
+  // Only etcd's log shows connection attempts from a member of another cluster.
+  return hostLog?.known === true && host?.leftOver?.known !== false
+    ? proven(`${formatCount(members.length, 'member')}, no second cluster found`)
+    : unchecked(findFailure(hostLog, host?.leftOver) ?? 'the log of etcd was not read');
+}

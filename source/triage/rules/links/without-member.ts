@@ -1,0 +1,17 @@
+import { nothingToCheck, type Proof, unchecked } from '../../result/chain.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { findFailure, findValue } from '../../evidence/probe-result.js';
+import { findSilentEndpoints } from '../../evidence/cluster/silent-endpoints.js';
+
+/**
+ * Returns the proof of a link if no member was found on this host. If the files could not be read, there may be a
+ * member after all.
+ */
+export function explainMissingMember(evidence: ClusterEvidence): Proof {
+  const { hostFiles, host } = evidence;
+  if (findValue(host?.missedListener) !== undefined || findSilentEndpoints(evidence)?.isForeign) {
+    return nothingToCheck('the endpoints do not lead to the etcd of this host');
+  }
+  const failure = findFailure(hostFiles);
+  return failure === undefined ? nothingToCheck('no member on this host') : unchecked(failure);
+}

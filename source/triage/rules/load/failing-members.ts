@@ -1,0 +1,26 @@
+import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import { findMemberOnHost } from '../../evidence/host/own-member.js';
+
+/**
+ * Lists the members that may be too slow to return their status. This host's member may not even finish a handshake,
+ * and then only its open port shows that it runs.
+ */
+export function listUnresponsive(evidence: ClusterEvidence): readonly MemberEvidence[] {
+  const listening = evidence.host?.isListening === true ? findMemberOnHost(evidence) : undefined;
+  return evidence.members.filter((member) => {
+    const reason = member.status.known ? undefined : member.status.why.reason;
+    return reason === 'timeout' || (reason === 'unreachable' && member === listening);
+  });
+}
+
+/** True when the member is unresponsive, or has failed a linearizable read. */
+export function isFailing(evidence: ClusterEvidence, member: MemberEvidence): boolean {
+  const { quorumRead, members, memberReads = [] } = evidence;
+  const hasLeader = members.every(({ status }) => status.known && status.value.leader !== undefined);
+  return (
+    listUnresponsive(evidence).includes(member) ||
+    memberReads.some(({ id, result }) => id === member.id && !result.known) ||
+    // If the cluster-wide read times out, no member gets a read of its own, so that timeout counts for every member.
+    (hasLeader && !quorumRead.known && quorumRead.why.reason === 'timeout')
+  );
+}

@@ -1,0 +1,179 @@
+import { sumOf } from '../../../base/collections.js';
+import {
+  byteSize,
+  duration,
+  formatCount,
+  formatNumber,
+  minuteMs,
+  percent,
+  secondMs,
+} from '../../../base/text/quantities.js';
+import type { Text } from '../../../messages/message.js';
+import { message } from '../../../messages/message.js';
+import { hostCommand } from '../../../messages/typed-command.js';
+import { chainFacts, type Fact } from '../../evidence/facts.js';
+import { defineRule, type Verdict } from '../../result/finding.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { findMemberOnHost, findServingOnHost } from '../../evidence/host/own-member.js';
+import {
+  type Delay,
+  largeResponseBytes,
+  type SlowGroup,
+  type SlowRequests,
+  slowWindowMs,
+} from '../../evidence/logs/evidence.js';
+import { findValue } from '../../evidence/probe-result.js';
+import { memberLabel } from '../../evidence/cluster/responding-members.js';
+import { describeUnmeasuredHosts } from '../load/culprits.js';
+import { stallMinMs } from '../../evidence/load/stalls.js';
+
+const groupsShown = 3;
+
+const delays: Readonly<Record<Delay, { readonly name: string; readonly next: Text }>> = {
+  disk: {
+    name: 'the disk',
+    next: message`find what else uses the disk of its data directory (${hostCommand('iostat', '-x', '1')}), or give etcd a faster, dedicated disk`,
+  },
+  agreement: {
+    name: 'waiting for a quorum of members',
+    next: 'check the disks of all members, and the network between them. The requests that waited are not the cause',
+  },
+  size: {
+    name: 'large ranges or responses',
+    next: 'make these clients read in pages or from a cache, or remove unneeded keys under these prefixes',
+  },
+  lease: {
+    name: 'revoking leases',
+    next: 'check whether a client attaches very many keys to one lease, because all writes wait while etcd deletes these keys',
+  },
+  authentication: {
+    name: 'authentication',
+    next: 'check whether a client sends its password for each request, and make it reuse its token',
+  },
+  unknown: {
+    name: 'a step that the log does not name',
+    next: message`check the CPU and the disk of this host: top, ${hostCommand('iostat', '-x', '1')}`,
+  },
+};
+
+/** A single member needs no other member for its quorum. It waits only for a CPU, its disk, or earlier requests. */
+const singleAgreement = { name: 'waiting for the disk or for earlier requests', next: delays.unknown.next };
+
+/** These requests did slow work themselves, and other requests may have waited behind them. */
+const costlyDelays: readonly Delay[] = ['size', 'lease', 'authentication'];
+
+export const slowRequestsRule = defineRule(
+  'slow-requests',
+  'latency',
+  ['slow-requests-logged'],
+  (evidence: ClusterEvidence) => judgeDefragmentations(evidence) ?? judgeSlowRequests(evidence),
+  { all: ['follows-slowness'] },
+);
+
+export const defragmentationImpact =
+  'a defragmentation blocks all reads and writes of its member until it has finished';
+
+export const adviseOnDefragmentations = (name: string, condition = ''): readonly Text[] => [
+  message`${condition}find the job that defragments ${name}: a systemd timer (${hostCommand('systemctl', 'list-timers')}), a cron job, a CronJob or a backup sidecar`,
+  'make the job run at most once a day, and only if much of the database file is unused',
+];
+
+/** An operator may well run `reclaim` or `repair` twice in a row. */
+const stallsMin = 3;
+
+/**
+ * Reports repeated defragmentations that each stalled this host's member. The requests that waited are left out,
+ * because they only distract from the cause.
+ */
+function judgeDefragmentations(
+  evidence: ClusterEvidence,
+): readonly Verdict<'slow-requests-logged'>[] | undefined {
+  // The member does not return its status during a defragmentation.
+  const member = findMemberOnHost(evidence);
+  const all = findValue(evidence.hostLog)?.defragmentations ?? [];
+  const stalls = all.filter(({ tookMs }) => tookMs >= stallMinMs);
+  const last = stalls.at(-1);
+  if (member === undefined || last === undefined || stalls.length < stallsMin) {
+    return undefined;
+  }
+  const name = memberLabel(member);
+  const longestMs = Math.max(...stalls.map(({ tookMs }) => tookMs));
+  const agoMs = evidence.probedAtMs - last.endMs;
+  const end = agoMs < secondMs ? 'just now' : `${duration(agoMs)} ago`;
+  return [
+    {
+      severity: 'warning',
+      code: 'slow-requests-logged',
+      subject: name,
+      title: `${name} was defragmented ${formatCount(all.length, 'time')} in the last ${slowWindowMs / minuteMs} minutes, and served nothing for up to ${duration(longestMs)} each time`,
+      why: defragmentationImpact,
+      evidence: `the log of etcd shows stalls of ${duration(sumOf(stalls, ({ tookMs }) => tookMs))} in total. The last stall took ${duration(last.tookMs)}, and ended ${end}`,
+      next: adviseOnDefragmentations(name),
+      explainsSlowness: true,
+    },
+  ];
+}
+
+/** Judges the slow requests in the log of this host's member. One burst, as in an election, is only a remark. */
+function judgeSlowRequests(evidence: ClusterEvidence): readonly Verdict<'slow-requests-logged'>[] {
+  const [member, slow] = [findServingOnHost(evidence), findValue(evidence.hostLog)?.slowRequests];
+  if (member === undefined || slow === undefined) {
+    return [];
+  }
+  const { groups, verySlow } = slow;
+  const count = sumOf(groups, (group) => group.count);
+  if (count < 5 && verySlow.count === 0) {
+    return [];
+  }
+  const timeOf = (delay: Delay): number =>
+    sumOf(groups, (group) => (group.delay === delay ? group.totalMs : 0));
+  const [main = 'unknown'] = (Object.keys(delays) as Delay[]).toSorted(
+    (one, other) => timeOf(other) - timeOf(one),
+  );
+  const share = percent(timeOf(main) / sumOf(groups, ({ totalMs }) => totalMs));
+  const delay = main === 'agreement' && evidence.members.length === 1 ? singleAgreement : delays[main];
+  const longestMs = Math.max(...groups.map((group) => group.longestMs));
+  // The requests that waited are many more, and would hide their cause.
+  const costly = groups.find((group) => costlyDelays.includes(group.delay) && group.totalMs >= longestMs / 2);
+  const ranked = costly === undefined ? groups : [costly, ...groups.filter((group) => group !== costly)];
+  const name = memberLabel(member);
+  return [
+    {
+      severity: (verySlow.count >= 20 && verySlow.minutes >= 3) || verySlow.count >= 200 ? 'warning' : 'ok',
+      code: 'slow-requests-logged',
+      subject: name,
+      title: `${name} logged ${formatCount(count, 'slow request')} in the last ${slowWindowMs / minuteMs} minutes`,
+      why: `${share} of the time of these requests was spent on ${delay.name}`,
+      evidence: [
+        ...describeRequests({ ...slow, groups: ranked }),
+        ...describeUnmeasuredHosts(evidence, [member]),
+      ],
+      next:
+        costly === undefined || costly.delay === main
+          ? delay.next
+          : message`${delays[costly.delay].next}. If that does not help, ${delay.next}`,
+    },
+  ];
+}
+
+function describeRequests({ groups, syncsMs, source }: SlowRequests): readonly Fact[] {
+  const others = sumOf(groups.slice(groupsShown), ({ count }) => count);
+  const parts = [
+    ...groups.slice(0, groupsShown).map(describeGroup),
+    ...(others === 0 ? [] : [formatCount(others, 'other')]),
+    ...(syncsMs.length === 0
+      ? []
+      : [`${formatCount(syncsMs.length, 'slow fdatasync')}, up to ${duration(Math.max(...syncsMs))}`]),
+  ];
+  return chainFacts(parts, ` (${source})`);
+}
+
+/** `12 × range /registry/pods/ from 10.0.0.5, up to 1.2 s (size: 63.0 MB)` */
+function describeGroup({ request, delay, count, longestMs, largestBytes, clients }: SlowGroup): string {
+  const more = clients.length > 2 ? ` and ${clients.length - 2} more` : '';
+  const from = clients.length === 0 ? '' : ` from ${clients.slice(0, 2).join(', ')}${more}`;
+  const size = largestBytes >= largeResponseBytes ? `size: ${byteSize(largestBytes)}` : 'a large range';
+  const wording: Partial<Record<Delay, string>> = { size, agreement: 'waited for Raft' };
+  const reason = delay === 'unknown' ? '' : ` (${wording[delay] ?? delay})`;
+  return `${formatNumber(count)} × ${request}${from}, up to ${duration(longestMs)}${reason}`;
+}

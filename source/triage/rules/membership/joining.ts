@@ -1,0 +1,24 @@
+import { type Finding, isAbout } from '../../result/finding.js';
+import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import { findValue } from '../../evidence/probe-result.js';
+import { isUnstarted, memberLabel } from '../../evidence/cluster/responding-members.js';
+
+/** The members that were added within the last minute, as far as this host's log shows. */
+export const listJoining = ({ members, hostLog }: ClusterEvidence): readonly MemberEvidence[] =>
+  members.filter(({ id }) => id !== undefined && findValue(hostLog)?.addedIds?.includes(id.toString(16)));
+
+/** Downgrades the warnings that every normal join causes to `ok`, for a minute after the member was added. */
+export function downgradeJoinWarning<F extends Finding>(evidence: ClusterEvidence, finding: F): F {
+  const isExcused = listJoining(evidence).some((member) => {
+    const isOfMember =
+      finding.code === 'member-unreachable' ||
+      finding.code === 'learner-down' ||
+      (finding.code === 'member-never-started' && member.isLearner && isUnstarted(member));
+    return isOfMember
+      ? isAbout(finding, memberLabel(member)) && (finding.members?.length ?? 1) === 1
+      : finding.code === 'even-member-count';
+  });
+  return isExcused && finding.severity === 'warning'
+    ? { ...finding, severity: 'ok', link: undefined, title: `a member is joining: ${finding.title}` }
+    : finding;
+}

@@ -1,0 +1,82 @@
+/** Judges members that etcd 3.6 lists although Raft does not have them. etcd's maintainers call them zombie members. */
+
+import { formatList } from '../../../base/text/format-list.js';
+import { formatCount, hexId } from '../../../base/text/quantities.js';
+import { listStartCommands } from '../../../etcd/distributions/printed-steps.js';
+import { message, setting } from '../../../messages/message.js';
+import { type Advice, defineRule, type Verdict } from '../../result/finding.js';
+import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findValue } from '../../evidence/probe-result.js';
+import { memberLabel } from '../../evidence/cluster/responding-members.js';
+import { removalCommand } from '../steps/advised-commands.js';
+
+export function listLeftOverMembers({ host, members }: ClusterEvidence): readonly MemberEvidence[] {
+  return members.filter(
+    ({ id, status }) => id !== undefined && !status.known && findValue(host?.leftOver)?.ids.includes(id),
+  );
+}
+
+/** The cluster as Raft has it. The other rules would take the left-over members for voters that are down. */
+export function omitLeftOverMembers(evidence: ClusterEvidence): ClusterEvidence {
+  const leftOver = listLeftOverMembers(evidence);
+  return leftOver.length === 0
+    ? evidence
+    : { ...evidence, members: evidence.members.filter((member) => !leftOver.includes(member)) };
+}
+
+/** etcd 3.6 panics when it removes a member that its v2 store lacks. Only this host's store is known. */
+export const isReadyForRemoval = ({ host }: ClusterEvidence): boolean =>
+  findValue(host?.leftOver)?.inV2Store === 'now';
+
+export const leftOverMembersRule = defineRule(
+  'left-over-members',
+  'members',
+  ['zombie-members'],
+  judgeLeftOverMembers,
+  { all: ['blames-no-file'] },
+);
+
+function judgeLeftOverMembers(evidence: ClusterEvidence): readonly Verdict<'zombie-members'>[] {
+  const leftOver = listLeftOverMembers(evidence);
+  if (leftOver.length === 0) {
+    return [];
+  }
+  const listed = leftOver.map((member) => `${memberLabel(member)} (${hexId(member.id ?? 0n)})`);
+  return [
+    {
+      severity: 'warning',
+      code: 'zombie-members',
+      title: `${formatCount(leftOver.length, 'member is', 'members are')} left over from before a restore`,
+      why: 'they have no vote, but etcd adds no member while it lists them, and 3.7 would count them for the quorum',
+      evidence: `the database has ${formatList(listed)}, and Raft does not`,
+      ...describeRemoval(evidence, leftOver),
+    },
+  ];
+}
+
+function describeRemoval(evidence: ClusterEvidence, leftOver: readonly MemberEvidence[]): Advice {
+  if (isReadyForRemoval(evidence)) {
+    const hasOthers = evidence.members.length - leftOver.length > 1;
+    return {
+      next: hasOthers
+        ? [
+            'run triage on the host of each other member: etcd 3.6 crashes at the removal unless triage also recommends the removal there',
+            'remove the left-over members',
+          ]
+        : 'remove them by id. No data is lost',
+      commands: leftOver.map(({ id = 0n }) => removalCommand(id)),
+    };
+  }
+  const own = findMemberOnHost(evidence);
+  const name = own === undefined ? "this host's member" : memberLabel(own);
+  const danger = 'do not remove them yet: etcd 3.6 would crash';
+  return findValue(evidence.host?.leftOver)?.inV2Store === 'after-restart'
+    ? {
+        next: `${danger}. Restart ${name}, then triage shows how to remove them`,
+        commands: evidence.host?.etcd === undefined ? [] : listStartCommands(evidence.host.etcd, 'running'),
+      }
+    : {
+        next: message`${danger} unless it was started from a Raft snapshot that 3.6 wrote. Restart ${name} with ${setting('snapshot-count', '1')}, and again without it. Then triage shows how to remove them`,
+      };
+}

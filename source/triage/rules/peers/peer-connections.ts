@@ -1,0 +1,82 @@
+import { formatList } from '../../../base/text/format-list.js';
+import { buildSubject, defineRule, reportOk, type Verdict } from '../../result/finding.js';
+import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import { findRespondingMembers, memberLabel } from '../../evidence/cluster/responding-members.js';
+
+/** A member connects to the others within seconds of its start. */
+const startingMs = 30_000;
+
+export const peerConnectionsRule = defineRule(
+  'peer-connections',
+  'members',
+  ['peers-disconnected'],
+  judgePeerConnections,
+  { all: ['symptom', 'follows-restart'] },
+);
+
+/**
+ * Lists the voters that have a leader and are not just starting. Another rule reports members without a leader, with
+ * the same advice.
+ */
+const listSettledVoters = (evidence: ClusterEvidence): readonly MemberEvidence[] =>
+  findRespondingMembers(evidence)
+    .filter(({ member, status }) => !member.isLearner && status.leader !== undefined && !isStarting(member))
+    .map(({ member }) => member);
+
+interface Connection {
+  readonly from: bigint | undefined;
+  readonly to: bigint;
+  readonly isConnected: boolean | undefined;
+}
+
+/** Lists the connections between voters whose state the metrics show. */
+export function listConnections(evidence: ClusterEvidence): readonly Connection[] {
+  const voters = listSettledVoters(evidence);
+  return voters.flatMap(({ id: from, metrics }) =>
+    metrics.known
+      ? metrics.value.peers
+          .filter(({ id, isConnected }) => isConnected !== undefined && voters.some((each) => each.id === id))
+          .map(({ id: to, isConnected }) => ({ from, to, isConnected }))
+      : [],
+  );
+}
+
+/**
+ * Finds voters that respond to us, but have no connection to each other. While both reach the leader, nothing else
+ * shows that.
+ */
+function judgePeerConnections(evidence: ClusterEvidence): readonly Verdict<'peers-disconnected'>[] {
+  const voters = listSettledVoters(evidence);
+  const paths = listConnections(evidence);
+  if (paths.length === 0) {
+    return [];
+  }
+  const cut = paths.filter(({ isConnected }) => isConnected === false);
+  if (cut.length === 0) {
+    return [reportOk('members connected to each other')];
+  }
+  const pairs = [
+    ...new Set(
+      cut.map(({ from, to }) =>
+        formatList(voters.filter(({ id }) => id === from || id === to).map(memberLabel)),
+      ),
+    ),
+  ];
+  const names = voters
+    .filter(({ id }) => cut.some(({ from, to }) => id === from || id === to))
+    .map(memberLabel);
+  return [
+    {
+      severity: 'warning',
+      code: 'peers-disconnected',
+      ...buildSubject(names),
+      title: `no connection between ${pairs.join(', and between ')}`,
+      why: 'they still reach the leader. If the leader fails, they cannot elect a new leader together, and the cluster may stop',
+      evidence: 'their metrics count no active peer connection (etcd_network_active_peers)',
+      next: 'check the peer port (usually 2380) between their hosts, in both directions: firewalls, routes, and the peer certificates',
+    },
+  ];
+}
+
+export const isStarting = ({ metrics }: MemberEvidence): boolean =>
+  metrics.known && (metrics.value.uptimeMs ?? startingMs) < startingMs;

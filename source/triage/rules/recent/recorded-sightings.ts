@@ -1,0 +1,111 @@
+/** Sightings of runs and terms from the supervisors, etcd's log and the WAL. */
+
+import type { PodRun } from '../../../host/containers/pod-runs.js';
+import { toMemberBits } from '../../../keyspace/history/timeline/narrow-by-starts.js';
+import type { Timeline } from '../../../keyspace/history/timeline/timeline.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findValue } from '../../evidence/probe-result.js';
+import { listStatuses, memberLabel } from '../../evidence/cluster/responding-members.js';
+import { describeRecordedEnd, findContainerEnd, type LoggedLeader } from '../../evidence/logs/runs.js';
+import { findClockAheadMs } from './probed-sightings.js';
+import { keyOf, type SeenRun, type SeenTerm, type Sightings } from './sightings.js';
+
+/** Keeps the leaders of the present cluster. A restore begins the terms again, and keeps the members' ids. */
+function dropEarlierClusters(leaders: readonly LoggedLeader[], newestTerm: number): readonly LoggedLeader[] {
+  const first = leaders.findLastIndex(({ term, hasVoted }, index) => {
+    const earlier = leaders[index - 1]?.term ?? 0;
+    return term < earlier || (term === earlier && hasVoted);
+  });
+  const kept = leaders.slice(Math.max(0, first));
+  return kept.some(({ term }) => term > newestTerm) ? [] : kept;
+}
+
+/** The log may also hold the runs of a member that this host had before. */
+export function seeHostRecord(evidence: ClusterEvidence): Sightings {
+  const [record, member] = [findValue(evidence.hostRuns), findMemberOnHost(evidence)];
+  if (record === undefined || member === undefined) {
+    return { runs: [], terms: [] };
+  }
+  const first =
+    record.runs.findLastIndex(({ memberId }) => memberId && member.id && memberId !== member.id) + 1;
+  const own = record.runs.slice(first);
+  const runs = own.map(
+    ({ fromMs, toMs, isCut, end }, index): SeenRun => ({
+      member: keyOf(member),
+      fromMs,
+      toMs,
+      hasStart: !isCut,
+      isRestart: first === 0 && (record.restarts ?? 0) >= own.length - index,
+      cause: end && describeRecordedEnd(end),
+      // The middle of a log can be missing.
+      downUntilMs: end && !own[index + 1]?.isCut ? (own[index + 1]?.fromMs ?? Infinity) : undefined,
+    }),
+  );
+  const newestTerm = Math.max(0, ...listStatuses(evidence).map(({ term }) => term)) || Infinity;
+  const leaders = dropEarlierClusters(
+    own.flatMap((run) => run.leaders),
+    newestTerm,
+  );
+  const terms = leaders.map(({ id, term, fromMs, toMs, hasVoted }) => ({
+    term,
+    leaderId: id,
+    elected: { earliestMs: hasVoted ? fromMs : undefined, latestMs: fromMs },
+    heldUntilMs: toMs,
+  }));
+  return { runs, terms };
+}
+
+/** The last run of a master's static pod that has ended, from its mirror pod. Times are on that master's clock. */
+export interface MirroredEnd {
+  readonly program: string;
+  readonly node: string;
+  readonly lastRun?: PodRun | undefined;
+}
+
+/** kubeadm names a member after its node. */
+export function seeMirrorPods(pods: readonly MirroredEnd[], { members }: ClusterEvidence): Sightings {
+  const runs = pods.flatMap(({ program, node, lastRun }): SeenRun | [] => {
+    const member = members.find(({ name }) => name === node);
+    const end = lastRun && findContainerEnd(lastRun);
+    if (program !== 'etcd' || member === undefined || lastRun === undefined || end === undefined) {
+      return [];
+    }
+    const aheadMs = findClockAheadMs(member);
+    const span = { fromMs: lastRun.startMs - aheadMs, toMs: lastRun.endMs - aheadMs };
+    return { ...span, member: keyOf(member), hasStart: true, cause: describeRecordedEnd(end) };
+  });
+  return { runs, terms: [] };
+}
+
+/** The WAL has each start by the member's own clock, and the term of each election, but not its winner. */
+export function seeTimeline({ marks }: Timeline, { members }: Pick<ClusterEvidence, 'members'>): Sightings {
+  const starts = marks.filter(({ kind }) => kind === 'start');
+  // A member that replaces another can take its name, but it has a new id.
+  const newestBits = new Map(starts.map(({ facts, memberBits }) => [facts.member, memberBits]));
+  const runs = starts.flatMap((mark): SeenRun | [] => {
+    const { facts, time, memberBits } = mark;
+    if (facts.member === undefined || time.earliestMs === undefined) {
+      return [];
+    }
+    const member = members.find((each) =>
+      each.id === undefined || memberBits === undefined
+        ? memberLabel(each) === facts.member && memberBits === newestBits.get(facts.member)
+        : toMemberBits(each.id) === memberBits,
+    );
+    const isReplaced =
+      memberBits !== newestBits.get(facts.member) ||
+      members.some((each) => memberLabel(each) === facts.member);
+    const label = isReplaced
+      ? `${facts.member} (old id …${memberBits?.toString(16).padStart(4, '0')})`
+      : facts.member;
+    const atMs = time.earliestMs - (member ? findClockAheadMs(member) : 0);
+    return { member: member ? keyOf(member) : label, fromMs: atMs, toMs: atMs, hasStart: true, mark };
+  });
+  const terms = marks.flatMap((mark): SeenTerm | [] =>
+    mark.kind === 'election' && mark.facts.term !== undefined && mark.facts.count === 1
+      ? { term: mark.facts.term, leaderId: undefined, elected: mark.time, mark }
+      : [],
+  );
+  return { runs, terms };
+}

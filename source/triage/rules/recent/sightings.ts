@@ -1,0 +1,98 @@
+/** One source's observations of the members' processes and of the terms. Times are wall times of this host. */
+
+import { narrowBounds } from '../../../keyspace/history/timeline/time-bounds.js';
+import type { TimeBounds, TimelineMark } from '../../../keyspace/history/timeline/timeline.js';
+import type { MemberEvidence } from '../../evidence/cluster/evidence.js';
+import { memberLabel } from '../../evidence/cluster/responding-members.js';
+
+/** A member's id, or the label of an endpoint whose member is not known. */
+export type MemberKey = bigint | string;
+
+export const keyOf = (member: MemberEvidence): MemberKey => member.id ?? memberLabel(member);
+
+export interface Span {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** One process of a member, and the time during which it provably ran. */
+export interface SeenRun extends Span {
+  readonly member: MemberKey;
+  /** True if the process started at `fromMs`. Otherwise it started at an unknown time before. */
+  readonly hasStart: boolean;
+  /** True if this source proves an earlier run. */
+  readonly isRestart?: boolean | undefined;
+  /** Why the process ended at `toMs`. */
+  readonly cause?: string | undefined;
+  /** The supervisor's next start, or infinity. Only set if the end is known. */
+  readonly downUntilMs?: number | undefined;
+  readonly mark?: TimelineMark | undefined;
+}
+
+/** A term that had a leader. */
+export interface SeenTerm {
+  readonly term: number;
+  readonly leaderId: bigint | undefined;
+  readonly elected: TimeBounds;
+  /** The last time at which a member had this leader. */
+  readonly heldUntilMs?: number | undefined;
+  readonly mark?: TimelineMark | undefined;
+}
+
+export interface Sightings {
+  /** The runs of each member are in their order. */
+  readonly runs: readonly SeenRun[];
+  readonly terms: readonly SeenTerm[];
+}
+
+/** Sources differ by this much about one start: the kernel gives the time of its boot in whole seconds. */
+const startSlackMs = 2_500;
+
+/** `added` may be a later sighting, or begin in the middle of a run. */
+function isSameRun(known: SeenRun, added: SeenRun): boolean {
+  if (known.member !== added.member) {
+    return false;
+  }
+  if (known.hasStart && added.hasStart && Math.abs(known.fromMs - added.fromMs) <= startSlackMs) {
+    return true;
+  }
+  // The WAL has the time at which a process had opened its database.
+  const slackMs = added.hasStart && added.mark === undefined ? startSlackMs : 0;
+  return known.fromMs <= added.toMs && known.toMs >= added.fromMs + slackMs;
+}
+
+function joinRuns(known: SeenRun, added: SeenRun): SeenRun {
+  const isKept = known.hasStart || (!added.hasStart && known.fromMs <= added.fromMs);
+  const { fromMs, hasStart } = isKept ? known : added;
+  // A process that was seen after its logged end is still stopping.
+  const hasEnded = known.cause !== undefined && added.toMs <= known.toMs + startSlackMs;
+  const { toMs, cause, downUntilMs } = hasEnded || known.toMs > added.toMs ? known : added;
+  const isRestart = known.isRestart || added.isRestart;
+  const mark = known.mark ?? added.mark;
+  return { member: known.member, fromMs, hasStart, toMs, cause, downUntilMs, isRestart, mark };
+}
+
+const joinTerms = (known: SeenTerm, added: SeenTerm): SeenTerm => ({
+  term: known.term,
+  leaderId: known.leaderId ?? added.leaderId,
+  elected: narrowBounds(known.elected, added.elected),
+  heldUntilMs: Math.max(known.heldUntilMs ?? 0, added.heldUntilMs ?? 0) || undefined,
+  mark: known.mark ?? added.mark,
+});
+
+/** Joins what two sources say about the same run or term. The times of `known` are trusted more. */
+export function joinSightings(known: Sightings, added: Sightings): Sightings {
+  const runs = [...known.runs];
+  for (const run of added.runs) {
+    const index = known.runs.findLastIndex((each) => isSameRun(each, run));
+    const same = runs[index];
+    runs[same === undefined ? runs.length : index] = same === undefined ? run : joinRuns(same, run);
+  }
+  const terms = Map.groupBy([...known.terms, ...added.terms], ({ term }) => term);
+  return {
+    runs: runs.sort((one, other) => one.fromMs - other.fromMs),
+    terms: [...terms.values()]
+      .map((same) => same.reduce(joinTerms))
+      .sort((one, other) => one.term - other.term),
+  };
+}

@@ -1,0 +1,130 @@
+import { formatAge, formatNumber, percent } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { Text } from '../../../messages/message.js';
+import { message, setting } from '../../../messages/message.js';
+import { renderPlain } from '../../../messages/render.js';
+import { onExamined } from '../../../messages/typed-command.js';
+import { buildStep, buildSubject, defineRule, joinAdvice, type Verdict } from '../../result/finding.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findValue } from '../../evidence/probe-result.js';
+import { isHarmful, type Refusal } from '../../evidence/refusals/count.js';
+import { findLastingRefusals } from '../../evidence/refusals/lasting.js';
+import { judgeRefusedWatches } from './watches.js';
+import { listStatuses, memberLabel } from '../../evidence/cluster/responding-members.js';
+
+export const refusalsRule = defineRule('refusals', 'members', ['requests-refused'], judgeRefusals, {
+  all: ['blames-no-file'],
+});
+
+const shownMax = 3;
+
+/** True if another rule reports why the cluster refuses requests. */
+export const hasOutage = (evidence: ClusterEvidence): boolean =>
+  (!evidence.quorumRead.known && evidence.quorumRead.why.reason !== 'not-permitted') ||
+  listStatuses(evidence).some(({ leader, alarms }) => leader === undefined || alarms.length > 0);
+
+/**
+ * Only a client's fault is a warning. Other rules judge the cluster's faults by its present state, because the counters
+ * still show such a fault after its repair.
+ */
+function judgeRefusals(evidence: ClusterEvidence): readonly Verdict<'requests-refused'>[] {
+  const all = findLastingRefusals(evidence).filter(
+    ({ fault }) => fault !== undefined || !hasOutage(evidence),
+  );
+  const harmful = all.filter(isHarmful);
+  const shown = (harmful.length > 0 ? harmful : all).slice(0, shownMax);
+  const [first] = shown;
+  if (first === undefined) {
+    return hasOutage(evidence) ? [] : judgeRefusedWatches(evidence);
+  }
+  const names = buildSubject(first.members);
+  const verb = first.members.length === 1 ? 'refuses' : 'refuse';
+  return [
+    {
+      severity: harmful.length > 0 ? 'warning' : 'ok',
+      code: 'requests-refused',
+      ...names,
+      title: `${names.subject} ${verb} ${formatShare(first)} ${first.method} requests: ${safeText(first.code)}`,
+      why: 'etcd responds, but a client keeps getting errors',
+      evidence: [...shown.map(describeCounts), ...describeLog(evidence, shown)],
+      ...joinAdvice(
+        buildStep(
+          `find the client, whose own log has the exact error. List the clients on the host of ${first.members[0]}`,
+          onExamined('top', '--by', 'client', '--once'),
+        ),
+        [
+          ...new Map(
+            shown.map((each) => advise(evidence, each)).map((text) => [renderPlain(text), text]),
+          ).values(),
+        ],
+      ),
+    },
+  ];
+}
+
+function formatShare({ refused, requests }: Refusal): string {
+  if (refused === requests) {
+    return 'all';
+  }
+  return refused < requests / 100 ? 'some' : `${percent(refused / requests)} of`;
+}
+
+const describeCounts = ({ method, code, refused, requests, seconds }: Refusal): string =>
+  `${formatNumber(refused)} of ${formatNumber(requests)} ${method} requests in the last ${formatAge(seconds * 1000)}: ${safeText(code)}`;
+
+function describeLog(evidence: ClusterEvidence, refusals: readonly Refusal[]): readonly string[] {
+  const own = findMemberOnHost(evidence);
+  const name = own === undefined ? '' : memberLabel(own);
+  return (findValue(evidence.hostLog)?.refusals ?? [])
+    .filter(({ fault }) => refusals.some((each) => each.fault === fault && each.members.includes(name)))
+    .map(({ reason, count }) => `${name} logged ${formatNumber(count)} × "${reason}" in a minute`);
+}
+
+const avoidLearners =
+  'give the client only the URLs of voting members, because a learner refuses most requests';
+
+/** The causes of each code are those in etcd's `rpctypes/error.go`. */
+function advise(evidence: ClusterEvidence, { fault, method, code, members }: Refusal): Text {
+  const learners = evidence.members.filter(({ isLearner }) => isLearner).map(memberLabel);
+  // A learner of etcd 3.5 refuses with the code of an outage.
+  if (code === 'Unavailable' && members.every((name) => learners.includes(name))) {
+    return avoidLearners;
+  }
+  switch (fault ?? code) {
+    case 'token':
+      return 'make the client log in again, or restart it: its auth token is invalid. Tokens expire, and a restart of etcd can drop simple tokens. For JWTs, all members need the same key';
+    case 'password':
+      return "correct the client's user name or password";
+    case 'permission':
+      return "grant the client's user a role that covers its keys, or correct the client's key prefix";
+    case 'revision':
+      return 'make the client read the current revision, or restart it: its revision was compacted, or was lost in a restore';
+    case 'argument':
+      return adviseOnArgument(method);
+    case 'lease':
+      return 'make the client grant a new lease, or restart it: etcd answers "requested lease not found". Its lease has expired, was revoked, or was lost in a restore';
+    case 'FailedPrecondition':
+      return method === 'LeaseGrant'
+        ? 'let etcd choose the lease id, and give the client only the URLs of voting members'
+        : avoidLearners;
+    case 'ResourceExhausted':
+      return 'unless a NOSPACE alarm has just ended, make the client write less';
+    case 'DataLoss':
+      return 'check that the errors have ended with the CORRUPT alarm';
+    default:
+      return "unless an outage has just ended, look for elections and slow disks, and check the client's timeout";
+  }
+}
+
+function adviseOnArgument(method: string): Text {
+  const login = 'for "user name is empty" or "revision of auth store is old", make it log in';
+  if (method !== 'Put' && method !== 'Txn') {
+    return `correct the client's request: ${login}`;
+  }
+  const operations =
+    method === 'Txn'
+      ? message`; for "too many operations", split the transaction, or raise ${setting('max-txn-ops')}`
+      : '';
+  return message`for "request is too large", make the client write smaller values, or raise ${setting('max-request-bytes')} on all members${operations}; ${login}`;
+}

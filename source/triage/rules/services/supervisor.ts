@@ -1,0 +1,32 @@
+import { formatList } from '../../../base/text/format-list.js';
+import { defineRule, reportOk, type Verdict } from '../../result/finding.js';
+import { findDownMember } from '../../evidence/host/down-member.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { findValue } from '../../evidence/probe-result.js';
+
+const subject = 'this host';
+
+export const supervisorRule = defineRule('supervisor', 'processes', ['supervisor-down'], judgeSupervisor);
+
+/** Judges the services that restart etcd. A container keeps running without them. */
+function judgeSupervisor(evidence: ClusterEvidence): readonly Verdict<'supervisor-down'>[] {
+  const { running = [], causes = [] } = findValue(evidence.hostChecks?.services) ?? {};
+  if (causes.length === 0) {
+    return running.length === 0
+      ? []
+      : [reportOk(`${formatList(running)} ${running.length === 1 ? 'runs' : 'run'}`, subject)];
+  }
+  const reported = findDownMember(evidence)?.causes ?? [];
+  return causes
+    .filter(({ id }) => !reported.some((each) => each.id === id))
+    .map((cause) => ({
+      severity: 'warning',
+      code: 'supervisor-down',
+      cause: cause.id,
+      subject,
+      title: cause.title,
+      why: 'nothing restarts etcd on this host if it stops, and no pod starts here',
+      evidence: cause.evidence,
+      ...('next' in cause ? { next: cause.next, commands: cause.commands ?? [] } : { next: '' }),
+    }));
+}

@@ -1,0 +1,184 @@
+import { chainFacts } from '../../evidence/facts.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findValue } from '../../evidence/probe-result.js';
+import { isMisdirected, isPending, needsReplacementData, type StartCause } from '../../evidence/start/cause.js';
+import { checkAgainstCluster } from '../../evidence/start/cluster-facts.js';
+import { describeJoinObstacle, findRejection } from '../../evidence/start/join-obstacle.js';
+import { createUnknownCause } from '../../evidence/start/last-lines.js';
+import { findBootstrapMismatch, findJoinMismatch } from './member-list.js';
+import { findAddition, judgeMemberPast } from '../../evidence/start/member-past.js';
+import { createMountCause } from '../steps/mounts.js';
+import type { Dismissal } from '../../evidence/start/witness.js';
+
+/**
+ * The content of a member's data directory. `other-cluster` and `unlisted` are data that the cluster which responds
+ * does not accept. `ahead` has revisions that the cluster never had.
+ */
+export type DataState = 'intact' | 'empty' | 'unreadable' | 'other-cluster' | 'unlisted' | 'ahead';
+
+/** The causes that a comparison of the data directory with the responding cluster proves. */
+const refusals: Readonly<Partial<Record<DataState, Pick<StartCause, 'id' | 'title'>>>> = {
+  empty: { id: 'empty-directory', title: 'its data directory is empty' },
+  'other-cluster': { id: 'other-cluster', title: 'it has the data of another cluster' },
+  unlisted: { id: 'removed-member', title: 'it was removed from the cluster' },
+};
+
+/** These causes result from a start on the empty mount point, and disappear once the volume is mounted. */
+const missingMountSymptoms = [
+  'wrong-owner',
+  'member-list',
+  'initial-cluster',
+  'peers-unreachable',
+  'unit-sandbox',
+];
+
+const wrongDirectorySymptoms = [...missingMountSymptoms, 'read-only-directory'];
+
+/** If the peers reject this host's connections, the log shows only these symptoms. */
+const rejectionSymptoms = ['peers-unreachable', 'start-pending'];
+
+/** True if the cluster has not seen this host's member run. */
+const isUnseen = (evidence: ClusterEvidence): boolean =>
+  findMemberOnHost(evidence) === undefined || findAddition(evidence) !== undefined;
+
+const isRefusal = ({ id }: StartCause): boolean => Object.values(refusals).some((each) => each.id === id);
+
+/**
+ * Returns the causes that hold in this cluster, in the order in which they are corrected: the data comes last.
+ * Empty when this host was not examined.
+ * @param describeData says what the data directory has, as the evidence of a refusal
+ */
+export function selectCauses(
+  evidence: ClusterEvidence,
+  data: DataState,
+  describeData: () => string,
+): readonly StartCause[] {
+  const { start, membership, host } = evidence;
+  if (start === undefined) {
+    return [];
+  }
+  const { causes: standing, dismissed } = checkAgainstCluster(evidence, data !== 'empty');
+  // The finding about the quorum reports a member that waits for it.
+  const causes = standing.filter(({ id }) => id !== 'no-quorum');
+  // A start that is known to fail is not worth the wait.
+  const mayStart =
+    data === 'intact' &&
+    host?.isListening !== true &&
+    start.causes.every((cause) => isPending(cause) || ['unknown', 'self-repair'].includes(cause.concerns));
+  const isNew = data === 'empty' && isUnseen(evidence);
+  const rejection = findRejection(evidence, isNew);
+  const found = rejection
+    ? [...causes.filter(({ id }) => !rejectionSymptoms.includes(id)), rejection]
+    : causes;
+  const corrections = found.filter(
+    (cause) => 'next' in cause && cause.concerns !== 'unknown' && (!isPending(cause) || mayStart),
+  );
+  // Without its volume, the directory says nothing about the member's real data.
+  if (corrections.some(({ id }) => id === 'unmounted-directory')) {
+    return corrections.filter(({ id }) => !missingMountSymptoms.includes(id));
+  }
+  if (corrections.some(isMisdirected)) {
+    return corrections.filter(({ id }) => !wrongDirectorySymptoms.includes(id));
+  }
+  const absent = findValue(host?.absentMounts) ?? [];
+  if (
+    absent.length > 0 &&
+    ((data !== 'intact' && data !== 'unreadable') ||
+      start.causes.some((cause) => needsReplacementData(cause) && !isRefusal(cause)))
+  ) {
+    return [createMountCause(absent, describeData())];
+  }
+  const ofFirstStart = isNew
+    ? selectJoinCauses(evidence, corrections, describeData)
+    : selectBootstrapCauses(evidence, corrections);
+  if (ofFirstStart !== undefined) {
+    return ofFirstStart;
+  }
+  const refusal = membership.known ? refusals[data] : undefined;
+  if (refusal !== undefined) {
+    const logged = start.causes.find(({ id }) => id === refusal.id)?.evidence;
+    const facts = logged === undefined ? describeData() : chainFacts(describeData(), '. Its log: ', logged);
+    // A member that has run and lost its data cannot join by its flags: with correct flags, it panics at the
+    // first heartbeat.
+    const moot = isUnseen(evidence) ? [] : ['member-list'];
+    return [
+      ...corrections.filter(({ id }) => !moot.includes(id)),
+      { ...refusal, concerns: 'membership', evidence: facts },
+    ];
+  }
+  // The comparison with the responding cluster has found no refusal, and an empty directory has no damage.
+  const damages = causes
+    .filter((cause) => needsReplacementData(cause) && !(membership.known && isRefusal(cause)))
+    .filter(({ id }) => data !== 'empty' || id === 'empty-directory');
+  const known = [...corrections, ...damages];
+  const rest = causes.filter(({ concerns }) => concerns === 'unknown' || concerns === 'self-repair');
+  return [known, rest].find(({ length }) => length > 0) ?? explainRunning(evidence, dismissed);
+}
+
+/** Explains a member that runs, and does not serve although the others have a quorum. */
+function explainRunning(
+  { start, quorumRead, host }: ClusterEvidence,
+  dismissed: readonly Dismissal[],
+): readonly StartCause[] {
+  // A broken path to a voter is the better explanation.
+  const isCutOff = start?.paths?.broken.some(({ isLearner }) => !isLearner) === true;
+  if (!quorumRead.known || host?.isListening !== true || isCutOff) {
+    return [];
+  }
+  const transfer = start?.lastRun?.snapshotTransfer;
+  if (transfer === undefined) {
+    return dismissed.every(({ isOutdated }) => isOutdated)
+      ? []
+      : [createUnknownCause(start?.lastRun, dismissed)];
+  }
+  return [
+    {
+      id: 'no-quorum',
+      concerns: 'host',
+      title: 'it is still receiving a snapshot from the leader',
+      evidence: transfer,
+      next: 'wait until the transfer has ended, then run triage again',
+      needsNoRestart: true,
+    },
+  ];
+}
+
+/** The mismatch of the cluster ids in the log is only a symptom of different lists. */
+function selectBootstrapCauses(
+  evidence: ClusterEvidence,
+  corrections: readonly StartCause[],
+): readonly StartCause[] | undefined {
+  const mismatch = findBootstrapMismatch(evidence);
+  return mismatch && [...corrections, mismatch];
+}
+
+/** Returns the causes if they explain why a new member has not joined. Its empty directory is then no fault. */
+function selectJoinCauses(
+  evidence: ClusterEvidence,
+  corrections: readonly StartCause[],
+  describeData: () => string,
+): readonly StartCause[] | undefined {
+  if (describeJoinObstacle(evidence) && corrections.some(({ id }) => id === 'peers-unreachable')) {
+    return corrections;
+  }
+  const mismatch = findJoinMismatch(evidence, corrections);
+  if (mismatch !== undefined) {
+    return [...corrections.filter(({ id }) => id !== mismatch.id), mismatch];
+  }
+  if (judgeMemberPast(evidence) !== 'added') {
+    return undefined;
+  }
+  // A peer that has just returned its member list refutes the log.
+  const isReached = (evidence.start?.paths?.lists ?? []).length > 0;
+  return [
+    ...corrections.filter(({ id }) => !(isReached && id === 'peers-unreachable')),
+    {
+      id: 'empty-directory',
+      concerns: 'membership',
+      title: 'it was added, and has not joined yet',
+      evidence: ['the other members list it as unstarted', describeData()],
+      isNoFailure: true,
+    },
+  ];
+}

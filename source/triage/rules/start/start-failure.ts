@@ -1,0 +1,505 @@
+/** Reports why this host's member does not start or serve, with one remedy. */
+
+import { formatList } from '../../../base/text/format-list.js';
+import { formatCount, formatNumber } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { listStartCommands, listStopCommands } from '../../../etcd/distributions/printed-steps.js';
+import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
+import { reloadUnits } from '../../../etcd/distributions/supervisors/unit.js';
+import type { Text } from '../../../messages/message.js';
+import { message } from '../../../messages/message.js';
+import { hostCommand, isRepairCommand, onExamined, onThisHost } from '../../../messages/typed-command.js';
+import { rankLink } from '../../result/links.js';
+import { chainFacts, type Facts, listFacts } from '../../evidence/facts.js';
+import {
+  type Advice,
+  addNote,
+  buildStep,
+  defineRule,
+  joinAdvice,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+  wholeCluster,
+} from '../../result/finding.js';
+import { isProblem } from '../../result/severity.js';
+import {
+  type DownMember,
+  findDownMember,
+  isAlone,
+  isDamaged,
+  isListComplete,
+  listBrokenVoterPaths,
+  listSafeStartCommands,
+  listWalMoveCommands,
+} from '../../evidence/host/down-member.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import {
+  commandsOf,
+  describeRepeatedError,
+  findHostEtcd,
+  findMemberOnHost,
+  findServingOnHost,
+  isManagedCluster,
+} from '../../evidence/host/own-member.js';
+import { findMountFault } from '../disk/mount-fault.js';
+import { findValue } from '../../evidence/probe-result.js';
+import { memberLabel } from '../../evidence/cluster/responding-members.js';
+import {
+  causeTraits,
+  hasCauseTrait,
+  includesStart,
+  isFrozenOrBlocked,
+  isMisdirected,
+  isOfCertificate,
+  isOutOfConnections,
+  isPending,
+  needsNoRestart,
+  needsReplacementData,
+  type StartCause,
+  type StartEvidence,
+} from '../../evidence/start/cause.js';
+import { type CauseId, causeIds } from '../../evidence/start/cause-ids.js';
+import { findCauseLink } from './cause-link.js';
+import { checkAgainstCluster } from '../../evidence/start/cluster-facts.js';
+import { describeLog } from '../../evidence/start/last-lines.js';
+import { listStartDoubts } from '../../evidence/start/start-doubt.js';
+import { afterStop, findMemberToStop } from '../steps/stop-first.js';
+import { suggestRecover } from '../steps/advised-commands.js';
+import {
+  describeImpact,
+  describeStart,
+  hasCompetingCluster,
+  nameOf,
+  repairPathFirst,
+  suggestRejoin,
+  suggestWithoutQuorum,
+} from './down-member.js';
+import { canJoinByStart, describeConditionalStart } from './first-start.js';
+import { judgePeerPaths } from '../peers/peer-paths.js';
+import { hasQuorum } from '../cluster/quorum.js';
+import { hasBadDates, listRequiredUnstartedVoters } from '../cluster/silent-members.js';
+
+export const startFailureRule = defineRule(
+  'start-failure',
+  'members',
+  causeIds,
+  (evidence: ClusterEvidence): readonly Verdict<CauseId>[] => [
+    ...judgeStartFailure(evidence),
+    ...judgeUndoneRestore(evidence),
+  ],
+  causeTraits,
+);
+
+function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>[] {
+  const { start } = evidence;
+  const withoutDisk = judgeHungDisk(evidence) ?? judgeServingWithoutDisk(evidence);
+  if (withoutDisk !== undefined) {
+    return [withoutDisk];
+  }
+  if (start === undefined) {
+    return judgeShortLog(evidence);
+  }
+  const down = findDownMember(evidence);
+  if (down === undefined) {
+    return judgeConfiguration(evidence);
+  }
+  // The findings are shown in the order of the chain, and the last of them says how to start the member.
+  const causes = down.causes.toSorted((a, b) => rankLink(findCauseLink(a)) - rankLink(findCauseLink(b)));
+  const name = nameOf(down);
+  const isWaiting = listBrokenVoterPaths(evidence).length + listRequiredUnstartedVoters(evidence).length > 0;
+  const isMissed = findValue(evidence.host?.missedListener) !== undefined;
+  const cutOff = causes.length === 0 ? judgeCutOff(evidence, down) : undefined;
+  if (cutOff !== undefined) {
+    return [cutOff];
+  }
+  if (causes.length === 0 && down.isRunning && (isWaiting || isMissed)) {
+    return [];
+  }
+  if (causes.length === 0) {
+    return [reportObservations(evidence, down, start)];
+  }
+  // `stopMemberFirst` puts the stop before these steps.
+  const toStop = causes.some((cause) => 'next' in cause) ? findMemberToStop(evidence) : undefined;
+  const corrected = toStop === undefined ? down : afterStop(toStop);
+  return causes.map((cause, index): Verdict<CauseId> => {
+    const isLast = index === causes.length - 1;
+    const doubts = index === 0 && !causes.some(isUnmounted) ? listStartDoubts(evidence, corrected) : [];
+    const own = 'next' in cause ? cause : undefined;
+    const correction = toStop && startsSupervisor(cause, down) ? describeStart(evidence, corrected) : own;
+    const remedy = isLast ? suggestRemedy(evidence, corrected) : undefined;
+    const { next, commands } = joinAdvice(doubts, correction, remedy);
+    const steps = addNote(next, remedy?.note ?? '');
+    return {
+      ...describeCause(cause.id, name),
+      ...(isOutOfConnections(cause) && { traits: ['blames-no-file'] }),
+      link: findCauseLink(cause),
+      title: `${name} ${describeFailure(down, cause)}: ${cause.title}`,
+      why: index === 0 ? describeConsequence(evidence, down, start) : '',
+      evidence: cause.id === 'peer-scheme' ? addListedUrls(evidence, cause) : cause.evidence,
+      next: steps.length === 0 ? 'see the next finding' : steps,
+      commands,
+    };
+  });
+}
+
+/**
+ * Reports a member that has started, and cannot join the quorum of the others because of a broken path. The finding
+ * about that path is only a warning while the others have a quorum, but a member that never serves is critical.
+ */
+function judgeCutOff(evidence: ClusterEvidence, down: DownMember): Verdict<CauseId> | undefined {
+  const { dismissed } = checkAgainstCluster(evidence, down.data !== 'empty');
+  if (!down.isRunning || !evidence.quorumRead.known || dismissed.every(({ isOutdated }) => isOutdated)) {
+    return undefined;
+  }
+  const paths = judgePeerPaths(evidence).filter(({ severity }) => isProblem(severity));
+  const [first] = paths;
+  return (
+    first && {
+      ...describeCause('no-quorum', nameOf(down)),
+      link: 'member',
+      title: `${nameOf(down)} does not serve: ${first.title}`,
+      why: describeImpact(evidence, down, true),
+      evidence: paths.flatMap((path) => path.evidence),
+      ...joinAdvice(...paths),
+    }
+  );
+}
+
+/** Without a quorum, etcdctl cannot show the member list. */
+function addListedUrls(evidence: ClusterEvidence, cause: StartCause): Facts {
+  const urls = safeText(formatList(evidence.members.flatMap(({ peerUrls }) => peerUrls)));
+  return isListComplete(evidence) ? listFacts(`the member list has ${urls}`, cause.evidence) : cause.evidence;
+}
+
+const describeCause = (id: CauseId, subject: string) =>
+  ({ severity: 'critical', subject, code: id, cause: id }) as const;
+
+/** RKE2's unit runs both the kubelet and etcd, so the start of that unit is the start of the member. */
+const startsSupervisor = (cause: StartCause, { etcd }: DownMember): boolean =>
+  cause.id === 'kubelet-down' && 'steps' in cause && supervisorOf(etcd).stopsApiServer === true;
+
+const isUnmounted = ({ id }: StartCause): boolean => id === 'unmounted-directory';
+
+/** The member may still respond, until its next write. */
+function judgeHungDisk(evidence: ClusterEvidence): Verdict<CauseId> | undefined {
+  const [etcd, cause] = [findHostEtcd(evidence), evidence.host?.hungDisk];
+  if (etcd === undefined || cause === undefined) {
+    return undefined;
+  }
+  const name = nameOf({ etcd, member: findMemberOnHost(evidence) });
+  const down = hasQuorum(evidence) ? findDownMember(evidence) : undefined;
+  return {
+    ...describeCause(cause.id, name),
+    link: 'host',
+    title: `the disk of ${name} does not respond`,
+    why: down === undefined ? 'the member can store no write' : describeImpact(evidence, down, true),
+    evidence: cause.evidence,
+    next: cause.next,
+    commands: cause.commands ?? [],
+  };
+}
+
+/** The kubelet and systemd start etcd on the empty mount point at once, and it then serves as a new cluster. */
+function judgeServingWithoutDisk(evidence: ClusterEvidence): Verdict<CauseId> | undefined {
+  const [member, etcd] = [findServingOnHost(evidence), evidence.host?.etcd];
+  const cause = member && findMountFault(evidence);
+  if (member === undefined || etcd === undefined || cause === undefined) {
+    return undefined;
+  }
+  return {
+    ...describeCause(cause.id, memberLabel(member)),
+    link: findCauseLink(cause),
+    title: `${memberLabel(member)} runs without its data: ${cause.title}`,
+    why: 'etcd has started on the directory below the mount point, and clients get its data in place of the real data',
+    evidence: cause.evidence,
+    ...joinAdvice(
+      buildStep('stop etcd', ...listStopCommands(etcd)),
+      cause,
+      buildStep('run triage again, which shows how to start the member', onExamined('triage')),
+    ),
+  };
+}
+
+/** Reports what was observed if no cause of the failure was found. */
+function reportObservations(
+  evidence: ClusterEvidence,
+  down: DownMember,
+  { unchecked, lastRun, dismissed: byFiles = [] }: StartEvidence,
+): Verdict<CauseId> {
+  const name = nameOf(down);
+  const dismissed = [...byFiles, ...checkAgainstCluster(evidence, down.data !== 'empty').dismissed];
+  if (unchecked.length + dismissed.length + describeRepeatedError(evidence).length === 0) {
+    return reportOk(`no fault in the log, data and configuration of ${name}`, name);
+  }
+  const observed = [
+    down.isRunning
+      ? 'its client port accepts connections, but etcd does not respond'
+      : 'its client port accepts no connections',
+    ...(dismissed.length === 0 ? describeRepeatedError(evidence) : describeLog(lastRun, dismissed)),
+  ];
+  const rest = unchecked.length === 0 ? '' : chainFacts('. Not checked: ', unchecked);
+  return reportUnknown(`why ${name} does not serve`, chainFacts(observed, rest), '', name);
+}
+
+/**
+ * Reports faults of the configuration if `findDownMember` finds no member. That happens if the member responds without
+ * a leader, if its certificates keep clients out, or if its configuration cannot be parsed.
+ */
+function judgeConfiguration(evidence: ClusterEvidence): readonly Verdict<CauseId>[] {
+  const { causes } = checkAgainstCluster(evidence, true);
+  const member = findMemberOnHost(evidence);
+  const report = (failure: string, found: readonly StartCause[], then: Text): readonly Verdict<CauseId>[] =>
+    found
+      .flatMap((cause) => (cause.concerns === 'configuration' ? [cause] : []))
+      .map(({ id, title, evidence, next, commands = [] }) => ({
+        ...describeCause(id, member === undefined ? wholeCluster : memberLabel(member)),
+        title: `${failure}: ${title}`,
+        why: 'the member serves no writes and no linearizable reads',
+        evidence,
+        ...(commands.some(isRepairCommand) ? { next, commands } : joinAdvice({ next, commands }, then)),
+      }));
+  if (evidence.host?.etcd === undefined) {
+    return report('etcd does not start', causes, message`run ${onExamined('triage')} again`);
+  }
+  const restart = message`restart etcd: ${commandsOf(evidence).restart}`;
+  if (member?.status.known === true) {
+    return member.status.value.leader === undefined
+      ? report(`${memberLabel(member)} has no leader`, causes, restart)
+      : [];
+  }
+  // The findings about certificates report an expiry, and renew all that have expired together.
+  return member?.status.why.reason === 'tls' && !hasBadDates(member, evidence.probedAtMs)
+    ? report(`${memberLabel(member)} does not serve`, causes.filter(isOfCertificate), restart)
+    : [];
+}
+
+/** etcd starts on a WAL that has lost its end, and then skips new entries because its database has their indexes already. */
+function judgeShortLog(evidence: ClusterEvidence): readonly Verdict<CauseId>[] {
+  const { host, probedAtMs } = evidence;
+  const member = findMemberOnHost(evidence);
+  if (host?.etcd === undefined || host.readAtMs >= probedAtMs || member?.status.known !== true) {
+    return [];
+  }
+  const [stored, logged] = [host.indexAheadOfLog ?? 0, member.status.value.raftIndex];
+  const name = memberLabel(member);
+  // If the member's open files were deleted, the database at the configured path is not the member's.
+  const isReplaced = evidence.hostChecks?.setup?.causes.some(({ id }) => id === 'missing-file') === true;
+  return stored <= logged || isReplaced
+    ? []
+    : [
+        {
+          ...describeCause('torn-wal', name),
+          title: `${name} drops writes: its WAL ends before its database`,
+          why: `etcd treats its next ${formatCount(stored - logged, 'entry', 'entries')} as already applied, so these writes time out and are not stored on this member`,
+          evidence: `its database has entry ${formatNumber(stored)}, and its WAL ends at entry ${formatNumber(logged)}`,
+          ...joinAdvice(
+            buildStep('stop etcd on this host', ...listStopCommands(host.etcd)),
+            buildStep('run triage again, which shows how to repair the data', onExamined('triage')),
+          ),
+        },
+      ];
+}
+
+/** Only the operator knows whether the restore is still wanted, because clients may have written since. */
+function judgeUndoneRestore(evidence: ClusterEvidence): readonly Verdict<CauseId>[] {
+  const [etcd, old] = [findHostEtcd(evidence), evidence.host?.oldWal];
+  if (
+    etcd === undefined ||
+    old?.restoredWal === undefined ||
+    !old.isReplayed ||
+    isDamaged(findDownMember(evidence))
+  ) {
+    return [];
+  }
+  const name = nameOf({ etcd, member: findMemberOnHost(evidence) });
+  const restore = distributionOf(etcd.installation).isContainer
+    ? onThisHost('rescue', 'SNAPSHOT')
+    : onThisHost('repair', '--from', 'SNAPSHOT');
+  return [
+    {
+      severity: 'warning',
+      code: 'missing-wal',
+      link: 'none',
+      subject: name,
+      title: `the restore of ${name} may be undone: etcd has started with another WAL`,
+      why: 'etcd applies the writes in that WAL to the restored data, including deletions',
+      evidence: safeText(
+        `the restore has written its WAL to ${old.restoredWal}, but etcd reads ${old.directory}`,
+      ),
+      next: [
+        message`check the data. If it is wrong, restore the backup again, which drops all later writes: ${restore}`,
+        message`if the data is right, put the unused WAL aside: ${hostCommand('mv', '-T', old.restoredWal, `${old.restoredWal}.unused`)}`,
+      ],
+    },
+  ];
+}
+
+function describeFailure({ isRunning }: DownMember, cause: StartCause): string {
+  if (cause.concerns === 'self-repair' || cause.isNoFailure || isPending(cause)) {
+    return 'is down';
+  }
+  return isRunning || isFrozenOrBlocked(cause) ? 'does not serve' : 'does not start';
+}
+
+function describeConsequence(
+  evidence: ClusterEvidence,
+  down: DownMember,
+  { lastRun }: StartEvidence,
+): string {
+  const { failures, restarts = 0 } = lastRun ?? {};
+  const count = failures?.count ?? 0;
+  const impact = isAlone(evidence, down)
+    ? 'it is the only voting member, so the cluster is down'
+    : describeImpact(evidence, down, hasQuorum(evidence));
+  // The kubelet keeps the logs of two runs, so its own count may be far higher.
+  const total = restarts > count ? `, of ${formatCount(restarts, 'restart')} in all` : '';
+  return count > 1 ? `the last ${count} starts have failed${total}; ${impact}` : impact;
+}
+
+/** The step that brings the member back once its configuration and its host are right, or a note that none is needed. */
+function suggestRemedy(
+  evidence: ClusterEvidence,
+  down: DownMember,
+): (Partial<Advice> & { readonly note?: Text }) | undefined {
+  if (hasCompetingCluster(evidence) && !hasQuorum(evidence)) {
+    return suggestWithoutQuorum(evidence, '');
+  }
+  if (down.causes.some(isPending)) {
+    return { note: 'leave the manifest and the data as they are' };
+  }
+  if (down.causes.every(isFrozenOrBlocked)) {
+    return { note: 'the member needs no restart' };
+  }
+  if (down.isRunning && down.causes.every(needsNoRestart)) {
+    return { note: `do not restart ${nameOf(down)}, because its start would begin again` };
+  }
+  const mayRestart = down.isRunning && listSafeStartCommands({ ...down, causes: [] }).length > 0;
+  if (mayRestart && down.causes.every(({ concerns }) => concerns === 'unknown')) {
+    return { note: message`unless it is making progress, restart it: ${commandsOf(evidence).restart}` };
+  }
+  const firstStart = suggestFirstStart(evidence, down);
+  if (firstStart !== undefined) {
+    return firstStart;
+  }
+  if (down.causes.some(needsReplacementData) || (down.data === 'ahead' && !down.causes.some(isMisdirected))) {
+    return hasQuorum(evidence) ? suggestRejoin(evidence, down) : suggestRescue(evidence, down);
+  }
+  const isOfKubelet = down.causes.some(
+    ({ id }) => hasCauseTrait(id, 'about-kubelet') || hasCauseTrait(id, 'about-runtime'),
+  );
+  const isStartedByKubelet = down.isRunning || distributionOf(down.etcd.installation).isManaged;
+  if (isOfKubelet && isStartedByKubelet && findMemberToStop(evidence) === undefined) {
+    return { next: `restart the kubelet, which starts ${nameOf(down)}` };
+  }
+  if (down.etcd.parkedManifest === undefined && down.causes.every(includesStart)) {
+    return undefined;
+  }
+  return suggestStart(evidence, down);
+}
+
+function suggestFirstStart(evidence: ClusterEvidence, down: DownMember): Advice | undefined {
+  if (
+    hasQuorum(evidence) ||
+    down.causes.some((cause) => hasCauseTrait(cause.id, 'about-other-data') || includesStart(cause))
+  ) {
+    return undefined;
+  }
+  const etcd = { ...down.etcd, needsReload: needsReloadBeforeStart(down) };
+  if (canJoinByStart(down)) {
+    return {
+      next: `start ${nameOf(down)}, which gets its data from the other members`,
+      commands: listStartCommands(etcd, 'down'),
+    };
+  }
+  const next =
+    down.past === 'never-started' ? describeConditionalStart(evidence, { ...down, etcd }) : undefined;
+  return next === undefined ? undefined : { next };
+}
+
+function suggestStart(evidence: ClusterEvidence, down: DownMember): Advice {
+  const leadsToData = down.causes.some((cause) => 'leadsToData' in cause);
+  // The correction of a start limit has this step already.
+  const isReset = down.causes.some(({ id }) => id === 'start-limit');
+  const commands = listSafeStartCommands({
+    ...down,
+    etcd: { ...down.etcd, needsReload: needsReloadBeforeStart(down) },
+    causes: [],
+    ...(leadsToData && { data: 'intact' }),
+  }).filter(({ words }) => !(isReset && words.join().includes('reset-failed')));
+  if (
+    commands.length === 0 ||
+    down.causes.some(isUnmounted) ||
+    (down.causes.some(isMisdirected) && !leadsToData)
+  ) {
+    return {
+      next: 'run triage again before you start the member',
+      commands: [onExamined('triage')],
+    };
+  }
+  return down.causes.every(({ concerns }) => concerns === 'self-repair')
+    ? {
+        next: message`etcd repairs this damage by itself, so do not delete any file: ${describeStart(evidence, down)}`,
+        commands,
+      }
+    : {
+        next: `${down.isRunning ? 'restart' : 'start'} ${nameOf(down)}, and leave its data as it is`,
+        commands,
+      };
+}
+
+/** The operator may correct a setting in the unit. A correction that reloads the units itself needs no second reload. */
+function needsReloadBeforeStart({ etcd, causes }: DownMember): boolean {
+  const corrections = causes.flatMap((cause) => ('next' in cause ? [cause] : []));
+  const mayEditUnit = (cause: (typeof corrections)[number]): boolean =>
+    cause.concerns === 'configuration' ? !isOfCertificate(cause) : unitSettingCauses.includes(cause.id);
+  const hasReload = corrections
+    .at(-1)
+    ?.commands?.some(({ words }) => words.join() === reloadUnits.command.words.join());
+  return hasReload !== true && (etcd.needsReload === true || corrections.some(mayEditUnit));
+}
+
+const unitSettingCauses: readonly CauseId[] = ['open-files', 'out-of-memory', 'oom-killed', 'cannot-execute'];
+
+/** Triage may not know the client URLs of the other members. `rejoin` asks their peer ports, and refuses without a leader. */
+function describeEmptyStart(evidence: ClusterEvidence, down: DownMember): Text {
+  const hasUnasked = evidence.members.some(
+    ({ status }) => !status.known && status.why.reason === 'not-asked',
+  );
+  const start = describeStart(evidence, down);
+  return hasUnasked && !isManagedCluster(evidence)
+    ? message`${start}. If the data is lost and the others have a quorum, run ${onExamined('rejoin')} here`
+    : start;
+}
+
+function suggestRescue(evidence: ClusterEvidence, down: DownMember): Advice {
+  const name = nameOf(down);
+  if (listBrokenVoterPaths(evidence).length > 0) {
+    return { next: `leave the data of ${name} as it is, and ${repairPathFirst}` };
+  }
+  const walMove = listWalMoveCommands(down);
+  if (walMove.length > 0) {
+    return joinAdvice(
+      buildStep('stop etcd, and move the WAL', ...walMove),
+      buildStep('run triage again, which shows how to start the member', onExamined('triage')),
+    );
+  }
+  if (!isDamaged(down)) {
+    const wait = message`leave ${name} as it is until the others have a quorum, then ${isManagedCluster(evidence) ? 'run triage again, which shows how to join it' : message`join it again: ${onExamined('rejoin')}`}`;
+    return suggestRecover(
+      message`${down.data === 'empty' ? describeEmptyStart(evidence, down) : wait}. If the quorum cannot come back, the recover command shows how to recover the cluster`,
+    );
+  }
+  // The kubelet keeps restarting etcd. If etcd starts during the rescue, the rescue cannot replace the data, so etcd is
+  // stopped first.
+  const isRetried =
+    supervisorOf(down.etcd).manifest !== undefined && !down.causes.some((cause) => 'next' in cause);
+  return isAlone(evidence, down) && !distributionOf(down.etcd.installation).isManaged
+    ? {
+        next: 'do not delete any file. Rescue the data: the rescue command shows what can be recovered, asks for confirmation, and keeps the damaged files',
+        commands: [...(isRetried ? listStopCommands(down.etcd) : []), onExamined('rescue')],
+      }
+    : suggestRecover(
+        `do not delete any file. If other members can form a quorum, start them, so that ${name} can get their data. The recover command shows these steps, and how to rescue the data if no quorum is possible`,
+      );
+}

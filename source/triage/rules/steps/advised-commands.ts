@@ -1,0 +1,96 @@
+/** Commands that several findings recommend. They have no placeholders, so the operator can run them unchanged. */
+
+import { calendarDay, clockTime, hexId, shortDuration } from '../../../base/text/quantities.js';
+import { message, type Text } from '../../../messages/message.js';
+import { type EtcdscopeCommand, onExamined, type TypedCommand } from '../../../messages/typed-command.js';
+import type { Advice } from '../../result/finding.js';
+import { showLargestKeys, showUsage } from './view-commands.js';
+import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import { mayRun } from '../../evidence/cluster/margin.js';
+import {
+  describeRefusal,
+  findVoters,
+  isOutOfReach,
+  isRunning,
+  mayBeHealthy,
+  namesOf,
+  newestRevision,
+} from '../../evidence/cluster/responding-members.js';
+
+/** The file name has the time of the first probe, so that no earlier snapshot is overwritten. */
+export function nameSnapshot({ history }: ClusterEvidence): string {
+  const day = calendarDay(history.sinceMs).replaceAll('-', '');
+  const time = clockTime(history.sinceMs).replaceAll(':', '');
+  return `etcd-${day}-${time}.db`;
+}
+
+export const saveSnapshotCommand = (evidence: ClusterEvidence): TypedCommand =>
+  onExamined('snapshot', 'save', nameSnapshot(evidence));
+
+/** Shows what uses the space, and frees what can be freed without deleting keys. */
+export const freeSpaceCommands = (evidence: ClusterEvidence): readonly TypedCommand[] => [
+  showUsage,
+  showLargestKeys,
+  onExamined('reclaim', '--snapshot', nameSnapshot(evidence)),
+];
+
+/**
+ * Returns the steps that bring back or reach missing voters, because `defrag` refuses to run without them. Empty when no voter
+ * is missing.
+ */
+export function adviseMissingVoters(evidence: ClusterEvidence): readonly string[] {
+  const missing = findVoters(evidence).filter(({ status }) => !status.known);
+  const down = missing.filter(
+    (member) => !(member.status.known || mayBeHealthy(member.status.why) || mayRun(evidence, member)),
+  );
+  // A voter that serves only its own host is no obstacle.
+  const hidden = missing.filter(
+    (member) => !down.includes(member) && (isOutOfReach(member) || !isRunning(member)),
+  );
+  return [
+    down.length === 0 ? [] : `bring back ${namesOf(down)}, or remove ${down.length === 1 ? 'it' : 'them'}`,
+    hidden.length === 0
+      ? []
+      : (describeRefusal(hidden) ?? `continue on a host that can reach ${namesOf(hidden)}`),
+  ].flat();
+}
+
+const keptMax = 10_000;
+const keptPart = 0.1;
+
+/**
+ * Keeps enough revisions for clients that list and then watch. Of a short history it keeps a tenth, so that
+ * there is something to remove.
+ */
+export function revisionsToKeep(evidence: ClusterEvidence): number {
+  return Math.min(keptMax, Math.floor(newestRevision(evidence) * keptPart));
+}
+
+/**
+ * Undefined unless the member reaches a majority in less than half of the leader's time.
+ * @param leaderMs the round trip in which the leader reaches a majority
+ */
+export const adviseNearerLeader = (
+  leaderMs: number,
+  nearest: { readonly name: string; readonly roundTripMs: number } | undefined,
+): Text | undefined =>
+  nearest !== undefined && nearest.roundTripMs < leaderMs / 2
+    ? message`let ${nearest.name} lead, because it reaches a majority in ${shortDuration(nearest.roundTripMs)}: ${onExamined('move-leader', nearest.name)}`
+    : undefined;
+
+export const promotionCommand = (id: bigint): TypedCommand => onExamined('member', 'promote', hexId(id));
+
+export const removalCommand = (id: bigint): EtcdscopeCommand => onExamined('member', 'remove', hexId(id));
+
+/**
+ * Removes a lost member, adds a new member, shows how to start it, waits for it and promotes it. A member
+ * whose name is unknown can only be removed.
+ */
+export const replacementCommand = ({ id = 0n, name, peerUrls }: MemberEvidence): EtcdscopeCommand =>
+  name === '' || peerUrls.length === 0 ? removalCommand(id) : onExamined('member', 'replace', hexId(id));
+
+export const describeReplacement = (host: string): string =>
+  `replace the member while the others have a quorum. The member replace command shows what to do on ${host}`;
+
+/** Advice that ends with `recover`, which shows the facts for a choice. */
+export const suggestRecover = (next: Text): Advice => ({ next, commands: [onExamined('recover')] });

@@ -1,0 +1,30 @@
+import { formatList } from '../../../base/text/format-list.js';
+import { type Advice, buildStep, joinAdvice } from '../../result/finding.js';
+import type { MemberAccess } from '../../evidence/peers/evidence.js';
+
+export function formatPorts(ports: readonly number[]): string {
+  const distinct = [...new Set(ports)].sort((one, other) => one - other);
+  return `${distinct.length === 1 ? 'port' : 'ports'} ${formatList(distinct.map(String))}`;
+}
+
+/** ufw saves each rule by itself. */
+const savingSteps = {
+  firewalld: 'add the rules again with --permanent, or the next reload of firewalld removes them',
+  ufw: undefined,
+  nftables: 'add the rule to the file that nftables loads at boot',
+  iptables: 'add the rule to the file that iptables loads at boot',
+} as const;
+
+/** @param hosts such as `this host` */
+export function adviseOpening({ ports, openings }: MemberAccess, hosts: string): Advice {
+  const tools = [...new Set(openings.map(({ tool }) => tool))];
+  const here = tools.length === 0 ? '' : `. This host uses ${formatList(tools)}`;
+  return joinAdvice(
+    buildStep(
+      `open TCP ${formatPorts(ports)} for all members in the firewall and the security group of ${hosts}. The members then reconnect without a restart${here}`,
+      ...openings.map(({ command }) => command),
+    ),
+    ...tools.map((tool) => savingSteps[tool]),
+    'if clients such as API servers run on other hosts, open the client port for their addresses too',
+  );
+}

@@ -1,0 +1,75 @@
+/** Texts about volumes that are configured but not mounted. Findings, `recover` and the checks of plans share them. */
+
+import { stripUrls } from '../../../base/credentials/urls.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { PlannedMount } from '../../../host/mount-tables.js';
+import type { Text } from '../../../messages/message.js';
+import { joinTexts, message } from '../../../messages/message.js';
+import {
+  commandUnless,
+  hostCommand,
+  onExamined,
+  type TypedCommand,
+} from '../../../messages/typed-command.js';
+import { formatFacts } from '../../evidence/facts.js';
+import type { Correction } from '../../evidence/start/cause.js';
+
+export const describeAbsentMounts = (absent: readonly PlannedMount[]): readonly string[] =>
+  absent.map(({ place, device, point, volume }) =>
+    safeText(
+      volume === undefined
+        ? `${place} plans ${stripUrls(device)} on ${point}, but it is not mounted`
+        : `${place} has ${stripUrls(device)} mounted on ${point} only while a container uses it`,
+    ),
+  );
+
+export const isOfContainer = ({ volume }: PlannedMount): boolean => volume !== undefined;
+
+export function describeObsoleteMounts(absent: readonly PlannedMount[]): string {
+  const ways = absent
+    .filter((each) => !isOfContainer(each))
+    .map(({ place, unit }) =>
+      unit === undefined ? `remove or comment out the line ${place}` : `remove the unit ${unit}`,
+    );
+  return safeText(`If that volume is no longer used, ${ways.join(', and ')}`);
+}
+
+function buildMountCommand({ point, unit, device, volume }: PlannedMount): TypedCommand {
+  if (unit !== undefined) {
+    return hostCommand('systemctl', 'start', unit);
+  }
+  const { type = '', options = '' } = volume ?? {};
+  // Docker takes an NFS server from the options, and mount(8) from the device.
+  const server = device.startsWith(':') ? (/\baddr=([^,]+)/u.exec(options)?.[1] ?? '') : '';
+  const source =
+    volume === undefined
+      ? []
+      : ['-t', type || 'auto', '-o', options || 'defaults', server + stripUrls(device)];
+  return commandUnless(['mountpoint', '-q', point], ['mount', ...source, point]);
+}
+
+/** The kernel refuses to mount a file system twice on the same point. */
+export const adviseUnmount = (volumes: readonly PlannedMount[]): Text =>
+  message`unmount the volume before the container starts: ${hostCommand('umount', ...volumes.map(({ point }) => point))}`;
+
+/** Says why no data may be put into the member's directories. */
+export const explainAbsentMounts = (absent: readonly PlannedMount[]): Text =>
+  absent.every(isOfContainer)
+    ? message`${formatFacts(describeAbsentMounts(absent))}. Mount the volume: ${joinTexts(absent.map(buildMountCommand), '; ')}. Then repeat this command, and ${adviseUnmount(absent)}`
+    : message`${formatFacts(describeAbsentMounts(absent))}. The member’s data may be intact on that volume, and a later mount would hide the new data. Stop etcd, mount the volume, and run ${onExamined('triage')}. ${describeObsoleteMounts(absent)}`;
+
+/** @param sign the evidence that the directory does not have the member's own data */
+export const createMountCause = (absent: readonly PlannedMount[], sign: string): Correction => ({
+  id: 'unmounted-directory',
+  concerns: 'host',
+  title: safeText(`the disk for ${absent[0]?.point} is not mounted`),
+  evidence: [...describeAbsentMounts(absent), safeText(sign)],
+  next: `mount the disk, which probably has the data. Do not start etcd without it, and do not replace any data. ${describeObsoleteMounts(absent)}`,
+  commands: absent.map(buildMountCommand),
+  ...(absent.every(isOfContainer) && {
+    isNoFailure: true,
+    title: 'its volume is not mounted, so its data is unknown',
+    evidence: describeAbsentMounts(absent),
+    next: message`a start of the container mounts the volume again. To check or replace the data first, mount the volume by hand, and ${adviseUnmount(absent)}`,
+  }),
+});

@@ -1,0 +1,162 @@
+/** The advice for members that are pods of a StatefulSet. They have no host on which to type a command. */
+
+import { hexId } from '../../../base/text/quantities.js';
+import type { StatefulSet } from '../../../etcd/distributions/installation.js';
+import { findPod } from '../../../etcd/distributions/pod-names.js';
+import {
+  kubectlFor,
+  nameSetCluster,
+  showPodLog,
+} from '../../../etcd/distributions/supervisors/stateful-set.js';
+import { isCommand, listParts, type Part, type Text } from '../../../messages/message.js';
+import {
+  type EtcdscopeCommand,
+  onExamined,
+  type TypedCommand,
+  worksOnHost,
+} from '../../../messages/typed-command.js';
+import { type Finding, isAbout, joinAdvice, joinSteps, listSteps } from '../../result/finding.js';
+import { hasTrait } from '../../result/traits.js';
+import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import { findStatefulSet } from '../../evidence/host/own-member.js';
+import { mayRun } from '../../evidence/cluster/margin.js';
+import {
+  findRespondingMembers,
+  findVoters,
+  isRunning,
+  isUnpublished,
+  isUnstarted,
+  memberLabel,
+} from '../../evidence/cluster/responding-members.js';
+import { nameSnapshot, removalCommand, replacementCommand } from './advised-commands.js';
+import { planPortForwards } from './port-forwards.js';
+
+export interface PodStep {
+  readonly next: Text;
+  readonly commands: readonly TypedCommand[];
+}
+
+export const notCovered =
+  'etcdscope has no steps for a new cluster or a restore in a StatefulSet: follow the manual of your chart or operator';
+
+/** On a node, the member of the host is another etcd. */
+export const isForHost = (part: Part): boolean => isCommand(part) && worksOnHost(part);
+
+const namePods = (members: readonly MemberEvidence[]): readonly string[] =>
+  members.flatMap(({ peerUrls, clientUrls }) => findPod([...peerUrls, ...clientUrls])?.name ?? []);
+
+export function inspectPods(set: StatefulSet, members: readonly MemberEvidence[]): PodStep {
+  const pods = namePods(members);
+  // A start that hangs is killed and repeated, and only the previous log shows how far it came.
+  const starting = namePods(members.filter(isUnpublished));
+  const previous = starting.length === 0 ? '' : '. A previous log exists only after a restart';
+  return {
+    next: `read the state and the log of ${pods.length === 1 ? 'the pod' : 'the pods'}${previous}. ${nameSetCluster(set)}`,
+    commands: [
+      kubectlFor(set, 'get', 'pods', ...pods),
+      ...pods.map((pod) => showPodLog(set, pod)),
+      ...starting.map((pod) => showPodLog(set, pod, '--previous')),
+    ],
+  };
+}
+
+/** Lists the steps that bring back the pods of absent members. Only one member can be replaced, and only with a quorum. */
+export function listAbsentPodSteps(
+  evidence: ClusterEvidence,
+  set: StatefulSet,
+  absent: readonly MemberEvidence[],
+): readonly PodStep[] {
+  const [only, ...others] = listAbsentPods(evidence);
+  const isReplaceable =
+    evidence.quorumRead.known &&
+    only !== undefined &&
+    others.length === 0 &&
+    absent.includes(only) &&
+    (isUnstarted(only) || isDown(only));
+  const unneeded = absent.filter(isUnstarted).map((member) => ({
+    next: `if ${namePods([member]).join()} is not needed, remove its member instead`,
+    commands: [removalCommand(member.id ?? 0n)],
+  }));
+  return [
+    inspectPods(set, absent),
+    ...(isReplaceable ? listReplacementSteps(evidence, only) : []),
+    ...(evidence.quorumRead.known ? unneeded : []),
+  ];
+}
+
+const isDown = ({ status }: MemberEvidence): boolean =>
+  !status.known && ['unreachable', 'timeout'].includes(status.why.reason);
+
+/** Lists the voters that are down or may never have started, and the learners that have never started. */
+export const listAbsentPods = (evidence: ClusterEvidence): readonly MemberEvidence[] =>
+  evidence.members.filter(
+    (member) =>
+      isUnstarted(member) ||
+      (!member.isLearner &&
+        (isDown(member) || isUnpublished(member)) &&
+        !isRunning(member) &&
+        !mayRun(evidence, member)),
+  );
+
+function listReplacementSteps(evidence: ClusterEvidence, lost: MemberEvidence): readonly PodStep[] {
+  if (findVoters(evidence).length % 2 === 0 && !isUnstarted(lost)) {
+    const next = `if the StatefulSet was scaled down, or the data of ${memberLabel(lost)} is lost, remove the member: the others are enough`;
+    return [{ next, commands: [removalCommand(lost.id ?? 0n)] }];
+  }
+  const forwards = planPortForwards(evidence, lost);
+  const condition = isUnstarted(lost)
+    ? `only if ${namePods([lost]).join()} fails, for example on the data of a removed member, `
+    : `only if the data of ${memberLabel(lost)} is lost or damaged, `;
+  const replace = 'replace the member. This prints the kubectl commands that give the pod a new volume';
+  const command = { ...replacePodCommand(lost), ...(forwards && { endpoints: forwards.endpoints }) };
+  return forwards === undefined || forwards.toOthers.length === 0
+    ? [{ next: condition + replace, commands: [command] }]
+    : [
+        { next: `${condition}forward a port to each other pod`, commands: forwards.toOthers },
+        { next: `when the ports are forwarded, ${replace}`, commands: [command] },
+      ];
+}
+
+/** A member that has never started has no name, and gets the name of its pod. */
+export const replacePodCommand = (lost: MemberEvidence): EtcdscopeCommand =>
+  lost.name === ''
+    ? onExamined('member', 'replace', hexId(lost.id ?? 0n), ...namePods([lost]), lost.peerUrls.join())
+    : replacementCommand(lost);
+
+/** Lists what can be done without a quorum. */
+export function listStepsWithoutQuorum(evidence: ClusterEvidence, set: StatefulSet): readonly PodStep[] {
+  const silent = findVoters(evidence).filter(({ status }) => !status.known);
+  const save = {
+    next: 'save the data of a member that responds. A login with a password needs a quorum, so copy its volume in that case',
+    commands: [onExamined('snapshot', 'save', nameSnapshot(evidence))],
+  };
+  return [
+    ...(findRespondingMembers(evidence).length === 0 ? [] : [save]),
+    inspectPods(set, silent.length === 0 ? evidence.members : silent),
+  ];
+}
+
+export const keepVolumes = `if most pods are ready, connect to one of them, because they may have a quorum. Otherwise bring the pods back on their volumes, and delete no volume or claim. ${notCovered}`;
+
+/** Replaces the advice that is meant for hosts, if the members are pods. */
+export function adviseForPods<T extends Finding>(finding: T, evidence: ClusterEvidence): T {
+  const set = findStatefulSet(evidence);
+  if (set === undefined) {
+    return finding;
+  }
+  const named = evidence.members.filter((member) => isAbout(finding, memberLabel(member)));
+  if (hasTrait(finding, 'about-absent-member')) {
+    const absent = named.length === 0 ? evidence.members.filter(({ status }) => !status.known) : named;
+    return { ...finding, ...joinAdvice(...listAbsentPodSteps(evidence, set, absent)) };
+  }
+  if (hasTrait(finding, 'about-lost-quorum')) {
+    return { ...finding, ...joinAdvice(...listStepsWithoutQuorum(evidence, set), keepVolumes) };
+  }
+  const inspect = inspectPods(set, named.length === 0 ? evidence.members : named);
+  const parts = [...listSteps(finding.next).flatMap(listParts), ...(finding.commands ?? [])];
+  return parts.some(isForHost)
+    ? { ...finding, ...joinAdvice({ ...inspect, next: joinSteps(inspect.next, noFurtherSteps) }) }
+    : finding;
+}
+
+const noFurtherSteps = 'etcdscope has no further steps for this fault in a StatefulSet';

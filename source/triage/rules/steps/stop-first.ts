@@ -1,0 +1,223 @@
+/**
+ * A supervisor retries a member that fails, so the member starts as soon as any step has corrected its fault. If the
+ * advice withholds the start, or gives it a condition, the first step must therefore stop the member.
+ */
+
+import { shellWord } from '../../../../node-core/shared/shell-word.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { listStopCommands } from '../../../etcd/distributions/printed-steps.js';
+import { supervisorOf } from '../../../etcd/distributions/registry.js';
+import { findParkingPath } from '../../../host/manifests/directory.js';
+import { joinTexts, mapProse, message, type Text } from '../../../messages/message.js';
+import { renderPlain } from '../../../messages/render.js';
+import { onExamined, type TypedCommand } from '../../../messages/typed-command.js';
+import { type Advice, buildStep, type Finding, joinAdvice, listSteps } from '../../result/finding.js';
+import type { RuleId } from '../../result/rule-id.js';
+import { isProblem } from '../../result/severity.js';
+import { hasTrait } from '../../result/traits.js';
+import { type DownMember, findDownMember, isDamaged } from '../../evidence/host/down-member.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { hasCompetingCluster, nameOf } from '../start/down-member.js';
+import { canJoinByStart } from '../start/first-start.js';
+import { hasQuorum } from '../cluster/quorum.js';
+import { isFrozenOrBlocked, isMisdirected, type StartCause } from '../../evidence/start/cause.js';
+import { listStartDoubts } from '../../evidence/start/start-doubt.js';
+
+/** True if the member may start only after a check or a choice of the operator, or not at all. */
+function isStartWithheld(evidence: ClusterEvidence, down: DownMember): boolean {
+  const { causes, data, etcd } = down;
+  if (
+    etcd.forceNewClusterIn !== undefined ||
+    isDamaged(down) ||
+    causes.some(({ id }) => id === 'unmounted-directory' || id === 'missing-wal') ||
+    listStartDoubts(evidence, down).length > 0 ||
+    (hasCompetingCluster(evidence) && !hasQuorum(evidence))
+  ) {
+    return true;
+  }
+  if (causes.some(isMisdirected)) {
+    // The correction of a second cause would let etcd start on the wrong directory.
+    return causes.length > 1 || !causes.every((cause) => 'leadsToData' in cause);
+  }
+  return data !== 'intact' && !canJoinByStart(down);
+}
+
+/** An open client port may belong to another program, or to a start that is about to fail. */
+function isAlive({ start }: ClusterEvidence, down: DownMember): boolean {
+  const fails =
+    start?.lastRun?.fatal !== undefined ||
+    isDamaged(down) ||
+    down.causes.some(({ id }) => id === 'port-in-use');
+  return down.causes.some(isFrozenOrBlocked) || (down.isRunning && !fails);
+}
+
+const hasCorrection = (cause: StartCause): boolean => 'next' in cause;
+
+/** Returns this host's member if it must not start by itself, although a step of the advice could make it start. */
+export function findMemberToStop(evidence: ClusterEvidence): DownMember | undefined {
+  const found = findDownMember(evidence);
+  if (found === undefined || found.etcd.parkedManifest !== undefined) {
+    return undefined;
+  }
+  const down = { ...found, isRunning: false };
+  // A mount would hide the files of an etcd that runs.
+  if (down.causes.some(({ id }) => id === 'unmounted-directory')) {
+    return down;
+  }
+  // The findings about Kubernetes know further reasons why the kubelet does not start a pod.
+  const isWaitingPod = supervisorOf(down.etcd).manifest !== undefined && down.data === 'empty';
+  const mayStart = down.causes.some(hasCorrection) || isWaitingPod;
+  return mayStart && !isAlive(evidence, found) && isStartWithheld(evidence, down) ? down : undefined;
+}
+
+/** Returns the member as it is after the stop. The steps that start it again depend on that state. */
+export const afterStop = (down: DownMember): DownMember => ({
+  ...down,
+  etcd: { ...down.etcd, parkedManifest: findParking(down.etcd)?.parked },
+});
+
+function findParking(etcd: HostEtcd) {
+  const { manifest } = supervisorOf(etcd);
+  return manifest === undefined ? undefined : { manifest, parked: findParkingPath(manifest) };
+}
+
+/** Other rules whose steps change this host's files, settings or network. */
+const hostRules: readonly RuleId[] = ['disk-space', 'host-configuration', 'peer-paths'];
+
+/** True if a step of the finding may remove the reason why the member fails, or may restart the member. */
+function mayLetStart(finding: Finding, { causes }: DownMember): boolean {
+  const { rule, severity, link, program, cause, next } = finding;
+  if (!isProblem(severity) || listSteps(next).length === 0 || rule === 'repair') {
+    return false;
+  }
+  if (rule === 'start-failure') {
+    return causes.some((each) => each.id === cause && hasCorrection(each));
+  }
+  return (
+    link === 'host' ||
+    program === 'etcd' ||
+    hostRules.includes(rule) ||
+    hasTrait(finding, 'about-certificate')
+  );
+}
+
+/**
+ * Makes the stop the first step of the first finding that needs it. Later findings repeat it with a condition, because
+ * the operator may follow any finding alone.
+ * @param findings in the order in which they are shown
+ * @param isAfterEtcd true if the findings about etcd are shown before these findings
+ */
+export function stopMemberFirst<Id extends RuleId>(
+  findings: readonly Finding<Id>[],
+  evidence: ClusterEvidence | undefined,
+  isAfterEtcd = false,
+): readonly Finding<Id>[] {
+  const down = evidence && findMemberToStop(evidence);
+  if (evidence === undefined || down === undefined) {
+    return findings.map((finding) => keepParked(finding, evidence));
+  }
+  // The finding about the last cause says how to go on.
+  const hasOwnSteps = down.causes.some(hasCorrection);
+  const first = hasOwnSteps && isAfterEtcd ? undefined : findings.find((each) => mayLetStart(each, down));
+  return findings.map((finding) => {
+    if (finding === first) {
+      return prependStop(finding, down, hasOwnSteps ? undefined : triageAgain);
+    }
+    return mayLetStart(finding, down) ? prependReminder(finding, down) : finding;
+  });
+}
+
+/** True if the member must be stopped before the steps of this finding. */
+export function needsStop(finding: Finding, evidence: ClusterEvidence): boolean {
+  const down = findMemberToStop(evidence);
+  return down !== undefined && mayLetStart(finding, down);
+}
+
+/** Puts the stop back into a finding whose steps were replaced. */
+export function restoreStop(finding: Finding, evidence: ClusterEvidence): Finding {
+  const down = findMemberToStop(evidence);
+  if (down === undefined || !mayLetStart(finding, down)) {
+    return finding;
+  }
+  const [step = ''] = listSteps(finding.next);
+  const hasStop = [describeStop(down), describeReminder(down)].some((text) =>
+    renderPlain(step).startsWith(renderPlain(text)),
+  );
+  return hasStop ? finding : prependStop(finding, down, triageAgain);
+}
+
+const triageAgain = buildStep('run triage again, which shows how to start the member', onExamined('triage'));
+
+/** The kubelet would run a copy of the manifest in place of the parked file. */
+const listStop = ({ causes, etcd }: DownMember): readonly TypedCommand[] => [
+  ...causes.flatMap((cause) => ('copyMoves' in cause && cause.copyMoves) || []),
+  ...listStopCommands(etcd),
+];
+
+function describeStop({ etcd }: DownMember): Text {
+  const parking = findParking(etcd);
+  const note = parking === undefined ? '' : `. Make any edit of its manifest in ${safeText(parking.parked)}`;
+  return `stop etcd, so that it does not start by itself${note}`;
+}
+
+function describeReminder(down: DownMember): Text {
+  const commands = listStop(down);
+  const text = 'unless you have stopped etcd already, stop it first';
+  return commands.length === 0 ? text : message`${text}: ${joinTexts(commands, '; ')}`;
+}
+
+const prependStop = <T extends Finding>(finding: T, down: DownMember, last: Advice | undefined): T => ({
+  ...finding,
+  ...joinAdvice(buildStep(describeStop(down), ...listStop(down)), adaptSteps(finding, down), last),
+});
+
+const prependReminder = <T extends Finding>(finding: T, down: DownMember): T => ({
+  ...finding,
+  ...joinAdvice(describeReminder(down), adaptSteps(finding, down)),
+});
+
+/** Returns the advice as it must read after the stop: without a second stop, and with the path of the parked manifest. */
+function adaptSteps({ next, commands = [] }: Advice, down: DownMember): Advice {
+  const stops = listStop(down).map(renderPlain);
+  const rest = commands.filter((command) => !stops.includes(renderPlain(command)));
+  const parking = findParking(down.etcd);
+  if (parking === undefined) {
+    return { next, commands: rest };
+  }
+  const { manifest, parked } = parking;
+  const rename = (text: Text): Text =>
+    mapProse(text, (prose) =>
+      prose.replaceAll(/\/[^\s,:;"]*[^\s,:;".]/gu, (path) => (path === manifest ? safeText(parked) : path)),
+    );
+  const renameWords = ({ program, words }: TypedCommand): readonly string[] => {
+    const quote = (path: string) => (program === 'shell' ? shellWord(safeText(path)) : path);
+    // The command that brings the manifest back names both paths.
+    return words.includes(quote(parked))
+      ? words
+      : words.map((word) => (word === quote(manifest) ? quote(parked) : word));
+  };
+  return {
+    next: listSteps(next).map(rename),
+    commands: rest.map((command) => ({
+      ...command,
+      words: renameWords(command),
+      ...(command.step && { step: rename(command.step) }),
+    })),
+  };
+}
+
+/** The rule about missing manifests would move a parked manifest back, which starts the member. */
+function keepParked<T extends Finding>(finding: T, evidence: ClusterEvidence | undefined): T {
+  if (evidence === undefined || finding.code !== 'manifest-missing' || finding.program !== 'etcd') {
+    return finding;
+  }
+  const down = findDownMember(evidence);
+  return down?.etcd.parkedManifest !== undefined && isStartWithheld(evidence, down)
+    ? {
+        ...finding,
+        next: `do not move it back yet, because etcd would start at once. Follow the steps for ${nameOf(down)}`,
+        commands: [],
+      }
+    : finding;
+}

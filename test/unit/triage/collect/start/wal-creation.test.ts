@@ -1,0 +1,21 @@
+import assert from 'node:assert/strict';
+import { quoteOwnLog } from '../../../../../source/triage/evidence/facts.js';
+import { explainWalCreation } from '../../../../../source/triage/collect/start/wal-creation.js';
+import { stepsText } from '../../../../support/triage/steps-text.js';
+import { test } from '../../../../support/untimed-test.js';
+
+test('a denial next to the wal-dir leads to a subdirectory, and a denial in the data directory does not', () => {
+  const advise = (path: string) => {
+    const evidence = quoteOwnLog(`failed to create WAL: mkdir ${path}: permission denied`);
+    const cause = explainWalCreation({
+      id: 'wrong-owner',
+      concerns: 'host',
+      title: '',
+      evidence,
+      next: 'chown',
+    });
+    return 'next' in cause ? stepsText(cause.next) : '';
+  };
+  assert.match(advise('/mnt/fast.tmp'), /subdirectory.* \/mnt\/fast\/wal\b/u);
+  assert.equal(advise('/var/lib/etcd/member/wal.tmp'), 'chown');
+});

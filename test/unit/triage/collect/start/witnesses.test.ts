@@ -1,0 +1,219 @@
+/** Log lines that the facts confirm or contradict, from the files of a host to the findings. */
+
+import assert from 'node:assert/strict';
+import { after, type TestContext } from 'node:test';
+import { findMember } from '../../../../../source/etcd/connect/discovery/discover.js';
+import { machineHostFiles } from '../../../../../source/host/host-files.js';
+import { noCommandFlags } from '../../../../../source/messages/command-flags.js';
+import { commandText } from '../../../../../source/messages/command-text.js';
+import { listNewFacts } from '../../../../../source/triage/result/abridge.js';
+import type { ClusterEvidence } from '../../../../../source/triage/evidence/cluster/evidence.js';
+import { judgeCluster } from '../../../../../source/triage/rules/judge-etcd.js';
+import type { PeerPaths } from '../../../../../source/triage/evidence/peers/evidence.js';
+import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
+import { examineStart } from '../../../../../source/triage/collect/start/examine-start.js';
+import { createAuthority } from '../../../../support/etcd/certificates.js';
+import { tree } from '../../../../support/hosts/searching.js';
+import { problemOf } from '../../../../support/repair/diagnoses.js';
+import { hostOf, probedAtMs, silentMember } from '../../../../support/triage/cluster-evidence.js';
+import { installJournal, realLines } from '../../../../support/triage/logs/host-logs.js';
+import { aloneAndDown, downWithQuorum } from '../../../../support/triage/start-causes.js';
+import { test } from '../../../../support/untimed-test.js';
+
+const authority = await createAuthority();
+after(authority.remove);
+const pair = await authority.issue({ commonName: 'm1', hosts: ['127.0.0.1'] });
+
+const unit = '/etc/systemd/system/etcd.service';
+const withoutQuorum = { ...aloneAndDown, members: [1, 2, 3].map((ordinal) => silentMember(ordinal)) };
+
+const zap = (level: string, msg: string, error?: string): string => JSON.stringify({ level, msg, error });
+const started = zap('info', 'Running: ');
+const waiting = zap(
+  'warn',
+  'failed to publish local member to cluster through raft',
+  'context deadline exceeded',
+);
+const snapshot = zap('info', 'receiving database snapshot');
+const timeout = 'systemd: etcd.service: start operation timed out. Terminating.';
+const wrongName =
+  'tls: "10.0.0.2" does not match any of DNSNames ["localhost"] (lookup 2.0.0.10.in-addr.arpa. on 127.0.0.1:53: read udp 127.0.0.1:34593->127.0.0.1:53: read: connection refused)';
+
+interface State {
+  /** The lines of each run. The last run has logged them 20 s ago. */
+  readonly runs: readonly (readonly string[])[];
+  readonly cluster?: ClusterEvidence;
+  readonly isRunning?: boolean;
+  readonly command?: string;
+  /** The unit was edited after the last run. */
+  readonly isEdited?: boolean;
+  readonly needsReload?: boolean;
+  readonly paths?: PeerPaths;
+}
+
+const plain = '/usr/bin/etcd --data-dir=/var/lib/etcd --advertise-client-urls=http://127.0.0.1:2';
+
+async function judge(t: TestContext, state: State) {
+  const { runs, cluster = downWithQuorum, isRunning = false, command = plain, needsReload, paths } = state;
+  const host = await tree(t, {
+    [unit]: `[Service]\nEnvironment=ETCD_NAME=m1\nExecStart=${command}\n`,
+    '/etc/etcd/ca.crt': authority.certificate,
+    '/usr/bin/etcd': '',
+  });
+  await host.writePair('/etc/etcd/peer', pair);
+  // The unit was written just now, so an examination in ten minutes sees only later runs.
+  const nowMs = Date.now() + (state.isEdited ? 10_000 : 600_000);
+  await installJournal(t, host, {
+    etcd: runs.map((lines, index) => ({ atMs: nowMs - 20_000 * (runs.length - index), lines })),
+  });
+  const files = machineHostFiles(host.root);
+  const etcd = { ...((await findMember(files)) ?? assert.fail()), needsReload };
+  const examined = await examineStart(files, etcd, nowMs, { isThorough: false, signal: t.signal });
+  const findings = judgeCluster({
+    ...cluster,
+    host: { ...hostOf({ needsReload }), stored: cluster.host?.stored, isListening: isRunning },
+    start: { ...examined, paths, isThorough: true, examinedAtMs: probedAtMs },
+  });
+  const problems = findings.filter(({ severity }) => severity === 'critical' || severity === 'warning');
+  return {
+    codes: problems.map(({ code }) => code),
+    first: problems[0],
+    evidence: findings.map(({ evidence }) => formatFacts(evidence)).join('\n'),
+    commands: problems.flatMap(({ commands = [] }) =>
+      commands.map((each) => commandText(each, noCommandFlags)),
+    ),
+  };
+}
+
+const reload = 'systemctl daemon-reload';
+const start = ['systemctl reset-failed etcd || true', 'systemctl restart --no-block etcd'];
+
+test('a member does not wait for a quorum that responds: the cause is unknown, and its last lines are shown', async (t) => {
+  const noise = [1, 2, 3].map((n) => zap('warn', `dropped message ${n}`));
+  const runs = [[started, zap('warn', 'the moon is full'), ...noise, waiting]];
+  const { codes, evidence, commands } = await judge(t, { runs, isRunning: true });
+  assert.deepEqual([codes, commands], [['unknown-failure'], []]);
+  assert.match(evidence, /m2 and m3 have a quorum.*"the moon is full"; "dropped message 3"$/mu);
+  const alone = await judge(t, { runs, isRunning: true, cluster: withoutQuorum });
+  assert.deepEqual(alone.codes, ['no-member-responds']);
+});
+
+test('a member that waits behind a broken path is critical, and has the cause and the steps of that path', async (t) => {
+  const block = (name: string, isLearner = false) =>
+    ({
+      name,
+      url: `http://${name}:2380`,
+      isLearner,
+      fault: { step: 'tcp', otherPort: 2379 },
+      seenAtMs: 0,
+    }) as const;
+  const state = { runs: [[started, waiting]], isRunning: true };
+  const { first, codes, commands } = await judge(t, {
+    ...state,
+    paths: { broken: [block('m2'), block('m3')], proven: [] },
+  });
+  // Scripts know this code and severity from 0.3.0.
+  assert.deepEqual([first?.code, first?.severity, commands], ['no-quorum', 'critical', []]);
+  assert.match(first?.title ?? '', /^m1 does not serve: .*cannot reach m2 and m3 on port 2380/u);
+  assert.match(JSON.stringify(first?.next), /open TCP port 2380/iu);
+  assert.ok(codes.includes('peer-port-blocked'));
+  const toLearner = await judge(t, {
+    ...state,
+    paths: { broken: [block('m4', true)], proven: ['m2', 'm3'] },
+  });
+  assert.equal(toLearner.first?.code, 'unknown-failure');
+});
+
+test('a start timeout that cuts off a snapshot is lifted without a restart', async (t) => {
+  const runs = [
+    [started, snapshot, waiting, timeout],
+    [started, snapshot, waiting],
+  ];
+  const running = await judge(t, { runs, isRunning: true });
+  assert.deepEqual(running.codes, ['stopped-repeatedly']);
+  assert.match(
+    running.commands.join('\n'),
+    /TimeoutStartSec=0.*etcd\.service\.d\/.*\nsystemctl daemon-reload$/u,
+  );
+  assert.deepEqual((await judge(t, { runs: runs.slice(0, 1) })).commands.slice(-3), [reload, ...start]);
+  const edited = { runs, isRunning: true, isEdited: true };
+  assert.deepEqual((await judge(t, { ...edited, needsReload: true })).commands, [reload]);
+  const lifted = await judge(t, edited);
+  assert.deepEqual([lifted.codes, lifted.commands], [['no-quorum'], []]);
+});
+
+test('a start timeout of a member that only waits for its peers is told, and is no cause', async (t) => {
+  const { codes, evidence } = await judge(t, { runs: [[started, waiting, timeout]], cluster: withoutQuorum });
+  assert.deepEqual(codes, ['no-member-responds']);
+  assert.match(evidence, /TimeoutStartSec/u);
+});
+
+test('an error about a certificate does not blame a host whose certificate is valid', async (t) => {
+  const tls = `${plain} --listen-peer-urls=https://127.0.0.1:1 --peer-cert-file=/etc/etcd/peer.crt --peer-key-file=/etc/etcd/peer.key --peer-trusted-ca-file=/etc/etcd/ca.crt`;
+  const runs = [[started, zap('warn', 'rejected connection on peer endpoint', wrongName), waiting]];
+  const fault = { step: 'certificate', error: 'ERR_TLS_CERT_ALTNAME_INVALID' } as const;
+  const broken = ['m2', 'm3'].map((name) => ({ name, url: '', isLearner: false, fault, seenAtMs: 0 }));
+  const state = { runs, isRunning: true, command: tls, paths: { broken, proven: [] } };
+  const { codes, commands } = await judge(t, { ...state, cluster: withoutQuorum });
+  assert.deepEqual([codes[0], commands], ['peer-certificate-refused', []]);
+  // The others accept each other, so this host is the odd one.
+  assert.equal((await judge(t, state)).codes[0], 'certificate-names');
+});
+
+test('an abridged error keeps the clause that its parentheses belong to', () => {
+  const evidence = `"rejected connection on peer endpoint: ${wrongName}" (the journal of etcd)`;
+  assert.match(listNewFacts(problemOf('any', { evidence })).join(), /"10\.0\.0\.2" does not match/u);
+});
+
+const centos = String.raw`/bin/bash -c "GOMAXPROCS=$(nproc) ${plain} --name=\"$ETCD_NAME\""`;
+
+for (const version of ['3.4', '3.6'] as const) {
+  test(`a flag that etcd ${version} refuses leads to its line, a reload and a start, and not in a circle`, async (t) => {
+    const runs = [realLines(version, 'env')];
+    const named = await judge(t, { runs, command: centos });
+    assert.deepEqual([named.codes, named.commands], [['conflicting-flags'], [reload, ...start]]);
+    assert.match(named.evidence, /--name in \S+etcd\.service:3/u);
+    assert.deepEqual((await judge(t, { runs, needsReload: true })).commands, [reload, ...start]);
+    const corrected = await judge(t, { runs, isEdited: true });
+    assert.deepEqual([corrected.codes, corrected.commands], [['member-down'], start]);
+    assert.deepEqual((await judge(t, { runs })).codes, ['unknown-failure'], 'no file has ever set the flag');
+  });
+}
+
+test('a variable behind a script conflicts only if etcd says so, and every start reloads an edited unit', async (t) => {
+  const { codes, commands } = await judge(t, { runs: [[started]], command: centos, needsReload: true });
+  assert.deepEqual([codes, commands], [['member-down'], [reload, ...start]]);
+});
+
+test('a denied file blames the data directory only if it is there', async (t) => {
+  const deny = async (path: string) =>
+    (await judge(t, { runs: [[started, zap('fatal', 'failed', `open ${path}: permission denied`)]] })).codes;
+  assert.deepEqual(await deny('/var/lib/etcd/member/snap/db'), ['wrong-owner']);
+  assert.deepEqual(await deny('/var/log/etcd.log'), ['unknown-failure']);
+});
+
+test('a log output that cannot be opened is neither the configuration file nor the data directory', async (t) => {
+  const error = 'open sink "/var/log/etcd.log": open /var/log/etcd.log: permission denied';
+  const runs = [[started, zap('warn', 'failed to verify flags', error)]];
+  for (const command of [plain, centos]) {
+    const { codes, evidence, first } = await judge(t, { runs, command });
+    assert.deepEqual(codes, ['unknown-failure']);
+    assert.match(evidence, /--log-outputs/u);
+    assert.match(listNewFacts(first ?? assert.fail())[0] ?? '', /^its log: "… open sink .* denied" \(/u);
+  }
+});
+
+test('a working directory that systemd cannot enter is named, and not the program', async (t) => {
+  const fail = async (step: string, error: string) => {
+    const lines = [
+      `etcd.service: Failed at step ${step} spawning /usr/bin/etcd: ${error}`,
+      `systemd: etcd.service: Main process exited, code=exited, status=${step === 'EXEC' ? 203 : 200}/${step}`,
+    ];
+    const { first } = await judge(t, { runs: [lines] });
+    assert.equal(first?.code, 'cannot-execute');
+    return first.title;
+  };
+  assert.match(await fail('CHDIR', 'No such file or directory'), /WorkingDirectory .* is missing/u);
+  assert.match(await fail('CHDIR', 'Permission denied'), /WorkingDirectory .* cannot be entered/u);
+  assert.match(await fail('EXEC', 'No such file or directory'), /program cannot be started/u);
+});
