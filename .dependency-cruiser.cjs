@@ -32,21 +32,6 @@ const orders = {
   ],
   'source/kubernetes': ['codec', 'objects', 'encryption', 'serve', 'tail'],
   'source/keyspace': ['tree', 'search', 'storage', 'history', 'leases', 'values', 'watch'],
-  'source/triage': ['etcd', 'recent', 'collect', 'host-probes', 'upgrade', 'kubernetes', 'changes', 'report'],
-  'source/triage/host-probes': [
-    'membership',
-    'data-directories',
-    'backups',
-    'services',
-    'logs',
-    'load',
-    'disk',
-    'network',
-    'configuration',
-    'peers',
-    'split-brain',
-    'start',
-  ],
   'source/actions': [
     'plans',
     'recovery',
@@ -115,7 +100,7 @@ module.exports = {
     ),
     forbid(
       'rules judge evidence, and send no requests',
-      { path: '^source/triage/etcd/' },
+      { path: '^source/triage/(evidence|result|rules)/' },
       { path: '^source/etcd/client/' },
     ),
     forbid(
@@ -169,7 +154,7 @@ module.exports = {
       {
         path: [
           '^source/(base/text|etcd/metrics|kubernetes/(codec|objects|tail)|keyspace/(tree|search|history|values))/',
-          '^source/triage/(chain|etcd|recent|kubernetes/rules)/',
+          '^source/triage/(evidence|result|rules)/',
           `^source/inspector/(state|ui|keymap|${domains}/view)/|^source/inspector/${domains}/[^/]+\\.ts$`,
           '^node-core/(raft|formats/schema)/',
         ],

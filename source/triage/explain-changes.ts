@@ -1,12 +1,12 @@
 import { collectFailedReads } from '../host/failed-reads.js';
 import { describeGaps } from '../host/probe-budget.js';
-import { joinJudgements } from './result/diagnosis.js';
-import { observe } from './collect/observe.js';
-import { buildProbeFailure } from './collect/requests.js';
-import type { Finding } from './result/finding.js';
-import { type Examined, findKubernetes } from './evidence/observations.js';
-import { explainDiagnosis, listExplainable } from './rules/changes/explain.js';
 import { type ChangePorts, observeChanges, searchMaxMs } from './collect/changes/observe.js';
+import { observe } from './collect/observe.js';
+import { findKubernetes } from './evidence/observations.js';
+import { buildProbeFailure } from './evidence/probe-result.js';
+import { type Examined, joinJudgements } from './result/diagnosis.js';
+import type { Finding } from './result/finding.js';
+import { explainDiagnosis, listExplainable } from './rules/changes/explain.js';
 
 /**
  * Compares the failing parts of this host with their last working state, and adds the changes to the findings. A

@@ -4,9 +4,9 @@ import { safeText } from '../../base/text/safe-text.js';
 import { joinTexts, message } from '../../messages/message.js';
 import { comment } from '../../messages/script.js';
 import { createKeysCommand, type EtcdscopeCommand, onExamined } from '../../messages/typed-command.js';
+import { hasAlarm } from '../../triage/evidence/cluster/alarms.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { describeMissingMembers } from '../../triage/evidence/cluster/responding-members.js';
-import { hasAlarm } from '../../triage/rules/cluster/alarms.js';
 import {
   describeMissing,
   describeSelection,

@@ -1,6 +1,7 @@
 import { formatAge, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import type { ClusterEvidence, ProbeResult } from '../../triage/evidence/cluster/evidence.js';
+import { describeBackupAge, findNewestBackup } from '../../triage/evidence/backups/backups.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import {
   describeMissingMembers,
   findRespondingLeader,
@@ -8,7 +9,8 @@ import {
   listStatuses,
   memberLabel,
 } from '../../triage/evidence/cluster/responding-members.js';
-import { describeBackupAge, findNewestBackup, saveCommand } from '../../triage/rules/backups/backups.js';
+import type { ProbeResult } from '../../triage/evidence/probe-result.js';
+import { saveCommand } from '../../triage/rules/backups/backups.js';
 import { type DatedTarget, resolveTarget } from './compact-target.js';
 import { confirmationFor } from './confirmation.js';
 import { checkDiskSpace } from './disk-checks.js';

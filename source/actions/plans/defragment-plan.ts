@@ -12,7 +12,7 @@ import {
   memberLabel,
   type RespondingMember,
 } from '../../triage/evidence/cluster/responding-members.js';
-import { reclaimableBytes } from '../../triage/rules/cluster/storage.js';
+import { reclaimableBytes } from '../../triage/evidence/cluster/storage.js';
 import { confirmationFor } from './confirmation.js';
 import { checkDiskSpace } from './disk-checks.js';
 import { type ClusterPlan, type PlanMember, type PlanResult, type PlanStep, refusePlan } from './plan.js';

@@ -1,7 +1,12 @@
 import { formatList } from '../../base/text/format-list.js';
 import { duration, formatCount, percent } from '../../base/text/quantities.js';
 import { message } from '../../messages/message.js';
-import type { AlarmEvidence, ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { alarmsOf } from '../../triage/evidence/cluster/alarms.js';
+import type {
+  AlarmEvidence,
+  ClusterEvidence,
+  MemberEvidence,
+} from '../../triage/evidence/cluster/evidence.js';
 import {
   describeMissingMembers,
   describeRefusal,
@@ -10,8 +15,7 @@ import {
   labelOf,
   memberLabel,
 } from '../../triage/evidence/cluster/responding-members.js';
-import { alarmsOf } from '../../triage/rules/cluster/alarms.js';
-import { fullRatio, measureQuotaUse } from '../../triage/rules/cluster/storage.js';
+import { fullRatio, measureQuotaUse } from '../../triage/evidence/cluster/storage.js';
 import { listPlanMembers } from './compact-plan.js';
 import { confirmationFor } from './confirmation.js';
 import { type ClusterStep, type PlanCheck, type PlanMember, type PlanResult, refusePlan } from './plan.js';

@@ -4,10 +4,14 @@ import type { FreeSpace } from '../../base/files/free-space.js';
 import { byteSize, formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { databaseStepBytes, inodesMin } from '../../etcd/files/reserve.js';
-import type { ClusterEvidence, DiskEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
+import type {
+  ClusterEvidence,
+  DiskEvidence,
+  MemberEvidence,
+} from '../../triage/evidence/cluster/evidence.js';
 import { memberLabel } from '../../triage/evidence/cluster/responding-members.js';
-import { lacksInodes, measureDefragmentBytes, usableBytes } from '../../triage/rules/disk/disk-space.js';
+import { lacksInodes, measureDefragmentBytes, usableBytes } from '../../triage/evidence/disk/disk-space.js';
+import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
 import type { PlanCheck, PlanStep } from './plan.js';
 import { cautionCheck, failCheck, passCheck } from './plan-checks.js';
 

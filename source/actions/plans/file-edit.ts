@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import { formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
-import type { DiffLine } from '../../triage/result/finding.js';
+import type { DiffLine } from '../../triage/evidence/changes/diff-lines.js';
 
 export interface FileEdit {
   /** A symbolic link is resolved. */

@@ -8,8 +8,6 @@ import { message } from '../../messages/message.js';
 import { comment, type Script } from '../../messages/script.js';
 import { onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { findHostEtcd, findMemberOnHost, findStatefulSet } from '../../triage/evidence/host/own-member.js';
-import { findFailure } from '../../triage/evidence/probe-result.js';
 import {
   describeRefusal,
   findRespondingMembers,
@@ -18,7 +16,13 @@ import {
   isUnstarted,
   memberLabel,
 } from '../../triage/evidence/cluster/responding-members.js';
-import { explainDataGap, learnerProgress, listUnreached } from '../../triage/evidence/membership/learner-progress.js';
+import { findHostEtcd, findMemberOnHost, findStatefulSet } from '../../triage/evidence/host/own-member.js';
+import {
+  explainDataGap,
+  learnerProgress,
+  listUnreached,
+} from '../../triage/evidence/membership/learner-progress.js';
+import { findFailure } from '../../triage/evidence/probe-result.js';
 import { findNewMember, findQuotaFlag, hostOf, sharePeerUrl } from './new-member.js';
 import type { ClusterStep, NewMember } from './plan.js';
 import { describeForwarding, describeStartedPod } from './pod-start.js';

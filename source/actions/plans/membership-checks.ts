@@ -8,7 +8,6 @@ import { onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { mayRun } from '../../triage/evidence/cluster/margin.js';
 import { findMembersInContact } from '../../triage/evidence/cluster/measured-members.js';
-import { findFailure } from '../../triage/evidence/probe-result.js';
 import { raftLag, raftLagWarning } from '../../triage/evidence/cluster/raft-lag.js';
 import {
   describeRefusal,
@@ -22,13 +21,18 @@ import {
   memberLabel,
   quorumSize,
 } from '../../triage/evidence/cluster/responding-members.js';
-import { promotionCommand } from '../../triage/rules/steps/advised-commands.js';
-import { explainDataGap, learnerProgress, listUnreached } from '../../triage/evidence/membership/learner-progress.js';
+import {
+  explainDataGap,
+  learnerProgress,
+  listUnreached,
+} from '../../triage/evidence/membership/learner-progress.js';
 import {
   isReadyForRemoval,
   listLeftOverMembers,
   omitLeftOverMembers,
-} from '../../triage/rules/membership/left-over-members.js';
+} from '../../triage/evidence/membership/left-over-members.js';
+import { findFailure } from '../../triage/evidence/probe-result.js';
+import { promotionCommand } from '../../triage/rules/steps/advised-commands.js';
 import { findNewMember } from './new-member.js';
 import type { NewMember, PlanCheck, PlanMember, PlanStep } from './plan.js';
 import {

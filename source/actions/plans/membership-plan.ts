@@ -7,7 +7,6 @@ import { message, setting } from '../../messages/message.js';
 import { placeSettings } from '../../messages/render.js';
 import { onExamined, type TypedCommand } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
 import {
   describeMissingMembers,
   describeRefusal,
@@ -16,8 +15,9 @@ import {
   findVoters,
   memberLabel,
 } from '../../triage/evidence/cluster/responding-members.js';
+import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
 import { learnerProgress } from '../../triage/evidence/membership/learner-progress.js';
-import { omitLeftOverMembers } from '../../triage/rules/membership/left-over-members.js';
+import { omitLeftOverMembers } from '../../triage/evidence/membership/left-over-members.js';
 import { confirmationFor } from './confirmation.js';
 import { findSuccessor } from './defragment-plan.js';
 import { describeStart, findNewPod, planJoining } from './joining.js';

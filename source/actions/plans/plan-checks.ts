@@ -4,10 +4,10 @@ import { formatList } from '../../base/text/format-list.js';
 import { byteSize } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { Text } from '../../messages/message.js';
+import { hasAlarm } from '../../triage/evidence/cluster/alarms.js';
 import { findDefects, findFixedVersion } from '../../triage/evidence/cluster/defects.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { measureMargin } from '../../triage/evidence/cluster/margin.js';
-import { findFailure } from '../../triage/evidence/probe-result.js';
 import {
   describeRefusal,
   findCutOffVoters,
@@ -17,10 +17,10 @@ import {
   isOutOfReach,
   memberLabel,
 } from '../../triage/evidence/cluster/responding-members.js';
-import { hasAlarm } from '../../triage/rules/cluster/alarms.js';
+import { reclaimableBytes } from '../../triage/evidence/cluster/storage.js';
+import { findFailure } from '../../triage/evidence/probe-result.js';
 import { judgeData } from '../../triage/rules/cluster/data.js';
 import { judgeApplyLag, judgeRaftLag } from '../../triage/rules/cluster/lag.js';
-import { reclaimableBytes } from '../../triage/rules/cluster/storage.js';
 import type { PlanCheck } from './plan.js';
 
 export const passCheck = (text: Text): PlanCheck => ({ result: 'passed', text });

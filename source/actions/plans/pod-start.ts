@@ -6,9 +6,9 @@ import { message } from '../../messages/message.js';
 import { comment, type Script, userShell } from '../../messages/script.js';
 import { onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { isOutOfReach } from '../../triage/evidence/cluster/responding-members.js';
 import { replacePodCommand } from '../../triage/rules/steps/pods.js';
 import { planPortForwards } from '../../triage/rules/steps/port-forwards.js';
-import { isOutOfReach } from '../../triage/evidence/cluster/responding-members.js';
 import type { NewMember } from './plan.js';
 
 /** A member that has started must keep its volume, because the leader remembers which entries it has. */

@@ -9,7 +9,8 @@ import { byteSize, duration, formatCount, formatNumber, percent } from '../../ba
 import { safeText } from '../../base/text/safe-text.js';
 import { message, type Text } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
-import type { ClusterEvidence, ProbeResult } from '../../triage/evidence/cluster/evidence.js';
+import { hasAlarm } from '../../triage/evidence/cluster/alarms.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import {
   describeMissingMembers,
   findRespondingMembers,
@@ -17,8 +18,8 @@ import {
   memberLabel,
   type RespondingMember,
 } from '../../triage/evidence/cluster/responding-members.js';
-import { hasAlarm } from '../../triage/rules/cluster/alarms.js';
-import { measureQuotaUse, reclaimableBytes } from '../../triage/rules/cluster/storage.js';
+import { measureQuotaUse, reclaimableBytes } from '../../triage/evidence/cluster/storage.js';
+import type { ProbeResult } from '../../triage/evidence/probe-result.js';
 import { listPlanMembers } from './compact-plan.js';
 import type { DatedTarget } from './compact-target.js';
 import { confirmationFor } from './confirmation.js';

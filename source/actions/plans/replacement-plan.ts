@@ -10,8 +10,13 @@ import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findMeasuredMembers } from '../../triage/evidence/cluster/measured-members.js';
+import {
+  isRunning,
+  isUnstarted,
+  mayBeHealthy,
+  memberLabel,
+} from '../../triage/evidence/cluster/responding-members.js';
 import { findFailure } from '../../triage/evidence/probe-result.js';
-import { isRunning, isUnstarted, mayBeHealthy, memberLabel } from '../../triage/evidence/cluster/responding-members.js';
 import { findNewPod, planJoining } from './joining.js';
 import {
   checkMembership,

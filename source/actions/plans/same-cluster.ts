@@ -8,7 +8,10 @@ import { readLiveIdentity } from '../../etcd/client/live-identity.js';
 import { type ClusterIdentity, compareClusters } from '../../etcd/identity/compare-clusters.js';
 import { captureResult } from '../../triage/collect/requests.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { findRespondingLeader, findRespondingMembers } from '../../triage/evidence/cluster/responding-members.js';
+import {
+  findRespondingLeader,
+  findRespondingMembers,
+} from '../../triage/evidence/cluster/responding-members.js';
 import type { MaintenancePlan, PlanStep } from './plan.js';
 
 interface Ports {

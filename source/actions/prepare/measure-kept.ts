@@ -12,8 +12,8 @@ import { sampleUsage, surveyUsage, type UsagePorts } from '../../keyspace/search
 import { unaskedKeysMax } from '../../keyspace/tree/budget.js';
 import { defaultSeparator } from '../../keyspace/tree/separator.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { measureUsedBytes } from '../../triage/evidence/writes/lease-space.js';
 import { listStatuses } from '../../triage/evidence/cluster/responding-members.js';
+import { measureUsedBytes } from '../../triage/evidence/writes/lease-space.js';
 import { estimateKeptSize, type KeptRecord, type KeptRecords } from '../plans/kept-size.js';
 import { findPageBytes } from '../plans/page-size.js';
 import type { KeptSize } from '../plans/space-estimate.js';

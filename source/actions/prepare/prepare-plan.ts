@@ -12,14 +12,15 @@ import { message, type Text } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
 import { MetricsReader } from '../../triage/collect/cluster/metrics-reader.js';
 import { type ObservePorts, probeCluster } from '../../triage/collect/probe-cluster.js';
-import { buildProbeFailure, captureResult } from '../../triage/collect/requests.js';
-import type { ClusterEvidence, ProbeResult } from '../../triage/evidence/cluster/evidence.js';
-import { measureUsedBytes } from '../../triage/evidence/writes/lease-space.js';
+import { captureResult } from '../../triage/collect/requests.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import {
   describeMissingMembers,
   findRespondingMembers,
   findVoters,
 } from '../../triage/evidence/cluster/responding-members.js';
+import { buildProbeFailure, type ProbeResult } from '../../triage/evidence/probe-result.js';
+import { measureUsedBytes } from '../../triage/evidence/writes/lease-space.js';
 import { type CompactFacts, planCompact } from '../plans/compact-plan.js';
 import type { CompactTarget, DatedTarget } from '../plans/compact-target.js';
 import { type ChosenMembers, planDefragment } from '../plans/defragment-plan.js';

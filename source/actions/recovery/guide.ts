@@ -10,24 +10,9 @@ import { editProse, message, setting, type Text } from '../../messages/message.j
 import { placeSettings } from '../../messages/render.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import { isDefragmenting } from '../../triage/evidence/cluster/defragmentation.js';
-import {
-  findDownMember,
-  isDamaged,
-  isListComplete,
-  listBrokenVoterPaths,
-} from '../../triage/evidence/host/down-member.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
-import {
-  commandsOf,
-  findHostEtcd,
-  findMemberOnHost,
-  findStatefulSet,
-  isManagedCluster,
-} from '../../triage/evidence/host/own-member.js';
 import { mayRun, measureMargin } from '../../triage/evidence/cluster/margin.js';
-import { findMountFault } from '../../triage/rules/disk/mount-fault.js';
-import { describeWrongClusterRisk, hasNoWrites, keepOwnDataSteps } from '../../triage/evidence/data-directories/own-data.js';
-import { findFailure, findValue } from '../../triage/evidence/probe-result.js';
+import { describeTunnelView, isLoginImpossible, isQuorumLost } from '../../triage/evidence/cluster/quorum.js';
 import {
   findCutOffVoters,
   findRespondingMembers,
@@ -41,9 +26,27 @@ import {
   namesOf,
   type RespondingMember,
 } from '../../triage/evidence/cluster/responding-members.js';
-import { judgePeerPaths } from '../../triage/rules/peers/peer-paths.js';
-import { describeTunnelView, isLoginImpossible, isQuorumLost } from '../../triage/rules/cluster/quorum.js';
 import { findSilentEndpoints } from '../../triage/evidence/cluster/silent-endpoints.js';
+import {
+  describeWrongClusterRisk,
+  hasNoWrites,
+  keepOwnDataSteps,
+} from '../../triage/evidence/data-directories/own-data.js';
+import { formatFacts } from '../../triage/evidence/facts.js';
+import {
+  findDownMember,
+  isDamaged,
+  isListComplete,
+  listBrokenVoterPaths,
+} from '../../triage/evidence/host/down-member.js';
+import {
+  commandsOf,
+  findHostEtcd,
+  findMemberOnHost,
+  findStatefulSet,
+  isManagedCluster,
+} from '../../triage/evidence/host/own-member.js';
+import { findFailure, findValue } from '../../triage/evidence/probe-result.js';
 import {
   describeRunning,
   describeSide,
@@ -51,11 +54,12 @@ import {
   findSplitBrain,
 } from '../../triage/evidence/split-brain/sides.js';
 import { isMisdirected, isPending } from '../../triage/evidence/start/cause.js';
-import { explainAbsentMounts } from '../../triage/rules/steps/mounts.js';
 import { describeDataElsewhere } from '../../triage/evidence/start/start-doubt.js';
-import { formatFacts } from '../../triage/evidence/facts.js';
 import { joinSteps, type Verdict } from '../../triage/result/finding.js';
 import type { RepairAdvice } from '../../triage/result/repair-advice.js';
+import { findMountFault } from '../../triage/rules/disk/mount-fault.js';
+import { judgePeerPaths } from '../../triage/rules/peers/peer-paths.js';
+import { explainAbsentMounts } from '../../triage/rules/steps/mounts.js';
 import { describeDataDoubt, describeDifferentData, type KeyCounts } from './different-data.js';
 import { hasForeignMember, protectForeignMember } from './foreign-member.js';
 import { describeLeftCluster, describeManagedRejoin } from './left-cluster.js';

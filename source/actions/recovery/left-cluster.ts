@@ -4,8 +4,9 @@ import { hexId } from '../../base/text/quantities.js';
 import { describeNewHost } from '../../etcd/distributions/new-member.js';
 import { type ProcedureStep, peerHostOf } from '../../etcd/distributions/procedures/script.js';
 import { onOtherHost, onThisHost } from '../../messages/typed-command.js';
-import { findDownMember } from '../../triage/evidence/host/down-member.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findRespondingMembers, namesOf } from '../../triage/evidence/cluster/responding-members.js';
+import { findDownMember } from '../../triage/evidence/host/down-member.js';
 import {
   findHostEtcd,
   findMemberOnHost,
@@ -13,8 +14,12 @@ import {
   listOwnPeerUrls,
   sharesUrl,
 } from '../../triage/evidence/host/own-member.js';
-import { findRespondingMembers, namesOf } from '../../triage/evidence/cluster/responding-members.js';
-import { describeSide, findSurvivingSide, listNames, nameSide } from '../../triage/evidence/split-brain/sides.js';
+import {
+  describeSide,
+  findSurvivingSide,
+  listNames,
+  nameSide,
+} from '../../triage/evidence/split-brain/sides.js';
 import type { RecoveryGuide, RecoveryProcedure } from './outline.js';
 
 /** The guide for a member that has started empty, while the other members still have the data. */

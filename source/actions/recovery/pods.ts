@@ -3,6 +3,8 @@
 import type { StatefulSet } from '../../etcd/distributions/installation.js';
 import { listParts } from '../../messages/message.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { namesOf } from '../../triage/evidence/cluster/responding-members.js';
+import { startSentence } from '../../triage/result/finding.js';
 import {
   isForHost,
   keepVolumes,
@@ -12,8 +14,6 @@ import {
   notCovered,
   type PodStep,
 } from '../../triage/rules/steps/pods.js';
-import { namesOf } from '../../triage/evidence/cluster/responding-members.js';
-import { startSentence } from '../../triage/result/finding.js';
 import type { RecoveryGuide, RecoveryProcedure } from './outline.js';
 
 const toProcedure = (title: string, steps: readonly PodStep[]): RecoveryProcedure => ({

@@ -3,11 +3,11 @@
 import { message } from '../../messages/message.js';
 import { comment, fileLine } from '../../messages/script.js';
 import { onExamined } from '../../messages/typed-command.js';
-import { isKubernetesLink } from '../../triage/result/links.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
 import { memberLabel } from '../../triage/evidence/cluster/responding-members.js';
+import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
 import { startSentence } from '../../triage/result/finding.js';
+import { isKubernetesLink } from '../../triage/result/links.js';
 import { findChoiceFlag, type RepairAdvice } from '../../triage/result/repair-advice.js';
 import type { RecoveryGuide } from './outline.js';
 

@@ -18,6 +18,8 @@ import { warnOfEarlierRevision } from '../../etcd/snapshots/revision-bump.js';
 import { message } from '../../messages/message.js';
 import { comment, type Script } from '../../messages/script.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
+import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findVoters, memberLabel } from '../../triage/evidence/cluster/responding-members.js';
 import {
   findDownMember,
   isAlone,
@@ -26,9 +28,7 @@ import {
   listSafeStartCommands,
   listWalMoveCommands,
 } from '../../triage/evidence/host/down-member.js';
-import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findHostEtcd, findMemberOnHost, listAbsentMembers } from '../../triage/evidence/host/own-member.js';
-import { findVoters, memberLabel } from '../../triage/evidence/cluster/responding-members.js';
 import { findRivalOfData } from '../../triage/evidence/split-brain/sides.js';
 import { listStartDoubts } from '../../triage/evidence/start/start-doubt.js';
 import { joinSteps } from '../../triage/result/finding.js';

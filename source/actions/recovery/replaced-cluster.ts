@@ -7,15 +7,16 @@ import { unknownBackup } from '../../etcd/distributions/procedures/source.js';
 import { message } from '../../messages/message.js';
 import { comment } from '../../messages/script.js';
 import { onExamined, onOtherHost, onThisHost, withoutCluster } from '../../messages/typed-command.js';
-import { findEarlierData, isRestored } from '../../triage/evidence/data-directories/earlier-data.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
 import {
   describeEarlierBackup,
   explainWipe,
-  judgeSameCluster,
-} from '../../triage/rules/data-directories/same-cluster.js';
+  findEarlierData,
+  isRestored,
+} from '../../triage/evidence/data-directories/earlier-data.js';
+import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
 import { describeDirectory } from '../../triage/evidence/start/start-doubt.js';
+import { judgeSameCluster } from '../../triage/rules/data-directories/same-cluster.js';
 import { describeJoin } from './left-cluster.js';
 import type { RecoveryGuide, RecoveryProcedure } from './outline.js';
 import { describeDistributionRestore } from './procedures.js';

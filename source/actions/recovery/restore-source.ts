@@ -9,11 +9,11 @@ import { unknownBackup } from '../../etcd/distributions/procedures/source.js';
 import { message } from '../../messages/message.js';
 import { comment, type Script } from '../../messages/script.js';
 import { withoutCluster } from '../../messages/typed-command.js';
-import { findDownMember, isDamaged, listRejoinFlags } from '../../triage/evidence/host/down-member.js';
-import { findEarlierData } from '../../triage/evidence/data-directories/earlier-data.js';
+import { findLastBackup } from '../../triage/evidence/backups/backups.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findEarlierData } from '../../triage/evidence/data-directories/earlier-data.js';
+import { findDownMember, isDamaged, listRejoinFlags } from '../../triage/evidence/host/down-member.js';
 import { isManagedCluster } from '../../triage/evidence/host/own-member.js';
-import { findLastBackup } from '../../triage/rules/backups/backups.js';
 
 /** Undefined unless a distribution manages the damaged member. Elsewhere, `rescue` salvages the data. */
 export function findDamagedDirectory(evidence: ClusterEvidence): string | undefined {

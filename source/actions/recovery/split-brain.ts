@@ -10,6 +10,7 @@ import { comment } from '../../messages/script.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findHostEtcd, isManagedCluster } from '../../triage/evidence/host/own-member.js';
+import type { ClusterSide } from '../../triage/evidence/split-brain/evidence.js';
 import {
   describeSides,
   listNames,
@@ -18,7 +19,6 @@ import {
   type SplitBrain,
   saveSideCommand,
 } from '../../triage/evidence/split-brain/sides.js';
-import type { ClusterSide } from '../../triage/evidence/split-brain/evidence.js';
 
 export const beforeChoice = [
   'Stop the clients, such as API servers, on all hosts until one side is left.',

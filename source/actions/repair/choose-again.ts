@@ -1,12 +1,12 @@
 /** Decides whether the remedy of a confirmed repair still fits the host, from a second diagnosis. */
 
-import { rankLink } from '../../triage/result/links.js';
-import { findDownMember } from '../../triage/evidence/host/down-member.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
+import { hasQuorum } from '../../triage/evidence/cluster/quorum.js';
 import { isRunning, memberLabel, namesOf } from '../../triage/evidence/cluster/responding-members.js';
-import { hasQuorum } from '../../triage/rules/cluster/quorum.js';
+import { findDownMember } from '../../triage/evidence/host/down-member.js';
+import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
 import type { Finding } from '../../triage/result/finding.js';
+import { rankLink } from '../../triage/result/links.js';
 import { type NoPlan, refusePlan } from '../plans/plan.js';
 import { hasChoice } from './choices.js';
 import type { ChosenRemedy } from './choose-remedy.js';

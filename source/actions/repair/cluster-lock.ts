@@ -7,9 +7,9 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { campaign } from '../../etcd/concurrency/queue.js';
 import { openSession } from '../../etcd/concurrency/session.js';
 import { listStepEffects } from '../../etcd/distributions/steps/remedy-step.js';
+import { hasQuorum } from '../../triage/evidence/cluster/quorum.js';
 import { findVoters } from '../../triage/evidence/cluster/responding-members.js';
 import { findRestartCost } from '../../triage/evidence/cluster/restart-cost.js';
-import { hasQuorum } from '../../triage/rules/cluster/quorum.js';
 import { hasChoice } from './choices.js';
 import type { RemedyContext, RemedyStep } from './remedy.js';
 

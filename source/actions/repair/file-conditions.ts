@@ -6,9 +6,9 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { hexId } from '../../base/text/quantities.js';
 import { findMember } from '../../etcd/connect/discovery/discover.js';
 import type { HostFiles } from '../../host/host-files.js';
-import type { ProbeResult } from '../../triage/evidence/cluster/evidence.js';
 import { readHostData } from '../../triage/collect/membership/known-members.js';
 import { observeIds } from '../../triage/collect/membership/stored-ids.js';
+import type { ProbeResult } from '../../triage/evidence/probe-result.js';
 import type { Condition } from './remedy.js';
 
 type FileCondition = Extract<Condition, { kind: 'file-exists' | 'file-missing' | 'data-replaced' }>;

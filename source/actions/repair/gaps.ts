@@ -3,8 +3,8 @@
 import { shellWord } from '../../../node-core/shared/shell-word.js';
 import { describeGaps, type Gap } from '../../host/probe-budget.js';
 import { hostCommand, onExamined } from '../../messages/typed-command.js';
+import type { Examined } from '../../triage/result/diagnosis.js';
 import { listGaps } from '../../triage/result/gaps.js';
-import type { Examined } from '../../triage/evidence/observations.js';
 import type { PlanCheck } from '../plans/plan.js';
 import { unreadCheck } from '../plans/plan-checks.js';
 import { hasChoice } from './choices.js';

@@ -5,8 +5,8 @@ import { safeText } from '../../base/text/safe-text.js';
 import { controlPlane } from '../../etcd/distributions/steps/pods.js';
 import type { RunningProcess } from '../../host/process-start.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { findValue } from '../../triage/evidence/probe-result.js';
 import type { RecordedRun } from '../../triage/evidence/logs/runs.js';
+import { findValue } from '../../triage/evidence/probe-result.js';
 import type { RemedyStep } from './remedy.js';
 import { isRestart } from './undo.js';
 

@@ -6,9 +6,9 @@ import type { Text } from '../../messages/message.js';
 import { onExamined, type TypedCommand } from '../../messages/typed-command.js';
 import type { Change } from '../../triage/evidence/changes/evidence.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import type { Finding } from '../../triage/result/finding.js';
 import type { KubernetesEvidence } from '../../triage/evidence/kubernetes/evidence.js';
-import type { Examined } from '../../triage/evidence/observations.js';
+import type { Examined } from '../../triage/result/diagnosis.js';
+import type { Finding } from '../../triage/result/finding.js';
 import type { AdviceItem } from '../../triage/result/repair-advice.js';
 import type { FileEdit } from '../plans/file-edit.js';
 

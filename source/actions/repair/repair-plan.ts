@@ -8,8 +8,8 @@ import { formatForRoot } from '../../messages/command-text.js';
 import { editProse, joinTexts, message, type Text } from '../../messages/message.js';
 import { comment } from '../../messages/script.js';
 import { hostCommand, onExamined, shellCommand } from '../../messages/typed-command.js';
-import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
 import { formatFacts } from '../../triage/evidence/facts.js';
+import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
 import type { PlanHost } from '../plans/effects/host/context.js';
 import {
   type HostStep,

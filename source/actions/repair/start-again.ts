@@ -2,11 +2,10 @@
 
 import { supervisorOf } from '../../etcd/distributions/registry.js';
 import { formatUnits, listStoppedUnits, startUnits } from '../../etcd/distributions/steps/units.js';
-import { findDownMember } from '../../triage/evidence/host/down-member.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findDownMember, hasCompetingCluster } from '../../triage/evidence/host/down-member.js';
 import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
 import { hasRivalQuorum } from '../../triage/evidence/split-brain/rival-quorum.js';
-import { hasCompetingCluster } from '../../triage/rules/start/down-member.js';
 import type { Journal, Programs } from './journal.js';
 import { canStart } from './remedies/services.js';
 import type { RemedyStep } from './remedy.js';

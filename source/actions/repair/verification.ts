@@ -2,18 +2,18 @@
 
 import { safeText } from '../../base/text/safe-text.js';
 import { controlPlane } from '../../etcd/distributions/steps/pods.js';
-import { isKubernetesLink } from '../../triage/result/links.js';
+import { findLoginRefusal, hasQuorum } from '../../triage/evidence/cluster/quorum.js';
+import { memberLabel } from '../../triage/evidence/cluster/responding-members.js';
 import { findDownMember } from '../../triage/evidence/host/down-member.js';
 import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
+import { findOwnNodeName } from '../../triage/evidence/kubernetes/host-state.js';
+import { findSilentNodes } from '../../triage/evidence/kubernetes/node-lifecycle.js';
 import { findValue } from '../../triage/evidence/probe-result.js';
-import { memberLabel } from '../../triage/evidence/cluster/responding-members.js';
-import { findLoginRefusal, hasQuorum } from '../../triage/rules/cluster/quorum.js';
 import { hasCauseTrait } from '../../triage/evidence/start/cause.js';
 import { type Finding, isAbout } from '../../triage/result/finding.js';
-import { findOwnNodeName } from '../../triage/evidence/kubernetes/host-state.js';
-import { isEndpointOfOthers } from '../../triage/rules/kubernetes/endpoint.js';
-import { findSilentNodes } from '../../triage/rules/kubernetes/nodes.js';
+import { isKubernetesLink } from '../../triage/result/links.js';
 import { hasTrait } from '../../triage/result/traits.js';
+import { isEndpointOfOthers } from '../../triage/rules/kubernetes/endpoint.js';
 import { listBreaks } from './choose-remedy.js';
 import type { Journal } from './journal.js';
 import type { RemedyContext, RepairContext } from './remedy.js';

@@ -13,8 +13,8 @@ import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import type { HostFiles } from '../../host/host-files.js';
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
 import { scaleTimeout } from '../../host/probe-budget.js';
-import { sharesUrl } from '../../triage/evidence/host/own-member.js';
 import { readPeerCluster, readPeerTls } from '../../triage/collect/peers/peer-port.js';
+import { sharesUrl } from '../../triage/evidence/host/own-member.js';
 import { RescueError } from './errors.js';
 import type { LocalMember } from './local-member.js';
 

@@ -14,13 +14,13 @@ import type { DataPaths } from '../../host/last-run/stored-values.js';
 import { readAuthEnabled } from '../../host/member-data/membership.js';
 import { readV2Keys } from '../../host/member-data/v2-keys.js';
 import { withFile } from '../../host/read-file.js';
-import { sharesUrl } from '../../triage/evidence/host/own-member.js';
 import {
   type DataDirectory,
   expandPlaces,
   locateMemberDirectory,
   readDataDirectory,
 } from '../../triage/collect/data-directories/older-data.js';
+import { sharesUrl } from '../../triage/evidence/host/own-member.js';
 
 export interface OldData {
   readonly files: HostFiles;

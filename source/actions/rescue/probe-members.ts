@@ -8,8 +8,6 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
-import { requestStatus, responseTimeoutMs } from '../../triage/collect/requests.js';
-import { sharesUrl } from '../../triage/evidence/host/own-member.js';
 import { createMember } from '../../triage/collect/membership/merge-members.js';
 import { findResponsivePort } from '../../triage/collect/peers/peer-path.js';
 import {
@@ -19,6 +17,8 @@ import {
   readPeerCluster,
   readPeerRevision,
 } from '../../triage/collect/peers/peer-port.js';
+import { requestStatus, responseTimeoutMs } from '../../triage/collect/requests.js';
+import { sharesUrl } from '../../triage/evidence/host/own-member.js';
 import { readClaim } from './cluster-claim.js';
 
 export interface CandidateMember extends KnownMember {

@@ -2,8 +2,8 @@ import { stateDirectory } from '../../base/files/state-directory.js';
 import { userHome } from '../../base/files/user-home.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
-import { plainUrl } from '../../triage/evidence/host/own-member.js';
 import { KnownClusters } from '../../triage/collect/membership/known-clusters.js';
+import { plainUrl } from '../../triage/evidence/host/own-member.js';
 import type { RescuePorts } from './situation.js';
 
 const openMemory = ({ environment }: Pick<RescuePorts, 'environment'>) =>

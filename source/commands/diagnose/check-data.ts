@@ -2,7 +2,11 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { compareData } from '../../triage/collect/cluster/compare-data.js';
 import { comparisonCost } from '../../triage/evidence/cluster/comparison-cost.js';
 import type { ClusterEvidence, DataCheck, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { describeRefusal, findRespondingMembers, memberLabel } from '../../triage/evidence/cluster/responding-members.js';
+import {
+  describeRefusal,
+  findRespondingMembers,
+  memberLabel,
+} from '../../triage/evidence/cluster/responding-members.js';
 import { describeNoMembers } from '../../triage/evidence/sql-store/store.js';
 import type { FlagSpec, Invocation } from '../shared/command.js';
 import { writeHint } from '../shared/output/hint.js';

@@ -8,14 +8,12 @@ import { severitySign } from '../../base/text/severity-sign.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
 import { commandText } from '../../messages/command-text.js';
 import { onExamined } from '../../messages/typed-command.js';
+import type { KubernetesEvidence } from '../../triage/evidence/kubernetes/evidence.js';
 import { joinAlike } from '../../triage/result/abridge.js';
 import type { Diagnosis } from '../../triage/result/diagnosis.js';
+import { type Finding, isRemark, joinUnknown } from '../../triage/result/finding.js';
 import { describeUnchecked, formatChain } from '../../triage/result/format-chain.js';
 import { isKubernetesLink } from '../../triage/result/links.js';
-import { describeVerdict, type Subjects } from '../../triage/result/verdict.js';
-import { type Finding, isRemark, joinUnknown } from '../../triage/result/finding.js';
-import type { KubernetesEvidence } from '../../triage/evidence/kubernetes/evidence.js';
-import { summarizeWork } from '../../triage/result/work-summary.js';
 import { isPassed } from '../../triage/result/passed-checks.js';
 import type { RecentPast } from '../../triage/result/recent/recent-past.js';
 import {
@@ -26,6 +24,8 @@ import {
 } from '../../triage/result/recent/summarize-past.js';
 import type { RepairAdvice } from '../../triage/result/repair-advice.js';
 import { countFindings, isProblem } from '../../triage/result/severity.js';
+import { describeVerdict, type Subjects } from '../../triage/result/verdict.js';
+import { summarizeWork } from '../../triage/result/work-summary.js';
 import {
   findingText,
   formatCounts,

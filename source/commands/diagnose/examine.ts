@@ -11,15 +11,17 @@ import {
   type RepeatPorts,
 } from '../../triage/collect/collect-repeatedly.js';
 import { readHostLog } from '../../triage/collect/host/host-checks.js';
-import { buildProbeFailure } from '../../triage/collect/requests.js';
-import { StallWatch } from '../../triage/collect/load/stall-watch.js';
-import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { closeGaps, listUnexplainedGaps } from '../../triage/result/gaps.js';
-import { noteSlowMembers } from '../../triage/collect/peers/slow-members.js';
 import { createLivePorts } from '../../triage/collect/kubernetes/live-ports.js';
 import { observeKubernetes } from '../../triage/collect/kubernetes/observe.js';
 import { observeUpgradingHost } from '../../triage/collect/kubernetes/upgrade/observe.js';
-import { diagnose, type Examined, type Observations } from '../../triage/evidence/observations.js';
+import { StallWatch } from '../../triage/collect/load/stall-watch.js';
+import { noteSlowMembers } from '../../triage/collect/peers/slow-members.js';
+import { diagnose } from '../../triage/diagnose.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import type { Observations } from '../../triage/evidence/observations.js';
+import { buildProbeFailure } from '../../triage/evidence/probe-result.js';
+import type { Examined } from '../../triage/result/diagnosis.js';
+import { closeGaps, listUnexplainedGaps } from '../../triage/result/gaps.js';
 import { needsRepairAdvice } from '../../triage/result/repair-advice.js';
 import { isProblem } from '../../triage/result/severity.js';
 import type { Invocation } from '../shared/command.js';

@@ -3,11 +3,11 @@
 import { currentRun } from '../../base/current-run.js';
 import { openHost } from '../../host/host-files.js';
 import { findWorker, locateControlPlane } from '../../host/kubelet/worker.js';
-import { closeGaps } from '../../triage/result/gaps.js';
-import { diagnoseWorker } from '../../triage/rules/kubernetes/worker/judge.js';
 import { observeWorker } from '../../triage/collect/kubernetes/worker/observe.js';
 import { chainJson } from '../../triage/report/finding-json.js';
+import { closeGaps } from '../../triage/result/gaps.js';
 import { exitCodes, worseSeverity } from '../../triage/result/severity.js';
+import { diagnoseWorker } from '../../triage/rules/kubernetes/worker/judge.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
 import { unconnectedFlags } from '../shared/command-flags.js';
 import { describeFindings } from '../shared/output/findings.js';

@@ -5,23 +5,24 @@ import { isOnWorker } from '../../etcd/connect/connection-error.js';
 import { openHost } from '../../host/host-files.js';
 import type { GapTally } from '../../keyspace/history/log/gap-tally.js';
 import { readNewestMoment } from '../../keyspace/history/newest-moment.js';
-import { type Diagnosis, joinJudgements } from '../../triage/result/diagnosis.js';
-import { isKubernetesLink } from '../../triage/result/links.js';
-import { triageExitCode } from '../../triage/rules/judge-etcd.js';
-import { findFailure } from '../../triage/evidence/probe-result.js';
-import { isSilent } from '../../triage/evidence/cluster/responding-members.js';
-import { nameStore } from '../../triage/evidence/sql-store/store.js';
-import { type Finding, ignoreWarnings, reportUnknown, toFinding } from '../../triage/result/finding.js';
 import { collectKubernetesEvidence } from '../../triage/collect/kubernetes/collect.js';
+import { diagnose } from '../../triage/diagnose.js';
+import { isSilent } from '../../triage/evidence/cluster/responding-members.js';
 import type { KubernetesEvidence } from '../../triage/evidence/kubernetes/evidence.js';
+import { findKubernetes } from '../../triage/evidence/observations.js';
+import { findFailure } from '../../triage/evidence/probe-result.js';
+import { nameStore } from '../../triage/evidence/sql-store/store.js';
+import { type Diagnosis, type Examined, joinJudgements } from '../../triage/result/diagnosis.js';
+import { type Finding, ignoreWarnings, reportUnknown, toFinding } from '../../triage/result/finding.js';
+import { isKubernetesLink } from '../../triage/result/links.js';
+import { worseSeverity } from '../../triage/result/severity.js';
+import { triageExitCode } from '../../triage/rules/judge-etcd.js';
 import {
   buildKubernetesChain,
   judgeKubernetes,
   kubernetesExitCode,
   worstKubernetesSeverity,
 } from '../../triage/rules/kubernetes/judge.js';
-import { diagnose, type Examined, findKubernetes } from '../../triage/evidence/observations.js';
-import { worseSeverity } from '../../triage/result/severity.js';
 import { examineCluster } from '../diagnose/examine.js';
 import { createObjectPorts } from '../diagnose/open-registry.js';
 import { askRepair, printDiagnosis } from '../diagnose/print-diagnosis.js';

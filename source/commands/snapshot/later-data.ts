@@ -22,10 +22,7 @@ import { machineHostFiles } from '../../host/host-files.js';
 import { readAuthEnabled } from '../../host/member-data/membership.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { onExamined } from '../../messages/typed-command.js';
-import {
-  type DataDirectory,
-  listPlacesNextTo,
-} from '../../triage/collect/data-directories/older-data.js';
+import { type DataDirectory, listPlacesNextTo } from '../../triage/collect/data-directories/older-data.js';
 import { requireYes } from '../shared/ask-line.js';
 import type { Invocation } from '../shared/command.js';
 import { writeHint } from '../shared/output/hint.js';

@@ -16,10 +16,10 @@ import {
   unnamed,
 } from '../../keyspace/watch/rates.js';
 import { WriterBudget } from '../../keyspace/watch/writer-budget.js';
+import { LoadSampler } from '../../triage/collect/load/load-sampler.js';
 import { observe } from '../../triage/collect/observe.js';
 import { averageSteps } from '../../triage/evidence/load/cluster-load.js';
 import { findValue } from '../../triage/evidence/probe-result.js';
-import { LoadSampler } from '../../triage/collect/load/load-sampler.js';
 import {
   isLoadDimension,
   type LoadDimension,

@@ -44,6 +44,11 @@ import {
   type OverviewEvent,
   type OverviewState,
 } from '../overview/state.js';
+import { findStaleness } from '../state/find-staleness.js';
+import { type Intent, paneIds } from '../state/intent.js';
+import type { SessionEvent } from '../state/session.js';
+import { allCurrent, type Staleness } from '../state/staleness.js';
+import { type Reduce, type Step, step } from '../state/step.js';
 import { initialTime, reduceTime, type TimeEffect, type TimeEvent, type TimeState } from '../time/reduce.js';
 import {
   initialTriage,
@@ -66,11 +71,6 @@ import { reduceValue } from '../value/reduce.js';
 import { initialValue, type ValueEffect, type ValueEvent, type ValueState } from '../value/state.js';
 import { reduceWatch } from '../watch/reduce.js';
 import { initialWatch, type WatchEffect, type WatchEvent, type WatchState } from '../watch/state.js';
-import { findStaleness } from '../state/find-staleness.js';
-import { type Intent, paneIds } from '../state/intent.js';
-import type { SessionEvent } from '../state/session.js';
-import { allCurrent, type Staleness } from '../state/staleness.js';
-import { type Reduce, type Step, step } from '../state/step.js';
 
 /** The state of each domain. Panes have their id as the name. */
 export interface DomainStates {

@@ -6,6 +6,16 @@ import { readerTopMax } from '../components/reader.js';
 import { paneRoom } from '../components/screen-room.js';
 import type { Services } from '../effects/services.js';
 import { idleRedrawMs, sharedTicks } from '../effects/shared-ticks.js';
+import type { PaneId } from '../state/intent.js';
+import type { SessionFacts } from '../state/session.js';
+import { findAge } from '../state/staleness.js';
+import type { EffectSlots, RunEffect } from '../state/step.js';
+import type { UiState } from '../ui/reduce.js';
+import { findOpenPlan } from './input/open-plan.js';
+import { readerPage } from './input/reader.js';
+import { findDialogExtent } from './layout/dialogs.js';
+import { type Placement, placementsFor } from './layout/layout.js';
+import { type PaneOf, panes } from './layout/panes.js';
 import {
   type AppEffect,
   type AppEvent,
@@ -18,16 +28,6 @@ import {
   reduceApp,
   resetApp,
 } from './reduce.js';
-import type { PaneId } from '../state/intent.js';
-import type { SessionFacts } from '../state/session.js';
-import { findAge } from '../state/staleness.js';
-import type { EffectSlots, RunEffect } from '../state/step.js';
-import type { UiState } from '../ui/reduce.js';
-import { findOpenPlan } from './input/open-plan.js';
-import { readerPage } from './input/reader.js';
-import { findDialogExtent } from './layout/dialogs.js';
-import { type Placement, placementsFor } from './layout/layout.js';
-import { type PaneOf, panes } from './layout/panes.js';
 import { hidesLeases, isUnseenChange } from './unseen-change.js';
 
 export type EffectRunners = {

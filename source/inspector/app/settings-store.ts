@@ -1,7 +1,7 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { explainError } from '../../base/errors/explain-error.js';
-import type { AppEvent } from './reduce.js';
 import { defaultSettings, findFirstPane, firstPanes, type Settings } from '../ui/settings.js';
+import type { AppEvent } from './reduce.js';
 import type { Runtime } from './runtime.js';
 
 /** The operator's settings file. */

@@ -3,9 +3,9 @@
 import { leaseDirectories } from '../../kubernetes/codec/resources.js';
 import type { Finding } from '../../triage/result/finding.js';
 import { isProblem } from '../../triage/result/severity.js';
-import type { AppEvent, AppState } from './reduce.js';
 import type { PaneId } from '../state/intent.js';
 import { looksSame } from '../watch/view/watch-pane.js';
+import type { AppEvent, AppState } from './reduce.js';
 import { describeCluster, selectStatus } from './screen/status-rows.js';
 
 /** These panes show the figures of each probe as their subject. */

@@ -1,10 +1,13 @@
 import { byteSize, percent } from '../../base/text/quantities.js';
+import { hasAlarm } from '../../triage/evidence/cluster/alarms.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { findRespondingMembers, type RespondingMember } from '../../triage/evidence/cluster/responding-members.js';
-import { hasAlarm } from '../../triage/rules/cluster/alarms.js';
-import { fullRatio, measureQuotaUse, quotaWarning } from '../../triage/rules/cluster/storage.js';
-import { describeSqlSize } from '../../triage/evidence/sql-store/size.js';
+import {
+  findRespondingMembers,
+  type RespondingMember,
+} from '../../triage/evidence/cluster/responding-members.js';
+import { fullRatio, measureQuotaUse, quotaWarning } from '../../triage/evidence/cluster/storage.js';
 import { formatFacts } from '../../triage/evidence/facts.js';
+import { describeSqlSize } from '../../triage/evidence/sql-store/size.js';
 import type { Finding } from '../../triage/result/finding.js';
 import type { Severity } from '../../triage/result/severity.js';
 

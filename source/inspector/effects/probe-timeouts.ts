@@ -1,8 +1,8 @@
 /** A command repeats its examination with longer timeouts. The inspector gives them to its next probes. */
 
 import { collectGaps } from '../../host/probe-budget.js';
+import type { Examined } from '../../triage/result/diagnosis.js';
 import { listUnexplainedGaps, retryTimeoutScale } from '../../triage/result/gaps.js';
-import type { Examined } from '../../triage/evidence/observations.js';
 import { isProblem } from '../../triage/result/severity.js';
 import { perSession } from './per-session.js';
 import type { Services } from './services.js';

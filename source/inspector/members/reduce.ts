@@ -10,7 +10,6 @@ import type {
   LeaderChange,
   MemberEvidence,
 } from '../../triage/evidence/cluster/evidence.js';
-import type { etcdJudge } from '../../triage/rules/judge-etcd.js';
 import {
   findLeader,
   findRespondingMembers,
@@ -22,6 +21,7 @@ import { nameStore } from '../../triage/evidence/sql-store/store.js';
 import { type Finding, ignoreWarnings } from '../../triage/result/finding.js';
 import type { RecentPast } from '../../triage/result/recent/recent-past.js';
 import { countFindings, worstSeverity } from '../../triage/result/severity.js';
+import type { etcdJudge } from '../../triage/rules/judge-etcd.js';
 import { followRow, moveInList } from '../components/list-cursor.js';
 import type { Intent, MemberAction } from '../state/intent.js';
 import type { SessionEvent, SessionFacts, ShownFile } from '../state/session.js';

@@ -1,5 +1,5 @@
+import { hasAlarm } from '../../triage/evidence/cluster/alarms.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { hasAlarm } from '../../triage/rules/cluster/alarms.js';
 import { findFullest } from '../components/database-size.js';
 
 /** The file of the fullest member, in bytes. */

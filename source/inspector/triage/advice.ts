@@ -1,10 +1,10 @@
 /** Decides when `repair` is asked for its steps, and for how long its response applies. */
 
 import type { TypedCommand } from '../../messages/typed-command.js';
+import type { Examined } from '../../triage/result/diagnosis.js';
 import { type Finding, identifyFault } from '../../triage/result/finding.js';
 import { listAdviceItems } from '../../triage/result/finding-details.js';
 import type { KubernetesCheck } from '../../triage/result/kubernetes-check.js';
-import type { Examined } from '../../triage/evidence/observations.js';
 import { needsRepairAdvice, type RepairAdvice } from '../../triage/result/repair-advice.js';
 import { createShortcutAdapter, type FindingContext } from '../components/finding-shortcuts.js';
 import { type Judgements, selectDiagnosis } from './diagnosis.js';

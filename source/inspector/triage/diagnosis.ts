@@ -1,12 +1,11 @@
 /** The diagnosis that the Triage pane shows, which is the diagnosis of the commands. */
 
 import type { Gap } from '../../host/probe-budget.js';
-import type { Chain } from '../../triage/result/chain.js';
-import { joinJudgements, replaceFindings } from '../../triage/result/diagnosis.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import type { Chain } from '../../triage/result/chain.js';
+import { type Examined, joinJudgements, replaceFindings } from '../../triage/result/diagnosis.js';
 import { type Finding, findExplained, joinUnknown } from '../../triage/result/finding.js';
 import { judgeUnread, type KubernetesCheck } from '../../triage/result/kubernetes-check.js';
-import type { Examined } from '../../triage/evidence/observations.js';
 import { isPassed } from '../../triage/result/passed-checks.js';
 import { isProblem } from '../../triage/result/severity.js';
 import { selectKubernetes } from '../components/select-kubernetes.js';

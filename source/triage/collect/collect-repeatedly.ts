@@ -1,18 +1,18 @@
 import type { HostFiles } from '../../host/host-files.js';
-import { findDownMember } from '../evidence/host/down-member.js';
 import type { ClusterEvidence, LatencyRound } from '../evidence/cluster/evidence.js';
 import { findMeasuredMembers } from '../evidence/cluster/measured-members.js';
 import { findRespondingMembers } from '../evidence/cluster/responding-members.js';
-import { hasStall, isEvenRound } from '../rules/load/slow-members.js';
+import { findDownMember } from '../evidence/host/down-member.js';
 import { showsSlowness } from '../evidence/load/plan-measurement.js';
-import { showsTrouble } from './host/host-checks.js';
-import { measureRefusals } from './refusals/measure-refusals.js';
+import { hasStall, isEvenRound } from '../evidence/load/stalls.js';
 import { MetricsReader } from './cluster/metrics-reader.js';
-import { probeCluster } from './probe-cluster.js';
+import { showsTrouble } from './host/host-checks.js';
 import { probeLatency, roundIntervalMs } from './load/probe-latency.js';
+import { probeCluster } from './probe-cluster.js';
 import { addResults, type Probe, type ProbeSession, probes } from './probe-list.js';
-import type { WritePorts } from './writes/recent-writes.js';
+import { measureRefusals } from './refusals/measure-refusals.js';
 import { responseTimeoutMs } from './requests.js';
+import type { WritePorts } from './writes/recent-writes.js';
 
 export interface RepeatPorts extends WritePorts {
   /** The opened host, if other checks share it. */

@@ -1,6 +1,6 @@
 import { mayBeBlocked } from '../evidence/cluster/defragmentation.js';
-import { findDownMember } from '../evidence/host/down-member.js';
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
+import { findDownMember } from '../evidence/host/down-member.js';
 import { listSplitCandidates } from '../evidence/split-brain/sides.js';
 import { collectEvidence } from './cluster/read-status.js';
 import { addHostReport, type ReadHost, settleHost } from './host/host-report.js';

@@ -3,18 +3,23 @@
 import { minuteMs, secondMs } from '../../base/text/quantities.js';
 import { notableLeases } from '../../keyspace/leases/pile.js';
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
-import { findValue } from '../evidence/probe-result.js';
 import { diskWindowMs, showsSlowness } from '../evidence/load/plan-measurement.js';
 import { findPacketLoss } from '../evidence/load/read-stalls.js';
+import { findValue } from '../evidence/probe-result.js';
+import { readFromEachMember } from './cluster/member-reads.js';
+import type { MetricsReader } from './cluster/metrics-reader.js';
 import { checkHost, readHostLog, showsTrouble } from './host/host-checks.js';
 import { readHostRuns } from './host/host-runs.js';
 import { remeasureLoad, startLoadMeasurement } from './load/measure-load.js';
-import { readFromEachMember } from './cluster/member-reads.js';
-import type { MetricsReader } from './cluster/metrics-reader.js';
-import { probeLeases } from './writes/probe-leases.js';
 import { hasSlowRead, measureReadSeries, sampleReads } from './load/read-series.js';
-import { hasNewWrites, measureWriteRates, readRecentWrites, type WritePorts } from './writes/recent-writes.js';
 import { addSplitEvidence } from './split-brain/add-split.js';
+import { probeLeases } from './writes/probe-leases.js';
+import {
+  hasNewWrites,
+  measureWriteRates,
+  readRecentWrites,
+  type WritePorts,
+} from './writes/recent-writes.js';
 
 export interface ProbeSession extends WritePorts {
   /**

@@ -1,13 +1,8 @@
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { EtcdError, type EtcdErrorKind } from '../../etcd/client/errors.js';
 import { type MetricsReading, readMetricsPage } from '../../etcd/metrics/reading.js';
-import type {
-  AlarmEvidence,
-  MemberStatus,
-  ProbeFailureReason,
-  ProbeResult,
-  QuotaEvidence,
-} from '../evidence/cluster/evidence.js';
+import type { AlarmEvidence, MemberStatus, QuotaEvidence } from '../evidence/cluster/evidence.js';
+import { buildProbeFailure, type ProbeFailureReason, type ProbeResult } from '../evidence/probe-result.js';
 
 export interface ProbePorts<Client = EtcdClient> {
   readonly client: Client;
@@ -56,10 +51,6 @@ const reasons: Readonly<Record<EtcdErrorKind, ProbeFailureReason>> = {
   withheld: 'out-of-reach',
   internal: 'failed',
 };
-
-export function buildProbeFailure(reason: ProbeFailureReason, message: string): ProbeResult<never> {
-  return { known: false, why: { reason, message } };
-}
 
 /** Returns the promise's value, or the client's error as evidence. */
 export async function captureResult<T>(call: Promise<T>): Promise<ProbeResult<T>> {

@@ -127,3 +127,24 @@ function formatFileLines({ path, numbers }: FileLines): string {
   const named = numbers.length > 3 ? [...numbers.slice(0, 3), 'more'] : numbers;
   return `${path}, ${named.length === 1 ? 'line' : 'lines'} ${formatList(named.map(String))}`;
 }
+
+const clauseWordsMin = 6;
+/** The id of a container, and the hash or uid of a pod. */
+export const objectIds = / ?"?\b[\da-f]{64}\b"?|\([\da-f-]{32,36}\)/gu;
+
+/**
+ * Go wraps an error as `outer: inner`. A short end, such as `connection refused`, keeps the clauses before it.
+ * @param required a pattern that the result must keep
+ */
+export function findInnermostClause(message: string, required = /^/u): string {
+  const clauses = message.replaceAll(objectIds, '').split(': ');
+  const isInParentheses = (before: string): boolean => before.split('(').length > before.split(')').length;
+  // An error in parentheses is a detail of its clause, such as a failed lookup of a name.
+  const ends = clauses.flatMap((_, index) =>
+    isInParentheses(clauses.slice(0, index).join()) ? [] : clauses.slice(index).join(': '),
+  );
+  return (
+    ends.findLast((end) => end.split(' ').length >= clauseWordsMin && required.test(end)) ??
+    clauses.join(': ')
+  );
+}

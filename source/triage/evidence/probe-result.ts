@@ -1,5 +1,4 @@
 import { safeText } from '../../base/text/safe-text.js';
-import type { ProbeResult } from './cluster/evidence.js';
 
 /** Returns the value, or undefined if it was not read. So undefined does not prove that there is no fault. */
 export const findValue = <T>(result: ProbeResult<T> | undefined): T | undefined =>
@@ -10,3 +9,38 @@ export function findFailure(...results: readonly (ProbeResult<unknown> | undefin
   const failed = results.find((result) => result?.known === false);
   return failed && safeText(failed.why.message);
 }
+
+export function buildProbeFailure(reason: ProbeFailureReason, message: string): ProbeResult<never> {
+  return { known: false, why: { reason, message } };
+}
+
+/** A response, or the reason why it is missing. */
+export type ProbeResult<T> =
+  { readonly known: true; readonly value: T } | { readonly known: false; readonly why: ProbeFailure };
+
+export interface ProbeFailure {
+  readonly reason: ProbeFailureReason;
+  /** One sentence. */
+  readonly message: string;
+}
+
+export type ProbeFailureReason =
+  /** Nothing listens there, or the network does not lead there. */
+  | 'unreachable'
+  /** No response came before the timeout. */
+  | 'timeout'
+  | 'tls'
+  /** The server that responds belongs to another cluster. */
+  | 'other-cluster'
+  | 'no-leader'
+  /** This user may not ask for it. */
+  | 'not-permitted'
+  /** The server does not know the request. */
+  | 'not-supported'
+  /** No request was sent, because no URL that may be used leads to the member. */
+  | 'not-asked'
+  /** No advertised URL can be reached from this host, as behind a tunnel, and nothing shows that the member is down. */
+  | 'out-of-reach'
+  /** The member was added and has never started. */
+  | 'not-started'
+  | 'failed';

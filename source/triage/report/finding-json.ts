@@ -4,8 +4,8 @@ import type { CommandFlags } from '../../messages/command-flags.js';
 import { commandText } from '../../messages/command-text.js';
 import { renderText } from '../../messages/render.js';
 import { onExamined } from '../../messages/typed-command.js';
-import type { Chain } from '../result/chain.js';
 import { formatFacts } from '../evidence/facts.js';
+import type { Chain } from '../result/chain.js';
 import { type Finding, type FindingChange, nextText } from '../result/finding.js';
 import type { AdviceItem, RepairAdvice } from '../result/repair-advice.js';
 

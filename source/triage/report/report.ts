@@ -9,16 +9,16 @@ import type { ListingPorts } from '../../keyspace/tree/listing.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
 import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
-import type { Verdicts } from '../result/outcome.js';
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
-import { findMemberOnHost } from '../evidence/host/own-member.js';
-import { judgeCluster } from '../rules/judge-etcd.js';
-import type { LogEvidence } from '../evidence/logs/evidence.js';
 import { findRespondingMembers } from '../evidence/cluster/responding-members.js';
+import { findMemberOnHost } from '../evidence/host/own-member.js';
+import type { LogEvidence } from '../evidence/logs/evidence.js';
 import { omitKeyNames } from '../evidence/split-brain/sides.js';
 import { omitWrittenKeys } from '../evidence/writes/evidence.js';
 import { type Finding, ignoreWarnings } from '../result/finding.js';
+import type { Verdicts } from '../result/outcome.js';
 import { isProblem, sortWorstFirst } from '../result/severity.js';
+import { judgeCluster } from '../rules/judge-etcd.js';
 import { listSeenChanges, type Notice, readAuditNotices, readEventNotices } from './notices.js';
 
 /**

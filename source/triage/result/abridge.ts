@@ -6,7 +6,16 @@ import { formatList } from '../../base/text/format-list.js';
 import { clockTime } from '../../base/text/quantities.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { renderPlain } from '../../messages/render.js';
-import { citeFile, type Fact, formatFact, formatLogLine, isLogLine, listFacts } from '../evidence/facts.js';
+import {
+  citeFile,
+  type Fact,
+  findInnermostClause,
+  formatFact,
+  formatLogLine,
+  isLogLine,
+  listFacts,
+  objectIds,
+} from '../evidence/facts.js';
 import { type Finding, joinSteps, listSteps } from './finding.js';
 
 /** Lists the facts that neither the title, the changed lines nor an earlier fact has stated. */
@@ -35,27 +44,6 @@ function abridgeFact(fact: Fact, shownText: string): string {
   return formatLogLine({ ...fact, line, ...(isOfPod && { source: 'the log of its pod' }) }, clockTime);
 }
 
-const clauseWordsMin = 6;
-/** The id of a container, and the hash or uid of a pod. */
-const ids = / ?"?\b[\da-f]{64}\b"?|\([\da-f-]{32,36}\)/gu;
-
-/**
- * Go wraps an error as `outer: inner`. A short end, such as `connection refused`, keeps the clauses before it.
- * @param required a pattern that the result must keep
- */
-export function findInnermostClause(message: string, required = /^/u): string {
-  const clauses = message.replaceAll(ids, '').split(': ');
-  const isInParentheses = (before: string): boolean => before.split('(').length > before.split(')').length;
-  // An error in parentheses is a detail of its clause, such as a failed lookup of a name.
-  const ends = clauses.flatMap((_, index) =>
-    isInParentheses(clauses.slice(0, index).join()) ? [] : clauses.slice(index).join(': '),
-  );
-  return (
-    ends.findLast((end) => end.split(' ').length >= clauseWordsMin && required.test(end)) ??
-    clauses.join(': ')
-  );
-}
-
 /** An absolute path that is no part of a URL or a pattern. */
 const paths = /(?<=^|[\s("'=])(?:\/[\w.@+-]*[\w@+-]){2,}(?![\w@+/*-]|\.[\w*])/gu;
 /** Matches a path, a flag or a line number. */
@@ -75,7 +63,7 @@ const failureWords =
  * appears neither in that innermost clause nor in `shownText`.
  */
 function cutError(message: string, shownText: string): string {
-  const whole = message.replaceAll(ids, '');
+  const whole = message.replaceAll(objectIds, '');
   const inner = findInnermostClause(whole, failureWords);
   const outer = whole.slice(0, -inner.length).split(': ');
   const first = outer.findIndex((clause) =>

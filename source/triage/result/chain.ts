@@ -1,8 +1,8 @@
 import { formatFacts } from '../evidence/facts.js';
 import { type Finding, type Rule, runRule } from './finding.js';
+import { type LinkId, linkLabels } from './links.js';
 import type { RuleId } from './rule-id.js';
 import { isEssential } from './severity.js';
-import { type LinkId, linkLabels } from './links.js';
 
 export interface Proof {
   readonly state: 'proven' | 'unchecked' | 'not-applicable';

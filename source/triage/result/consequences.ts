@@ -1,8 +1,8 @@
 import { hasCauseTrait } from '../evidence/start/cause.js';
 import { type Finding, isAbout } from './finding.js';
+import { rankLink } from './links.js';
 import { isProblem } from './severity.js';
 import { hasTrait, isProvenCause, isSourceOf } from './traits.js';
-import { rankLink } from './links.js';
 
 export const isUpgradeUnderWay = (finding: Finding | undefined): boolean =>
   finding?.code === 'upgrade-under-way';

@@ -1,12 +1,13 @@
 /** Joins the findings about etcd and Kubernetes. Every command and the inspector show the result. */
 
 import { describeGaps, type Gap } from '../../host/probe-budget.js';
-import type { Finding } from './finding.js';
-import { essentialRules, isEssential, isProblem } from './severity.js';
-import { isProvenCause } from './traits.js';
+import type { Observations } from '../evidence/observations.js';
 import { type Chain, isCritical, type Link, unchecked } from './chain.js';
 import { isUpgradeUnderWay, listConsequences } from './consequences.js';
-import { rankFindings } from '../rules/ranking.js';
+import type { Finding } from './finding.js';
+import { rankFindings } from './ranking.js';
+import { essentialRules, isEssential, isProblem } from './severity.js';
+import { isProvenCause } from './traits.js';
 
 /** The findings about etcd or about Kubernetes, worst first, and its links. */
 export interface Judgement {
@@ -88,4 +89,12 @@ export function replaceFindings<T extends Judgement & Partial<Diagnosis>>(
     chain: chain.map(replaceIn),
     ...(consequences && { headline: headline && replace(headline), consequences: consequences.map(replace) }),
   };
+}
+
+/** A diagnosis, with the observations and the two judgements from which it was made. */
+export interface Examined extends Diagnosis {
+  readonly observations: Observations;
+  readonly ofEtcd: Judgement;
+  /** Undefined if there is no Kubernetes, or nobody has asked for it. */
+  readonly ofKubernetes: Judgement | undefined;
 }

@@ -8,8 +8,8 @@ import type { Text } from '../../messages/message.js';
 import { mapProse } from '../../messages/message.js';
 import { renderPlain } from '../../messages/render.js';
 import { wrapText } from '../../messages/wrap-text.js';
-import { createPathShortener, listNewFacts } from './abridge.js';
 import { formatFact, listFacts } from '../evidence/facts.js';
+import { createPathShortener, listNewFacts } from './abridge.js';
 import { type Finding, type FindingChange, startSentence } from './finding.js';
 import { type AdviceItem, listCorrectionItems, listRepairItems, type RepairAdvice } from './repair-advice.js';
 

@@ -5,14 +5,14 @@ import { supervisorOf } from '../../etcd/distributions/registry.js';
 import type { HostLog } from '../../host/logs/log-source.js';
 import { resources } from '../../kubernetes/codec/resources.js';
 import type { ObjectsView, TypedCommand } from '../../messages/typed-command.js';
-import { isKubernetesLink } from './links.js';
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
-import { findHostEtcd, findMemberOnHost } from '../evidence/host/own-member.js';
 import { memberLabel } from '../evidence/cluster/responding-members.js';
+import { findHostEtcd, findMemberOnHost } from '../evidence/host/own-member.js';
+import { thisHost } from '../evidence/kubernetes/names.js';
 import { hasCauseTrait } from '../evidence/start/cause.js';
 import { type Finding, isAbout, type ObjectName, wholeCluster } from './finding.js';
 import type { KubernetesCheck } from './kubernetes-check.js';
-import { thisHost } from '../rules/kubernetes/finding.js';
+import { isKubernetesLink } from './links.js';
 
 const findResource = (kind: string) =>
   resources.find(({ name, shortNames }) => name === kind || name === `${kind}s` || shortNames.includes(kind));

@@ -5,12 +5,12 @@ import { severitySign } from '../../base/text/severity-sign.js';
 import type { SettingPlace } from '../../host/setting-place.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
 import { commandText } from '../../messages/command-text.js';
-import type { Text } from '../../messages/message.js';
-import { editProse, isMessage, joinTexts } from '../../messages/message.js';
+import { editProse, isMessage, joinTexts, type Text } from '../../messages/message.js';
 import { placeSettings, renderText } from '../../messages/render.js';
 import type { TypedCommand } from '../../messages/typed-command.js';
-import type { LinkId } from './links.js';
+import type { DiffLine } from '../evidence/changes/diff-lines.js';
 import { type Facts, formatFacts } from '../evidence/facts.js';
+import type { LinkId } from './links.js';
 import type { RuleId } from './rule-id.js';
 import { isProblem, type Severity, sortWorstFirst } from './severity.js';
 import type { Trait, TraitTable } from './traits.js';
@@ -115,14 +115,6 @@ export interface Correction {
   readonly text: string;
   /** Lines for the file, with their indentation there. */
   readonly pastes: readonly { readonly place: string; readonly lines: readonly string[] }[];
-}
-
-/** A line that a file had (`-`) or has (`+`), without secrets. */
-export interface DiffLine {
-  /** The line number in the current version of the file. */
-  readonly number: number;
-  readonly sign: '-' | '+';
-  readonly text: string;
 }
 
 /** The fields that name the members a finding is about. */

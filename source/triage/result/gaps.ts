@@ -1,11 +1,11 @@
 /** A master in trouble is slow. A diagnosis whose probes ran out of time is repeated with longer timeouts. */
 
 import type { Gap } from '../../host/probe-budget.js';
-import { isUpgradeUnderWay } from './consequences.js';
-import { type LinkId, rankLink } from './links.js';
 import { findRespondingMembers } from '../evidence/cluster/responding-members.js';
 import { isFailingDisk } from '../evidence/start/cause.js';
-import type { Examined } from '../evidence/observations.js';
+import { isUpgradeUnderWay } from './consequences.js';
+import type { Examined } from './diagnosis.js';
+import { type LinkId, rankLink } from './links.js';
 import { hasTrait } from './traits.js';
 
 /**

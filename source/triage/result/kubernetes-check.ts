@@ -1,8 +1,9 @@
 import type { Gap } from '../../host/probe-budget.js';
+import type { Census, UnhealthyNode, UnhealthyPod, UnreadyWorkload } from '../evidence/kubernetes/census.js';
+import type { KubernetesEvidence } from '../evidence/kubernetes/evidence.js';
+import type { Judgements } from '../rules/kubernetes/upgrade/explain.js';
 import type { Judgement } from './diagnosis.js';
 import { reportUnknown, toFinding } from './finding.js';
-import type { KubernetesEvidence, ObjectName } from '../evidence/kubernetes/evidence.js';
-import type { Judgements } from '../rules/kubernetes/upgrade/explain.js';
 
 /** The known state of the Kubernetes whose API server keeps its objects in this etcd. */
 export type KubernetesCheck =
@@ -37,43 +38,4 @@ export interface JudgedKubernetes extends Judgement {
   readonly workloads?: Census<UnreadyWorkload> | undefined;
   /** True until the stored values are surveyed, which comes last and may add findings. */
   readonly isReading: boolean;
-}
-
-/** The health of all objects of one kind. */
-export interface Census<Item> {
-  readonly total: number;
-  /** The objects whose health is known. If they are fewer than `total`, `unhealthy` is a lower bound. */
-  readonly read: number;
-  readonly unhealthy: number;
-  /** Pods that failed, and whose work others have taken over. They count as neither healthy nor unhealthy. */
-  readonly superseded?: number;
-  /** The first few unhealthy objects, worst first. */
-  readonly worst: readonly Item[];
-  /** The reason why not all were read. */
-  readonly problem: string | undefined;
-}
-
-export interface UnhealthyNode {
-  readonly name: string;
-  /** `NotReady`, `DiskPressure`, or `silent` if its lease is not renewed. */
-  readonly status: string;
-}
-
-export interface UnreadyWorkload extends ObjectName {
-  /** Otherwise its pods show why it is not ready. */
-  readonly lacksPods: boolean;
-  readonly kind: string;
-  /** `0/3 ready, FailedCreate` */
-  readonly status: string;
-}
-
-export interface UnhealthyPod extends ObjectName {
-  /** Its key in etcd, as a ByteString. */
-  readonly key: string;
-  /** As `kubectl get pods` shows it, with what is wrong if that is not in it: `Running, not ready`. */
-  readonly status: string;
-  readonly severity: 'critical' | 'warning';
-  readonly restarts: number;
-  /** Set if it is the worst of several pods of one workload with one cause. */
-  readonly group?: { readonly id: string; readonly workload: string; readonly pods: number };
 }

@@ -1,7 +1,12 @@
+import type { MemberEvidence } from '../evidence/cluster/evidence.js';
+import {
+  isInconclusive,
+  isRunning,
+  isUnstarted,
+  memberLabel,
+} from '../evidence/cluster/responding-members.js';
 import { type Finding, isAbout } from './finding.js';
 import type { Severity } from './severity.js';
-import type { MemberEvidence } from '../evidence/cluster/evidence.js';
-import { isInconclusive, isRunning, isUnstarted, memberLabel } from '../evidence/cluster/responding-members.js';
 
 /**
  * Returns the worst severity among the findings about a member. A member that does not respond can be `ok` only if

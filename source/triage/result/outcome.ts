@@ -1,9 +1,10 @@
 /** The verdict and the exit code of `triage`. */
 
-import { triageExitCode } from '../rules/judge-etcd.js';
 import { isSilent } from '../evidence/cluster/responding-members.js';
+import { findKubernetes } from '../evidence/observations.js';
+import { triageExitCode } from '../rules/judge-etcd.js';
 import { worstKubernetesSeverity } from '../rules/kubernetes/judge.js';
-import { type Examined, findKubernetes } from '../evidence/observations.js';
+import type { Examined } from './diagnosis.js';
 import { exitCodes, type Severity, type TriageExitCode, worseSeverity, worstSeverity } from './severity.js';
 
 export interface Verdicts {

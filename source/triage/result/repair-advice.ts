@@ -1,14 +1,12 @@
 /** Lays out the remedy or the choices of `repair`, in place of a finding's own advice. */
 
 import { dropPeriod } from '../../base/text/sentence.js';
-import type { RemedyStep } from '../../etcd/distributions/steps/remedy-step.js';
-import { toCommand } from '../../etcd/distributions/steps/remedy-step.js';
-import type { Text } from '../../messages/message.js';
-import { editProse, message } from '../../messages/message.js';
+import { type RemedyStep, toCommand } from '../../etcd/distributions/steps/remedy-step.js';
+import { editProse, message, type Text } from '../../messages/message.js';
 import { nameExaminedCommand, onExamined, type TypedCommand } from '../../messages/typed-command.js';
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
+import type { Examined } from './diagnosis.js';
 import { type Correction, type Finding, joinSteps } from './finding.js';
-import type { Examined } from '../evidence/observations.js';
 import { isProblem } from './severity.js';
 
 /** A sentence, and the commands that carry it out. */

@@ -1,11 +1,11 @@
 /** Decides what may be said when no problem was found. The commands and the inspector have no other source of "healthy". */
 
 import { formatList } from '../../base/text/format-list.js';
-import type { Finding } from './finding.js';
-import { hasTrait } from './traits.js';
 import type { Link } from './chain.js';
 import type { Judgement } from './diagnosis.js';
+import type { Finding } from './finding.js';
 import { isKubernetesLink } from './links.js';
+import { hasTrait } from './traits.js';
 
 /** True if some Kubernetes objects were not read or not decrypted. No link needs them, but one of them may be unhealthy. */
 export const isUnreadObjects = (finding: Finding): boolean =>

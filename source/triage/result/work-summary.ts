@@ -4,7 +4,7 @@ import { formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { findClusterTime } from '../evidence/kubernetes/cluster-time.js';
 import { isComplete, type KubernetesEvidence, type PodTally } from '../evidence/kubernetes/evidence.js';
-import { formatNames } from '../rules/kubernetes/finding.js';
+import { formatNames } from '../evidence/kubernetes/names.js';
 
 /** `nodes 3 of 3 ready · pods 9 of 17 not ready`. Undefined without nodes and pods, or if their status is stale. */
 export function summarizeWork(evidence: KubernetesEvidence): string | undefined {

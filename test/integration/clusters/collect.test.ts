@@ -8,10 +8,10 @@ import { initialMembers, summarizeMembers } from '../../../source/inspector/memb
 import { renderPlain } from '../../../source/messages/render.js';
 import { onExamined } from '../../../source/messages/typed-command.js';
 import { collectEvidence } from '../../../source/triage/collect/cluster/read-status.js';
+import { alarmsOf } from '../../../source/triage/evidence/cluster/alarms.js';
 import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
-import { judgeCluster, triageExitCode } from '../../../source/triage/rules/judge-etcd.js';
-import { alarmsOf } from '../../../source/triage/rules/cluster/alarms.js';
 import type { Finding } from '../../../source/triage/result/finding.js';
+import { judgeCluster, triageExitCode } from '../../../source/triage/rules/judge-etcd.js';
 import { createAuthority, loopbackHosts } from '../../support/etcd/certificates.js';
 import { connect, failure } from '../../support/etcd/connect.js';
 import { etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';

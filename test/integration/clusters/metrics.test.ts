@@ -7,11 +7,15 @@ import { gzipSync } from 'node:zlib';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import type { TlsOptions } from '../../../source/etcd/connect/options.js';
 import type { MemberMetrics } from '../../../source/etcd/metrics/member-metrics.js';
-import { collectEvidence } from '../../../source/triage/collect/cluster/read-status.js';
 import { MetricsReader } from '../../../source/triage/collect/cluster/metrics-reader.js';
-import type { ClusterEvidence, HostEvidence, MemberEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
-import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
+import { collectEvidence } from '../../../source/triage/collect/cluster/read-status.js';
+import type {
+  ClusterEvidence,
+  HostEvidence,
+  MemberEvidence,
+} from '../../../source/triage/evidence/cluster/evidence.js';
 import { formatFacts } from '../../../source/triage/evidence/facts.js';
+import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
 import { createAuthority, loopbackHosts } from '../../support/etcd/certificates.js';
 import { connect, failure } from '../../support/etcd/connect.js';
 import { etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';

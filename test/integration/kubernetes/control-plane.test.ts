@@ -11,12 +11,12 @@ import { createKeyring } from '../../../source/kubernetes/encryption/create-keyr
 import { EtcdObjects } from '../../../source/kubernetes/objects/etcd-objects.js';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { commandText } from '../../../source/messages/command-text.js';
+import { collectKubernetesEvidence } from '../../../source/triage/collect/kubernetes/collect.js';
+import { createStorageProbe } from '../../../source/triage/collect/kubernetes/probe-storage.js';
 import { formatFacts } from '../../../source/triage/evidence/facts.js';
 import { nextText } from '../../../source/triage/result/finding.js';
-import { collectKubernetesEvidence } from '../../../source/triage/collect/kubernetes/collect.js';
 import type { KubernetesFinding } from '../../../source/triage/rules/kubernetes/judge.js';
 import { judgeKubernetes } from '../../../source/triage/rules/kubernetes/judge.js';
-import { createStorageProbe } from '../../../source/triage/collect/kubernetes/probe-storage.js';
 import { haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { batchPortsOf } from '../../support/etcd/fake-range.js';
 import { startEtcd } from '../../support/etcd/start-etcd.js';

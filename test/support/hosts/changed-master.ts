@@ -21,12 +21,17 @@ import type { HostFiles } from '../../../source/host/host-files.js';
 import { describeValue } from '../../../source/kubernetes/codec/describe.js';
 import { compactJson } from '../../../source/kubernetes/codec/print-json.js';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
-import { addChanges } from '../../../source/triage/explain-changes.js';
+import { diagnose } from '../../../source/triage/diagnose.js';
 import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
+import type {
+  KubernetesEvidence,
+  LeaseEvidence,
+} from '../../../source/triage/evidence/kubernetes/evidence.js';
+import { findKubernetes } from '../../../source/triage/evidence/observations.js';
 import { findValue } from '../../../source/triage/evidence/probe-result.js';
+import { addChanges } from '../../../source/triage/explain-changes.js';
+import type { Examined } from '../../../source/triage/result/diagnosis.js';
 import { type Finding, nextText } from '../../../source/triage/result/finding.js';
-import type { KubernetesEvidence, LeaseEvidence } from '../../../source/triage/evidence/kubernetes/evidence.js';
-import { diagnose, type Examined, findKubernetes } from '../../../source/triage/evidence/observations.js';
 import { FakeHistory } from '../etcd/fake-history.js';
 import { bootstrapLog } from '../node-core/bootstrap-log.js';
 import { inTemporaryDirectory } from '../node-core/databases.js';

@@ -7,17 +7,16 @@ import { createKeyring } from '../../../source/kubernetes/encryption/create-keyr
 import type { Keyring } from '../../../source/kubernetes/encryption/keyring.js';
 import { KindCatalog } from '../../../source/kubernetes/objects/catalog.js';
 import { EtcdObjects } from '../../../source/kubernetes/objects/etcd-objects.js';
-import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
 import { collectKubernetesEvidence } from '../../../source/triage/collect/kubernetes/collect.js';
+import { createStorageProbe } from '../../../source/triage/collect/kubernetes/probe-storage.js';
+import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
 import type {
   HostEvidence,
   KubernetesEvidence,
   Readiness,
 } from '../../../source/triage/evidence/kubernetes/evidence.js';
-
 import type { KubernetesFinding } from '../../../source/triage/rules/kubernetes/judge.js';
 import { judgeKubernetes } from '../../../source/triage/rules/kubernetes/judge.js';
-import { createStorageProbe } from '../../../source/triage/collect/kubernetes/probe-storage.js';
 import { batchPortsOf } from '../etcd/fake-range.js';
 import { demoCluster } from '../inspector/demo-cluster.js';
 import { FakeClient } from '../inspector/fake-client.js';

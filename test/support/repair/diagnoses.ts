@@ -6,14 +6,14 @@ import type { Choices, RemedyContext, RemedyStep } from '../../../source/actions
 import type { HostEtcd } from '../../../source/etcd/distributions/installation.js';
 import type { HostFiles } from '../../../source/host/host-files.js';
 import type { ClusterEvidence, HostEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
-import type { StartCause } from '../../../source/triage/evidence/start/cause.js';
-import type { CauseId } from '../../../source/triage/evidence/start/cause-ids.js';
-import type { Finding, FindingCode } from '../../../source/triage/result/finding.js';
 import type {
   KubernetesEvidence,
   HostEvidence as MasterEvidence,
   Readiness,
 } from '../../../source/triage/evidence/kubernetes/evidence.js';
+import type { StartCause } from '../../../source/triage/evidence/start/cause.js';
+import type { CauseId } from '../../../source/triage/evidence/start/cause-ids.js';
+import type { Finding, FindingCode } from '../../../source/triage/result/finding.js';
 import { hostWith } from '../kubernetes/fake-kubernetes.js';
 import {
   clusterOf,

@@ -7,12 +7,12 @@ import type {
   HostEvidence,
   MemberEvidence,
   MemberStatus,
-  ProbeFailureReason,
 } from '../../../source/triage/evidence/cluster/evidence.js';
 import { extendHistory } from '../../../source/triage/evidence/cluster/history.js';
-/** Evidence of a healthy cluster, with the values of real members, for tests to change. */
 import type { Stall } from '../../../source/triage/evidence/load/stalls.js';
+import type { ProbeFailureReason } from '../../../source/triage/evidence/probe-result.js';
 import { type ExamplePage, writeExamplePage } from '../etcd/example-page.js';
+/** Evidence of a healthy cluster, with the values of real members, for tests to change. */
 
 export const probedAtMs = Date.UTC(2026, 10, 21, 10, 42, 7);
 export const clusterId = 0xcdf818194e3a8c32n;

@@ -1,10 +1,10 @@
 import { cellWidth } from '../../../source/base/text/cells.js';
 import { type DiagnosisView, listAll, listMain } from '../../../source/commands/diagnose/diagnosis-text.js';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
-import type { Diagnosis } from '../../../source/triage/result/diagnosis.js';
+import { diagnose } from '../../../source/triage/diagnose.js';
 import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
 import type { KubernetesEvidence } from '../../../source/triage/evidence/kubernetes/evidence.js';
-import { diagnose } from '../../../source/triage/evidence/observations.js';
+import type { Diagnosis } from '../../../source/triage/result/diagnosis.js';
 import type { RepairAdvice } from '../../../source/triage/result/repair-advice.js';
 
 export const diagnoseEvidence = (etcd: ClusterEvidence, kubernetes?: KubernetesEvidence) =>

@@ -2,20 +2,20 @@ import { createRescuedClusterId } from '../../../node-core/formats/membership/re
 import type { StoredCluster } from '../../../source/host/member-data/stored-cluster.js';
 import { message } from '../../../source/messages/message.js';
 import { hostCommand } from '../../../source/messages/typed-command.js';
+import type { StoreContents, StoreEvidence } from '../../../source/triage/evidence/backups/stores.js';
 import type {
   ClusterEvidence,
   HostChecks,
   KeptHistory,
   MemberEvidence,
   MemberStatus,
-  ProbeResult,
   SeenCluster,
 } from '../../../source/triage/evidence/cluster/evidence.js';
-import type { EtcdRule } from '../../../source/triage/rules/judge-etcd.js';
 import type { LogEvidence } from '../../../source/triage/evidence/logs/evidence.js';
 import type { PathFault } from '../../../source/triage/evidence/peers/evidence.js';
+import type { ProbeResult } from '../../../source/triage/evidence/probe-result.js';
 import type { StartCause } from '../../../source/triage/evidence/start/cause.js';
-import type { StoreContents, StoreEvidence } from '../../../source/triage/evidence/backups/stores.js';
+import type { EtcdRule } from '../../../source/triage/rules/judge-etcd.js';
 import { foughtOverObject, largeHotKey, withBusyKey } from './busy-keys.js';
 import {
   calmHistory,

@@ -3,8 +3,8 @@
 import { chmod } from 'node:fs/promises';
 import { findRepairAdvice } from '../../../source/actions/repair/advice.js';
 import { machineHostFiles } from '../../../source/host/host-files.js';
+import { diagnose } from '../../../source/triage/diagnose.js';
 import { type Diagnosis, joinJudgements } from '../../../source/triage/result/diagnosis.js';
-import { diagnose } from '../../../source/triage/evidence/observations.js';
 import { needsRepairAdvice, type RepairAdvice } from '../../../source/triage/result/repair-advice.js';
 import { createHostTree } from '../hosts/host-tree.js';
 import { exampleFaults } from '../kubernetes/example-faults.js';

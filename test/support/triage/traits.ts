@@ -1,5 +1,10 @@
+import {
+  type Finding,
+  type FindingCode,
+  reportOk,
+  toFinding,
+} from '../../../source/triage/result/finding.js';
 import { etcdRules } from '../../../source/triage/rules/judge-etcd.js';
-import { type Finding, type FindingCode, reportOk, toFinding } from '../../../source/triage/result/finding.js';
 import { kubernetesRules } from '../../../source/triage/rules/kubernetes/judge.js';
 
 /** Gives a hand-made finding the traits that its code has in its rule. */

@@ -8,7 +8,7 @@ import { explainDefect } from '../../../source/base/errors/explain-error.js';
 import { comparePod } from '../../../source/host/last-run/compare-pod.js';
 import { quoteLine } from '../../../source/host/logs/quote.js';
 import { previewChange } from '../../../source/keyspace/watch/preview.js';
-import { formatHunks } from '../../../source/triage/collect/changes/diff-lines.js';
+import { formatHunks } from '../../../source/triage/evidence/changes/diff-lines.js';
 import { formatFact, quoteLog } from '../../../source/triage/evidence/facts.js';
 import { emptyFolder } from '../../support/empty-folder.js';
 import { plantedPart } from '../../support/planted-credentials.js';

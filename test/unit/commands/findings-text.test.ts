@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hostCommand, onExamined } from '../../../source/messages/typed-command.js';
-import { joinJudgements } from '../../../source/triage/result/diagnosis.js';
 import { quoteOwnLog } from '../../../source/triage/evidence/facts.js';
+import { joinJudgements } from '../../../source/triage/result/diagnosis.js';
 import type { Finding, FindingCode } from '../../../source/triage/result/finding.js';
 import type { RuleId } from '../../../source/triage/result/rule-id.js';
 import { countRows, printLines } from '../../support/triage/diagnosis.js';

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { safeText } from '../../../source/base/text/safe-text.js';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
-import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
 import type { Report } from '../../../source/triage/report/report.js';
 import { reportPage } from '../../../source/triage/report/report-page.js';
+import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
 import { clusterOf, memberOf, probedAtMs, silentMember } from '../../support/triage/cluster-evidence.js';
 
 /** Markup of Markdown and HTML, and what readers turn into links, mentions or pictures. */

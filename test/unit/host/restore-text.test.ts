@@ -8,8 +8,8 @@ import { podSchema, toManifest } from '../../../source/host/last-run/mirror-pod.
 import { listDifferences } from '../../../source/host/yaml/differences.js';
 import { parseYaml } from '../../../source/host/yaml/read-yaml.js';
 import { formatYaml, restoreText } from '../../../source/host/yaml/restore-text.js';
-import { listDiffLines, listSedArguments } from '../../../source/triage/collect/changes/diff-lines.js';
 import { decodeObject } from '../../../source/triage/collect/start/prove-manifest.js';
+import { listDiffLines, listSedArguments } from '../../../source/triage/evidence/changes/diff-lines.js';
 import { manifestOf, mirrorOf, programs } from '../../support/hosts/mirror-pods.js';
 import { lineEdits } from '../../support/line-edits.js';
 import { seededRandom } from '../../support/seeded-random.js';

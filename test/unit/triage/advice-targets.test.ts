@@ -11,12 +11,18 @@ import {
   onOtherHost,
   repairCommand,
 } from '../../../source/messages/typed-command.js';
-import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
-import { type Finding, listSteps, nextText, reportOk, toFinding } from '../../../source/triage/result/finding.js';
-import { listDetailLines } from '../../../source/triage/result/finding-details.js';
 import type { KubernetesEvidence } from '../../../source/triage/evidence/kubernetes/evidence.js';
-import { addKubectlTarget } from '../../../source/triage/rules/steps/kubectl-target.js';
 import { findingJson } from '../../../source/triage/report/finding-json.js';
+import {
+  type Finding,
+  listSteps,
+  nextText,
+  reportOk,
+  toFinding,
+} from '../../../source/triage/result/finding.js';
+import { listDetailLines } from '../../../source/triage/result/finding-details.js';
+import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
+import { addKubectlTarget } from '../../../source/triage/rules/steps/kubectl-target.js';
 import { exampleFaults } from '../../support/kubernetes/example-faults.js';
 import { judgeFake } from '../../support/kubernetes/fake-kubernetes.js';
 import { nowMs } from '../../support/kubernetes/objects.js';

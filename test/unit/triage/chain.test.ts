@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Gap } from '../../../source/host/probe-budget.js';
+import { diagnose } from '../../../source/triage/diagnose.js';
 import type { Chain } from '../../../source/triage/result/chain.js';
 import { listConsequences } from '../../../source/triage/result/consequences.js';
-import { linkIds } from '../../../source/triage/result/links.js';
-import { buildEtcdChain, judgeCluster, triageExitCode } from '../../../source/triage/rules/judge-etcd.js';
 import type { Finding } from '../../../source/triage/result/finding.js';
-import { judgeKubernetes } from '../../../source/triage/rules/kubernetes/judge.js';
-import { diagnose } from '../../../source/triage/evidence/observations.js';
+import { linkIds } from '../../../source/triage/result/links.js';
 import { isProblem, worstSeverity } from '../../../source/triage/result/severity.js';
+import { buildEtcdChain, judgeCluster, triageExitCode } from '../../../source/triage/rules/judge-etcd.js';
+import { judgeKubernetes } from '../../../source/triage/rules/kubernetes/judge.js';
 import {
   apiServerLog,
   exampleFaults,

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { etcdRules, judgeCluster, triageExitCode } from '../../../source/triage/rules/judge-etcd.js';
 import { ignoreWarnings } from '../../../source/triage/result/finding.js';
-import { kubernetesRules } from '../../../source/triage/rules/kubernetes/judge.js';
 import { summarizeEtcd } from '../../../source/triage/result/subject-verdict.js';
+import { etcdRules, judgeCluster, triageExitCode } from '../../../source/triage/rules/judge-etcd.js';
+import { kubernetesRules } from '../../../source/triage/rules/kubernetes/judge.js';
 import { upgradeRules } from '../../../source/triage/rules/upgrade/judge.js';
 import { exampleFaults } from '../../support/kubernetes/example-faults.js';
 import { judgeFake } from '../../support/kubernetes/fake-kubernetes.js';

@@ -10,12 +10,12 @@ import { machineHostFiles } from '../../../source/host/host-files.js';
 import type { Entry } from '../../../source/host/logs/entry.js';
 import { chooseRepair, type FindingContext } from '../../../source/inspector/components/finding-shortcuts.js';
 import { renderPlain } from '../../../source/messages/render.js';
-import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
-import { judgeCluster, triageExitCode } from '../../../source/triage/rules/judge-etcd.js';
-import { joinSteps } from '../../../source/triage/result/finding.js';
 import { findDefragmentationFile } from '../../../source/triage/collect/disk/defragmentation-file.js';
 import { findOpenDefragmentation } from '../../../source/triage/collect/logs/slow/defragmentations.js';
+import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
+import { joinSteps } from '../../../source/triage/result/finding.js';
 import { isProblem } from '../../../source/triage/result/severity.js';
+import { judgeCluster, triageExitCode } from '../../../source/triage/rules/judge-etcd.js';
 import {
   clusterId,
   clusterOf,

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
-import { listNewFacts } from '../../../source/triage/result/abridge.js';
 import {
   chainFacts,
   citeFile,
@@ -10,8 +9,9 @@ import {
   nameOwnLog,
   quoteOwnLog,
 } from '../../../source/triage/evidence/facts.js';
-import { reportUnknown, toFinding } from '../../../source/triage/result/finding.js';
 import { findingJson } from '../../../source/triage/report/finding-json.js';
+import { listNewFacts } from '../../../source/triage/result/abridge.js';
+import { reportUnknown, toFinding } from '../../../source/triage/result/finding.js';
 
 const report = (facts: Facts) => toFinding({ id: 'alarms' }, reportUnknown('alarms', facts));
 const inner = 'there is no space left on the device';

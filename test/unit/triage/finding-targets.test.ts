@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { diagnose } from '../../../source/triage/diagnose.js';
 import { findValue } from '../../../source/triage/evidence/probe-result.js';
 import { findFindingKey, findHostLog } from '../../../source/triage/result/finding-targets.js';
 import { showKubelet } from '../../../source/triage/rules/steps/host-commands.js';
-import { diagnose } from '../../../source/triage/evidence/observations.js';
 import { machineRules } from '../../support/real-hosts/outages.js';
 import { readRecordings } from '../../support/real-hosts/recording.js';
 

@@ -1,9 +1,10 @@
 /** The age and the daily work of a cluster neither raise an alarm nor hide an outage. */
 
 import assert from 'node:assert/strict';
+import { diagnose } from '../../../source/triage/diagnose.js';
 import { formatFacts } from '../../../source/triage/evidence/facts.js';
+import type { Observations } from '../../../source/triage/evidence/observations.js';
 import type { Finding } from '../../../source/triage/result/finding.js';
-import { diagnose, type Observations } from '../../../source/triage/evidence/observations.js';
 import { isProblem } from '../../../source/triage/result/severity.js';
 import { lookAtFake } from '../../support/kubernetes/fake-kubernetes.js';
 import { kubernetesWith, nowMs } from '../../support/kubernetes/objects.js';

@@ -17,13 +17,6 @@ import { focusOnKubernetes } from '../../../source/commands/kube/triage.js';
 import { machineHostFiles } from '../../../source/host/host-files.js';
 import { collectGaps, type Gap, scaleTimeout } from '../../../source/host/probe-budget.js';
 import { selectTabs } from '../../../source/inspector/app/layout/tabs.js';
-import { selectStatus, statusRows } from '../../../source/inspector/app/screen/status-rows.js';
-import type { PaneContent } from '../../../source/inspector/components/pane-model.js';
-import { adjustTimeouts, runProbe } from '../../../source/inspector/effects/probe-timeouts.js';
-import type { Services } from '../../../source/inspector/effects/services.js';
-import { isCutOff } from '../../../source/inspector/overview/state.js';
-import { overviewContent } from '../../../source/inspector/overview/view/pane.js';
-import { findingsTile } from '../../../source/inspector/overview/view/tiles/findings.js';
 import {
   type AppEffect,
   type AppEvent,
@@ -31,23 +24,32 @@ import {
   initialApp,
   reduceApp,
 } from '../../../source/inspector/app/reduce.js';
+import { selectStatus, statusRows } from '../../../source/inspector/app/screen/status-rows.js';
+import type { PaneContent } from '../../../source/inspector/components/pane-model.js';
+import { adjustTimeouts, runProbe } from '../../../source/inspector/effects/probe-timeouts.js';
+import type { Services } from '../../../source/inspector/effects/services.js';
+import { isCutOff } from '../../../source/inspector/overview/state.js';
+import { overviewContent } from '../../../source/inspector/overview/view/pane.js';
+import { findingsTile } from '../../../source/inspector/overview/view/tiles/findings.js';
 import { step } from '../../../source/inspector/state/step.js';
 import { findSelected } from '../../../source/inspector/triage/reduce.js';
 import { triagePane } from '../../../source/inspector/triage/view/pane.js';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { commandText } from '../../../source/messages/command-text.js';
 import { renderPlain } from '../../../source/messages/render.js';
-import { formatChain } from '../../../source/triage/result/format-chain.js';
-import { isKubernetesLink, type LinkId } from '../../../source/triage/result/links.js';
-import { createExplainer } from '../../../source/triage/explain-changes.js';
-import { explainDiagnosis } from '../../../source/triage/rules/changes/explain.js';
-import { etcdJudge } from '../../../source/triage/rules/judge-etcd.js';
+import { diagnose } from '../../../source/triage/diagnose.js';
 import { formatFacts } from '../../../source/triage/evidence/facts.js';
 import type { KubernetesEvidence } from '../../../source/triage/evidence/kubernetes/evidence.js';
-import { diagnose, type Examined, findKubernetes } from '../../../source/triage/evidence/observations.js';
-import { listRepairItems } from '../../../source/triage/result/repair-advice.js';
+import { findKubernetes } from '../../../source/triage/evidence/observations.js';
+import { createExplainer } from '../../../source/triage/explain-changes.js';
 import { adviceJson, findingJson } from '../../../source/triage/report/finding-json.js';
+import type { Examined } from '../../../source/triage/result/diagnosis.js';
+import { formatChain } from '../../../source/triage/result/format-chain.js';
+import { isKubernetesLink, type LinkId } from '../../../source/triage/result/links.js';
+import { listRepairItems } from '../../../source/triage/result/repair-advice.js';
 import { isProblem, worstSeverity } from '../../../source/triage/result/severity.js';
+import { explainDiagnosis } from '../../../source/triage/rules/changes/explain.js';
+import { etcdJudge } from '../../../source/triage/rules/judge-etcd.js';
 import { createHostTree } from '../../support/hosts/host-tree.js';
 import { assertPlanFits } from '../../support/inspector/plan-dialog.js';
 import { printGuide } from '../../support/printed-plans.js';

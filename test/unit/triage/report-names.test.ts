@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
-import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
 import { formatFacts } from '../../../source/triage/evidence/facts.js';
 import { collectReport, type ReportPorts } from '../../../source/triage/report/report.js';
 import { reportJson } from '../../../source/triage/report/report-json.js';
+import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
 import { emptyFolder } from '../../support/empty-folder.js';
 import { exampleClusters } from '../../support/triage/example-clusters.js';
 

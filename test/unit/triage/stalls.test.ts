@@ -3,12 +3,12 @@ import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { EtcdError } from '../../../source/etcd/client/errors.js';
-import { describeVerdict } from '../../../source/triage/result/verdict.js';
 import { StallWatch } from '../../../source/triage/collect/load/stall-watch.js';
 import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
-import { judgeCluster, triageExitCode } from '../../../source/triage/rules/judge-etcd.js';
-import type { Stall } from '../../../source/triage/evidence/load/stalls.js';
 import { formatFacts } from '../../../source/triage/evidence/facts.js';
+import type { Stall } from '../../../source/triage/evidence/load/stalls.js';
+import { describeVerdict } from '../../../source/triage/result/verdict.js';
+import { judgeCluster, triageExitCode } from '../../../source/triage/rules/judge-etcd.js';
 import { SimulatedClock } from '../../support/ports/simulated-clock.js';
 import {
   clusterOf,

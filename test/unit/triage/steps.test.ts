@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { renderPlain } from '../../../source/messages/render.js';
 import { hostCommand } from '../../../source/messages/typed-command.js';
-import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
 import {
   addNote,
   buildStep,
@@ -17,6 +16,7 @@ import {
   toFinding,
 } from '../../../source/triage/result/finding.js';
 import { listAdviceItems, listDetailLines } from '../../../source/triage/result/finding-details.js';
+import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
 import { exampleFaults } from '../../support/kubernetes/example-faults.js';
 import { judgeFake } from '../../support/kubernetes/fake-kubernetes.js';
 import { nowMs } from '../../support/kubernetes/objects.js';

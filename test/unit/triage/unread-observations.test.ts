@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { LinkId } from '../../../source/triage/result/links.js';
 import type { ClusterEvidence, HostEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
-import { buildEtcdChain, judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
+import type { LinkId } from '../../../source/triage/result/links.js';
 import { isProblem } from '../../../source/triage/result/severity.js';
+import { buildEtcdChain, judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
 import { seededRandom, testSeed } from '../../support/seeded-random.js';
 import {
   clusterOf,

@@ -8,16 +8,16 @@ import { databaseStepBytes } from '../../../etcd/files/reserve.js';
 import { message, setting, type Text } from '../../../messages/message.js';
 import { placeSettings } from '../../../messages/render.js';
 import { onExamined } from '../../../messages/typed-command.js';
+import { hasAlarm } from '../../../triage/evidence/cluster/alarms.js';
 import type { ClusterEvidence, DiskEvidence } from '../../../triage/evidence/cluster/evidence.js';
-import { findHostEtcd } from '../../../triage/evidence/host/own-member.js';
 import {
   findRespondingMembers,
   memberLabel,
   type RespondingMember,
 } from '../../../triage/evidence/cluster/responding-members.js';
-import { hasAlarm } from '../../../triage/rules/cluster/alarms.js';
-import { usableBytes } from '../../../triage/rules/disk/disk-space.js';
-import { measureQuotaUse } from '../../../triage/rules/cluster/storage.js';
+import { measureQuotaUse } from '../../../triage/evidence/cluster/storage.js';
+import { usableBytes } from '../../../triage/evidence/disk/disk-space.js';
+import { findHostEtcd } from '../../../triage/evidence/host/own-member.js';
 import { findPageBytes } from '../page-size.js';
 import type { PlanCheck } from '../plan.js';
 import { cautionCheck, failCheck, passCheck } from '../plan-checks.js';

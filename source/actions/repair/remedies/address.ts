@@ -18,12 +18,16 @@ import { readKubeconfig } from '../../../host/credentials/kubeconfig.js';
 import { HostReader } from '../../../host/host-reader.js';
 import { isThisMachine } from '../../../host/programs.js';
 import { hostCommand, onExamined, onOtherHost } from '../../../messages/typed-command.js';
-import { findDownMember, isListComplete } from '../../../triage/evidence/host/down-member.js';
-import { findHostEtcd, findMemberOnHost, listOutdatedPeerUrls } from '../../../triage/evidence/host/own-member.js';
-import { findValue } from '../../../triage/evidence/probe-result.js';
-import { hasQuorum } from '../../../triage/rules/cluster/quorum.js';
-import { needsReplacementData } from '../../../triage/evidence/start/cause.js';
 import { readMember } from '../../../triage/collect/configuration/member.js';
+import { hasQuorum } from '../../../triage/evidence/cluster/quorum.js';
+import { findDownMember, isListComplete } from '../../../triage/evidence/host/down-member.js';
+import {
+  findHostEtcd,
+  findMemberOnHost,
+  listOutdatedPeerUrls,
+} from '../../../triage/evidence/host/own-member.js';
+import { findValue } from '../../../triage/evidence/probe-result.js';
+import { needsReplacementData } from '../../../triage/evidence/start/cause.js';
 import { hasChoice } from '../choices.js';
 import type { FindRemedy, Refusal, Remedy, RemedyContext, RemedyStep } from '../remedy.js';
 import { restartWithControlPlane } from './data-steps.js';

@@ -9,15 +9,15 @@ import { formatUnits, startUnits, stopUnits } from '../../../etcd/distributions/
 import { findManifestDirectory } from '../../../host/manifests/directory.js';
 import { readUnitActivity } from '../../../host/units.js';
 import { hostCommand, onExamined, onOtherHost, type TypedCommand } from '../../../messages/typed-command.js';
-import { findDownMember } from '../../../triage/evidence/host/down-member.js';
+import { readIds } from '../../../triage/collect/membership/stored-ids.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import { findDownMember } from '../../../triage/evidence/host/down-member.js';
 import { findHostEtcd, findMemberOnHost } from '../../../triage/evidence/host/own-member.js';
-import { findMountFault } from '../../../triage/rules/disk/mount-fault.js';
 import { findValue } from '../../../triage/evidence/probe-result.js';
 import type { StartCause } from '../../../triage/evidence/start/cause.js';
 import type { CauseId } from '../../../triage/evidence/start/cause-ids.js';
 import type { Finding } from '../../../triage/result/finding.js';
-import { readIds } from '../../../triage/collect/membership/stored-ids.js';
+import { findMountFault } from '../../../triage/rules/disk/mount-fault.js';
 import { type Condition, type Refusal, type RemedyContext, type RemedyStep, refuse } from '../remedy.js';
 
 /** Undefined unless this host has a member whose data directory is known, and that `repair` can stop and start. */

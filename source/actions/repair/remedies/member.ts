@@ -5,17 +5,18 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { onExamined } from '../../../messages/typed-command.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import { hasQuorum } from '../../../triage/evidence/cluster/quorum.js';
+import { findRespondingMembers, namesOf } from '../../../triage/evidence/cluster/responding-members.js';
+import { describeWrongClusterRisk, hasNoWrites } from '../../../triage/evidence/data-directories/own-data.js';
 import {
   describeData,
   findDownMember,
   listRejoinFlags,
   needsClusterData,
 } from '../../../triage/evidence/host/down-member.js';
-import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { findMemberOnHost, findServingOnHost, sharesUrl } from '../../../triage/evidence/host/own-member.js';
-import { describeWrongClusterRisk, hasNoWrites } from '../../../triage/evidence/data-directories/own-data.js';
-import { findRespondingMembers, namesOf } from '../../../triage/evidence/cluster/responding-members.js';
-import { hasQuorum } from '../../../triage/rules/cluster/quorum.js';
+import type { ClusterSide } from '../../../triage/evidence/split-brain/evidence.js';
 import {
   describeRunning,
   describeSide,
@@ -23,7 +24,6 @@ import {
   listNames,
   nameSide,
 } from '../../../triage/evidence/split-brain/sides.js';
-import type { ClusterSide } from '../../../triage/evidence/split-brain/evidence.js';
 import { describeJoinObstacle, listWorkingVoters } from '../../../triage/evidence/start/join-obstacle.js';
 import { type FindRemedy, type Refusal, type Remedy, type RemedyContext, refuse } from '../remedy.js';
 import {

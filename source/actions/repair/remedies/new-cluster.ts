@@ -7,28 +7,31 @@ import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { editProse, message } from '../../../messages/message.js';
 import { placeSettings } from '../../../messages/render.js';
 import { onExamined, onOtherHost, onThisHost } from '../../../messages/typed-command.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import {
+  findLoginRefusal,
+  hasQuorum,
+  isQuorumLost,
+  listRequiredUnstartedVoters,
+} from '../../../triage/evidence/cluster/quorum.js';
+import { isRunning, memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
 import {
   type DownMember,
   findDownMember,
+  hasCompetingCluster,
   isAlone,
   isDamaged,
   isListComplete,
   listBrokenVoterPaths,
   listWalMoveCommands,
 } from '../../../triage/evidence/host/down-member.js';
-import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { findMemberOnHost, findServingOnHost, sharesUrl } from '../../../triage/evidence/host/own-member.js';
-import { isRunning, memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
-import { removalCommand } from '../../../triage/rules/steps/advised-commands.js';
-import { hasCompetingCluster } from '../../../triage/rules/start/down-member.js';
-import { awaitsFirstStart, describeConditionalStart } from '../../../triage/rules/start/first-start.js';
-import { findLoginRefusal, hasQuorum, isQuorumLost } from '../../../triage/rules/cluster/quorum.js';
-import {
-  describeFirstStart,
-  listRequiredUnstartedVoters,
-} from '../../../triage/rules/cluster/silent-members.js';
 import { needsReplacementData } from '../../../triage/evidence/start/cause.js';
+import { awaitsFirstStart } from '../../../triage/evidence/start/first-start.js';
 import { describeDataElsewhere } from '../../../triage/evidence/start/start-doubt.js';
+import { describeFirstStart } from '../../../triage/rules/cluster/silent-members.js';
+import { describeConditionalStart } from '../../../triage/rules/start/first-start.js';
+import { removalCommand } from '../../../triage/rules/steps/advised-commands.js';
 import { readJournal } from '../journal.js';
 import {
   type FindRemedy,

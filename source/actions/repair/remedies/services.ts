@@ -5,15 +5,25 @@ import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { enableUnit } from '../../../etcd/distributions/supervisors/unit.js';
 import { isUnitDisabled } from '../../../host/units.js';
 import { onOtherHost } from '../../../messages/typed-command.js';
-import { type DownMember, findDownMember, listBrokenVoterPaths } from '../../../triage/evidence/host/down-member.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import { hasQuorum } from '../../../triage/evidence/cluster/quorum.js';
+import {
+  findVoters,
+  isUnstarted,
+  namesOf,
+  quorumSize,
+} from '../../../triage/evidence/cluster/responding-members.js';
+import {
+  type DownMember,
+  findDownMember,
+  hasCompetingCluster,
+  listBrokenVoterPaths,
+  nameOf,
+} from '../../../triage/evidence/host/down-member.js';
 import { findHostEtcd, sharesUrl } from '../../../triage/evidence/host/own-member.js';
-import { findVoters, isUnstarted, namesOf, quorumSize } from '../../../triage/evidence/cluster/responding-members.js';
-import { hasCompetingCluster, nameOf } from '../../../triage/rules/start/down-member.js';
-import { canJoinByStart } from '../../../triage/rules/start/first-start.js';
-import { hasQuorum } from '../../../triage/rules/cluster/quorum.js';
 import { isFrozenOrBlocked, type StartCause } from '../../../triage/evidence/start/cause.js';
 import type { CauseId } from '../../../triage/evidence/start/cause-ids.js';
+import { canJoinByStart } from '../../../triage/evidence/start/first-start.js';
 import type { Finding } from '../../../triage/result/finding.js';
 import { listBalancerSteps } from '../../../triage/rules/kubernetes/endpoint.js';
 import { hasChoice } from '../choices.js';

@@ -17,9 +17,14 @@ import { renderForCaller } from '../../../messages/caller.js';
 import { commandText } from '../../../messages/command-text.js';
 import { describeKubectlTarget } from '../../../messages/kubectl.js';
 import { onExamined } from '../../../messages/typed-command.js';
-import { formatNames } from '../../../triage/rules/kubernetes/finding.js';
-import { describeObstacles, formatKey } from '../../../triage/rules/kubernetes/storage/encryption.js';
-import { formatKeys, formatResource, listLiveKinds } from '../../../triage/rules/kubernetes/storage/kinds.js';
+import { formatNames } from '../../../triage/evidence/kubernetes/names.js';
+import {
+  describeObstacles,
+  formatKey,
+  formatKeys,
+  formatResource,
+  listLiveKinds,
+} from '../../../triage/evidence/kubernetes/storage.js';
 import { saveBefore } from '../../../triage/rules/kubernetes/storage/versions.js';
 import { countPlain, isMeantEncrypted, type StorageReport } from './report.js';
 

@@ -8,8 +8,7 @@ import {
   sumCounts,
 } from '../../../keyspace/storage/kind-storage.js';
 import { describeRelease } from '../../../kubernetes/objects/versions/release.js';
-import { formatKey } from '../../../triage/rules/kubernetes/storage/encryption.js';
-import { formatResource } from '../../../triage/rules/kubernetes/storage/kinds.js';
+import { formatKey, formatResource } from '../../../triage/evidence/kubernetes/storage.js';
 import { indent } from '../../shared/output/indent.js';
 import { type Row, rightAligned, tableText } from '../../shared/output/table.js';
 import { type Answer, answerEncryption, answerKeys, answerUpgrade, listDamage } from './answers.js';

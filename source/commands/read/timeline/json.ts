@@ -7,8 +7,8 @@ import type { TimeBounds, Timeline, TimelineMark } from '../../../keyspace/histo
 import type { CommandFlags } from '../../../messages/command-flags.js';
 import { commandText } from '../../../messages/command-text.js';
 import { onExamined } from '../../../messages/typed-command.js';
-import type { Finding } from '../../../triage/result/finding.js';
 import { findingJson } from '../../../triage/report/finding-json.js';
+import type { Finding } from '../../../triage/result/finding.js';
 
 /** Ten weeks. A longer span comes from a wrong clock, or from a cluster that was switched off. */
 const minutesMax = 100_000;

@@ -11,9 +11,14 @@ import { formatList } from '../../../base/text/format-list.js';
 import { byteSize, duration, formatCount } from '../../../base/text/quantities.js';
 import type { Tone } from '../../../base/text/row.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { alarmsOf, hasAlarm } from '../../../triage/evidence/cluster/alarms.js';
 import type { ClusterEvidence, MemberStatus } from '../../../triage/evidence/cluster/evidence.js';
-import { labelOf, listStatuses, mayBeHealthy, memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
-import { alarmsOf, hasAlarm } from '../../../triage/rules/cluster/alarms.js';
+import {
+  labelOf,
+  listStatuses,
+  mayBeHealthy,
+  memberLabel,
+} from '../../../triage/evidence/cluster/responding-members.js';
 import type { ActionItem } from '../list.js';
 import { findCompaction, type SpaceState } from '../space-state.js';
 import type { ActionsState } from '../state.js';

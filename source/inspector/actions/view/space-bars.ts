@@ -5,7 +5,7 @@ import type { Row, Tone } from '../../../base/text/row.js';
 import { rowWidth, span } from '../../../base/text/rows.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { findRespondingMembers, memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
-import { measureQuotaUse } from '../../../triage/rules/cluster/storage.js';
+import { measureQuotaUse } from '../../../triage/evidence/cluster/storage.js';
 import { columnWidth } from '../../components/table.js';
 import type { CurrentKeys } from '../../state/current-keys.js';
 

@@ -1,10 +1,10 @@
 import type { Binding } from '../../keymap/binding.js';
-import { type AppEvent, type AppState, domainEvent } from '../reduce.js';
 import { type PaneId, paneIds } from '../../state/intent.js';
 import { placeOf } from '../../ui/places.js';
 import { hasRoomForPreview } from '../../ui/preview.js';
 import { type PaneOf, panes } from '../layout/panes.js';
 import { listTabbedPanes, paneKey } from '../layout/tabs.js';
+import { type AppEvent, type AppState, domainEvent } from '../reduce.js';
 import { describeNoKubernetes } from '../registry-root.js';
 import { copySelection, explainNothingToCopy } from './copy-selection.js';
 import { requestKinds, showKind } from './palette/kind-commands.js';

@@ -12,12 +12,12 @@ import { commandText } from '../../../messages/command-text.js';
 import type { Finding } from '../../../triage/result/finding.js';
 import type { ShortcutRefusal } from '../../keymap/binding.js';
 import { advise, formatRefusal, isRefusal } from '../../keymap/refusal.js';
-import type { AppEvent, AppState } from '../reduce.js';
 import { listShownCommands } from '../../triage/advice.js';
 import type { TriageState } from '../../triage/reduce.js';
 import { clipboardBytesMax, escapeForClipboard, explainCopyLimit } from '../../ui/clipboard.js';
 import { isListing, isMasked, shownContent, shownDocument, type ValueState } from '../../value/state.js';
 import { changeText } from '../../watch/view/change-dialog.js';
+import type { AppEvent, AppState } from '../reduce.js';
 import { selectionOf } from './subjects/action.js';
 
 /** The text to copy and its notice, or the reason why nothing can be copied. */

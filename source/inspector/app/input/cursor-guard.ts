@@ -2,9 +2,9 @@
 
 import type { Binding } from '../../keymap/binding.js';
 import { cursorRefusals } from '../../keymap/subject.js';
-import type { AppState } from '../reduce.js';
 import type { PaneId } from '../../state/intent.js';
 import { panes } from '../layout/panes.js';
+import type { AppState } from '../reduce.js';
 import { selectionOf } from './subjects/action.js';
 
 type Change = Pick<Binding<never, never>, 'changes' | 'target'>;

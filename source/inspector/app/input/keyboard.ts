@@ -6,6 +6,10 @@ import { findBinding, pressesOf } from '../../keymap/key-press.js';
 import { isForeignLetter, latinPress } from '../../keymap/latin-keys.js';
 import { defaultPageSize, findListStep, isNavigationKey } from '../../keymap/list-bindings.js';
 import { cursorRefusals } from '../../keymap/subject.js';
+import type { PaneId } from '../../state/intent.js';
+import { findDialogHost, isUnread } from '../layout/dialogs.js';
+import { isTooSmall } from '../layout/layout.js';
+import { type DialogHostId, findTypingHandler } from '../layout/panes.js';
 import {
   type AppEvent,
   type AppState,
@@ -14,10 +18,6 @@ import {
   fieldEvents,
   reduceApp,
 } from '../reduce.js';
-import type { PaneId } from '../../state/intent.js';
-import { findDialogHost, isUnread } from '../layout/dialogs.js';
-import { isTooSmall } from '../layout/layout.js';
-import { type DialogHostId, findTypingHandler } from '../layout/panes.js';
 import { type AppBinding, dismissNotice, globalBindings } from './bindings.js';
 import { needsCursor } from './cursor-guard.js';
 import { createHelp } from './help/menu.js';

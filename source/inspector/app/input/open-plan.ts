@@ -1,6 +1,6 @@
 import type { MaintenancePlan } from '../../../actions/plans/plan.js';
-import type { AppState } from '../reduce.js';
 import { findDialogHost } from '../layout/dialogs.js';
+import type { AppState } from '../reduce.js';
 
 /** Returns the plan that waits for its confirmation, unless another dialog or its details cover it. */
 export function findOpenPlan(state: AppState): MaintenancePlan | undefined {

@@ -11,8 +11,8 @@ import type { ActionsState } from '../../actions/state.js';
 import type { DialogContent, PaneSize } from '../../components/pane-model.js';
 import type { KeyPress } from '../../keymap/binding.js';
 import { keyLabel } from '../../keymap/labels.js';
-import type { AppEvent, AppState } from '../reduce.js';
 import type { LeavingEvent } from '../../ui/leaving.js';
+import type { AppEvent, AppState } from '../reduce.js';
 
 const toUi = (event: LeavingEvent): AppEvent => ({ to: 'ui', event });
 

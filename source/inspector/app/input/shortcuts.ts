@@ -6,6 +6,10 @@ import { adaptBinding, type Binding, offeredBindings } from '../../keymap/bindin
 import { type Hint, hintsOf, keyLabel } from '../../keymap/labels.js';
 import type { LogsPage } from '../../objects/logs.js';
 import { logsBindings } from '../../objects/view/logs.js';
+import type { PaneId } from '../../state/intent.js';
+import { isFullScreenPage } from '../../ui/reduce.js';
+import { findDialogHost, isUnread } from '../layout/dialogs.js';
+import { type DialogHostId, dialogOf, type PaneOf, panes } from '../layout/panes.js';
 import {
   type AppEvent,
   type AppState,
@@ -13,10 +17,6 @@ import {
   type DomainStates,
   domainEvent,
 } from '../reduce.js';
-import type { PaneId } from '../../state/intent.js';
-import { isFullScreenPage } from '../../ui/reduce.js';
-import { findDialogHost, isUnread } from '../layout/dialogs.js';
-import { type DialogHostId, dialogOf, type PaneOf, panes } from '../layout/panes.js';
 import { type AppBinding, copyBinding, globalBindings } from './bindings.js';
 import { guardBinding } from './cursor-guard.js';
 import { closePage, closingKeys } from './page-closing.js';

@@ -5,10 +5,10 @@ import { type KeyPress, offeredBindings, type ShortcutRefusal } from '../../keym
 import { findBinding } from '../../keymap/key-press.js';
 import { keyLabel } from '../../keymap/labels.js';
 import { advise } from '../../keymap/refusal.js';
-import type { AppState } from '../reduce.js';
 import type { PaneId } from '../../state/intent.js';
 import { type PaneOf, panes } from '../layout/panes.js';
 import { listTabbedPanes, paneKey } from '../layout/tabs.js';
+import type { AppState } from '../reduce.js';
 import { selectionOf } from './subjects/action.js';
 import { subjectKinds } from './subjects/kinds.js';
 

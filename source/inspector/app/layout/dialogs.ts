@@ -1,8 +1,8 @@
 import { cacheLast } from '../../../base/cache-last.js';
 import { rowText } from '../../../base/text/rows.js';
 import { dialogRoom, dialogTopMax } from '../../components/dialog.js';
-import type { AppState } from '../reduce.js';
 import { paneIds } from '../../state/intent.js';
+import type { AppState } from '../reduce.js';
 import { type DialogHostId, dialogOf } from './panes.js';
 
 /** In order of precedence: if several domains have an open dialog, the first one shows it. */

@@ -18,7 +18,6 @@ import { keysPane } from '../../keys/view/pane.js';
 import { membersPane } from '../../members/view/pane.js';
 import { objectsPane } from '../../objects/view/pane.js';
 import { overviewPane } from '../../overview/view/pane.js';
-import type { AppState, DomainEvents, DomainStates } from '../reduce.js';
 import type { PaneId } from '../../state/intent.js';
 import { findTimeTypingHandler } from '../../time/view/bindings.js';
 import { timeDialog } from '../../time/view/dialog.js';
@@ -26,6 +25,7 @@ import { triagePane } from '../../triage/view/pane.js';
 import { findUndeleteTypingHandler, undeleteDialog } from '../../undelete/view/dialog.js';
 import { valuePane } from '../../value/view/pane.js';
 import { watchPane } from '../../watch/view/pane.js';
+import type { AppState, DomainEvents, DomainStates } from '../reduce.js';
 import { markStalePane, selectPaneAges } from './stale-panes.js';
 
 export type PaneOf<Id extends PaneId> = PaneModel<DomainStates[Id], DomainEvents[Id]>;

@@ -1,9 +1,9 @@
 import { span } from '../../../base/text/rows.js';
 import type { PaneContent } from '../../components/pane-model.js';
 import { formatStale, markStaleContent } from '../../components/stale.js';
-import type { AppState } from '../reduce.js';
 import type { PaneId } from '../../state/intent.js';
 import { findAge } from '../../state/staleness.js';
+import type { AppState } from '../reduce.js';
 
 interface PaneAges {
   readonly ageMs?: number | undefined;

@@ -3,9 +3,9 @@
 import { memberSeverity } from '../../../triage/result/member-severity.js';
 import { isProblem, type Severity } from '../../../triage/result/severity.js';
 import type { Tab, TabCount } from '../../components/tabs.js';
-import type { AppState } from '../reduce.js';
 import { type PaneId, paneIds } from '../../state/intent.js';
 import { listOwnFindings } from '../../triage/diagnosis.js';
+import type { AppState } from '../reduce.js';
 import { hasKubernetes } from '../registry-root.js';
 import { panes } from './panes.js';
 

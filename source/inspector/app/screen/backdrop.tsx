@@ -1,8 +1,8 @@
 import { type ReactNode, use, useMemo } from 'react';
 import { SkinContext } from '../../components/skin-context.js';
 import { useAppState } from '../../components/use-app-state.js';
-import type { AppState } from '../reduce.js';
 import type { Skin } from '../../theme/skin.js';
+import type { AppState } from '../reduce.js';
 
 const isCovered = ({ ui }: AppState): boolean =>
   ui.dialog.title !== undefined || ui.leaving === 'asked' || ui.reader !== undefined;

@@ -8,12 +8,12 @@ import { noticeRows } from '../../components/notice.js';
 import { useSpelledHints } from '../../components/spelled-keys.js';
 import { useAppState } from '../../components/use-app-state.js';
 import type { Hint } from '../../keymap/labels.js';
-import type { AppState } from '../reduce.js';
 import { isFullScreenPage } from '../../ui/reduce.js';
 import { isTyping } from '../input/keyboard.js';
 import { findPendingView } from '../input/pending-view.js';
 import { pageHints, paneHints } from '../input/shortcuts.js';
 import { findDialogHost } from '../layout/dialogs.js';
+import type { AppState } from '../reduce.js';
 
 interface FooterProps {
   readonly columns: number;

@@ -5,13 +5,13 @@ import { Palette } from '../../components/palette.js';
 import { Reader } from '../../components/reader.js';
 import type { ScreenRoom } from '../../components/screen-room.js';
 import { useAppState } from '../../components/use-app-state.js';
-import type { AppState } from '../reduce.js';
 import { paletteContent } from '../input/palette/palette.js';
 import { listQuitHints, quitDialog } from '../input/quit-question.js';
 import { readerPage } from '../input/reader.js';
 import { dialogHints } from '../input/shortcuts.js';
 import { findDialogHost } from '../layout/dialogs.js';
 import { dialogOf } from '../layout/panes.js';
+import type { AppState } from '../reduce.js';
 
 interface OverlayProps {
   readonly screen: ScreenRoom;

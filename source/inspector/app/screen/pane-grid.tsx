@@ -7,7 +7,6 @@ import { useAppState } from '../../components/use-app-state.js';
 import { findPreviewedPath } from '../../keys/preview.js';
 import { previewName, viewPreview } from '../../keys/view/preview.js';
 import { Dashboard } from '../../overview/view/dashboard.js';
-import type { AppState } from '../reduce.js';
 import type { PaneId } from '../../state/intent.js';
 import { WatchPane } from '../../watch/view/watch-pane.js';
 import { paneHints } from '../input/shortcuts.js';
@@ -15,6 +14,7 @@ import { findDialogHost } from '../layout/dialogs.js';
 import { placementsFor } from '../layout/layout.js';
 import { type PaneOf, panes } from '../layout/panes.js';
 import { markStalePane, selectPaneAges } from '../layout/stale-panes.js';
+import type { AppState } from '../reduce.js';
 
 /** These panes show no ages, so they are not drawn again every second. */
 const timelessPanes: readonly PaneId[] = ['actions'];

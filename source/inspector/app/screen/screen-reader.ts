@@ -6,7 +6,6 @@ import { rowText } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { hideValues } from '../../../base/text/value-spans.js';
 import { hintsOf } from '../../keymap/labels.js';
-import type { AppState } from '../reduce.js';
 import type { Reader } from '../../ui/reduce.js';
 import { findHelpSections } from '../input/help/search.js';
 import { spokenPalette } from '../input/palette/palette.js';
@@ -17,6 +16,7 @@ import { listDialogShortcuts } from '../input/shortcuts.js';
 import { findDialogHost } from '../layout/dialogs.js';
 import { contentOf, type DialogHostId, dialogOf, panes } from '../layout/panes.js';
 import { selectTabs } from '../layout/tabs.js';
+import type { AppState } from '../reduce.js';
 import { describeCluster, selectStatus } from './status-rows.js';
 
 /**

@@ -22,12 +22,12 @@ import type { BarEnds } from '../../components/bar.js';
 import { selectKubernetes } from '../../components/select-kubernetes.js';
 import { dimRow, formatStale, markStaleRow } from '../../components/stale.js';
 import { summarizeMembers } from '../../members/reduce.js';
-import type { AppState } from '../reduce.js';
 import type { ShownFile } from '../../state/session.js';
 import { findAge } from '../../state/staleness.js';
 import type { ClusterSummary, Health } from '../../state/summary.js';
 import { selectDiagnosis } from '../../triage/diagnosis.js';
 import { triageHealth } from '../../triage/reduce.js';
+import type { AppState } from '../reduce.js';
 import { nameCluster } from './status-name.js';
 import { type ShownVerdict, verdictsRow } from './status-verdicts.js';
 

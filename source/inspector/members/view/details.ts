@@ -12,6 +12,7 @@ import {
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { isAboutMember } from '../../../triage/evidence/cluster/alarms.js';
 import { describeMetrics } from '../../../triage/evidence/cluster/describe-metrics.js';
 import type {
   ClusterEvidence,
@@ -19,9 +20,8 @@ import type {
   MemberStatus,
   QuotaEvidence,
 } from '../../../triage/evidence/cluster/evidence.js';
-import { findFailure } from '../../../triage/evidence/probe-result.js';
 import { describeDetour } from '../../../triage/evidence/cluster/responding-members.js';
-import { isAboutMember } from '../../../triage/rules/cluster/alarms.js';
+import { findFailure } from '../../../triage/evidence/probe-result.js';
 
 const labelWidth = 13;
 

@@ -10,9 +10,12 @@ import type { Span } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
 import type { MemberMetrics, Timing } from '../../../etcd/metrics/member-metrics.js';
-import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../../../triage/evidence/cluster/evidence.js';
+import type {
+  ClusterEvidence,
+  MemberEvidence,
+  MemberStatus,
+} from '../../../triage/evidence/cluster/evidence.js';
 import { chooseFigures } from '../../../triage/evidence/cluster/measured-members.js';
-import { memberSeverity } from '../../../triage/result/member-severity.js';
 import { raftLag, raftLagWarning } from '../../../triage/evidence/cluster/raft-lag.js';
 import {
   findRespondingLeader,
@@ -21,8 +24,9 @@ import {
   mayBeHealthy,
   memberLabel,
 } from '../../../triage/evidence/cluster/responding-members.js';
-import { measureQuotaUse } from '../../../triage/rules/cluster/storage.js';
+import { measureQuotaUse } from '../../../triage/evidence/cluster/storage.js';
 import type { Finding } from '../../../triage/result/finding.js';
+import { memberSeverity } from '../../../triage/result/member-severity.js';
 import { type Column, columnWidth } from '../../components/table.js';
 import type { OwnState } from '../own-cluster.js';
 import { describeProcess } from './own/processes.js';

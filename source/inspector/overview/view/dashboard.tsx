@@ -4,6 +4,7 @@ import type { Row } from '../../../base/text/row.js';
 import { rowWidth, span } from '../../../base/text/rows.js';
 import { severitySign } from '../../../base/text/severity-sign.js';
 import { isProblem } from '../../../triage/result/severity.js';
+import type { AppState } from '../../app/reduce.js';
 import { areListsEqual } from '../../components/equality.js';
 import { Frame } from '../../components/frame.js';
 import { hintsRow } from '../../components/hints.js';
@@ -13,7 +14,6 @@ import { paneRoom } from '../../components/screen-room.js';
 import { useSpelledHints } from '../../components/spelled-keys.js';
 import { useAppState } from '../../components/use-app-state.js';
 import { type Hint, keyLabel } from '../../keymap/labels.js';
-import type { AppState } from '../../app/reduce.js';
 import { arrange, listShown, type PlacedTile } from './arrange.js';
 import { itemLines, titleRow } from './tile.js';
 

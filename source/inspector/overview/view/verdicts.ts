@@ -1,12 +1,11 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { clockTime, formatCount, formatNumber, formatProgress } from '../../../base/text/quantities.js';
+import { describeSnapshotAge } from '../../../triage/evidence/backups/backups.js';
+import { nameStore } from '../../../triage/evidence/sql-store/store.js';
 import { type Diagnosis, joinJudgements } from '../../../triage/result/diagnosis.js';
+import { type Finding, findExplained } from '../../../triage/result/finding.js';
 import { describeUnchecked } from '../../../triage/result/format-chain.js';
 import { isKubernetesLink } from '../../../triage/result/links.js';
-import { describeVerdict, findNewFault, isUnreadObjects } from '../../../triage/result/verdict.js';
-import { describeSnapshotAge } from '../../../triage/evidence/backups/snapshot-age.js';
-import { nameStore } from '../../../triage/evidence/sql-store/store.js';
-import { type Finding, findExplained } from '../../../triage/result/finding.js';
 import { essentialRules, isEssential, isProblem, severityOrder } from '../../../triage/result/severity.js';
 import {
   hasUnhealthyObjects,
@@ -18,6 +17,7 @@ import {
   summarizeKubernetes,
   summarizeUnproven,
 } from '../../../triage/result/subject-verdict.js';
+import { describeVerdict, findNewFault, isUnreadObjects } from '../../../triage/result/verdict.js';
 import { selectKubernetes } from '../../components/select-kubernetes.js';
 import { markStaleVerdict } from '../../components/stale.js';
 import type { ShownFile } from '../../state/session.js';

@@ -3,13 +3,7 @@ import type { ByteString } from '../../../base/bytes/byte-string.js';
 import type { Gap } from '../../../host/probe-budget.js';
 import { Budget, type BudgetRates } from '../../../keyspace/tree/budget.js';
 import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
-import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
-import { isHostOfCluster } from '../../../triage/evidence/host/repairable-host.js';
-import { formatFacts } from '../../../triage/evidence/facts.js';
-import { ignoreWarnings } from '../../../triage/result/finding.js';
 import { countNodes, countPods, countWorkloads } from '../../../triage/collect/kubernetes/census.js';
-import type { JudgedKubernetes } from '../../../triage/result/kubernetes-check.js';
-import { findClusterTime } from '../../../triage/evidence/kubernetes/cluster-time.js';
 import {
   type HostObservations,
   type ObjectEvidence,
@@ -21,13 +15,19 @@ import {
   runFollowUpProbes,
   sumUpReads,
 } from '../../../triage/collect/kubernetes/collect.js';
-import type { KubernetesEvidence } from '../../../triage/evidence/kubernetes/evidence.js';
-import { buildKubernetesChain, judgeKubernetes } from '../../../triage/rules/kubernetes/judge.js';
 import { readAllPods, readPodsSoFar } from '../../../triage/collect/kubernetes/not-ready-pods.js';
 import { ObjectReader } from '../../../triage/collect/kubernetes/read-objects.js';
-import { isHostApiServerDown } from '../../../triage/rules/kubernetes/host-api-server.js';
-import { explainUpgrade } from '../../../triage/rules/kubernetes/upgrade/explain.js';
+import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import { formatFacts } from '../../../triage/evidence/facts.js';
+import { isHostOfCluster } from '../../../triage/evidence/host/repairable-host.js';
+import { findClusterTime } from '../../../triage/evidence/kubernetes/cluster-time.js';
+import type { KubernetesEvidence } from '../../../triage/evidence/kubernetes/evidence.js';
+import { isHostApiServerDown } from '../../../triage/evidence/kubernetes/host-state.js';
+import { ignoreWarnings } from '../../../triage/result/finding.js';
+import type { JudgedKubernetes } from '../../../triage/result/kubernetes-check.js';
 import { isProblem } from '../../../triage/result/severity.js';
+import { buildKubernetesChain, judgeKubernetes } from '../../../triage/rules/kubernetes/judge.js';
+import { explainUpgrade } from '../../../triage/rules/kubernetes/upgrade/explain.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import { runProbe } from '../../effects/probe-timeouts.js';
 import type { Services } from '../../effects/services.js';

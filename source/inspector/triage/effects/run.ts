@@ -1,10 +1,10 @@
 import { explainError } from '../../../base/errors/explain-error.js';
 import { openHost } from '../../../host/host-files.js';
+import { StoreMemory } from '../../../triage/collect/backups/stores/store-memory.js';
 import { compareData } from '../../../triage/collect/cluster/compare-data.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
-import { StoreMemory } from '../../../triage/collect/backups/stores/store-memory.js';
-import type { Examined } from '../../../triage/evidence/observations.js';
+import type { Examined } from '../../../triage/result/diagnosis.js';
 import { adjustTimeouts } from '../../effects/probe-timeouts.js';
 import type { Services } from '../../effects/services.js';
 import type { EffectSlots, RunEffect } from '../../state/step.js';

@@ -16,9 +16,9 @@ import type { HostFiles } from '../../../host/host-files.js';
 import { findJobDirectories } from '../../../host/jobs/backup-jobs.js';
 import { scaleTimeout } from '../../../host/probe-budget.js';
 import { directoryOf } from '../../../host/shell-words.js';
-import type { EarlierCheck } from '../../evidence/data-directories/earlier-data.js';
+import { findBackupAgeMaxMs } from '../../evidence/backups/backups.js';
 import type { BackupDirectory } from '../../evidence/cluster/evidence.js';
-import { findBackupAgeMaxMs } from '../../rules/backups/backups.js';
+import type { EarlierCheck } from '../../evidence/data-directories/earlier-data.js';
 import { type BackupOwner, isOwnBackup } from './backup-owner.js';
 
 export type Owner = BackupOwner & { readonly client: EtcdClient | undefined };

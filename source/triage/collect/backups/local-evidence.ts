@@ -13,14 +13,22 @@ import { ignoreFailedReads } from '../../../host/failed-reads.js';
 import { openHost } from '../../../host/host-files.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { collectGaps, hasEtcdGaps } from '../../../host/probe-budget.js';
-import { observe, observeOrDefault } from '../observe.js';
+import type {
+  BackupDirectory,
+  ClusterEvidence,
+  OlderData,
+  SeenCluster,
+} from '../../evidence/cluster/evidence.js';
+import { hasQuorum } from '../../evidence/cluster/quorum.js';
+import { newestRevision } from '../../evidence/cluster/responding-members.js';
 import {
   ageOfDataMaxMs,
+  assumeRescue,
   createEarlierCheck,
   type EarlierCheck,
   findLastDirectory,
+  findReplacement,
 } from '../../evidence/data-directories/earlier-data.js';
-import type { BackupDirectory, ClusterEvidence, OlderData, SeenCluster } from '../../evidence/cluster/evidence.js';
 import {
   findHostEtcd,
   findMemberOnHost,
@@ -29,13 +37,11 @@ import {
   plainUrl,
 } from '../../evidence/host/own-member.js';
 import { findValue } from '../../evidence/probe-result.js';
-import { newestRevision } from '../../evidence/cluster/responding-members.js';
-import { hasQuorum } from '../../rules/cluster/quorum.js';
-import { assumeRescue, findReplacement } from '../../rules/data-directories/same-cluster.js';
 import { isKeptData, readLeftCluster } from '../data-directories/kept-data.js';
 import type { OlderClusterData, Search } from '../data-directories/older-data.js';
 import type { SampledData } from '../data-directories/restored-copies.js';
 import { type KnownCluster, KnownClusters } from '../membership/known-clusters.js';
+import { observe, observeOrDefault } from '../observe.js';
 import type { BackupOwner } from './backup-owner.js';
 import { StoreMemory } from './stores/store-memory.js';
 

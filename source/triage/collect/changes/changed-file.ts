@@ -11,13 +11,13 @@ import { quoteLine } from '../../../host/logs/quote.js';
 import { listRuntimeFiles, readContainerdFiles } from '../../../host/runtime-files.js';
 import { readUnitSources } from '../../../host/systemd/read-unit.js';
 import { findYamlValue } from '../../../host/yaml/yaml-value.js';
-import { listFacts } from '../../evidence/facts.js';
-import { findRuntimeUnit } from '../services/kubelet-files.js';
-import { cniDirectory } from '../kubernetes/host/pod-network.js';
-import { findUnit } from '../../evidence/kubernetes/host-state.js';
-import { type Comparison, isShortlyBefore, nodeKey } from './context.js';
-import { quoteFileLine } from './diff-lines.js';
+import { quoteFileLine } from '../../evidence/changes/diff-lines.js';
 import type { FileChange, Part } from '../../evidence/changes/evidence.js';
+import { listFacts } from '../../evidence/facts.js';
+import { findUnit } from '../../evidence/kubernetes/host-state.js';
+import { cniDirectory } from '../kubernetes/host/pod-network.js';
+import { findRuntimeUnit } from '../services/kubelet-files.js';
+import { type Comparison, isShortlyBefore, nodeKey } from './context.js';
 import {
   compareKubeletConfig,
   compareKubeletVersion,

@@ -1,9 +1,9 @@
 import type { HostFiles } from '../../../host/host-files.js';
 import type { Manifest } from '../../../host/manifests/manifest.js';
-import type { KubernetesHost } from '../kubernetes/host/read-host.js';
 import type { StaticPod } from '../../evidence/changes/evidence.js';
-import type { DataDirectory, ObjectHistory } from './object-history.js';
 import type { Observed } from '../../evidence/changes/parts.js';
+import type { KubernetesHost } from '../kubernetes/host/read-host.js';
+import type { DataDirectory, ObjectHistory } from './object-history.js';
 
 /** The inputs of all comparisons with the last working state in one diagnosis. Times are wall time in milliseconds. */
 export interface Comparison extends Observed {

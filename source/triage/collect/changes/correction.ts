@@ -12,13 +12,13 @@ import { nameItem } from '../../../host/yaml/differences.js';
 import { parseYaml, YamlError } from '../../../host/yaml/read-yaml.js';
 import { formatYaml } from '../../../host/yaml/restore-text.js';
 import { findYamlValue, itemsOf, textOf, type YamlValue } from '../../../host/yaml/yaml-value.js';
+import { type DiffLine, listDiffLines } from '../../evidence/changes/diff-lines.js';
+import { isReady } from '../../evidence/changes/parts.js';
 import { plainUrl } from '../../evidence/host/own-member.js';
-import type { Correction, DiffLine } from '../../result/finding.js';
+import type { Correction } from '../../result/finding.js';
 import { describeProgram, type ManifestProgram } from '../kubernetes/host/manifest-program.js';
 import type { Comparison, PodFile } from './context.js';
-import { listDiffLines } from './diff-lines.js';
 import { locateLine } from './log-errors.js';
-import { isReady } from '../../evidence/changes/parts.js';
 
 interface FailedEdit {
   readonly lines: readonly DiffLine[];

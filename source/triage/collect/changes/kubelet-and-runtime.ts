@@ -10,18 +10,29 @@ import { readUnitJournal } from '../../../host/logs/journal.js';
 import { findRuns } from '../../../host/logs/runs.js';
 import { readPackageVersion } from '../../../host/program-version.js';
 import { containerdFile, readContainerdFiles } from '../../../host/runtime-files.js';
-import { isEmpty, listDifferences, type Schema, type YamlDifference } from '../../../host/yaml/differences.js';
+import {
+  isEmpty,
+  listDifferences,
+  type Schema,
+  type YamlDifference,
+} from '../../../host/yaml/differences.js';
 import { parseYaml, YamlError } from '../../../host/yaml/read-yaml.js';
 import { restoreText } from '../../../host/yaml/restore-text.js';
 import { loadYamlFile } from '../../../host/yaml/yaml-file.js';
-import { findYamlValue, itemsOf, textOf, type YamlMap, type YamlValue } from '../../../host/yaml/yaml-value.js';
+import {
+  findYamlValue,
+  itemsOf,
+  textOf,
+  type YamlMap,
+  type YamlValue,
+} from '../../../host/yaml/yaml-value.js';
 import { findLineEdits } from '../../../keyspace/history/line-edits.js';
 import { message } from '../../../messages/message.js';
 import { hostCommand } from '../../../messages/typed-command.js';
+import { listDiffLines, listSedArguments } from '../../evidence/changes/diff-lines.js';
+import type { FileChange } from '../../evidence/changes/evidence.js';
 import { type Advice, buildStep, joinAdvice } from '../../result/finding.js';
 import { type Comparison, isShortlyBefore, kubeletConfigKey, nodeKey } from './context.js';
-import { listDiffLines, listSedArguments } from './diff-lines.js';
-import type { FileChange } from '../../evidence/changes/evidence.js';
 import { type Errors, isNamed, readErrors } from './log-errors.js';
 
 const kubeletSchema: Schema = {

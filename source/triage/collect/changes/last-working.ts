@@ -6,10 +6,10 @@ import type { ComponentLog } from '../../../host/logs/component-log.js';
 import type { Run } from '../../../host/logs/runs.js';
 import { listDifferences } from '../../../host/yaml/differences.js';
 import { findYamlValue, itemsOf, type YamlValue } from '../../../host/yaml/yaml-value.js';
-import { type Comparison, isShortlyBefore, type PodFile, podKey } from './context.js';
 import { isController } from '../../evidence/changes/evidence.js';
-import type { StoredVersion } from './object-history.js';
 import { findLastRenewal } from '../../evidence/changes/parts.js';
+import { type Comparison, isShortlyBefore, type PodFile, podKey } from './context.js';
+import type { StoredVersion } from './object-history.js';
 
 interface LastWorking extends StoredVersion {
   /** True if the present file has a ready mirror pod too. */

@@ -12,8 +12,8 @@ import { findFailedRun, findRuns, type Run } from '../../../host/logs/runs.js';
 import { readUnitActivity } from '../../../host/units.js';
 import type { YamlDifference } from '../../../host/yaml/differences.js';
 import { textOf } from '../../../host/yaml/yaml-value.js';
-import { findRuntimeUnit } from '../services/kubelet-files.js';
 import { isStaticPod, type Part } from '../../evidence/changes/evidence.js';
+import { findRuntimeUnit } from '../services/kubelet-files.js';
 
 export interface Errors {
   /** The last error of a part that is down, and systemd's errors about its unit. */

@@ -13,19 +13,28 @@ import { listMovedManifests } from '../../../host/manifests/moved-copies.js';
 import { parseYaml } from '../../../host/yaml/read-yaml.js';
 import { formatYaml, restoreText } from '../../../host/yaml/restore-text.js';
 import { findYamlValue, type YamlValue } from '../../../host/yaml/yaml-value.js';
-import { findHostEtcd } from '../../evidence/host/own-member.js';
+import {
+  type DiffLine,
+  listDiffLines,
+  omitComment,
+  quoteFileLine,
+} from '../../evidence/changes/diff-lines.js';
+import {
+  type Change,
+  isController,
+  type ManifestChange,
+  type StaticPod,
+} from '../../evidence/changes/evidence.js';
+import { findLastRenewal, isReady } from '../../evidence/changes/parts.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
 import { listFacts, mapObservations } from '../../evidence/facts.js';
-import type { DiffLine } from '../../result/finding.js';
+import { findHostEtcd } from '../../evidence/host/own-member.js';
 import { findComponent, leaseTakeoverMs } from '../../evidence/kubernetes/host-state.js';
 import { type Comparison, isShortlyBefore, type PodFile } from './context.js';
 import { findCorrection } from './correction.js';
-import { listDiffLines, omitComment, quoteFileLine } from './diff-lines.js';
-import { type Change, isController, type ManifestChange, type StaticPod } from '../../evidence/changes/evidence.js';
 import type { KubeletError } from './kubelet-error.js';
 import { findLastWorking } from './last-working.js';
 import { type Edit, findEdit, findOtherCause } from './operator-edit.js';
-import { findLastRenewal, isReady } from '../../evidence/changes/parts.js';
 import { listMissingArguments, nameArguments } from './recorded-arguments.js';
 import { assessRevert } from './revert-risks.js';
 

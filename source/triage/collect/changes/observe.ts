@@ -10,6 +10,15 @@ import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import { createDecryptingClient } from '../../../kubernetes/encryption/decrypting-client.js';
 import type { OpenKeyring } from '../../../kubernetes/encryption/keyring.js';
 import { findObjectsRoot } from '../../../kubernetes/objects/find-root.js';
+import {
+  type Change,
+  type Changes,
+  isStaticPod,
+  type Part,
+  type StaticPod,
+  staticPods,
+} from '../../evidence/changes/evidence.js';
+import { findLastRenewal, isReady, type Observed } from '../../evidence/changes/parts.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
 import { readKubernetesHost } from '../kubernetes/host/read-host.js';
 import { findChangedFile } from './changed-file.js';
@@ -23,11 +32,9 @@ import {
   podKey,
   systemNamespaceKey,
 } from './context.js';
-import { type Change, type Changes, isStaticPod, type Part, type StaticPod, staticPods } from '../../evidence/changes/evidence.js';
 import { findKubeletError } from './kubelet-error.js';
 import { compareManifest, findPodFile, reportUncompared } from './manifests.js';
 import { listDataDirectories, ObjectHistory } from './object-history.js';
-import { findLastRenewal, isReady, type Observed } from '../../evidence/changes/parts.js';
 import { findUnloadedFile } from './unloaded-file.js';
 
 export interface ChangePorts {

@@ -5,10 +5,10 @@ import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import { readComponentLog } from '../../../host/logs/component-log.js';
 import type { Run } from '../../../host/logs/runs.js';
 import { listListeningSockets } from '../../../host/network/sockets.js';
-import { findHostEtcd } from '../../evidence/host/own-member.js';
-import type { Comparison } from './context.js';
 import { isController, staticPods } from '../../evidence/changes/evidence.js';
 import { findLastRenewal } from '../../evidence/changes/parts.js';
+import { findHostEtcd } from '../../evidence/host/own-member.js';
+import type { Comparison } from './context.js';
 
 const listPorts = (urls = ''): readonly number[] =>
   urls.split(',').flatMap((url) => parseEndpointUrl(url)?.port ?? []);

@@ -1,9 +1,9 @@
 /** Finds the admission webhooks and policies that may have changed a mirror pod. */
 
 import { findYamlValue, type YamlValue } from '../../../host/yaml/yaml-value.js';
+import { matchesRequest } from '../../evidence/kubernetes/admission.js';
 import type { WebhookEvidence } from '../../evidence/kubernetes/evidence.js';
 import { readWebhooks } from '../../evidence/kubernetes/object-evidence.js';
-import { matchesRequest } from '../../rules/kubernetes/admission.js';
 import { mutatingPoliciesKey, mutatingWebhooksKey, systemNamespaceKey } from './context.js';
 import type { ObjectHistory } from './object-history.js';
 

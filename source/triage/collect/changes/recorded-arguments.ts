@@ -6,7 +6,7 @@
 import { countEdits } from '../../../base/text/nearest-word.js';
 import { nameItem } from '../../../host/yaml/differences.js';
 import { findYamlValue, itemsOf, type YamlValue } from '../../../host/yaml/yaml-value.js';
-import { omitComment } from './diff-lines.js';
+import { omitComment } from '../../evidence/changes/diff-lines.js';
 
 const listArguments = (pod: YamlValue): readonly string[] =>
   ['initContainers', 'containers']

@@ -18,9 +18,9 @@ import { isThisMachine } from '../../../host/programs.js';
 import { parseYaml } from '../../../host/yaml/read-yaml.js';
 import { restoreText } from '../../../host/yaml/restore-text.js';
 import type { YamlValue } from '../../../host/yaml/yaml-value.js';
+import type { FinishedChange, ManifestChange } from '../../evidence/changes/evidence.js';
 import { describeProgram, type ManifestProgram } from '../kubernetes/host/manifest-program.js';
 import type { Comparison, PodFile } from './context.js';
-import type { FinishedChange, ManifestChange } from '../../evidence/changes/evidence.js';
 import type { StoredVersion } from './object-history.js';
 import { isMovedToOtherPort } from './other-port.js';
 

@@ -2,8 +2,8 @@
 
 import { readFileTimes } from '../../../host/file-times.js';
 import { findProcessStart, startSlackMs } from '../../../host/process-start.js';
-import type { Comparison } from './context.js';
 import type { Part, UnloadedFile } from '../../evidence/changes/evidence.js';
+import type { Comparison } from './context.js';
 
 /**
  * Undefined unless the new files are known to be valid, because a restart with invalid files would make the outage

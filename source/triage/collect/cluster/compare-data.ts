@@ -14,8 +14,8 @@ import type {
   MemberStatus,
 } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers, type RespondingMember } from '../../evidence/cluster/responding-members.js';
-import type { ProbeContext } from './probe-context.js';
 import { captureResult, type ProbePorts, requestStatus } from '../requests.js';
+import type { ProbeContext } from './probe-context.js';
 
 /** A member's status, read twice. */
 interface Reading {

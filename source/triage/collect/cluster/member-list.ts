@@ -3,10 +3,10 @@
 import type * as etcd from '../../../../proto/generated/etcdserverpb.js';
 import { compareHostNames } from '../../../base/text/natural-order.js';
 import type { KnownMembers } from '../../../etcd/distributions/known-members.js';
-import type { ProbeFailureReason, ProbeResult } from '../../evidence/cluster/evidence.js';
+import { buildProbeFailure, type ProbeFailureReason, type ProbeResult } from '../../evidence/probe-result.js';
+import { captureResult, requestStatus } from '../requests.js';
 import { requestMemberList } from './other-clusters.js';
 import { type ListedMember, type ProbeContext, retryOnOthers } from './probe-context.js';
-import { buildProbeFailure, captureResult, requestStatus } from '../requests.js';
 
 /** `etcd grpc-proxy` lists the proxies, which have no ids, instead of the members. */
 export const proxiedList = buildProbeFailure(

@@ -1,8 +1,8 @@
 import type { ClusterEvidence, MemberRead } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
 import { roundTripGuidanceMs } from '../../evidence/load/slow-reads.js';
-import { readWithQuorum } from './read-status.js';
 import { captureResult, type ProbePorts } from '../requests.js';
+import { readWithQuorum } from './read-status.js';
 
 const readsMax = 5;
 const slowReadsMaxMs = 2_000;

@@ -5,9 +5,10 @@ import { type Group, listGroups } from '../../../base/collections.js';
 import { hexId } from '../../../base/text/quantities.js';
 import type { CallOptions } from '../../../etcd/client/api.js';
 import { normalizeUrl } from '../../../etcd/client/cluster-vote.js';
-import type { MemberEvidence, MemberStatus, OtherCluster, ProbeResult } from '../../evidence/cluster/evidence.js';
+import type { MemberEvidence, MemberStatus, OtherCluster } from '../../evidence/cluster/evidence.js';
+import { buildProbeFailure, type ProbeResult } from '../../evidence/probe-result.js';
+import { captureResult } from '../requests.js';
 import { callOptions, type EndpointResult, type ProbeContext } from './probe-context.js';
-import { buildProbeFailure, captureResult } from '../requests.js';
 
 export function requestMemberList(
   context: ProbeContext,

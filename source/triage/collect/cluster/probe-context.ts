@@ -1,11 +1,6 @@
 import type { CallOptions } from '../../../etcd/client/api.js';
-import type {
-  ClusterEvidence,
-  MemberEvidence,
-  MemberStatus,
-  ProbeFailureReason,
-  ProbeResult,
-} from '../../evidence/cluster/evidence.js';
+import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../../evidence/cluster/evidence.js';
+import type { ProbeFailureReason, ProbeResult } from '../../evidence/probe-result.js';
 import { captureResult, type ProbePorts, responseTimeoutMs } from '../requests.js';
 
 /** The client, the previous evidence and the options for one probe of the cluster. */

@@ -7,17 +7,21 @@ import type {
   DeadEndpoint,
   MemberEvidence,
   MemberStatus,
-  ProbeResult,
   QuorumRead,
   UnlistedMember,
 } from '../../evidence/cluster/evidence.js';
 import { extendHistory } from '../../evidence/cluster/history.js';
-import { findValue } from '../../evidence/probe-result.js';
-import { advertisesLoopback, isInconclusive, mayBeHealthy } from '../../evidence/cluster/responding-members.js';
+import {
+  advertisesLoopback,
+  isInconclusive,
+  mayBeHealthy,
+} from '../../evidence/cluster/responding-members.js';
+import { buildProbeFailure, findValue, type ProbeResult } from '../../evidence/probe-result.js';
+import { addPeerContact } from '../peers/peer-contact.js';
+import { captureResult, createTimeoutSignal, type ProbePorts, requestStatus } from '../requests.js';
 import { findRevisionConflict } from './compare-data.js';
 import { listMembers, proxiedList, recallMembers } from './member-list.js';
 import { buildOtherClusterResult, dropForeignStatus, findOtherClusters } from './other-clusters.js';
-import { addPeerContact } from '../peers/peer-contact.js';
 import {
   callOptions,
   type EndpointResult,
@@ -25,13 +29,6 @@ import {
   type ProbeContext,
   retryOnOthers,
 } from './probe-context.js';
-import {
-  buildProbeFailure,
-  captureResult,
-  createTimeoutSignal,
-  type ProbePorts,
-  requestStatus,
-} from '../requests.js';
 
 /**
  * Probes the whole cluster once. It reads the member list from any member, asks every member for its status
@@ -52,7 +49,12 @@ export async function collectEvidence(
   const list = await listMembers(context);
   const sqlStore = list.known ? undefined : await nameSqlStore(context, list === proxiedList);
   if (sqlStore !== undefined) {
-    return (await import('../sql-store/read-history.js')).collectSqlStore(context, sqlStore, probedAtMs, reading);
+    return (await import('../sql-store/read-history.js')).collectSqlStore(
+      context,
+      sqlStore,
+      probedAtMs,
+      reading,
+    );
   }
   const { members: listed, sources } = list.known
     ? { members: list.value.members, sources: ['cluster'] as const }

@@ -6,11 +6,11 @@ import { collectFailedReads, dropIfUnread, shareRead } from '../../../host/faile
 import type { HostFiles } from '../../../host/host-files.js';
 import { noteFailure, scaleTimeout } from '../../../host/probe-budget.js';
 import { mapProse } from '../../../messages/message.js';
-import { observeOrDefault } from '../observe.js';
+import { mapObservations } from '../../evidence/facts.js';
 import type { SetupUrls } from '../../evidence/host/evidence.js';
 import { type Correction, type Examination, isFailingDisk } from '../../evidence/start/cause.js';
-import { mapObservations } from '../../evidence/facts.js';
 import { listSteps } from '../../result/finding.js';
+import { observeOrDefault } from '../observe.js';
 import { checkCertificates } from './certificates/check-certificates.js';
 import { checkMounts, checkVolumes } from './files/mounts.js';
 import { checkOwner } from './files/owner.js';

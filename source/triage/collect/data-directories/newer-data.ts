@@ -18,9 +18,9 @@ import { readManifest } from '../../../host/manifests/manifest.js';
 import { listMovedManifests } from '../../../host/manifests/moved-copies.js';
 import { findProgram, type PodProgram } from '../../../host/manifests/pod.js';
 import { readDatabase, readRaftSnapshot } from '../../../host/member-data/membership.js';
+import type { NewerData, OlderData } from '../../evidence/cluster/evidence.js';
+import { buildProbeFailure, type ProbeResult } from '../../evidence/probe-result.js';
 import { observe } from '../observe.js';
-import { buildProbeFailure } from '../requests.js';
-import type { NewerData, OlderData, ProbeResult } from '../../evidence/cluster/evidence.js';
 import { isKeptData } from './kept-data.js';
 import {
   type DataDirectory,

@@ -7,9 +7,10 @@ import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { tryRead } from '../../../host/failed-reads.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { withFile } from '../../../host/read-file.js';
+import type { DiskEvidence } from '../../evidence/cluster/evidence.js';
+import { isAlmostFull } from '../../evidence/disk/disk-space.js';
+import type { ProbeResult } from '../../evidence/probe-result.js';
 import { observe } from '../observe.js';
-import type { DiskEvidence, ProbeResult } from '../../evidence/cluster/evidence.js';
-import { isAlmostFull } from '../../rules/disk/disk-space.js';
 
 type MemberFiles = Pick<HostEtcd, 'dataDirectory' | 'walDirectory'> & Partial<Pick<HostEtcd, 'user'>>;
 

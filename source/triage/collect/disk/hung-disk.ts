@@ -10,10 +10,10 @@ import { type HostFiles, hungDiskCode } from '../../../host/host-files.js';
 import { readKernelFile } from '../../../host/kernel-files.js';
 import { readThreads } from '../../../host/load/resources.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import { observe } from '../observe.js';
 import { findValue } from '../../evidence/probe-result.js';
 import type { Correction } from '../../evidence/start/cause.js';
 import { findMemberProcess } from '../load/host-load.js';
+import { observe } from '../observe.js';
 import { listFreezers } from '../services/frozen-processes.js';
 
 /** @param isSilent true if the member does not serve. Its threads are then watched too */

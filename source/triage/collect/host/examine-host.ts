@@ -9,16 +9,16 @@ import { readClock } from '../../../host/clock/read-clock.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { findSecondWal } from '../../../host/member-data/second-wal.js';
 import { readLoadedState } from '../../../host/systemd/loaded-state.js';
-import { needsDataExamination } from './host-report.js';
-import { observe, observeOrDefault } from '../observe.js';
-import { buildProbeFailure } from '../requests.js';
 import type { ClusterEvidence, HostEvidence } from '../../evidence/cluster/evidence.js';
-import { findMemberOnHost, plainUrl } from '../../evidence/host/own-member.js';
-import { listUnreachedEndpoints } from '../../evidence/host/missed-listener.js';
 import { isRunning, isUnstarted } from '../../evidence/cluster/responding-members.js';
+import { listUnreachedEndpoints } from '../../evidence/host/missed-listener.js';
+import { findMemberOnHost, plainUrl } from '../../evidence/host/own-member.js';
+import { buildProbeFailure } from '../../evidence/probe-result.js';
 import { readClusterBeforeRescue } from '../data-directories/kept-data.js';
 import { explainFullDisks, readDisks } from '../disk/data-disk.js';
 import { findHungDisk } from '../disk/hung-disk.js';
+import { observe, observeOrDefault } from '../observe.js';
+import { needsDataExamination } from './host-report.js';
 
 export interface ExaminationPorts {
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -106,7 +106,11 @@ async function examineMember(
     oldWal,
     leftOver:
       silentIds.length > 0
-        ? await (await import('../membership/left-over-members.js')).findLeftOverMembers(host, etcd, silentIds)
+        ? await (await import('../membership/left-over-members.js')).findLeftOverMembers(
+            host,
+            etcd,
+            silentIds,
+          )
         : undefined,
     indexAheadOfLog: await findIndexAheadOfLog(host, evidence),
     membersBeforeRescue: kept?.members,

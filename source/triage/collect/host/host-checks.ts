@@ -8,8 +8,8 @@ import {
   listOutdatedPeerUrls,
 } from '../../evidence/host/own-member.js';
 import { findValue } from '../../evidence/probe-result.js';
-import { type HostProbes, type ReadHost, settleHost } from './host-report.js';
 import { settle } from '../observe.js';
+import { type HostProbes, type ReadHost, settleHost } from './host-report.js';
 
 /** Checks this host's services, the setup of its member, and the paths to the peers, in parallel. Never rejects. */
 export async function checkHost(

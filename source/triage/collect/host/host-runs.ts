@@ -1,8 +1,8 @@
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findHostEtcd, findServingOnHost } from '../../evidence/host/own-member.js';
 import { findValue } from '../../evidence/probe-result.js';
-import type { HostProbes } from './host-report.js';
 import { settle } from '../observe.js';
+import type { HostProbes } from './host-report.js';
 
 const unsettledAgeMaxMs = 10_000;
 

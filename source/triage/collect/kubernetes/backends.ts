@@ -2,6 +2,7 @@
 
 import { listAt, textAt, valueAt } from '../../../kubernetes/codec/tree.js';
 import type { BackendEvidence, ReadObjects, ServiceName } from '../../evidence/kubernetes/evidence.js';
+import { serviceText } from '../../evidence/kubernetes/names.js';
 import { type ObjectReader, rangeOf } from './read-objects.js';
 
 /** More services than this are not looked up. */
@@ -15,8 +16,6 @@ interface SliceCount {
   readonly ready: number;
   readonly waiting: number;
 }
-
-export const serviceText = ({ namespace, name }: ServiceName): string => `${namespace}/${name}`;
 
 /** Finds out which of the services have an endpoint that is ready. */
 export async function readBackends(

@@ -6,7 +6,7 @@ import type { KeyCheck } from '../../../etcd/distributions/steps/key-check.js';
 import { isPlain, isReadWhole, sumCounts } from '../../../keyspace/storage/kind-storage.js';
 import { type SurveyTask, surveyFile } from '../../../keyspace/storage/survey-file.js';
 import type { Keyring } from '../../../kubernetes/encryption/keyring.js';
-import { describeObstacles, type Reasons } from '../../rules/kubernetes/storage/encryption.js';
+import { describeObstacles, type Reasons } from '../../evidence/kubernetes/storage.js';
 
 /**
  * Checks whether the encryption keys can decrypt the Kubernetes objects of a backup. A failure of the check must not

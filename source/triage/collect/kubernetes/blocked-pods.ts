@@ -9,11 +9,11 @@ import type { StoredObject } from '../../../kubernetes/objects/object-source.js'
 import { readOwner, timeAt } from '../../../kubernetes/tail/object-facts.js';
 import { guessWorkload, readPod } from '../../../kubernetes/tail/pod-facts.js';
 import { explainPod, isOverdue } from '../../../kubernetes/tail/pod-trouble.js';
-import { findInnermostClause } from '../../result/abridge.js';
+import { findInnermostClause } from '../../evidence/facts.js';
 import type { BlockedGroup, BlockedPod, PodCount } from '../../evidence/kubernetes/evidence.js';
-import { namesMax } from '../../rules/kubernetes/finding.js';
-import { Ranking } from '../../rules/kubernetes/ranking.js';
-import { workloadKinds } from '../../evidence/kubernetes/workloads.js';
+import { namesMax } from '../../evidence/kubernetes/names.js';
+import { Ranking } from '../../evidence/kubernetes/ranking.js';
+import { workloadKinds } from './workloads.js';
 
 /**
  * Undefined for a pod of a Job, which may wait in a queue by design. Also undefined for a pod that crashes or fails its

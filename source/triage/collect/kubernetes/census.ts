@@ -5,13 +5,18 @@ import { visitInTurns } from '../../../base/steps.js';
 import { formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { ratePod } from '../../../kubernetes/objects/tables/pods.js';
-import type { Census, UnhealthyNode, UnhealthyPod, UnreadyWorkload } from '../../result/kubernetes-check.js';
-import { readUnreadyWorkloads } from './collect.js';
+import type {
+  Census,
+  UnhealthyNode,
+  UnhealthyPod,
+  UnreadyWorkload,
+} from '../../evidence/kubernetes/census.js';
 import type { KubernetesEvidence, NodeEvidence, ReadObjects } from '../../evidence/kubernetes/evidence.js';
+import { findSilentNodes } from '../../evidence/kubernetes/node-lifecycle.js';
+import { Ranking } from '../../evidence/kubernetes/ranking.js';
+import { readUnreadyWorkloads } from './collect.js';
 import { findSuperseded, type NotReadyPod } from './not-ready-pods.js';
-import { Ranking } from '../../rules/kubernetes/ranking.js';
 import type { ObjectReader } from './read-objects.js';
-import { findSilentNodes } from '../../rules/kubernetes/nodes.js';
 
 const worstMax = 20;
 

@@ -6,14 +6,8 @@ import { textAt } from '../../../kubernetes/codec/tree.js';
 import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
 import type { ObjectSource } from '../../../kubernetes/objects/object-source.js';
 import { podTable } from '../../../kubernetes/objects/tables/pods.js';
-import { awaitUntil } from '../await-until.js';
-import { observe } from '../observe.js';
-import { findValue } from '../../evidence/probe-result.js';
-import { examineServices } from '../start/supervisor/kubelet.js';
-import { readBackends } from './backends.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
-import { selectEndpoint } from './endpoint/select.js';
-import { readEssentials } from './essentials.js';
+import { selectEndpoint } from '../../evidence/kubernetes/endpoint/select.js';
 import {
   isComplete,
   isReadInFull,
@@ -23,15 +17,8 @@ import {
   type WebhookEvidence,
   type WorkloadEvidence,
 } from '../../evidence/kubernetes/evidence.js';
-import { examineApiServer } from './host/api-server/examine.js';
-import { probeKubelets } from './host/api-server/kubelets.js';
-import { examineThrottling } from './host/api-server/throttling.js';
-import { findFingerprints } from './host/certificates.js';
-import { readKubeletError } from './host/components.js';
-import { type KubernetesHost, readKubernetesHost } from './host/read-host.js';
 import { findComponent, findOwnNodeName } from '../../evidence/kubernetes/host-state.js';
-import type { LivePorts } from './live-ports.js';
-import { type NotReadyPod, readAllPods, tallyPods } from './not-ready-pods.js';
+import { identifyWorkload } from '../../evidence/kubernetes/names.js';
 import {
   apiServiceFields,
   certificateRequestFields,
@@ -49,12 +36,25 @@ import {
   readWebhooks,
   webhookFields,
 } from '../../evidence/kubernetes/object-evidence.js';
+import { findValue } from '../../evidence/probe-result.js';
+import { isEtcdOut } from '../../rules/kubernetes/etcd.js';
+import { findKubeletFault } from '../../rules/kubernetes/host-services.js';
+import { awaitUntil } from '../await-until.js';
+import { observe } from '../observe.js';
+import { examineServices } from '../start/supervisor/kubelet.js';
+import { readBackends } from './backends.js';
+import { readEssentials } from './essentials.js';
+import { examineApiServer } from './host/api-server/examine.js';
+import { probeKubelets } from './host/api-server/kubelets.js';
+import { examineThrottling } from './host/api-server/throttling.js';
+import { findFingerprints } from './host/certificates.js';
+import { readKubeletError } from './host/components.js';
+import { type KubernetesHost, readKubernetesHost } from './host/read-host.js';
+import type { LivePorts } from './live-ports.js';
+import { type NotReadyPod, readAllPods, tallyPods } from './not-ready-pods.js';
 import { readPendingWork } from './pending-work.js';
 import type { ProbeStorage } from './probe-storage.js';
 import { ObjectReader, rangeOf } from './read-objects.js';
-import { isEtcdOut } from '../../rules/kubernetes/etcd.js';
-import { findKubeletFault } from '../../rules/kubernetes/host-services.js';
-import { identifyWorkload } from '../../rules/kubernetes/system-pods.js';
 import { readLastScaleUp } from './scale-up.js';
 import { readControlPlanePod } from './upgrade/read-objects.js';
 import {
@@ -63,7 +63,7 @@ import {
   readFailedCreate,
   readWorkloads,
   workloadKinds,
-} from '../../evidence/kubernetes/workloads.js';
+} from './workloads.js';
 
 /** Objects of each kind that one probe reads at most. */
 export const readMax = {

@@ -14,10 +14,15 @@ import {
   summarizePod,
 } from '../../../kubernetes/objects/tables/pods.js';
 import { guessWorkloadOfObject } from '../../../kubernetes/tail/pod-facts.js';
-import { groupBlockedPods, readBlockedPod } from './blocked-pods.js';
-import type { UnhealthyPod } from '../../result/kubernetes-check.js';
-import type { BlockedPod, PodTally, ReadObjects, WorkloadEvidence } from '../../evidence/kubernetes/evidence.js';
+import type { UnhealthyPod } from '../../evidence/kubernetes/census.js';
+import type {
+  BlockedPod,
+  PodTally,
+  ReadObjects,
+  WorkloadEvidence,
+} from '../../evidence/kubernetes/evidence.js';
 import { timeAt } from '../../evidence/kubernetes/object-evidence.js';
+import { groupBlockedPods, readBlockedPod } from './blocked-pods.js';
 import { readPodWork, type WaitingObject } from './pending-work.js';
 import { type ObjectReader, rangeOf } from './read-objects.js';
 

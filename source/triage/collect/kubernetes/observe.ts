@@ -2,11 +2,12 @@ import { explainError } from '../../../base/errors/explain-error.js';
 import { duration } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { noteGap } from '../../../host/probe-budget.js';
-import { awaitUntil } from '../await-until.js';
-import { buildProbeFailure } from '../requests.js';
-import type { ClusterEvidence, ProbeResult } from '../../evidence/cluster/evidence.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { isSilent } from '../../evidence/cluster/responding-members.js';
+import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
+import { buildProbeFailure, type ProbeResult } from '../../evidence/probe-result.js';
 import { nameStore } from '../../evidence/sql-store/store.js';
+import { awaitUntil } from '../await-until.js';
 import {
   collectKubernetesEvidence,
   type HostObservations,
@@ -14,7 +15,6 @@ import {
   type ObjectPorts,
   probeKubernetesHost,
 } from './collect.js';
-import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { noteUnreadObjects, unreadObjectsGap } from './read-objects.js';
 
 export interface KubernetesPorts extends HostProbePorts {

@@ -14,7 +14,7 @@ import {
 import { readConditions, timeAt } from '../../evidence/kubernetes/object-evidence.js';
 import { eventNamespacesMax, type PodEvent, readPodEvents } from './pod-events.js';
 import type { ObjectReader } from './read-objects.js';
-import { readWorkloads } from '../../evidence/kubernetes/workloads.js';
+import { readWorkloads } from './workloads.js';
 
 export type WaitingObject = Omit<PendingWork, 'count' | 'isOverdue'>;
 

@@ -9,12 +9,12 @@ import type { MetricsReading } from '../../../etcd/metrics/reading.js';
 import { openHost } from '../../../host/host-files.js';
 import { resolveLocalhost } from '../../../host/network/address-syntax.js';
 import { hasAddress } from '../../../host/network/local-address.js';
+import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import { memberLabel } from '../../evidence/cluster/responding-members.js';
+import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import type { LoadStep, MemberStep } from '../../evidence/load/cluster-load.js';
 import { MetricsReader } from '../cluster/metrics-reader.js';
 import { type ObservePorts, probeCluster } from '../probe-cluster.js';
-import type { LoadStep, MemberStep } from '../../evidence/load/cluster-load.js';
-import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
-import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { type ConnectionSample, measureClients, readConnections } from './connections.js';
 
 export interface SamplerPorts extends ObservePorts {

@@ -1,7 +1,6 @@
 import type { ClusterEvidence, LatencyRound } from '../../evidence/cluster/evidence.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
-import { findValue } from '../../evidence/probe-result.js';
 import { findVoters, listStatuses } from '../../evidence/cluster/responding-members.js';
+import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import {
   canCompareVoters,
   findPacketLoss,
@@ -11,11 +10,12 @@ import {
   suggestsLoss,
 } from '../../evidence/load/read-stalls.js';
 import type { ReadSeries, TimedRead, TimedRequest } from '../../evidence/load/stalls.js';
+import { findValue } from '../../evidence/probe-result.js';
 import { readWithQuorum } from '../cluster/read-status.js';
+import { captureResult, responseTimeoutMs } from '../requests.js';
+import type { WritePorts } from '../writes/recent-writes.js';
 import { readMetrics } from './measure-load.js';
 import { probeLatency, roundIntervalMs } from './probe-latency.js';
-import type { WritePorts } from '../writes/recent-writes.js';
-import { captureResult, responseTimeoutMs } from '../requests.js';
 
 /** Shorter than a command's latency window, so that a healthy cluster takes no longer. */
 const sampleMs = 900;

@@ -1,7 +1,8 @@
 import type { EtcdClient } from '../../../etcd/client/api.js';
-import type { ClusterEvidence, ProbeFailureReason, ProbeResult } from '../../evidence/cluster/evidence.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
 import { type Stall, stallMinMs } from '../../evidence/load/stalls.js';
+import type { ProbeFailureReason, ProbeResult } from '../../evidence/probe-result.js';
 import { healthKey } from '../cluster/read-status.js';
 import { captureResult, type ProbePorts } from '../requests.js';
 

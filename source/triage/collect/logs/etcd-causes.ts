@@ -10,10 +10,10 @@ import {
   type Run,
   readFailure,
 } from '../../../host/logs/runs.js';
+import { citeLine } from '../../evidence/facts.js';
 import { findCause, type LastRun, type StartCause } from '../../evidence/start/cause.js';
 import { fatalMessages, waitingMessages } from '../../evidence/start/messages/etcd.js';
 import { matchesMessage } from '../../evidence/start/messages/message.js';
-import { citeLine } from '../../evidence/facts.js';
 import { listLastDistinct } from './repeated-error.js';
 
 export function describeLastRun(runs: readonly Run[]): LastRun | undefined {

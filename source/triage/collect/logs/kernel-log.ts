@@ -14,9 +14,9 @@ import { findMountOf, listMounts } from '../../../host/mount-tables.js';
 import { resolveLinks } from '../../../host/resolve-links.js';
 import { findUnitSetting } from '../../../host/systemd/find-setting.js';
 import { hostCommand } from '../../../messages/typed-command.js';
+import { citeLine, listFacts } from '../../evidence/facts.js';
 import { type Correction, findCause, type StartCause } from '../../evidence/start/cause.js';
 import { kernelMessages } from '../../evidence/start/messages/host.js';
-import { citeLine, listFacts } from '../../evidence/facts.js';
 import { buildStep, joinAdvice } from '../../result/finding.js';
 
 const slackMs = 2_000;

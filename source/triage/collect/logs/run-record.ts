@@ -9,8 +9,6 @@ import type { HostFiles } from '../../../host/host-files.js';
 import { findRuns, isServing, type Run } from '../../../host/logs/runs.js';
 import { ignoreGaps } from '../../../host/probe-budget.js';
 import { readLoadedState } from '../../../host/systemd/loaded-state.js';
-import { buildProbeFailure } from '../requests.js';
-import type { ProbeResult } from '../../evidence/cluster/evidence.js';
 import {
   findContainerEnd,
   type RecordedEnd,
@@ -18,6 +16,7 @@ import {
   type RecordedUnit,
   type RunRecord,
 } from '../../evidence/logs/runs.js';
+import { buildProbeFailure, type ProbeResult } from '../../evidence/probe-result.js';
 import { readEtcdLog } from './etcd-log.js';
 import { findOomKill } from './kernel-log.js';
 import { readLeaderLines } from './leader-lines.js';

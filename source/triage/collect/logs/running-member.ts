@@ -5,8 +5,6 @@ import type { HostFiles } from '../../../host/host-files.js';
 import { describeRunEnd, unitLimits } from '../../../host/logs/run-end.js';
 import { findRuns, isServing, type Run } from '../../../host/logs/runs.js';
 import { readUnitActivity } from '../../../host/units.js';
-import { buildProbeFailure } from '../requests.js';
-import type { ProbeResult } from '../../evidence/cluster/evidence.js';
 import {
   type FailedRun,
   failureWindowMs,
@@ -14,6 +12,7 @@ import {
   slowWindowMs,
   stallWindowMs,
 } from '../../evidence/logs/evidence.js';
+import { buildProbeFailure, type ProbeResult } from '../../evidence/probe-result.js';
 import { describeCgroupConflict } from '../services/kubelet-files.js';
 import { listClockDrifts } from './clock-drift.js';
 import { explainFailure } from './etcd-causes.js';

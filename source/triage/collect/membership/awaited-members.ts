@@ -7,8 +7,8 @@ import type { Rescue } from '../../../etcd/identity/compare-clusters.js';
 import { readRescues, recordRescue } from '../../../etcd/identity/rescue-record.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { readDatabase } from '../../../host/member-data/membership.js';
-import { observeOrDefault } from '../observe.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { observeOrDefault } from '../observe.js';
 import type { MemberSearch } from './known-members.js';
 import { createMember } from './merge-members.js';
 

@@ -11,11 +11,9 @@ import type { KnownMembers } from '../../../etcd/distributions/known-members.js'
 import type { HostFiles } from '../../../host/host-files.js';
 import { readStoredCluster, type StoredCluster } from '../../../host/member-data/stored-cluster.js';
 import { scaleTimeout } from '../../../host/probe-budget.js';
-import { observeOrDefault } from '../observe.js';
-import { buildProbeFailure } from '../requests.js';
-import type { ProbeResult } from '../../evidence/cluster/evidence.js';
 import { plainUrl } from '../../evidence/host/own-member.js';
-import { findValue } from '../../evidence/probe-result.js';
+import { buildProbeFailure, findValue, type ProbeResult } from '../../evidence/probe-result.js';
+import { observeOrDefault } from '../observe.js';
 import { KnownClusters } from './known-clusters.js';
 import { mergeMembers } from './merge-members.js';
 

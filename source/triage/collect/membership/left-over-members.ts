@@ -8,8 +8,9 @@ import type { HostFiles } from '../../../host/host-files.js';
 import { compareMembers, findDataPaths, readMemberData } from '../../../host/member-data/member-data.js';
 import { type RaftSnapshot, readRaftSnapshot } from '../../../host/member-data/membership.js';
 import { scaleTimeout } from '../../../host/probe-budget.js';
+import type { LeftOverMembers } from '../../evidence/cluster/evidence.js';
+import type { ProbeResult } from '../../evidence/probe-result.js';
 import { observe } from '../observe.js';
-import type { LeftOverMembers, ProbeResult } from '../../evidence/cluster/evidence.js';
 
 const timeoutMs = 10_000;
 

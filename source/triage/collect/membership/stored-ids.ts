@@ -6,9 +6,8 @@ import type { MemberDirectories } from '../../../host/absent-mounts.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import type { WalChanges } from '../../../host/member-data/wal.js';
 import { withFile } from '../../../host/read-file.js';
+import { findValue, type ProbeResult } from '../../evidence/probe-result.js';
 import { observe } from '../observe.js';
-import type { ProbeResult } from '../../evidence/cluster/evidence.js';
-import { findValue } from '../../evidence/probe-result.js';
 
 type Ids = Pick<WalChanges, 'clusterId' | 'memberId'>;
 

@@ -3,16 +3,7 @@
 import { filterAsync } from '../../../base/collections.js';
 import { type HostFiles, hasAny, readText } from '../../../host/host-files.js';
 import { readUnitActivity } from '../../../host/units.js';
-import { hostCommand } from '../../../messages/typed-command.js';
-
-const listings = {
-  firewalld: ['firewall-cmd', '--list-all'],
-  ufw: ['ufw', 'status', 'verbose'],
-  nftables: ['nft', 'list', 'ruleset'],
-  iptables: ['iptables', '-S'],
-} as const;
-
-export type Firewall = keyof typeof listings;
+import { type Firewall, listings } from '../../evidence/network/firewall.js';
 
 /**
  * Lists the tools with which the operator should look for a rule. An active manager such as firewalld is the only tool,
@@ -37,9 +28,3 @@ export async function listFirewalls(host: HostFiles): Promise<readonly Firewall[
   }
   return filterAsync(['iptables', 'nftables'] as const, isInstalled);
 }
-
-/** @param port such as `TCP port 2379` */
-export const adviseFirewall = (tools: readonly Firewall[] = [], port = 'this port') => ({
-  next: `find the rule of ${tools.join(' or ') || 'the firewall'} that blocks ${port}, and remove it`,
-  commands: tools.map((tool) => hostCommand(...listings[tool])),
-});

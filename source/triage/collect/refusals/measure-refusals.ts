@@ -1,8 +1,7 @@
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { isHarmful } from '../../evidence/refusals/count.js';
-import { findLastingRefusals } from '../../evidence/refusals/lasting.js';
+import { findLastingRefusals, hasOutage } from '../../evidence/refusals/lasting.js';
 import { isStillRefusing, mayBeRefusing } from '../../evidence/refusals/suspect.js';
-import { hasOutage } from '../../rules/refusals/refusals.js';
 import type { MetricsReader } from '../cluster/metrics-reader.js';
 import type { WritePorts } from '../writes/recent-writes.js';
 

@@ -13,12 +13,12 @@ import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { Budget, defaultRates } from '../../../keyspace/tree/budget.js';
 import type { ListingPorts } from '../../../keyspace/tree/listing.js';
 import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
+import { quorumSize } from '../../evidence/cluster/responding-members.js';
+import { sharesUrl } from '../../evidence/host/own-member.js';
+import type { ProbeResult } from '../../evidence/probe-result.js';
+import type { ClusterSide, Rival, SplitEvidence } from '../../evidence/split-brain/evidence.js';
 import { findFork } from '../cluster/find-fork.js';
 import { captureResult } from '../requests.js';
-import type { ProbeResult } from '../../evidence/cluster/evidence.js';
-import { sharesUrl } from '../../evidence/host/own-member.js';
-import { quorumSize } from '../../evidence/cluster/responding-members.js';
-import type { ClusterSide, Rival, SplitEvidence } from '../../evidence/split-brain/evidence.js';
 import type { EarlierCluster } from './earlier-cluster.js';
 import type { MemberResponse, ProbePorts } from './probe-member.js';
 

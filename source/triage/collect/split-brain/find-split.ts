@@ -9,15 +9,15 @@ import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import { readRescues } from '../../../etcd/identity/rescue-record.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
-import { buildProbeFailure, captureResult, createTimeoutSignal } from '../requests.js';
-import type { ClusterEvidence, MemberEvidence, ProbeResult } from '../../evidence/cluster/evidence.js';
+import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { findHostEtcd, findMemberOnHost, sharesUrl } from '../../evidence/host/own-member.js';
-import { findValue } from '../../evidence/probe-result.js';
-import { isClusterResponding, listSplitCandidates } from '../../evidence/split-brain/sides.js';
+import { buildProbeFailure, findValue, type ProbeResult } from '../../evidence/probe-result.js';
 import type { SplitEvidence } from '../../evidence/split-brain/evidence.js';
+import { isClusterResponding, listSplitCandidates } from '../../evidence/split-brain/sides.js';
 import { readClusterBeforeRescue } from '../data-directories/kept-data.js';
 import { readHostData } from '../membership/known-members.js';
 import { readPeerTls } from '../peers/peer-port.js';
+import { captureResult, createTimeoutSignal } from '../requests.js';
 import { findFormerMembers } from './former-members.js';
 import {
   collectResponses,

@@ -18,11 +18,11 @@ import { readDatabase, readRaftSnapshot } from '../../../host/member-data/member
 import { listAddedMembers, readWalChanges } from '../../../host/member-data/wal.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { listHostsAtPort } from '../../../host/network/sockets.js';
-import { observeOrDefault } from '../observe.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { sharesUrl } from '../../evidence/host/own-member.js';
 import type { MemberSearch } from '../membership/known-members.js';
 import { addClientUrls, addMember, createMember, listConfigured } from '../membership/merge-members.js';
+import { observeOrDefault } from '../observe.js';
 import { type EarlierCluster, findEarlierCluster } from './earlier-cluster.js';
 
 interface Sources extends Omit<MemberSearch, 'canGuess'> {

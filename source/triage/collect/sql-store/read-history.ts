@@ -9,15 +9,15 @@ import type {
   ClusterEvidence,
   KeptHistory,
   MemberEvidence,
-  ProbeResult,
   QuorumRead,
   SqlStoreEvidence,
 } from '../../evidence/cluster/evidence.js';
 import { extendHistory } from '../../evidence/cluster/history.js';
+import { buildProbeFailure, type ProbeResult } from '../../evidence/probe-result.js';
 import { backlogRevisions, describeNoMembers } from '../../evidence/sql-store/store.js';
 import { toEndpointMember } from '../cluster/member-list.js';
 import { callOptions, type ProbeContext } from '../cluster/probe-context.js';
-import { buildProbeFailure, captureResult, requestStatus } from '../requests.js';
+import { captureResult, requestStatus } from '../requests.js';
 
 const historyAgeMaxMs = 60_000;
 /**

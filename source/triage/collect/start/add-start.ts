@@ -1,6 +1,6 @@
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findHostEtcd } from '../../evidence/host/own-member.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
+import { findHostEtcd } from '../../evidence/host/own-member.js';
 import { type ExaminationTask, type ReadHost, settleHost } from '../host/host-report.js';
 
 /**

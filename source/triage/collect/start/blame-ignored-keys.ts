@@ -1,7 +1,7 @@
 import { dropPeriod } from '../../../base/text/sentence.js';
+import { chainFacts, findLogLine, mapObservations } from '../../evidence/facts.js';
 import type { Correction, Examination, StartCause } from '../../evidence/start/cause.js';
 import type { CauseId } from '../../evidence/start/cause-ids.js';
-import { chainFacts, findLogLine, mapObservations } from '../../evidence/facts.js';
 
 /** The failures that follow if a flag, or a section of the configuration file, is not set. */
 const consequences: readonly (readonly [flags: RegExp, ids: readonly CauseId[]])[] = [

@@ -6,7 +6,7 @@ import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { reloadUnits } from '../../../etcd/distributions/supervisors/unit.js';
 import { type HostFiles, machineHostFiles } from '../../../host/host-files.js';
 import { findSecondWal } from '../../../host/member-data/second-wal.js';
-import type { ExaminationTask, ExaminedStart } from '../host/host-report.js';
+import { chainFacts, mapObservations } from '../../evidence/facts.js';
 import {
   correctBy,
   type Examination,
@@ -17,9 +17,9 @@ import {
 } from '../../evidence/start/cause.js';
 import { createUnknownCause } from '../../evidence/start/last-lines.js';
 import { checkWitnesses, type Dismissal, describeDismissal } from '../../evidence/start/witness.js';
-import { chainFacts, mapObservations } from '../../evidence/facts.js';
 import { prefixSteps } from '../../result/finding.js';
 import { examineConfiguration } from '../configuration/examine-configuration.js';
+import type { ExaminationTask, ExaminedStart } from '../host/host-report.js';
 import { findAbortedFileSystem } from '../logs/kernel-log.js';
 import { blameIgnoredKeys } from './blame-ignored-keys.js';
 import { examineData } from './data/examine-data.js';

@@ -1,5 +1,5 @@
-import type { StartCause } from '../../evidence/start/cause.js';
 import { findLogLine } from '../../evidence/facts.js';
+import type { StartCause } from '../../evidence/start/cause.js';
 
 /** Corrects a logged denial that concerns the parent of the wal-dir, and not the data directory (etcd: wal.Create). */
 export function explainWalCreation(logged: StartCause): StartCause {

@@ -1,8 +1,8 @@
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import type { StartCause } from '../../evidence/start/cause.js';
 import { findLogLine } from '../../evidence/facts.js';
+import type { StartCause } from '../../evidence/start/cause.js';
 import { buildStep, joinAdvice } from '../../result/finding.js';
 
 /** Corrects systemd's status 200/CHDIR, whose message names the program and not the directory that is at fault. */

@@ -1,7 +1,7 @@
 import { chooseListTimeout, countLeases } from '../../../keyspace/leases/survey.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { measureUsedBytes } from '../../evidence/writes/lease-space.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
+import { measureUsedBytes } from '../../evidence/writes/lease-space.js';
 import { captureResult, type ProbePorts, responseTimeoutMs } from '../requests.js';
 
 /** Counts the leases on the fastest voter. Undefined when the cluster serves no reads, or is no etcd. */

@@ -7,16 +7,15 @@ import { sizeOf, tallyChanges } from '../../../keyspace/history/tally-changes.js
 import { directoriesAbove } from '../../../keyspace/tree/child.js';
 import { defaultSeparator } from '../../../keyspace/tree/separator.js';
 import { isMasterLeaseKey, registryKey } from '../../../kubernetes/codec/registry-key.js';
-import type { ClusterEvidence, MemberStatus, ProbeResult } from '../../evidence/cluster/evidence.js';
-import { fastFillMs, mayFillFast, measureRecentGrowth } from '../../evidence/writes/forecast.js';
-import { findValue } from '../../evidence/probe-result.js';
+import type { ClusterEvidence, MemberStatus } from '../../evidence/cluster/evidence.js';
 import {
   findKeyCount,
   findRespondingMembers,
   listStatuses,
   type RespondingMember,
 } from '../../evidence/cluster/responding-members.js';
-import { measureQuotaUse } from '../../rules/cluster/storage.js';
+import { measureQuotaUse } from '../../evidence/cluster/storage.js';
+import { findValue, type ProbeResult } from '../../evidence/probe-result.js';
 import {
   type BusyKey,
   type DatabaseSize,
@@ -25,9 +24,10 @@ import {
   ownCountKey,
   type RecentWrites,
 } from '../../evidence/writes/evidence.js';
-import { examineBusyKey, type KeyPuts, nameObject, nameWrittenKey } from './busy-key.js';
+import { fastFillMs, mayFillFast, measureRecentGrowth } from '../../evidence/writes/forecast.js';
 import type { LatencyPorts } from '../load/probe-latency.js';
 import { captureResult, createTimeoutSignal, requestStatus } from '../requests.js';
+import { examineBusyKey, type KeyPuts, nameObject, nameWrittenKey } from './busy-key.js';
 
 export interface WritePorts extends LatencyPorts {
   /** Receives the reason why the triage takes longer than usual. */

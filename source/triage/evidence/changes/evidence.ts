@@ -1,5 +1,6 @@
+import type { Advice, Correction } from '../../result/finding.js';
 import type { Facts } from '../facts.js';
-import type { Advice, Correction, DiffLine } from '../../result/finding.js';
+import type { DiffLine } from './diff-lines.js';
 
 export const staticPods = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 export type StaticPod = (typeof staticPods)[number];

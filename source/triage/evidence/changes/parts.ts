@@ -1,19 +1,24 @@
 /** Finds the parts of this host whose changes may explain a finding, and the time at which they last worked. */
 
 import { distributionOf } from '../../../etcd/distributions/registry.js';
-import { findDownMember, isDamaged } from '../host/down-member.js';
-import type { ClusterEvidence } from '../cluster/evidence.js';
-import { findHostEtcd, findServingOnHost } from '../host/own-member.js';
-import { memberLabel } from '../cluster/responding-members.js';
-import { hasCauseTrait } from '../start/cause.js';
 import { type Finding, isAbout } from '../../result/finding.js';
-import type { KubernetesEvidence, LeaseEvidence } from '../kubernetes/evidence.js';
-import { thisHost } from '../../rules/kubernetes/finding.js';
-import { findComponent, findHostname, findOwnNodeName, findUnit } from '../kubernetes/host-state.js';
-import { isControllerSilent } from '../../rules/kubernetes/controllers.js';
-import { isHostApiServerDown } from '../../rules/kubernetes/host-api-server.js';
 import { isProblem } from '../../result/severity.js';
 import { hasTrait } from '../../result/traits.js';
+import type { ClusterEvidence } from '../cluster/evidence.js';
+import { memberLabel } from '../cluster/responding-members.js';
+import { findDownMember, isDamaged } from '../host/down-member.js';
+import { findHostEtcd, findServingOnHost } from '../host/own-member.js';
+import type { KubernetesEvidence, LeaseEvidence } from '../kubernetes/evidence.js';
+import {
+  findComponent,
+  findHostname,
+  findOwnNodeName,
+  findUnit,
+  isHostApiServerDown,
+} from '../kubernetes/host-state.js';
+import { thisHost } from '../kubernetes/names.js';
+import { isControllerSilent } from '../kubernetes/silent-controllers.js';
+import { hasCauseTrait } from '../start/cause.js';
 import { isStaticPod, type Part } from './evidence.js';
 
 export interface Observed {

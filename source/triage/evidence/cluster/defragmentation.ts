@@ -1,9 +1,9 @@
 import { duration, secondMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { ClusterEvidence } from './evidence.js';
 import { findMemberOnHost } from '../host/own-member.js';
 import { findValue } from '../probe-result.js';
 import { isFrozenOrBlocked } from '../start/cause.js';
+import type { ClusterEvidence } from './evidence.js';
 
 /** True if this host's member may run, and leaves requests unanswered. Before 3.6, it may still return its status. */
 export function mayBeBlocked(evidence: ClusterEvidence): boolean {

@@ -12,15 +12,16 @@ import type { OldWal } from '../../../host/member-data/old-wal.js';
 import type { StoredCluster } from '../../../host/member-data/stored-cluster.js';
 import type { PlannedMount } from '../../../host/mount-tables.js';
 import type { LeaseCount } from '../../../keyspace/leases/pile.js';
+import type { StoreEvidence } from '../backups/stores.js';
 import type { MissedListener, RepairJournal, Services } from '../host/evidence.js';
 import type { LoadEvidence } from '../load/evidence.js';
-import type { LogEvidence } from '../logs/evidence.js';
-import type { PeerPaths } from '../peers/evidence.js';
-import type { RunRecord } from '../logs/runs.js';
-import type { SplitEvidence } from '../split-brain/evidence.js';
 import type { ReadSeries, Stall } from '../load/stalls.js';
+import type { LogEvidence } from '../logs/evidence.js';
+import type { RunRecord } from '../logs/runs.js';
+import type { PeerPaths } from '../peers/evidence.js';
+import type { ProbeResult } from '../probe-result.js';
+import type { SplitEvidence } from '../split-brain/evidence.js';
 import type { Correction, Examination, StartEvidence } from '../start/cause.js';
-import type { StoreEvidence } from '../backups/stores.js';
 import type { DatabaseSize, RecentWrites } from '../writes/evidence.js';
 
 /**
@@ -336,37 +337,6 @@ export interface DiskEvidence extends Pick<FreeSpace, 'freeBytes' | 'inodes' | '
   /** Names the files that fill it. Only searched while it is almost full. */
   readonly largestFiles?: string | undefined;
 }
-
-/** A response, or the reason why it is missing. */
-export type ProbeResult<T> =
-  { readonly known: true; readonly value: T } | { readonly known: false; readonly why: ProbeFailure };
-
-export interface ProbeFailure {
-  readonly reason: ProbeFailureReason;
-  /** One sentence. */
-  readonly message: string;
-}
-
-export type ProbeFailureReason =
-  /** Nothing listens there, or the network does not lead there. */
-  | 'unreachable'
-  /** No response came before the timeout. */
-  | 'timeout'
-  | 'tls'
-  /** The server that responds belongs to another cluster. */
-  | 'other-cluster'
-  | 'no-leader'
-  /** This user may not ask for it. */
-  | 'not-permitted'
-  /** The server does not know the request. */
-  | 'not-supported'
-  /** No request was sent, because no URL that may be used leads to the member. */
-  | 'not-asked'
-  /** No advertised URL can be reached from this host, as behind a tunnel, and nothing shows that the member is down. */
-  | 'out-of-reach'
-  /** The member was added and has never started. */
-  | 'not-started'
-  | 'failed';
 
 export interface MemberEvidence {
   /** Undefined only when there is no member list and the endpoint did not respond. */

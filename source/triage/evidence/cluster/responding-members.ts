@@ -5,8 +5,8 @@ import { formatList } from '../../../base/text/format-list.js';
 import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
-import type { ClusterEvidence, MemberEvidence, MemberStatus, ProbeFailure } from './evidence.js';
-import { findFailure, findValue } from '../probe-result.js';
+import { findFailure, findValue, type ProbeFailure } from '../probe-result.js';
+import type { ClusterEvidence, MemberEvidence, MemberStatus } from './evidence.js';
 
 /** A member that returned its status. */
 export interface RespondingMember {

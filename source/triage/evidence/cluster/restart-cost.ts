@@ -1,6 +1,7 @@
 import { findDownMember } from '../host/down-member.js';
-import type { ClusterEvidence } from './evidence.js';
 import { findMemberOnHost } from '../host/own-member.js';
+import type { ClusterEvidence } from './evidence.js';
+import { hasQuorum } from './quorum.js';
 import {
   findCutOffVoters,
   findVoters,
@@ -9,7 +10,6 @@ import {
   namesOf,
   quorumSize,
 } from './responding-members.js';
-import { hasQuorum } from '../../rules/cluster/quorum.js';
 
 /** The cost of a restart of this host's member, while a quorum works. */
 export type RestartCost =

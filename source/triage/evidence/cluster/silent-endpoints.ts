@@ -3,9 +3,9 @@
 import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
-import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { findHostEtcd, findStatefulSet, listListenedUrls, sharesUrl } from '../host/own-member.js';
 import { findValue } from '../probe-result.js';
+import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { namesOf } from './responding-members.js';
 
 export interface SilentEndpoints {

@@ -1,9 +1,17 @@
 /** Finds the newest data of a cluster that another cluster has replaced. */
 
-import { chooseSide } from '../../../etcd/identity/choose-side.js';
+import { findRescuedRevision } from '../../../../node-core/formats/membership/rescued-cluster.js';
+import { formatAge } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import { locateInStore, noMarkerMessage } from '../../../etcd/distributions/manager-store.js';
+import { distributionOf } from '../../../etcd/distributions/registry.js';
+import { chooseSide, isFarBelow } from '../../../etcd/identity/choose-side.js';
+import { compareClusters, type Rescue } from '../../../etcd/identity/compare-clusters.js';
+import type { UploadedBackup } from '../backups/stores.js';
 import type { ClusterEvidence, OlderData, SeenCluster } from '../cluster/evidence.js';
 import { isFromSnapshot, newestRevision } from '../cluster/responding-members.js';
-import type { UploadedBackup } from '../backups/stores.js';
+import { findHostEtcd } from '../host/own-member.js';
+import { findValue } from '../probe-result.js';
 
 /** A cluster that has run without its earlier data for a week was rebuilt on purpose. */
 export const ageOfDataMaxMs = 7 * 86_400_000;
@@ -77,4 +85,74 @@ export function findEarlierData(evidence: ClusterEvidence, seen: SeenCluster): E
     backup,
     hasLaterBackup: newest.some((each) => each.savedAtMs > savedAtMs),
   };
+}
+
+/**
+ * Says whether the cluster differs from the cluster that was seen before at the same members:
+ * `re-initialized` when it has another id, `rolled-back` when a rescue has left out revisions that were seen,
+ * and `older` when its data went back.
+ */
+export function findReplacement(
+  evidence: ClusterEvidence,
+  seen: Pick<SeenCluster, 'clusterId' | 'revision'> & Partial<Pick<SeenCluster, 'seenAtMs'>>,
+): 're-initialized' | 'rolled-back' | 'older' | undefined {
+  const { clusterId, isUndecided, quorumRead } = evidence;
+  if (clusterId === undefined || isUndecided) {
+    return undefined;
+  }
+  if (seen.clusterId !== undefined && clusterId !== seen.clusterId) {
+    const { relation } = compareClusters(seen, { clusterId }, assumeRescue(clusterId, seen.clusterId));
+    return relation === 'ancestor' ? undefined : relation === 'diverged' ? 'rolled-back' : 're-initialized';
+  }
+  // Without a quorum, the members with the newest data may be silent.
+  if (!quorumRead.known) {
+    return undefined;
+  }
+  // A linearizable read is never behind a revision that was seen before it began.
+  const wasSeenBefore = seen.seenAtMs !== undefined && seen.seenAtMs < evidence.probedAtMs;
+  const { revision } = quorumRead.value;
+  const isBehind =
+    wasSeenBefore && revision !== undefined
+      ? Math.max(revision, newestRevision(evidence)) < seen.revision
+      : isFarBelow(newestRevision(evidence), seen.revision);
+  return isBehind ? 'older' : undefined;
+}
+
+/**
+ * Reconstructs the record of a rescue from the cluster id, because only the host and the user that ran the rescue have
+ * that record. It assumes that a rescued cluster continues the cluster that had the same members before.
+ */
+export function assumeRescue(
+  clusterId: bigint | undefined,
+  previousId: bigint | undefined,
+): readonly Rescue[] {
+  const revision = findRescuedRevision(clusterId);
+  return clusterId === undefined || revision === undefined || (previousId ?? clusterId) === clusterId
+    ? []
+    : [{ clusterId, revision, previous: { clusterId: previousId, members: [] }, atMs: 0 }];
+}
+
+/** Returns a step that keeps etcd-manager from emptying the cluster again. The text has no final period. */
+export function explainWipe(evidence: ClusterEvidence, seen: SeenCluster): readonly string[] {
+  const [cluster] = distributionOf(findHostEtcd(evidence)?.installation).managedClusters ?? [];
+  const isLogged = findValue(evidence.hostLog)?.hasLoggedWipe === true;
+  if (cluster === undefined || (!isLogged && isRestored(evidence, seen))) {
+    return [];
+  }
+  const files = `the control files in ${safeText(locateInStore(cluster.store, 'control/'))}`;
+  const cause = isLogged
+    ? `etcd-manager started an empty cluster because ${files} were lost: ${cluster.log} says`
+    : `etcd-manager starts an empty cluster if ${files} are lost. That is not proven here: see whether ${cluster.log} on any control plane host says`;
+  return [
+    `prevent a second wipe: check that no lifecycle rule of the bucket and no cleanup job deletes files in control/. ${cause} "${noMarkerMessage}"`,
+  ];
+}
+
+/** The text has no final period. */
+export function describeEarlierBackup({ backup, hasLaterBackup }: EarlierData, nowMs: number): string {
+  if (backup === undefined) {
+    return 'No backup is known to have the earlier data, and recent backups may lack it';
+  }
+  const later = hasLaterBackup ? '. Later backups may lack that data' : '';
+  return `The last backup known to have the earlier data is ${safeText(backup.path)}, ${formatAge(nowMs - backup.savedAtMs)} old${later}`;
 }

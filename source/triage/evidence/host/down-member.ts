@@ -8,16 +8,17 @@ import { isAhead } from '../../../etcd/identity/choose-side.js';
 import type { ManifestProof } from '../../../host/last-run/last-run.js';
 import { repairCommand, type TypedCommand } from '../../../messages/typed-command.js';
 import { isDefragmenting } from '../cluster/defragmentation.js';
-import type { ClusterEvidence, MemberEvidence, ProbeFailure } from '../cluster/evidence.js';
-import { findHostEtcd, findMemberOnHost } from './own-member.js';
-import { mayAdviseMove } from '../start/manifest-doubt.js';
+import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
+import { findVoters, mayBeHealthy, newestRevision } from '../cluster/responding-members.js';
 import { hasNoWrites } from '../data-directories/own-data.js';
 import type { BrokenPath } from '../peers/evidence.js';
-import { findFailure, findValue } from '../probe-result.js';
-import { findVoters, mayBeHealthy, newestRevision } from '../cluster/responding-members.js';
+import { findFailure, findValue, type ProbeFailure } from '../probe-result.js';
+import { findRivalOfData } from '../split-brain/sides.js';
 import { isOutOfConnections, needsReplacementData, type StartCause } from '../start/cause.js';
+import { mayAdviseMove } from '../start/manifest-doubt.js';
 import { judgeMemberPast, type MemberPast } from '../start/member-past.js';
-import { type DataState, selectCauses } from '../../rules/start/select-causes.js';
+import { type DataState, selectCauses } from '../start/select-causes.js';
+import { findHostEtcd, findMemberOnHost } from './own-member.js';
 
 export interface DownMember {
   readonly etcd: HostEtcd;
@@ -184,3 +185,14 @@ export function listSafeStartCommands({
     ? listStartCommands(etcd, isRunning ? 'running' : 'down')
     : [repairCommand];
 }
+
+export const nameOf = ({ member, etcd }: Pick<DownMember, 'member' | 'etcd'>): string =>
+  safeText(member?.name || etcd.name || 'the member of this host');
+
+/**
+ * True when another cluster responds in place of a member. If it is the result of a recovery, a quorum of the old
+ * members would be a second cluster that accepts writes.
+ */
+export const hasCompetingCluster = (evidence: ClusterEvidence): boolean =>
+  (evidence.host?.isSource === true && evidence.otherClusters.length > 0) ||
+  findRivalOfData(evidence) !== undefined;

@@ -6,6 +6,7 @@
 import { sumOf } from '../../../base/collections.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { createSeriesParser, type Series } from '../../../etcd/metrics/parse-series.js';
+import type { KubeconfigEvidence, KubernetesEvidence } from './evidence.js';
 
 /** Counters since the start of the API server. Each key is a verb or an operation, a space, and a resource. */
 export interface ApiCounters {
@@ -165,3 +166,7 @@ export function measureApiLoad(
     users: users.toSorted((one, other) => other.samples - one.samples),
   };
 }
+
+/** The administrator's kubeconfig comes before the caller's. */
+export const findThrottled = ({ kubeconfigs }: KubernetesEvidence): KubeconfigEvidence | undefined =>
+  kubeconfigs?.find(({ throttledBy }) => throttledBy !== undefined);

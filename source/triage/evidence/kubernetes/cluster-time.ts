@@ -1,6 +1,6 @@
 import { cacheLast } from '../../../base/cache-last.js';
 import type { KubernetesEvidence, LeaseEvidence } from './evidence.js';
-import { Ranking } from '../../rules/kubernetes/ranking.js';
+import { Ranking } from './ranking.js';
 
 export interface ClusterTime {
   /** Now by the cluster's clocks, or the time of the last write if objects are not written any more. */

@@ -1,10 +1,10 @@
 /** Facts about this host's components that several rules need. */
 
 import { formatCount } from '../../../base/text/quantities.js';
+import { type Fact, quoteOwnLog } from '../facts.js';
 import { findMemberOnHost } from '../host/own-member.js';
 import type { RepeatedError } from '../logs/evidence.js';
 import { findValue } from '../probe-result.js';
-import { type Fact, quoteOwnLog } from '../facts.js';
 import {
   type ApiServerLog,
   type ComponentUnit,
@@ -105,3 +105,24 @@ export const describeRestarts = (
 /** A part of the evidence. */
 export const describeRepeatedError = (error: RepeatedError | undefined): readonly Fact[] =>
   error === undefined ? [] : [quoteOwnLog(error.line, `, ${formatCount(error.count, 'time')}`)];
+
+/** True when `/readyz` fails, or could not be asked and the log ends with a failure or the unit is down. */
+export function isHostApiServerDown({ host, hostApiServer }: KubernetesEvidence): boolean {
+  const kind = hostApiServer?.readiness.kind ?? 'ready';
+  return kind === 'unchecked'
+    ? hostApiServer?.log?.fatal !== undefined || isUnitDown(findUnit(host, 'kube-apiserver'))
+    : kind !== 'ready';
+}
+
+/** With these lines, a program gives up because etcd or the API server does not respond. */
+const followsOutage = /leaderelection lost|storage (?:factory|backend)|PostStartHook|deadline exceeded/iu;
+
+/** True if systemd does not start the unit by itself, and nothing shows that it would fail again. */
+export const needsOnlyStart = ({ state, end, lastLogLine }: ComponentUnit): boolean =>
+  state === 'stopped' &&
+  (lastLogLine === undefined
+    ? end === undefined || ['planned', 'signal', 'exit'].includes(end.reason)
+    : followsOutage.test(lastLogLine));
+
+export const isUnitDown = (unit: ComponentUnit | undefined): unit is ComponentUnit =>
+  unit?.state === 'stopped' || unit?.state === 'restarting';

@@ -6,8 +6,10 @@ import {
   type ConditionEvidence,
   isComplete,
   type KubernetesEvidence,
+  type LeaseEvidence,
   type NodeEvidence,
 } from './evidence.js';
+import { findOwnNodeName, hasJustStarted, leaseTakeoverMs } from './host-state.js';
 
 /** Autoscalers, the handlers of spot instances and operators set these taints on a node that is going away. */
 const removalTaint =
@@ -92,4 +94,14 @@ export function findReturnedNodes(evidence: KubernetesEvidence, maxMs: number): 
 export function findRemovedNodes({ nodes, nodeLeases }: KubernetesEvidence): (name: string) => boolean {
   const names = new Set([...nodes.items, ...nodeLeases.items].map(({ name }) => name));
   return (name) => names.size > 0 && isComplete(nodes) && isComplete(nodeLeases) && !names.has(name);
+}
+
+/** The lease of a removed node stays for a while. If the nodes were read, only leases that have a node count. */
+export function findSilentNodes(evidence: KubernetesEvidence): readonly LeaseEvidence[] {
+  const starting = hasJustStarted(evidence, 'kubelet', leaseTakeoverMs)
+    ? findOwnNodeName(evidence)
+    : undefined;
+  const silent = findOldLeases(evidence.nodeLeases.items, evidence).filter(({ name }) => name !== starting);
+  const names = new Set(evidence.nodes.items.map(({ name }) => name));
+  return isComplete(evidence.nodes) ? silent.filter(({ name }) => names.has(name)) : silent;
 }

@@ -13,7 +13,10 @@ import {
   textsAt,
   valueAt,
 } from '../../../kubernetes/codec/tree.js';
-import { explainAwaitedScheduler, findAwaitedScheduler } from '../../../kubernetes/objects/awaited-scheduler.js';
+import {
+  explainAwaitedScheduler,
+  findAwaitedScheduler,
+} from '../../../kubernetes/objects/awaited-scheduler.js';
 import { explainEnd } from '../../../kubernetes/objects/lost-container.js';
 import type { StoredObject } from '../../../kubernetes/objects/object-source.js';
 import { summarizePod } from '../../../kubernetes/objects/tables/pods.js';

@@ -4,8 +4,6 @@ import { cacheLast } from '../../../base/cache-last.js';
 import { formatAge, formatCount, minuteMs, shortDuration } from '../../../base/text/quantities.js';
 import type { MemberMetrics, Timing } from '../../../etcd/metrics/member-metrics.js';
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
-import { findMemberOnHost } from '../host/own-member.js';
-import { stallWindowMs } from '../logs/evidence.js';
 import {
   areSlow,
   type CurrentFigures,
@@ -15,9 +13,11 @@ import {
   findMetrics,
   formatTimings,
 } from '../cluster/measured-members.js';
-import { findValue } from '../probe-result.js';
 import { memberLabel } from '../cluster/responding-members.js';
-import { isFailing } from '../../rules/load/failing-members.js';
+import { findMemberOnHost } from '../host/own-member.js';
+import { stallWindowMs } from '../logs/evidence.js';
+import { findValue } from '../probe-result.js';
+import { isFailing } from './failing-members.js';
 
 /** The p99 that etcd's documentation asks of a disk. */
 export const diskGuidanceMs = { walFsync: 10, backendCommit: 25 } as const;

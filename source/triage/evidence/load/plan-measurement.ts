@@ -3,14 +3,14 @@
  */
 
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
-import { findMemberOnHost } from '../host/own-member.js';
 import { findMeasuredMembers } from '../cluster/measured-members.js';
+import { findMemberOnHost } from '../host/own-member.js';
 import { findValue } from '../probe-result.js';
 import { findBusyMembers } from './busy-members.js';
 import { diskWarningMs, diskWrites, findDiskDelays, hasEverStalled } from './disk-delay.js';
-import { listUnresponsive } from '../../rules/load/failing-members.js';
+import { listUnresponsive } from './failing-members.js';
 import { mayGrow } from './growth.js';
-import { findHostLoad, findShortage } from '../../rules/load/shortage.js';
+import { findHostLoad, findShortage } from './shortage.js';
 
 export interface MeasurementPlan {
   /** For the progress line. */

@@ -9,8 +9,8 @@ import type { Timing } from '../../../etcd/metrics/member-metrics.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { chooseFigures, describesPresent, estimateMs, formatPeriod } from '../cluster/measured-members.js';
 import { findVoters } from '../cluster/responding-members.js';
-import type { ReadSeries, TimedRead, TimedRequest } from './stalls.js';
 import { roundTripGuidanceMs, writesPerRead } from './slow-reads.js';
+import type { ReadSeries, TimedRead, TimedRequest } from './stalls.js';
 
 /** TCP often notices a loss only at the next heartbeat, which etcd sends every 100 ms. */
 export const stallMinMs = 80;

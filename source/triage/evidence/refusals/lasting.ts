@@ -2,6 +2,7 @@ import { cacheLast } from '../../../base/cache-last.js';
 import { sumOf } from '../../../base/collections.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { findMeasuredMembers, type MeasuredMember } from '../cluster/measured-members.js';
+import { listStatuses } from '../cluster/responding-members.js';
 import { type CallSample, countRefusals, isHarmful, isSameKind, type Refusal } from './count.js';
 
 /** One burst of refusals can fall into two steps. */
@@ -53,3 +54,8 @@ function takeSteps(
   }
   return steps.length === count ? steps : [];
 }
+
+/** True if another rule reports why the cluster refuses requests. */
+export const hasOutage = (evidence: ClusterEvidence): boolean =>
+  (!evidence.quorumRead.known && evidence.quorumRead.why.reason !== 'not-permitted') ||
+  listStatuses(evidence).some(({ leader, alarms }) => leader === undefined || alarms.length > 0);

@@ -2,11 +2,11 @@
 
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
-import { findHostEtcd, findMemberOnHost, sharesUrl } from '../host/own-member.js';
+import { quorumSize } from '../cluster/responding-members.js';
 import { hasNoWrites } from '../data-directories/own-data.js';
+import { findHostEtcd, findMemberOnHost, sharesUrl } from '../host/own-member.js';
 import type { PeerList } from '../peers/evidence.js';
 import { findValue } from '../probe-result.js';
-import { quorumSize } from '../cluster/responding-members.js';
 import type { CauseId } from './cause-ids.js';
 
 /**

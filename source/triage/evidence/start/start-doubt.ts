@@ -4,12 +4,12 @@ import { formatList } from '../../../base/text/format-list.js';
 import { formatAge, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { PlannedMount } from '../../../host/mount-tables.js';
+import type { ClusterEvidence, NewerData, OlderData } from '../cluster/evidence.js';
+import { describeAbsentMounts, describeObsoleteMounts, isOfContainer } from '../disk/mounts.js';
 import { formatFacts } from '../facts.js';
 import type { DownMember } from '../host/down-member.js';
-import type { ClusterEvidence, NewerData, OlderData } from '../cluster/evidence.js';
 import { findFailure, findValue } from '../probe-result.js';
 import { isMisdirected } from './cause.js';
-import { describeAbsentMounts, describeObsoleteMounts, isOfContainer } from '../../rules/steps/mounts.js';
 
 export const describeDirectory = ({ path, revision, writtenAtMs }: OlderData, nowMs: number): string =>
   `${safeText(path)} (revision ${formatNumber(revision)}, last write ${formatAge(nowMs - writtenAtMs)} ago)`;

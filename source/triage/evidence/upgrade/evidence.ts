@@ -1,7 +1,8 @@
 import type { MemberData } from '../../../host/member-data/member-data.js';
-import type { ClusterEvidence, ProbeResult } from '../cluster/evidence.js';
-import { findRespondingMembers, type RespondingMember } from '../cluster/responding-members.js';
 import type { Member } from '../../collect/configuration/member.js';
+import type { ClusterEvidence } from '../cluster/evidence.js';
+import { findRespondingMembers, type RespondingMember } from '../cluster/responding-members.js';
+import type { ProbeResult } from '../probe-result.js';
 
 /** The version to which the operator wants to go. */
 export interface Target {

@@ -5,8 +5,8 @@ import {
   revokeUnusedCommand,
 } from '../../../keyspace/leases/pile.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
-import { findValue } from '../probe-result.js';
 import { listStatuses } from '../cluster/responding-members.js';
+import { findValue } from '../probe-result.js';
 
 export const measureUsedBytes = (evidence: ClusterEvidence): number =>
   Math.max(0, ...listStatuses(evidence).map(({ dbSize, dbSizeInUse = dbSize }) => dbSizeInUse));

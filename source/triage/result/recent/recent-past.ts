@@ -81,3 +81,6 @@ export interface RecentPast {
   readonly leaderChanges?: number;
   readonly leader: { readonly id: bigint; readonly since: Since } | undefined;
 }
+
+/** The first election of a new or restored cluster. */
+export const firstTerm = 2;

@@ -4,8 +4,7 @@ import { cellWidth, cutEnd } from '../../../base/text/cells.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { formatAge, minuteMs, secondMs } from '../../../base/text/quantities.js';
 import type { TimeBounds } from '../../../keyspace/history/timeline/timeline.js';
-import { firstTerm } from '../../rules/recent/probed-sightings.js';
-import { isStart, type RecentEvent, type RecentPast } from './recent-past.js';
+import { firstTerm, isStart, type RecentEvent, type RecentPast } from './recent-past.js';
 
 /** Begins each line. It is the opposite of the arrow before the next step. */
 export const pastSign = '←';

@@ -1,17 +1,19 @@
 import { formatList } from '../../../base/text/format-list.js';
-import { dayMs, formatAge } from '../../../base/text/quantities.js';
+import { formatAge } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { onExamined, type TypedCommand, withoutCluster } from '../../../messages/typed-command.js';
+import {
+  ageMaxMs,
+  describeBackupAge,
+  describeSnapshotAge,
+  findBackupAgeMaxMs,
+  findLastBackup,
+  findNewestBackup,
+} from '../../evidence/backups/backups.js';
+import { findNewestStored } from '../../evidence/backups/stores.js';
+import type { BackupDirectory, ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { formatFacts, listFacts } from '../../evidence/facts.js';
 import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
-import type { BackupDirectory, ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { describeSnapshotAge } from '../../evidence/backups/snapshot-age.js';
-import { findNewestStored } from '../../evidence/backups/stores.js';
-
-/** The maximum age of the newest backup if the usual interval is not known. */
-const ageMaxMs = 8 * dayMs;
-/** The newest backup is too old after this many usual intervals. */
-const missedBackupsMax = 3;
 
 const codes = ['backup-dated-in-future', 'backup-too-old', 'no-good-backup'] as const;
 type Code = (typeof codes)[number];
@@ -78,13 +80,6 @@ function judgeDates({ path, futureDated }: BackupDirectory): Verdict<Code> | und
       };
 }
 
-/** A probe reads only a few pages of a backup, so it cannot say that the SHA-256 matches now. */
-export const describeBackupAge = (
-  { savedAtMs, state }: Omit<NonNullable<BackupDirectory['newest']>, 'path'>,
-  nowMs: number,
-): string =>
-  `${formatAge(nowMs - savedAtMs)} old (${state === 'checked' ? 'checked when saved' : 'not checked'})`;
-
 const describeDamaged = ({ damaged }: BackupDirectory): readonly string[] =>
   damaged === undefined ? [] : [safeText(`${damaged.path} does not count, because ${damaged.reason}`)];
 
@@ -110,27 +105,8 @@ function judgeAge(
   };
 }
 
-/** The directory with the newest backup. undefined when none has one. */
-export const findNewestBackup = (backups: readonly BackupDirectory[]): BackupDirectory | undefined =>
-  backups
-    .filter(({ newest }) => newest !== undefined)
-    .toSorted((a, b) => (b.newest?.savedAtMs ?? 0) - (a.newest?.savedAtMs ?? 0))[0];
-
-/** The age at which the newest backup is too old. */
-export const findBackupAgeMaxMs = ({ usualGapMs }: Pick<BackupDirectory, 'usualGapMs'>): number =>
-  usualGapMs === undefined ? ageMaxMs : Math.max(dayMs, missedBackupsMax * usualGapMs);
-
 export const describeInterval = (usualGapMs: number | undefined): string =>
   usualGapMs === undefined ? '' : `the usual interval is ${formatAge(usualGapMs)}`;
-
-/** Finds the newest backup that is known, on this host or in a store. */
-export function findLastBackup({ backupsToRestore = [], backups = [], stores = [] }: ClusterEvidence) {
-  const [local, stored] = [
-    findNewestBackup([...backups, ...backupsToRestore])?.newest,
-    findNewestStored(stores),
-  ];
-  return stored !== undefined && stored.savedAtMs > (local?.savedAtMs ?? 0) ? stored : local;
-}
 
 export const saveCommand = ({ path }: Pick<BackupDirectory, 'path'>): TypedCommand =>
   onExamined('snapshot', 'save', '--dir', path);

@@ -1,16 +1,16 @@
 /** Puts each change next to the finding that it may have caused. The finding keeps its code. */
 
 import { safeText } from '../../../base/text/safe-text.js';
+import { type Change, type Changes, isStaticPod } from '../../evidence/changes/evidence.js';
+import { listPartsToCompare, type Observed } from '../../evidence/changes/parts.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { listFacts, quoteLog } from '../../evidence/facts.js';
+import { findFailure, findValue, type ProbeResult } from '../../evidence/probe-result.js';
 import { listConsequences } from '../../result/consequences.js';
 import { type Diagnosis, type Judgement, replaceFindings } from '../../result/diagnosis.js';
-import type { ClusterEvidence, ProbeResult } from '../../evidence/cluster/evidence.js';
-import { findFailure, findValue } from '../../evidence/probe-result.js';
-import { listFacts, quoteLog } from '../../evidence/facts.js';
 import type { Finding } from '../../result/finding.js';
 import { hasTrait } from '../../result/traits.js';
-import { type Change, type Changes, isStaticPod } from '../../evidence/changes/evidence.js';
 import { addChange } from './finding-text.js';
-import { listPartsToCompare, type Observed } from '../../evidence/changes/parts.js';
 
 /**
  * Lists the problems that a change may explain, each with the parts to compare. The headline comes first, and its

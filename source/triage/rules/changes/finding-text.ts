@@ -5,11 +5,33 @@ import { formatAge } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { Text } from '../../../messages/message.js';
 import { joinTexts, listParts, message } from '../../../messages/message.js';
-import { hostCommand, onThisHost, repairCommand, type TypedCommand } from '../../../messages/typed-command.js';
+import {
+  hostCommand,
+  onThisHost,
+  repairCommand,
+  type TypedCommand,
+} from '../../../messages/typed-command.js';
+import type {
+  Change,
+  Changes,
+  FileChange,
+  ManifestChange,
+  Part,
+  UnloadedFile,
+} from '../../evidence/changes/evidence.js';
+import { judgeRevert } from '../../evidence/changes/evidence.js';
+import type { Observed } from '../../evidence/changes/parts.js';
+import {
+  chainFacts,
+  citeFile,
+  type Fact,
+  type Facts,
+  formatFact,
+  listFacts,
+  nameOwnLog,
+} from '../../evidence/facts.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findServingOnHost } from '../../evidence/host/own-member.js';
-import { needsStop, restoreStop } from '../steps/stop-first.js';
-import { chainFacts, citeFile, type Fact, type Facts, formatFact, listFacts, nameOwnLog } from '../../evidence/facts.js';
 import {
   type Advice,
   addNote,
@@ -19,12 +41,10 @@ import {
   joinSteps,
   listSteps,
 } from '../../result/finding.js';
+import { hasTrait } from '../../result/traits.js';
 import { findWrongEtcdServers } from '../kubernetes/etcd-servers.js';
 import { isKubectlDown } from '../kubernetes/host-api-server.js';
-import { hasTrait } from '../../result/traits.js';
-import type { Change, Changes, FileChange, ManifestChange, Part, UnloadedFile } from '../../evidence/changes/evidence.js';
-import { judgeRevert } from '../../evidence/changes/evidence.js';
-import type { Observed } from '../../evidence/changes/parts.js';
+import { needsStop, restoreStop } from '../steps/stop-first.js';
 
 type Context = Changes & Observed & { readonly part: Part };
 

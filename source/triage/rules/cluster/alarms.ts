@@ -2,7 +2,16 @@ import { formatList } from '../../../base/text/format-list.js';
 import { byteSize, percent } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { onExamined } from '../../../messages/typed-command.js';
+import { alarmsOf, hasAlarm } from '../../evidence/cluster/alarms.js';
+import type { AlarmEvidence, ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import {
+  findRespondingMembers,
+  labelOf,
+  type RespondingMember,
+} from '../../evidence/cluster/responding-members.js';
+import { fullRatio, measureKnownUse } from '../../evidence/cluster/storage.js';
 import type { Facts } from '../../evidence/facts.js';
+import { describeFillingLeases, revokeUnusedAdvice } from '../../evidence/writes/lease-space.js';
 import {
   buildStep,
   buildSubject,
@@ -13,11 +22,7 @@ import {
   type Verdict,
   wholeCluster,
 } from '../../result/finding.js';
-import type { AlarmEvidence, ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { describeFillingLeases, revokeUnusedAdvice } from '../../evidence/writes/lease-space.js';
-import { findRespondingMembers, labelOf, type RespondingMember } from '../../evidence/cluster/responding-members.js';
 import { adviseMissingVoters, freeSpaceCommands, saveSnapshotCommand } from '../steps/advised-commands.js';
-import { fullRatio, measureKnownUse } from './storage.js';
 
 const codes = ['nospace-alarm', 'stale-nospace-alarm', 'corrupt-alarm', 'other-alarm'] as const;
 type Code = (typeof codes)[number];
@@ -35,27 +40,6 @@ function judgeAlarms(evidence: ClusterEvidence): readonly Verdict<Code>[] {
     return [reportOk('no alarms')];
   }
   return [...byKind].map(([kind, alarms]) => judgeKind(evidence, kind, alarms));
-}
-
-/**
- * Returns each alarm once, in a fixed order. Alarms are replicated, so every member reports all of them, in
- * another order each time (etcd walks over a map).
- */
-export function alarmsOf(evidence: ClusterEvidence): readonly AlarmEvidence[] {
-  const all = findRespondingMembers(evidence).flatMap(({ status }) => status.alarms);
-  const once = new Map(
-    all.map((alarm) => [`${alarm.alarm} ${alarm.memberId.toString(16).padStart(16)}`, alarm]),
-  );
-  return [...once].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, alarm]) => alarm);
-}
-
-/** True when the alarm names this member, or no member at all. */
-export function isAboutMember(alarm: AlarmEvidence, memberId: bigint): boolean {
-  return alarm.memberId === memberId || alarm.memberId === 0n;
-}
-
-export function hasAlarm(evidence: ClusterEvidence, kind: string): boolean {
-  return alarmsOf(evidence).some(({ alarm }) => alarm === kind);
 }
 
 function judgeKind(evidence: ClusterEvidence, kind: string, alarms: readonly AlarmEvidence[]): Verdict<Code> {

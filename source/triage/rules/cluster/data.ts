@@ -3,10 +3,17 @@ import { formatList } from '../../../base/text/format-list.js';
 import { formatAge, formatCount, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { onExamined, type TypedCommand } from '../../../messages/typed-command.js';
-import { buildStep, defineRule, joinAdvice, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
 import type { ClusterEvidence, DataCheck, HashedMember } from '../../evidence/cluster/evidence.js';
-import { findFailure } from '../../evidence/probe-result.js';
 import { findRespondingMembers, labelOf } from '../../evidence/cluster/responding-members.js';
+import { findFailure } from '../../evidence/probe-result.js';
+import {
+  buildStep,
+  defineRule,
+  joinAdvice,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+} from '../../result/finding.js';
 import { nameSnapshot } from '../steps/advised-commands.js';
 
 /** Members with the same data. `mark` is the revision or the hash that they share, as a text. */

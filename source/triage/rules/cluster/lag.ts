@@ -1,7 +1,6 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import { defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
 import type { ClusterEvidence, MemberStatus } from '../../evidence/cluster/evidence.js';
 import { raftLag, raftLagWarning } from '../../evidence/cluster/raft-lag.js';
 import {
@@ -13,6 +12,7 @@ import {
   memberLabel,
   type RespondingMember,
 } from '../../evidence/cluster/responding-members.js';
+import { defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
 
 /** Shows the I/O wait, in column wa. `iostat` is missing on many hosts. */
 export const diskCheck = hostCommand('vmstat', '1', '5');

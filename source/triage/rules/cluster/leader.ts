@@ -1,11 +1,10 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatAge, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { message } from '../../../messages/message.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
 import type { ClusterEvidence, ClusterHistory, LeaderChange } from '../../evidence/cluster/evidence.js';
-import { commandsOf } from '../../evidence/host/own-member.js';
 import { measureMargin } from '../../evidence/cluster/margin.js';
 import { findMeasuredMembers, presentUptimeMs } from '../../evidence/cluster/measured-members.js';
+import { isQuorumLost } from '../../evidence/cluster/quorum.js';
 import {
   findLeader,
   findRespondingMembers,
@@ -14,8 +13,9 @@ import {
   labelOf,
   memberLabel,
 } from '../../evidence/cluster/responding-members.js';
+import { commandsOf } from '../../evidence/host/own-member.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
 import { diskCheck } from './lag.js';
-import { isQuorumLost } from './quorum.js';
 
 const codes = ['no-leader', 'leader-disagreement'] as const;
 type Code = (typeof codes)[number];

@@ -1,11 +1,16 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import { message } from '../../../messages/message.js';
-import { buildSubject, defineRule, reportOk, type Verdict } from '../../result/finding.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import {
+  findCutOffVoters,
+  findVoters,
+  isInconclusive,
+  memberLabel,
+} from '../../evidence/cluster/responding-members.js';
 import { commandsOf, describeRepeatedError, findMemberOnHost } from '../../evidence/host/own-member.js';
 import { findFailure } from '../../evidence/probe-result.js';
-import { findCutOffVoters, findVoters, isInconclusive, memberLabel } from '../../evidence/cluster/responding-members.js';
+import { buildSubject, defineRule, reportOk, type Verdict } from '../../result/finding.js';
 
 export const memberReadsRule = defineRule('member-reads', 'Raft', ['member-cannot-read'], judgeMemberReads, {
   all: ['follows-restart', 'follows-stall'],

@@ -5,18 +5,14 @@ import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { message, setting, type Text } from '../../../messages/message.js';
 import { onOtherHost } from '../../../messages/typed-command.js';
-import { buildSubject, defineRule, joinSteps, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
-import { findDownMember } from '../../evidence/host/down-member.js';
 import type {
   ClusterEvidence,
   DeadEndpoint,
   MemberEvidence,
-  ProbeFailure,
   UnlistedMember,
 } from '../../evidence/cluster/evidence.js';
-import { commandsOf, describeFirstChecks, findHostEtcd } from '../../evidence/host/own-member.js';
 import { measureMargin } from '../../evidence/cluster/margin.js';
-import { explainMissedListener } from '../../evidence/host/missed-listener.js';
+import { hasQuorum, isQuorumLost } from '../../evidence/cluster/quorum.js';
 import {
   advertisesLoopback,
   describeDetour,
@@ -26,10 +22,21 @@ import {
   namesOf,
 } from '../../evidence/cluster/responding-members.js';
 import { findSilentEndpoints, reopenTunnel } from '../../evidence/cluster/silent-endpoints.js';
+import { findDownMember } from '../../evidence/host/down-member.js';
+import { commandsOf, describeFirstChecks, findHostEtcd } from '../../evidence/host/own-member.js';
+import type { ProbeFailure } from '../../evidence/probe-result.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';
+import {
+  buildSubject,
+  defineRule,
+  joinSteps,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+} from '../../result/finding.js';
+import { explainMissedListener } from '../host/missed-listener.js';
 import { judgeDownMember, judgeUnknownMembers, suggestWithoutQuorum } from '../start/down-member.js';
 import { clusterCodes, judgeClusters } from './other-clusters.js';
-import { hasQuorum, isQuorumLost } from './quorum.js';
 import {
   describeFailures,
   hasBadDates,

@@ -1,11 +1,11 @@
 import { formatList } from '../../../base/text/format-list.js';
-import { chainFacts } from '../../evidence/facts.js';
-import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import { findMeasuredMembers } from '../../evidence/cluster/measured-members.js';
-import { findFailure } from '../../evidence/probe-result.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
+import { chainFacts } from '../../evidence/facts.js';
+import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findFailure } from '../../evidence/probe-result.js';
+import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
 
 export const metricsRule = defineRule('metrics', 'processes', [], judgeMetrics);
 

@@ -4,11 +4,16 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { chooseSide } from '../../../etcd/identity/choose-side.js';
 import { onExamined, type TypedCommand } from '../../../messages/typed-command.js';
-import { type Advice, type Verdict, wholeCluster } from '../../result/finding.js';
 import type { ClusterEvidence, MemberEvidence, OtherCluster } from '../../evidence/cluster/evidence.js';
-import { findHostEtcd, findMemberOnHost } from '../../evidence/host/own-member.js';
 import { measureMargin } from '../../evidence/cluster/margin.js';
-import { findRespondingMembers, memberLabel, namesOf, newestRevision } from '../../evidence/cluster/responding-members.js';
+import {
+  findRespondingMembers,
+  memberLabel,
+  namesOf,
+  newestRevision,
+} from '../../evidence/cluster/responding-members.js';
+import { findHostEtcd, findMemberOnHost } from '../../evidence/host/own-member.js';
+import { type Advice, type Verdict, wholeCluster } from '../../result/finding.js';
 import { describeReplacement, replacementCommand, suggestRecover } from '../steps/advised-commands.js';
 
 export const clusterCodes = [

@@ -1,26 +1,20 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { dropPeriod } from '../../../base/text/sentence.js';
-import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { joinTexts, message, setting } from '../../../messages/message.js';
 import { onOtherHost } from '../../../messages/typed-command.js';
-import {
-  type Advice,
-  defineRule,
-  reportNeutral,
-  reportOk,
-  reportUnknown,
-  type Verdict,
-} from '../../result/finding.js';
-import { findDownMember } from '../../evidence/host/down-member.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
-import { commandsOf, describeFirstChecks, findHostEtcd, findPeerPaths, isManagedCluster } from '../../evidence/host/own-member.js';
 import { countUnseenVoters, type Margin, measureMargin } from '../../evidence/cluster/margin.js';
-import { findFailure } from '../../evidence/probe-result.js';
 import {
-  findRespondingMembers,
+  cannotServe,
+  describeTunnelView,
+  findLossByPeerPorts,
+  hasQuorum,
+  isLoginImpossible,
+  isReadUnconfirmed,
+} from '../../evidence/cluster/quorum.js';
+import {
   findVoters,
   isRunning,
   isSilent,
@@ -29,9 +23,25 @@ import {
   namesOf,
   quorumSize,
 } from '../../evidence/cluster/responding-members.js';
-import { promotionCommand } from '../steps/advised-commands.js';
-import { nameOf, suggestWithoutQuorum } from '../start/down-member.js';
+import { findDownMember, nameOf } from '../../evidence/host/down-member.js';
+import {
+  commandsOf,
+  describeFirstChecks,
+  findHostEtcd,
+  isManagedCluster,
+} from '../../evidence/host/own-member.js';
 import { learnerProgress } from '../../evidence/membership/learner-progress.js';
+import { findFailure } from '../../evidence/probe-result.js';
+import {
+  type Advice,
+  defineRule,
+  reportNeutral,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+} from '../../result/finding.js';
+import { suggestWithoutQuorum } from '../start/down-member.js';
+import { promotionCommand } from '../steps/advised-commands.js';
 
 const codes = ['quorum-lost', 'linearizable-reads-fail'] as const;
 type Code = (typeof codes)[number];
@@ -62,19 +72,12 @@ function judgeQuorum(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   return [quorumRead.known ? judgeWorking(margin) : judgeByCount(evidence, margin)];
 }
 
-/** On k0s, only this host's member can be asked, and after a restart without a quorum it serves no request. */
 function judgeByPeerPorts(evidence: ClusterEvidence): Verdict<Code> | undefined {
-  const down = isSilent(evidence) ? findDownMember(evidence) : undefined;
-  if (down === undefined || distributionOf(down.etcd.installation).clientReach !== 'own-host') {
+  const loss = findLossByPeerPorts(evidence);
+  if (loss === undefined) {
     return undefined;
   }
-  const { voters, needed, unprobed } = measureMargin(evidence);
-  const closed = findVoters(evidence).filter(
-    (each) => each !== down.member && findPeerPaths(evidence)?.closed?.includes(each.name),
-  );
-  if (unprobed === 0 || unprobed - closed.length >= needed) {
-    return undefined;
-  }
+  const [{ down, closed }, { voters, needed }] = [loss, measureMargin(evidence)];
   const names = namesOf(closed);
   return {
     severity: 'critical',
@@ -93,74 +96,6 @@ function judgeByPeerPorts(evidence: ClusterEvidence): Verdict<Code> | undefined 
 }
 
 const needsQuorum = 'every write and every linearizable read needs a quorum, and fails';
-
-/**
- * True if all members respond, but the first linearizable read timed out, and the members have not yet been asked one
- * by one.
- */
-export const isReadUnconfirmed = ({
-  quorumRead,
-  hasReadTimeout,
-  memberReads,
-  members,
-}: ClusterEvidence): boolean =>
-  quorumRead.known &&
-  hasReadTimeout === true &&
-  memberReads === undefined &&
-  members.every(({ status }) => status.known);
-
-/** etcd 3.6 tells its status only after a login, and a member without a leader serves no login. */
-export const isLoginImpossible = ({ quorumRead, members }: ClusterEvidence): boolean =>
-  !quorumRead.known &&
-  quorumRead.why.reason === 'no-leader' &&
-  members.some(({ status }) => !status.known && status.why.reason === 'not-permitted');
-
-/** Returns the refusal if the cluster wants another login. The text has no full stop. */
-export function findLoginRefusal(evidence: ClusterEvidence): string | undefined {
-  const results = [evidence.quorumRead, ...evidence.members.map(({ status }) => status)];
-  const refused = results.find((result) => !result.known && result.why.reason === 'not-permitted');
-  return refused === undefined || isLoginImpossible(evidence)
-    ? undefined
-    : dropPeriod(findFailure(refused) ?? '');
-}
-
-const cannotServe: ReadonlySet<string> = new Set(['no-leader', 'timeout', 'unreachable', 'failed']);
-
-/**
- * True when the quorum is lost. The finding about the quorum then names the members that are down, so other
- * rules do not.
- */
-export function isQuorumLost(evidence: ClusterEvidence): boolean {
-  const { quorumRead } = evidence;
-  const { responding, spare, unprobed } = measureMargin(evidence);
-  // A failed read says nothing about members that were not asked, unless a member that runs has failed it.
-  return (
-    spare + countUnseenVoters(evidence) < 0 &&
-    !quorumRead.known &&
-    ((responding > 0 && cannotServe.has(quorumRead.why.reason)) ||
-      spare + unprobed < 0 ||
-      judgeByPeerPorts(evidence) !== undefined)
-  );
-}
-
-/** True when a linearizable read was served, or when enough members respond and this user may not read. */
-export function hasQuorum(evidence: ClusterEvidence): boolean {
-  const { quorumRead, membership } = evidence;
-  return (
-    quorumRead.known ||
-    (quorumRead.why.reason === 'not-permitted' && membership.known && measureMargin(evidence).spare >= 0)
-  );
-}
-
-/** Replaces "quorum is lost" behind a tunnel, where the other members may have a quorum without those that respond. */
-export function describeTunnelView(evidence: ClusterEvidence): string | undefined {
-  const voters = findVoters(evidence);
-  const unreached = voters.filter(({ contact }) => contact?.isConnected === false);
-  const reached = findRespondingMembers(evidence).map(({ member }) => member);
-  return findHostEtcd(evidence) === undefined && unreached.length >= quorumSize(voters.length)
-    ? `no quorum at ${namesOf(reached)}`
-    : undefined;
-}
 
 function reportFailedReads(evidence: ClusterEvidence, margin: Margin): Verdict<Code> {
   const failure = findFailure(evidence.quorumRead) ?? '';

@@ -4,24 +4,16 @@ import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import { findValidityState } from '../../../host/credentials/validity.js';
-import type { Text } from '../../../messages/message.js';
-import { message, setting } from '../../../messages/message.js';
+import { message, setting, type Text } from '../../../messages/message.js';
 import { onExamined, onOtherHost } from '../../../messages/typed-command.js';
-import {
-  type Advice,
-  buildStep,
-  buildSubject,
-  joinAdvice,
-  joinSteps,
-  reportUnknown,
-  type Verdict,
-} from '../../result/finding.js';
-import { findDownMember, isDamaged, isListComplete } from '../../evidence/host/down-member.js';
-import type { ClusterEvidence, MemberEvidence, ProbeFailureReason } from '../../evidence/cluster/evidence.js';
-import { commandsOf, describeFirstChecks, findHostEtcd, findMemberOnHost, findPeerPaths } from '../../evidence/host/own-member.js';
+import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { mayRun, measureMargin } from '../../evidence/cluster/margin.js';
 import { findMembersInContact } from '../../evidence/cluster/measured-members.js';
-import { findFailure, findValue } from '../../evidence/probe-result.js';
+import {
+  isLoginImpossible,
+  isQuorumLost,
+  listRequiredUnstartedVoters,
+} from '../../evidence/cluster/quorum.js';
 import {
   describeOutOfReach,
   findVoters,
@@ -35,13 +27,29 @@ import {
   namesOf,
   quorumSize,
 } from '../../evidence/cluster/responding-members.js';
+import { findDownMember } from '../../evidence/host/down-member.js';
+import {
+  commandsOf,
+  describeFirstChecks,
+  findHostEtcd,
+  findPeerPaths,
+} from '../../evidence/host/own-member.js';
+import { findFailure, findValue, type ProbeFailureReason } from '../../evidence/probe-result.js';
+import {
+  type Advice,
+  buildStep,
+  buildSubject,
+  joinAdvice,
+  joinSteps,
+  reportUnknown,
+  type Verdict,
+} from '../../result/finding.js';
 import {
   describeReplacement,
   removalCommand,
   replacementCommand,
   suggestRecover,
 } from '../steps/advised-commands.js';
-import { isLoginImpossible, isQuorumLost } from './quorum.js';
 
 export const silentCodes = [
   'member-down',
@@ -323,19 +331,6 @@ function blameAddress(
           ),
         }),
   };
-}
-
-/**
- * Lists the voters that were added and have never started, and so have no name. Empty if a quorum is possible without
- * them.
- */
-export function listRequiredUnstartedVoters(evidence: ClusterEvidence): readonly MemberEvidence[] {
-  // Only the database has the name of a member that joined after the last Raft snapshot.
-  const hasNames = evidence.membership.known || !isDamaged(findDownMember(evidence));
-  const voters = hasNames && isListComplete(evidence) ? findVoters(evidence) : [];
-  const own = findMemberOnHost(evidence);
-  const awaited = voters.filter((each) => each.name === '' && each !== own && !isRunning(each));
-  return voters.length - awaited.length < quorumSize(voters.length) ? awaited : [];
 }
 
 export const describeFirstStart = (awaited: readonly MemberEvidence[]): Text =>

@@ -4,6 +4,22 @@ import { byteSize, formatAge, formatCount, percent } from '../../../base/text/qu
 import { defaultQuotaBytes } from '../../../etcd/distributions/installation.js';
 import { message } from '../../../messages/message.js';
 import { onExamined } from '../../../messages/typed-command.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import {
+  findRespondingMembers,
+  memberLabel,
+  type RespondingMember,
+} from '../../evidence/cluster/responding-members.js';
+import {
+  fullRatio,
+  measureKnownUse,
+  measureQuotaUse,
+  type QuotaUse,
+  quotaWarning,
+  reclaimableBytes,
+} from '../../evidence/cluster/storage.js';
+import { commandsOf } from '../../evidence/host/own-member.js';
+import { forecastFastFill, forecastFull, type Growth, roughTime } from '../../evidence/writes/forecast.js';
 import {
   buildSubject,
   defineRule,
@@ -12,68 +28,7 @@ import {
   reportUnknown,
   type Verdict,
 } from '../../result/finding.js';
-import type { ClusterEvidence, MemberStatus } from '../../evidence/cluster/evidence.js';
-import { forecastFastFill, forecastFull, type Growth, roughTime } from '../../evidence/writes/forecast.js';
-import { commandsOf } from '../../evidence/host/own-member.js';
-import { findRespondingMembers, memberLabel, type RespondingMember } from '../../evidence/cluster/responding-members.js';
 import { adviseMissingVoters, freeSpaceCommands } from '../steps/advised-commands.js';
-
-export const quotaWarning = 0.8;
-/** A member that uses this share of its quota counts as full. */
-export const fullRatio = 0.95;
-
-/** A member's quota in bytes, and the share of it that is used. */
-export interface QuotaUse {
-  readonly bytes: number;
-  readonly ratio: number;
-  /**
-   * True when the member's own quota is not known. `bytes` is then the quota of the member on this host, or
-   * else etcd's default.
-   */
-  readonly assumed: boolean;
-}
-
-/**
- * Returns undefined when there is no quota to compare with: it is turned off, or it is unknown and the size
- * of the file contradicts the quota that would be assumed.
- */
-export function measureQuotaUse({ status }: RespondingMember): QuotaUse | undefined {
-  const { quota, dbSize } = status;
-  switch (quota.kind) {
-    case 'none':
-      return undefined;
-    case 'reported':
-    case 'configured':
-      return quota.kind === 'reported' || quota.isOwn
-        ? { bytes: quota.bytes, ratio: dbSize / quota.bytes, assumed: false }
-        : assumeQuotaUse(status, quota.bytes);
-    case 'not-reported':
-      return assumeQuotaUse(status, defaultQuotaBytes);
-  }
-}
-
-/** Undefined also if the quota is only assumed. */
-export function measureKnownUse(responding: RespondingMember): QuotaUse | undefined {
-  const use = measureQuotaUse(responding);
-  return use?.assumed === false ? use : undefined;
-}
-
-/** Free pages at the end can make a full file a little larger than its quota. */
-const fullMax = 1.1;
-
-/**
- * Checks an assumed quota. A NOSPACE alarm confirms it if the file is about as large, and contradicts it
- * otherwise. A file that is larger than the quota also contradicts it.
- */
-function assumeQuotaUse(status: MemberStatus, bytes: number): QuotaUse | undefined {
-  const { memberId, alarms, dbSize } = status;
-  const ratio = dbSize / bytes;
-  const isFull = alarms.some((each) => each.memberId === memberId && each.alarm === 'NOSPACE');
-  if (isFull) {
-    return ratio >= fullRatio && ratio < fullMax ? { bytes, ratio, assumed: false } : undefined;
-  }
-  return ratio > 1 ? undefined : { bytes, ratio, assumed: true };
-}
 
 const codes = ['quota-almost-full', 'quota-full-soon'] as const;
 type Code = (typeof codes)[number];
@@ -251,11 +206,6 @@ const reclaimableMin = 100 * 1000 ** 2;
 const fragmentedMin = 0.5;
 /** etcd reuses free pages, so they do no harm in a file that takes less of its quota. */
 const harmfulQuotaUse = 0.5;
-
-/** The bytes that a defragmentation frees. Undefined when the server does not report how much is in use. */
-export function reclaimableBytes({ status }: RespondingMember): number | undefined {
-  return status.dbSizeInUse === undefined ? undefined : Math.max(0, status.dbSize - status.dbSizeInUse);
-}
 
 export const fragmentationRule = defineRule(
   'fragmentation',

@@ -2,10 +2,14 @@ import { parseVersion, type Version } from '../../../../node-core/shared/etcd-ve
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { onExamined } from '../../../messages/typed-command.js';
-import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
 import { type Defect, findDefects, findFixedVersion } from '../../evidence/cluster/defects.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findRespondingMembers, memberLabel, type RespondingMember } from '../../evidence/cluster/responding-members.js';
+import {
+  findRespondingMembers,
+  memberLabel,
+  type RespondingMember,
+} from '../../evidence/cluster/responding-members.js';
+import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
 
 /** The newest minor version of etcd 3 that gets no more fixes. */
 const endOfLifeMinor = 4;

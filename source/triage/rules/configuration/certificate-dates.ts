@@ -7,10 +7,10 @@ import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { findValidityState, isRenewalDue, type Validity } from '../../../host/credentials/validity.js';
 import { joinTexts, mapProse } from '../../../messages/message.js';
 import { shellCommand } from '../../../messages/typed-command.js';
-import { replaceWithRepair } from '../steps/certificate-commands.js';
-import { type Advice, reportOk, type Verdict } from '../../result/finding.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findHostEtcd } from '../../evidence/host/own-member.js';
+import { type Advice, reportOk, type Verdict } from '../../result/finding.js';
+import { replaceWithRepair } from '../steps/certificate-commands.js';
 
 const criticalMs = 7 * dayMs;
 
@@ -83,9 +83,6 @@ export const customRenewal: Renewal = { text: 'renew it with the tool that creat
 /** Returns a text such as `valid for 90 d or longer`. */
 export const describeTimeLeft = (certificates: readonly Validity[], nowMs: number): string =>
   `valid for ${formatAge(Math.min(...certificates.map(({ validToMs }) => validToMs)) - nowMs)} or longer`;
-
-export const formatValidity = ({ validFromMs, validToMs }: Validity, nowMs: number): string =>
-  `${formatDay(validFromMs, nowMs)} to ${formatDay(validToMs, nowMs)}`;
 
 /** Returns the next step on a kubeadm host, if a new certificate helps. kubeadm can only sign with the CA's key. */
 export function suggestKubeadmRenewal(

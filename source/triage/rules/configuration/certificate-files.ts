@@ -4,6 +4,9 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { CertificateFiles, DiskCertificate } from '../../../etcd/connect/discovery/disk-certificates.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { findValidityState } from '../../../host/credentials/validity.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { formatValidity } from '../../evidence/configuration/validity.js';
+import { findHostEtcd } from '../../evidence/host/own-member.js';
 import {
   type Advice,
   defineRule,
@@ -13,14 +16,11 @@ import {
   type Verdict,
 } from '../../result/finding.js';
 import { validityTraits } from '../../result/traits.js';
-import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findHostEtcd } from '../../evidence/host/own-member.js';
 import {
   authorityRenewal,
   customRenewal,
   type DateProblem,
   describeTimeLeft,
-  formatValidity,
   listDateProblems,
   remarkOnUnused,
   suggestKubeadmRenewal,

@@ -6,8 +6,9 @@ import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { message, setting } from '../../../messages/message.js';
 import { hostCommand, onExamined, onOtherHost } from '../../../messages/typed-command.js';
-import { defineRule, reportOk, type Verdict, wholeCluster } from '../../result/finding.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { memberLabel } from '../../evidence/cluster/responding-members.js';
+import { describeAbsentMounts, describeObsoleteMounts, isOfContainer } from '../../evidence/disk/mounts.js';
 import {
   findHostEtcd,
   findMemberOnHost,
@@ -16,11 +17,10 @@ import {
   listAbsentMembers,
   listListenedUrls,
 } from '../../evidence/host/own-member.js';
-import { findMountFault } from '../disk/mount-fault.js';
 import { findValue } from '../../evidence/probe-result.js';
-import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findSplitBrain } from '../../evidence/split-brain/sides.js';
-import { describeAbsentMounts, describeObsoleteMounts, isOfContainer } from '../steps/mounts.js';
+import { defineRule, reportOk, type Verdict, wholeCluster } from '../../result/finding.js';
+import { findMountFault } from '../disk/mount-fault.js';
 
 const codes = [
   'clear-text-client-url',

@@ -3,11 +3,16 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { message, setting } from '../../../messages/message.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
-import { findHostEtcd, findServingOnHost, isSilentAtAdvertisedUrl, listOutdatedPeerUrls } from '../../evidence/host/own-member.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
+import {
+  findHostEtcd,
+  findServingOnHost,
+  isSilentAtAdvertisedUrl,
+  listOutdatedPeerUrls,
+} from '../../evidence/host/own-member.js';
 import { isOfCertificate, isOutOfConnections, type StartCause } from '../../evidence/start/cause.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
 
 const consequences = {
   'member-address-unusable': 'etcd runs, but whatever uses that address cannot reach it',

@@ -2,16 +2,31 @@ import { findRescuedRevision } from '../../../../node-core/formats/membership/re
 import { formatList } from '../../../base/text/format-list.js';
 import { clockTime, formatAge, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { locateInStore, noMarkerMessage } from '../../../etcd/distributions/manager-store.js';
-import { controlPlaneOf, distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
+import { controlPlaneOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import { toCommand } from '../../../etcd/distributions/steps/remedy-step.js';
 import { stopUnits } from '../../../etcd/distributions/steps/units.js';
-import { isFarBelow } from '../../../etcd/identity/choose-side.js';
-import { compareClusters, type Rescue } from '../../../etcd/identity/compare-clusters.js';
 import { describeForeignCluster, type ForeignCluster } from '../../../etcd/identity/foreign-cluster.js';
-import type { Text } from '../../../messages/message.js';
-import { message } from '../../../messages/message.js';
+import { message, type Text } from '../../../messages/message.js';
 import { onExamined, onOtherHost, withoutCluster } from '../../../messages/typed-command.js';
+import type {
+  ClusterEvidence,
+  HistoryBreak,
+  OlderData,
+  SeenCluster,
+} from '../../evidence/cluster/evidence.js';
+import { newestRevision } from '../../evidence/cluster/responding-members.js';
+import {
+  describeEarlierBackup,
+  type EarlierData,
+  explainWipe,
+  findEarlierData,
+  findLastDirectory,
+  findReplacement,
+  isRestored,
+} from '../../evidence/data-directories/earlier-data.js';
+import { findHostEtcd } from '../../evidence/host/own-member.js';
+import { findSurvivingSide, nameSide } from '../../evidence/split-brain/sides.js';
+import { describeDirectory } from '../../evidence/start/start-doubt.js';
 import {
   type Advice,
   buildStep,
@@ -21,58 +36,6 @@ import {
   listSteps,
   type Verdict,
 } from '../../result/finding.js';
-import { type EarlierData, findEarlierData, findLastDirectory, isRestored } from '../../evidence/data-directories/earlier-data.js';
-import type { ClusterEvidence, HistoryBreak, OlderData, SeenCluster } from '../../evidence/cluster/evidence.js';
-import { findHostEtcd } from '../../evidence/host/own-member.js';
-import { findValue } from '../../evidence/probe-result.js';
-import { newestRevision } from '../../evidence/cluster/responding-members.js';
-import { findSurvivingSide, nameSide } from '../../evidence/split-brain/sides.js';
-import { describeDirectory } from '../../evidence/start/start-doubt.js';
-
-/**
- * Says whether the cluster differs from the cluster that was seen before at the same members:
- * `re-initialized` when it has another id, `rolled-back` when a rescue has left out revisions that were seen,
- * and `older` when its data went back.
- */
-export function findReplacement(
-  evidence: ClusterEvidence,
-  seen: Pick<SeenCluster, 'clusterId' | 'revision'> & Partial<Pick<SeenCluster, 'seenAtMs'>>,
-): 're-initialized' | 'rolled-back' | 'older' | undefined {
-  const { clusterId, isUndecided, quorumRead } = evidence;
-  if (clusterId === undefined || isUndecided) {
-    return undefined;
-  }
-  if (seen.clusterId !== undefined && clusterId !== seen.clusterId) {
-    const { relation } = compareClusters(seen, { clusterId }, assumeRescue(clusterId, seen.clusterId));
-    return relation === 'ancestor' ? undefined : relation === 'diverged' ? 'rolled-back' : 're-initialized';
-  }
-  // Without a quorum, the members with the newest data may be silent.
-  if (!quorumRead.known) {
-    return undefined;
-  }
-  // A linearizable read is never behind a revision that was seen before it began.
-  const wasSeenBefore = seen.seenAtMs !== undefined && seen.seenAtMs < evidence.probedAtMs;
-  const { revision } = quorumRead.value;
-  const isBehind =
-    wasSeenBefore && revision !== undefined
-      ? Math.max(revision, newestRevision(evidence)) < seen.revision
-      : isFarBelow(newestRevision(evidence), seen.revision);
-  return isBehind ? 'older' : undefined;
-}
-
-/**
- * Reconstructs the record of a rescue from the cluster id, because only the host and the user that ran the rescue have
- * that record. It assumes that a rescued cluster continues the cluster that had the same members before.
- */
-export function assumeRescue(
-  clusterId: bigint | undefined,
-  previousId: bigint | undefined,
-): readonly Rescue[] {
-  const revision = findRescuedRevision(clusterId);
-  return clusterId === undefined || revision === undefined || (previousId ?? clusterId) === clusterId
-    ? []
-    : [{ clusterId, revision, previous: { clusterId: previousId, members: [] }, atMs: 0 }];
-}
 
 const codes = [
   'cluster-reinitialized',
@@ -228,22 +191,6 @@ function adviseApiStop(evidence: ClusterEvidence, place: Text): Advice {
   );
 }
 
-/** Returns a step that keeps etcd-manager from emptying the cluster again. The text has no final period. */
-export function explainWipe(evidence: ClusterEvidence, seen: SeenCluster): readonly string[] {
-  const [cluster] = distributionOf(findHostEtcd(evidence)?.installation).managedClusters ?? [];
-  const isLogged = findValue(evidence.hostLog)?.hasLoggedWipe === true;
-  if (cluster === undefined || (!isLogged && isRestored(evidence, seen))) {
-    return [];
-  }
-  const files = `the control files in ${safeText(locateInStore(cluster.store, 'control/'))}`;
-  const cause = isLogged
-    ? `etcd-manager started an empty cluster because ${files} were lost: ${cluster.log} says`
-    : `etcd-manager starts an empty cluster if ${files} are lost. That is not proven here: see whether ${cluster.log} on any control plane host says`;
-  return [
-    `prevent a second wipe: check that no lifecycle rule of the bucket and no cleanup job deletes files in control/. ${cause} "${noMarkerMessage}"`,
-  ];
-}
-
 /** A rescue is no accident, so this is only a warning. */
 const reportRollback = (
   { clusterId = 0n }: ClusterEvidence,
@@ -265,15 +212,6 @@ const adviseSearch = ({ host }: ClusterEvidence): Text =>
       ? message`run ${onOtherHost('triage')} as root on each host of a member, which names older data directories there`
       : 'this run has found none on this host, so search its other disks and the hosts of other members for a file snap/db'
   }`;
-
-/** The text has no final period. */
-export function describeEarlierBackup({ backup, hasLaterBackup }: EarlierData, nowMs: number): string {
-  if (backup === undefined) {
-    return 'No backup is known to have the earlier data, and recent backups may lack it';
-  }
-  const later = hasLaterBackup ? '. Later backups may lack that data' : '';
-  return `The last backup known to have the earlier data is ${safeText(backup.path)}, ${formatAge(nowMs - backup.savedAtMs)} old${later}`;
-}
 
 function describeOlderData(all: readonly OlderData[], nowMs: number): string {
   const places = all.map((data) => describeDirectory(data, nowMs));

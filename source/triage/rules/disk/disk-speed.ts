@@ -1,12 +1,13 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { percent, shortDuration } from '../../../base/text/quantities.js';
-import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
-import type { Severity } from '../../result/severity.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
-import { chooseFigures, findMeasuredMembers, type MeasuredMember } from '../../evidence/cluster/measured-members.js';
+import {
+  chooseFigures,
+  findMeasuredMembers,
+  type MeasuredMember,
+} from '../../evidence/cluster/measured-members.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
-import { describeCompetitors, describeUnmeasuredHosts, suggestLifting } from '../load/culprits.js';
+import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import {
   type DiskDelay,
   type DiskGrade,
@@ -15,8 +16,11 @@ import {
   listLongStallsMs,
 } from '../../evidence/load/disk-delay.js';
 import { ioPressureMin } from '../../evidence/load/plan-measurement.js';
-import { findHostLoad } from '../load/shortage.js';
+import { findHostLoad } from '../../evidence/load/shortage.js';
+import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import type { Severity } from '../../result/severity.js';
 import { diskCheck } from '../cluster/lag.js';
+import { describeCompetitors, describeUnmeasuredHosts, suggestLifting } from '../load/culprits.js';
 
 const severities: Readonly<Record<DiskGrade, Severity>> = {
   stalled: 'critical',

@@ -1,14 +1,15 @@
 /** Decides whether a volume that is not mounted explains the state of this host's member. */
 
-import type { Finding } from '../../result/finding.js';
-import type { RuleId } from '../../result/rule-id.js';
-import { findDownMember } from '../../evidence/host/down-member.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { findReplacement } from '../../evidence/data-directories/earlier-data.js';
+import { isOfContainer } from '../../evidence/disk/mounts.js';
+import { findDownMember } from '../../evidence/host/down-member.js';
 import { findServingOnHost } from '../../evidence/host/own-member.js';
 import { findValue } from '../../evidence/probe-result.js';
-import { findReplacement } from '../data-directories/same-cluster.js';
 import type { Correction } from '../../evidence/start/cause.js';
-import { createMountCause, isOfContainer } from '../steps/mounts.js';
+import type { Finding } from '../../result/finding.js';
+import type { RuleId } from '../../result/rule-id.js';
+import { createMountCause } from '../steps/mounts.js';
 
 /**
  * Undefined if nothing suggests that the member has the wrong data, because the entry in fstab may then be obsolete.

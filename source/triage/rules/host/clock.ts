@@ -1,11 +1,12 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatAge } from '../../../base/text/quantities.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import { findClockProblem, isClockWrong, reportClock } from './clock-problem.js';
-import { defineRule, type Verdict } from '../../result/finding.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findValue } from '../../evidence/probe-result.js';
 import { findRespondingMembers, memberLabel } from '../../evidence/cluster/responding-members.js';
+import { findClockProblem, isClockWrong } from '../../evidence/host/clock.js';
+import { findValue } from '../../evidence/probe-result.js';
+import { defineRule, type Verdict } from '../../result/finding.js';
+import { reportClock } from './clock-problem.js';
 
 export const clockRule = defineRule(
   'clock',

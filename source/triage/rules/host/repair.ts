@@ -1,9 +1,9 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import { onExamined } from '../../../messages/typed-command.js';
-import { defineRule, reportUnknown, type Verdict } from '../../result/finding.js';
-import { findDownMember } from '../../evidence/host/down-member.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { findDownMember } from '../../evidence/host/down-member.js';
 import { isHostOfCluster } from '../../evidence/host/repairable-host.js';
+import { defineRule, reportUnknown, type Verdict } from '../../result/finding.js';
 
 export const repairRule = defineRule('repair', 'processes', ['repair-unfinished'], judgeRepair, {
   all: ['blames-no-file'],

@@ -3,12 +3,12 @@
 import { formatAge, minuteMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
+import { findOwnNodeName } from '../../evidence/kubernetes/host-state.js';
+import { thisHost } from '../../evidence/kubernetes/names.js';
 import { findValue } from '../../evidence/probe-result.js';
 import type { Verdict } from '../../result/finding.js';
-import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { thisHost } from './finding.js';
 import { showKubelet, showProgram } from '../steps/host-commands.js';
-import { findOwnNodeName } from '../../evidence/kubernetes/host-state.js';
 import { isControllerDown } from './controllers.js';
 import { findInManifest } from './kubelet-access.js';
 

@@ -3,23 +3,24 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import { listFacts } from '../../evidence/facts.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
 import { findClusterTime, findOldLeases } from '../../evidence/kubernetes/cluster-time.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { formatNames, type KubernetesVerdict, thisHost } from './finding.js';
-import { describeLastLogLine, showProgram } from '../steps/host-commands.js';
-import { findHostname, hasJustStarted, leaseTakeoverMs } from '../../evidence/kubernetes/host-state.js';
+import {
+  findHostname,
+  hasJustStarted,
+  isHostApiServerDown,
+  leaseTakeoverMs,
+} from '../../evidence/kubernetes/host-state.js';
+import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
 import { findRemovedNodes } from '../../evidence/kubernetes/node-lifecycle.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import { describeLastLogLine, showProgram } from '../steps/host-commands.js';
 import { judgeRestarts } from './api-server-restarts.js';
 import { findOutage, judgeEndpoint } from './endpoint.js';
 import { isEtcdOut } from './etcd.js';
 import { compareEtcdServers, judgeOtherEtcds } from './etcd-servers.js';
-import {
-  hostApiServerCodes,
-  isHostApiServerDown,
-  judgeFailingLists,
-  judgeHostApiServer,
-} from './host-api-server.js';
+import type { KubernetesVerdict } from './finding.js';
+import { hostApiServerCodes, judgeFailingLists, judgeHostApiServer } from './host-api-server.js';
 import { accessCodes, judgeAccess } from './kubeconfigs.js';
 import { judgeKubeletAccess, kubeletAccessCodes } from './kubelet-access.js';
 import { readinessTopic } from './reading.js';

@@ -2,11 +2,10 @@ import { type Group, listGroups } from '../../../base/collections.js';
 import { formatAge, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { changeWithKubectl } from '../../../messages/kubectl.js';
-import { defineRule, reportInGrace, reportOk, type Verdict } from '../../result/finding.js';
-import { serviceText } from '../../collect/kubernetes/backends.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
 import type { ApiServiceEvidence, KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { formatNames } from './finding.js';
+import { formatNames, serviceText } from '../../evidence/kubernetes/names.js';
+import { defineRule, reportInGrace, reportOk, type Verdict } from '../../result/finding.js';
 import { findBundleFault, renewBundle } from './ca-bundle.js';
 import {
   correctReference,

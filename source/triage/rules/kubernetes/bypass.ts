@@ -3,9 +3,9 @@ import { formatUser, formatWrites } from '../../../keyspace/history/timeline/des
 import { formatBounds } from '../../../keyspace/history/timeline/time-bounds.js';
 import type { Bypass, WritersCheck } from '../../../keyspace/history/timeline/timeline.js';
 import { onExamined } from '../../../messages/typed-command.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { formatNames } from './finding.js';
+import { formatNames } from '../../evidence/kubernetes/names.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
 
 export const bypassRule = defineRule('bypass', 'objects', ['api-server-bypassed'], judgeBypass);
 

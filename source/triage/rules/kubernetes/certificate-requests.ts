@@ -3,13 +3,13 @@ import { formatAge, formatCount, hourMs } from '../../../base/text/quantities.js
 import { safeText } from '../../../base/text/safe-text.js';
 import { changeWithKubectl } from '../../../messages/kubectl.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import { defineRule, reportInGrace, type Verdict } from '../../result/finding.js';
-import { showObjects } from '../steps/view-commands.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
 import type { CertificateRequestEvidence, KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { formatNames } from './finding.js';
-import { showProgram } from '../steps/host-commands.js';
+import { formatNames } from '../../evidence/kubernetes/names.js';
 import { findJoiningNodes, findRemovedNodes } from '../../evidence/kubernetes/node-lifecycle.js';
+import { defineRule, reportInGrace, type Verdict } from '../../result/finding.js';
+import { showProgram } from '../steps/host-commands.js';
+import { showObjects } from '../steps/view-commands.js';
 import { listBlockingRequests } from './kubelet-access.js';
 import { describeKubectlCaveat } from './webhooks.js';
 

@@ -3,11 +3,16 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import { changeWithKubectl } from '../../../messages/kubectl.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import { buildStep, joinAdvice, type Verdict } from '../../result/finding.js';
-import type { BlockedGroup, KubernetesEvidence, NodeEvidence, Taint } from '../../evidence/kubernetes/evidence.js';
-import { formatNames } from './finding.js';
+import type {
+  BlockedGroup,
+  KubernetesEvidence,
+  NodeEvidence,
+  Taint,
+} from '../../evidence/kubernetes/evidence.js';
+import { formatNames } from '../../evidence/kubernetes/names.js';
 import { cordonTaint, isLeaving, isNodeReady } from '../../evidence/kubernetes/node-lifecycle.js';
-import { hasAutoscaler } from '../../collect/kubernetes/scale-up.js';
+import { hasAutoscaler } from '../../evidence/kubernetes/scale-up.js';
+import { buildStep, joinAdvice, type Verdict } from '../../result/finding.js';
 
 type Explanation = Pick<Verdict, 'subject' | 'title' | 'next' | 'commands'>;
 

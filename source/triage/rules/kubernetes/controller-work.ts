@@ -3,12 +3,14 @@ import { formatAge, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { quoteLine } from '../../../host/logs/quote.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import { findInnermostClause } from '../../result/abridge.js';
-import { buildStep, defineRule, joinAdvice, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import { findInnermostClause } from '../../evidence/facts.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
-import { type KubernetesEvidence, type PendingWork, type ReadObjects, stepMaxMs } from '../../evidence/kubernetes/evidence.js';
-import { formatNames } from './finding.js';
-import { showKubelet, showProgram } from '../steps/host-commands.js';
+import {
+  type KubernetesEvidence,
+  type PendingWork,
+  type ReadObjects,
+  stepMaxMs,
+} from '../../evidence/kubernetes/evidence.js';
 import {
   describeRepeatedError,
   findComponent,
@@ -16,7 +18,17 @@ import {
   findRecentStart,
   isReconnecting,
 } from '../../evidence/kubernetes/host-state.js';
+import { formatNames } from '../../evidence/kubernetes/names.js';
 import { findJoiningNodes, isLeaving, isNodeReady } from '../../evidence/kubernetes/node-lifecycle.js';
+import {
+  buildStep,
+  defineRule,
+  joinAdvice,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+} from '../../result/finding.js';
+import { showKubelet, showProgram } from '../steps/host-commands.js';
 import { isAwaitingLease, isControllerDown } from './controllers.js';
 import { judgeDeletions } from './deletions.js';
 import { isEtcdOut } from './etcd.js';

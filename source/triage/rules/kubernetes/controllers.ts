@@ -1,12 +1,8 @@
-import { dayMs, formatAge } from '../../../base/text/quantities.js';
+import { formatAge } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { listFacts } from '../../evidence/facts.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
-import { adviseFirewall } from '../../collect/network/firewall.js';
 import { findClusterTime, findOldLeases } from '../../evidence/kubernetes/cluster-time.js';
 import type { KubernetesEvidence, LeaseEvidence } from '../../evidence/kubernetes/evidence.js';
-import { formatNames, thisHost } from './finding.js';
-import { describeLastLogLine, showProgram } from '../steps/host-commands.js';
 import {
   componentStates,
   describeRepeatedError,
@@ -15,50 +11,32 @@ import {
   findHostname,
   findRecentStart,
   findUnit,
+  isHostApiServerDown,
+  isUnitDown,
+  needsOnlyStart,
 } from '../../evidence/kubernetes/host-state.js';
+import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
+import {
+  type Code,
+  type Controller,
+  codes,
+  controllers,
+  isControllerSilent,
+  isRetired,
+  listUsedLeases,
+} from '../../evidence/kubernetes/silent-controllers.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import { adviseFirewall } from '../steps/firewall-advice.js';
+import { describeLastLogLine, showProgram } from '../steps/host-commands.js';
 import { isEtcdOut } from './etcd.js';
-import { isHostApiServerDown } from './host-api-server.js';
 import { explainMemoryKill, killedForMemory } from './memory-kill.js';
-import { addRestart, adviseOnEnd, describeUnit, isUnitDown, needsOnlyStart } from './units.js';
-
-const codes = ['controller-manager-down', 'scheduler-down', 'cloud-controller-manager-down'] as const;
-type Code = (typeof codes)[number];
+import { addRestart, adviseOnEnd, describeUnit } from './units.js';
 
 export const controllersRule = defineRule('controllers', 'control', codes, judgeControllers, {
   all: ['about-program'],
   'controller-manager-down': ['follows-restart'],
   'scheduler-down': ['follows-restart'],
 });
-
-interface Controller {
-  readonly code: Code;
-  /** The name in a title. */
-  readonly what: string;
-  readonly severity: 'critical' | 'warning';
-  readonly why: string;
-}
-
-/** The programs that elect a leader, by the name of their lease. */
-const controllers: Readonly<Record<string, Controller>> = {
-  'kube-controller-manager': {
-    code: 'controller-manager-down',
-    what: 'controller manager',
-    severity: 'critical',
-    why: 'lost pods are not replaced, endpoints are not updated, certificates are not signed, and namespaces are not deleted',
-  },
-  'kube-scheduler': {
-    code: 'scheduler-down',
-    what: 'scheduler',
-    severity: 'critical',
-    why: 'new pods are not scheduled and stay Pending',
-  },
-  'cloud-controller-manager': {
-    code: 'cloud-controller-manager-down',
-    what: 'cloud controller manager',
-    severity: 'warning',
-    why: 'new nodes keep the uninitialized taint, and load balancers are not updated',
-  },
-};
 
 /** Judges this host's scheduler and controller manager, and the leases of all. Without leader election they have no leases. */
 function judgeControllers(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
@@ -91,36 +69,6 @@ function judgeControllers(evidence: KubernetesEvidence): readonly Verdict<Code>[
   ];
 }
 
-/** Nothing deletes a lease, so it outlives an uninstalled controller, and an election that was turned off. */
-const listUsedLeases = (evidence: KubernetesEvidence): readonly LeaseEvidence[] =>
-  evidence.systemLeases.items
-    .filter(({ name }) => Object.hasOwn(controllers, name))
-    .filter((lease) => !isRetired(lease, evidence) && !worksWithoutLease(lease.name, evidence));
-
-function worksWithoutLease(program: string, evidence: KubernetesEvidence): boolean {
-  const component = findComponent(evidence, program);
-  return component?.skipsLease === true && component.state === 'healthy';
-}
-
-const cloudControllerName = /cloud-(?:controller|provider)|\b(?:ccm|cpi)\b/u;
-
-/**
- * Only the cloud controller manager is optional. It may run where triage sees no pod, so its lease counts for a day
- * without another sign of it.
- */
-function isRetired({ name, renewedAtMs }: LeaseEvidence, evidence: KubernetesEvidence): boolean {
-  const { pods, workloads, nodes } = evidence;
-  return (
-    name === 'cloud-controller-manager' &&
-    findClusterTime(evidence).judgedAtMs - renewedAtMs > dayMs &&
-    pods.problem === undefined &&
-    ![...pods.items, ...(workloads?.items ?? [])].some((each) => cloudControllerName.test(each.name)) &&
-    !nodes.items.some(({ taints }) =>
-      taints?.some(({ key }) => key === 'node.cloudprovider.kubernetes.io/uninitialized'),
-    )
-  );
-}
-
 const reportRetired = (
   { name, renewedAtMs }: LeaseEvidence,
   evidence: KubernetesEvidence,
@@ -149,13 +97,6 @@ export function explainLostLease(
         traits: ['follows-disk-stall'],
       };
 }
-
-export const isControllerSilent = (program: string, evidence: KubernetesEvidence): boolean =>
-  findRecentStart(evidence, program) === undefined &&
-  findOldLeases(
-    listUsedLeases(evidence).filter(({ name }) => name === program),
-    evidence,
-  ).length > 0;
 
 /** True if no instance of the program works. */
 export function isControllerDown(program: string, evidence: KubernetesEvidence): boolean {

@@ -1,14 +1,14 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import { message } from '../../../messages/message.js';
 import { hostCommand, onThisHost, shellCommand } from '../../../messages/typed-command.js';
-import { defineRule, joinSteps, reportOk, type Verdict } from '../../result/finding.js';
 import type { KeyFault, KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { formatNames, type KubernetesVerdict, thisHost } from './finding.js';
-import { findComponent } from '../../evidence/kubernetes/host-state.js';
+import { findComponent, isHostApiServerDown } from '../../evidence/kubernetes/host-state.js';
+import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
+import { isControllerSilent } from '../../evidence/kubernetes/silent-controllers.js';
+import { defineRule, joinSteps, reportOk, type Verdict } from '../../result/finding.js';
 import { rewriteKubeconfig } from '../steps/kubeadm-commands.js';
 import { listOverdueWork } from './controller-work.js';
-import { isControllerSilent } from './controllers.js';
-import { isHostApiServerDown } from './host-api-server.js';
+import type { KubernetesVerdict } from './finding.js';
 import {
   judgeAccess,
   type KubeconfigFault,

@@ -3,14 +3,14 @@ import { type Group, listGroups } from '../../../base/collections.js';
 import { dayMs, formatAge, formatCount, minuteMs } from '../../../base/text/quantities.js';
 import { keyText, safeText } from '../../../base/text/safe-text.js';
 import type { PendingDeletion } from '../../../keyspace/storage/kind-storage.js';
-import { reportOk, type Verdict } from '../../result/finding.js';
-import { showObjects } from '../steps/view-commands.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { formatNames } from './finding.js';
+import { formatNames } from '../../evidence/kubernetes/names.js';
 import { isLeaving, isNodeReady } from '../../evidence/kubernetes/node-lifecycle.js';
+import { listLiveKinds } from '../../evidence/kubernetes/storage.js';
+import { reportOk, type Verdict } from '../../result/finding.js';
+import { showObjects } from '../steps/view-commands.js';
 import { isControllerDown } from './controllers.js';
-import { listLiveKinds } from './storage/kinds.js';
 
 type Deletion = PendingDeletion & { readonly resource: string };
 type Result = Verdict<'deletion-stuck'>;

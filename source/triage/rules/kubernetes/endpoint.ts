@@ -4,19 +4,23 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { RemedyStep } from '../../../etcd/distributions/steps/remedy-step.js';
 import { enableUnit, showService } from '../../../etcd/distributions/supervisors/unit.js';
 import { kubeconfigPath } from '../../../host/credentials/kubeadm.js';
-import type { Text } from '../../../messages/message.js';
-import { message } from '../../../messages/message.js';
+import { message, type Text } from '../../../messages/message.js';
 import { hostCommand, onOtherHost } from '../../../messages/typed-command.js';
 import { type Fact, quoteLog } from '../../evidence/facts.js';
-import { type Advice, buildStep, joinAdvice } from '../../result/finding.js';
-import { adviseFirewall } from '../../collect/network/firewall.js';
-import type { Balancer, EndpointEvidence, EndpointOutage } from '../../evidence/kubernetes/endpoint/evidence.js';
-import { listKubeconfigsFor } from '../../collect/kubernetes/endpoint/select.js';
+import type {
+  Balancer,
+  EndpointEvidence,
+  EndpointOutage,
+} from '../../evidence/kubernetes/endpoint/evidence.js';
+import { listKubeconfigsFor } from '../../evidence/kubernetes/endpoint/select.js';
 import type { KubeconfigEvidence, KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { formatNames, type KubernetesVerdict } from './finding.js';
-import { showProgram } from '../steps/host-commands.js';
 import { findOwnNodeName } from '../../evidence/kubernetes/host-state.js';
-import { findSilentNodes } from './nodes.js';
+import { formatNames } from '../../evidence/kubernetes/names.js';
+import { findSilentNodes } from '../../evidence/kubernetes/node-lifecycle.js';
+import { type Advice, buildStep, joinAdvice } from '../../result/finding.js';
+import { adviseFirewall } from '../steps/firewall-advice.js';
+import { showProgram } from '../steps/host-commands.js';
+import type { KubernetesVerdict } from './finding.js';
 
 type Outage = EndpointOutage & Pick<EndpointEvidence, 'server' | 'detail'>;
 type Cause = Advice & { readonly title: string };

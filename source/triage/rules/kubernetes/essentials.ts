@@ -1,9 +1,6 @@
 import { formatCount, minuteMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import { listJoining } from '../membership/joining.js';
-import { buildStep, defineRule, joinAdvice, reportOk, type Verdict } from '../../result/finding.js';
-import { showMembers, showObjects } from '../steps/view-commands.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
 import {
   type AddonProof,
@@ -11,10 +8,14 @@ import {
   isComplete,
   type KubernetesEvidence,
 } from '../../evidence/kubernetes/evidence.js';
-import { formatNames, type KubernetesVerdict, thisHost } from './finding.js';
-import { showProgram } from '../steps/host-commands.js';
 import { findRecentStart, hasJustStarted } from '../../evidence/kubernetes/host-state.js';
+import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
+import { buildStep, defineRule, joinAdvice, reportOk, type Verdict } from '../../result/finding.js';
+import { listJoining } from '../membership/joining.js';
+import { showProgram } from '../steps/host-commands.js';
+import { showMembers, showObjects } from '../steps/view-commands.js';
 import { isControllerDown } from './controllers.js';
+import type { KubernetesVerdict } from './finding.js';
 
 const codes = [
   'host-node-missing',

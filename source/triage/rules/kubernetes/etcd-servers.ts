@@ -3,11 +3,12 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import { isLoopback } from '../../../host/network/address-syntax.js';
-import { findHostEtcd, listListenedUrls, mayLeadTo, plainUrl } from '../../evidence/host/own-member.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
-import { reportUnknown, type Verdict } from '../../result/finding.js';
+import { findHostEtcd, listListenedUrls, mayLeadTo, plainUrl } from '../../evidence/host/own-member.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { formatNames, type KubernetesVerdict } from './finding.js';
+import { formatNames } from '../../evidence/kubernetes/names.js';
+import { reportUnknown, type Verdict } from '../../result/finding.js';
+import type { KubernetesVerdict } from './finding.js';
 
 export interface WrongEtcdServers extends Pick<Verdict, 'evidence' | 'next'> {
   /** Another port may belong to a proxy, but a peer port never serves an API server. */

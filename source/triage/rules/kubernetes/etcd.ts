@@ -1,12 +1,12 @@
 import { cacheLast } from '../../../base/cache-last.js';
 import { onExamined } from '../../../messages/typed-command.js';
+import { hasAlarm } from '../../evidence/cluster/alarms.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { isQuorumLost } from '../../evidence/cluster/quorum.js';
 import { findRespondingMembers, isSilent } from '../../evidence/cluster/responding-members.js';
-import { hasAlarm } from '../cluster/alarms.js';
-import { isQuorumLost } from '../cluster/quorum.js';
+import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { nameStore } from '../../evidence/sql-store/store.js';
 import { defineRule, type Verdict } from '../../result/finding.js';
-import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 
 const codes = ['kube-etcd-down', 'kube-etcd-no-quorum', 'kube-etcd-alarm'] as const;
 type Code = (typeof codes)[number];

@@ -5,10 +5,6 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { isPlain, isReadWhole } from '../../../keyspace/storage/kind-storage.js';
 import { hostCommand, onExamined, type TypedCommand } from '../../../messages/typed-command.js';
 import { type Fact, quoteOwnLog } from '../../evidence/facts.js';
-import { type Advice, joinSteps } from '../../result/finding.js';
-import { adviseFirewall } from '../../collect/network/firewall.js';
-import type { Trait } from '../../result/traits.js';
-import { showDamaged, showMembers } from '../steps/view-commands.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
 import type {
   ComponentUnit,
@@ -18,19 +14,33 @@ import type {
   LoggedFault,
   Readiness,
 } from '../../evidence/kubernetes/evidence.js';
-import { formatNames, type KubernetesVerdict, thisHost } from './finding.js';
+import {
+  describeRepeatedError,
+  describeRestarts,
+  findUnit,
+  isHostApiServerDown,
+  isUnitDown,
+  needsOnlyStart,
+} from '../../evidence/kubernetes/host-state.js';
+import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
+import { listLiveKinds } from '../../evidence/kubernetes/storage.js';
+import { type Advice, joinSteps } from '../../result/finding.js';
+import type { Trait } from '../../result/traits.js';
+import { adviseFirewall } from '../steps/firewall-advice.js';
 import { showKubelet, showProgram } from '../steps/host-commands.js';
-import { describeRepeatedError, describeRestarts, findUnit } from '../../evidence/kubernetes/host-state.js';
+import { showDamaged, showMembers } from '../steps/view-commands.js';
 import { findOutage } from './endpoint.js';
 import { isEtcdOut } from './etcd.js';
 import { findOtherEtcd, findWrongEtcdServers } from './etcd-servers.js';
+import type { KubernetesVerdict } from './finding.js';
 import { explainMemoryKill, killedForMemory } from './memory-kill.js';
 import { judgeValues } from './storage/damage.js';
 import { judgeEncryption } from './storage/encryption.js';
-import { listLiveKinds } from './storage/kinds.js';
 import { judgeStoredVersions } from './storage/versions.js';
-import { addRestart, adviseOnEnd, describeUnit, isUnitDown, needsOnlyStart } from './units.js';
+import { addRestart, adviseOnEnd, describeUnit } from './units.js';
 import { isConversionReported } from './webhooks.js';
+
+const program = 'kube-apiserver';
 
 export const hostApiServerCodes = [
   'api-server-unhealthy',
@@ -47,8 +57,6 @@ export const hostApiServerCodes = [
   'api-server-cannot-list',
 ] as const;
 type Code = (typeof hostApiServerCodes)[number];
-
-const program = 'kube-apiserver';
 
 interface FaultAdvice {
   readonly code: Code;
@@ -126,14 +134,6 @@ const adviceByCause: Readonly<Record<LogCause, FaultAdvice>> = {
     commands: [showDamaged],
   },
 };
-
-/** True when `/readyz` fails, or could not be asked and the log ends with a failure or the unit is down. */
-export function isHostApiServerDown({ host, hostApiServer }: KubernetesEvidence): boolean {
-  const kind = hostApiServer?.readiness.kind ?? 'ready';
-  return kind === 'unchecked'
-    ? hostApiServer?.log?.fatal !== undefined || isUnitDown(findUnit(host, program))
-    : kind !== 'ready';
-}
 
 /** The key of this host's API server stays in etcd for 15 s after the server stops, so that key does not count. */
 export function hasOtherApiServer(evidence: KubernetesEvidence): boolean {

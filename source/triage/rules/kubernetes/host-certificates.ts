@@ -2,7 +2,14 @@ import { calendarDay, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { Renewal } from '../../../etcd/distributions/distribution.js';
 import { controlPlaneOf, distributionOf } from '../../../etcd/distributions/registry.js';
-import { replaceWithRepair } from '../steps/certificate-commands.js';
+import type {
+  HostCertificate,
+  HostEvidence,
+  KubernetesEvidence,
+} from '../../evidence/kubernetes/evidence.js';
+import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
+import { type Advice, defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import { validityTraits } from '../../result/traits.js';
 import {
   authorityRenewal,
   customRenewal,
@@ -12,10 +19,7 @@ import {
   remarkOnUnused,
   suggestRenewal,
 } from '../configuration/certificate-dates.js';
-import { type Advice, defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
-import { validityTraits } from '../../result/traits.js';
-import type { HostCertificate, HostEvidence, KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { formatNames, thisHost } from './finding.js';
+import { replaceWithRepair } from '../steps/certificate-commands.js';
 import { renewAuthorities, renewKubelet } from '../steps/kubeadm-commands.js';
 
 const codes = [

@@ -1,15 +1,10 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import { restartKubeletCommand } from '../../../etcd/distributions/steps/pods.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import { findDownMember } from '../../evidence/host/down-member.js';
-import { hasCauseTrait } from '../../evidence/start/cause.js';
 import { listFacts } from '../../evidence/facts.js';
-import { type Advice, buildStep, defineRule, joinAdvice, reportOk, type Verdict } from '../../result/finding.js';
-import { hasTrait } from '../../result/traits.js';
+import { findDownMember } from '../../evidence/host/down-member.js';
 import { findOldLeases } from '../../evidence/kubernetes/cluster-time.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { thisHost } from './finding.js';
-import { showKubelet } from '../steps/host-commands.js';
 import {
   componentStates,
   describeRepeatedError,
@@ -17,14 +12,26 @@ import {
   findComponent,
   findOwnNodeName,
   hasJustStarted,
+  isHostApiServerDown,
   leaseTakeoverMs,
 } from '../../evidence/kubernetes/host-state.js';
-import { renewKubelet } from '../steps/kubeadm-commands.js';
+import { thisHost } from '../../evidence/kubernetes/names.js';
 import { hasBeenReady } from '../../evidence/kubernetes/node-lifecycle.js';
+import { hasCauseTrait } from '../../evidence/start/cause.js';
+import {
+  type Advice,
+  buildStep,
+  defineRule,
+  joinAdvice,
+  reportOk,
+  type Verdict,
+} from '../../result/finding.js';
+import { hasTrait } from '../../result/traits.js';
+import { showKubelet } from '../steps/host-commands.js';
+import { renewKubelet } from '../steps/kubeadm-commands.js';
 import { describeWaiting, explainSandboxes, listUnstartedPods } from './controller-work.js';
 import { listCutOff } from './endpoint.js';
 import { isEtcdOut } from './etcd.js';
-import { isHostApiServerDown } from './host-api-server.js';
 import { judgeAccess, listKubeconfigFaults } from './kubeconfigs.js';
 import { blameNetworkPods } from './network-pods.js';
 

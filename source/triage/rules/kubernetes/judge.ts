@@ -1,8 +1,8 @@
+import { findClockProblem } from '../../evidence/host/clock.js';
+import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { type Chain, findFaults, judgeLink } from '../../result/chain.js';
-import { rankLink } from '../../result/links.js';
-import { adviseClockFirst, findClockProblem } from '../host/clock-problem.js';
-import { stopMemberFirst } from '../steps/stop-first.js';
 import { type CodeOf, type Finding, runRule } from '../../result/finding.js';
+import { rankLink } from '../../result/links.js';
 import {
   essentialRules,
   exitCodes,
@@ -11,22 +11,23 @@ import {
   sortWorstFirst,
   type TriageExitCode,
 } from '../../result/severity.js';
-import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import type { KubernetesVerdict } from './finding.js';
+import { adviseClockFirst } from '../host/clock-problem.js';
 import { addKubectlTarget } from '../steps/kubectl-target.js';
+import { stopMemberFirst } from '../steps/stop-first.js';
+import { bypassRule } from './bypass.js';
+import { hostClockRule } from './clock.js';
+import { etcdRule, isEtcdOut } from './etcd.js';
+import type { KubernetesVerdict } from './finding.js';
+import { hostServicesRule } from './host-services.js';
 import { apiServerLink } from './links/api-server.js';
 import { controllersLink } from './links/controllers.js';
 import { endpointLink } from './links/endpoint.js';
 import { essentialsLink } from './links/essentials.js';
-import { bypassRule } from './bypass.js';
-import { hostClockRule } from './clock.js';
-import { etcdRule, isEtcdOut } from './etcd.js';
-import { hostServicesRule } from './host-services.js';
 import { isUnreadable, readingRule } from './reading.js';
 import { coverageRule } from './storage/coverage.js';
 import { largeObjectsRule } from './storage/large-objects.js';
-import { upgradeRule } from './upgrade.js';
 import { addSuspects } from './suspects.js';
+import { upgradeRule } from './upgrade.js';
 
 const links = [apiServerLink, endpointLink, controllersLink, essentialsLink];
 

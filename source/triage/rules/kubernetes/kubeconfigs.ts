@@ -5,13 +5,14 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { endProgramCommand, restartKubeletCommand } from '../../../etcd/distributions/steps/pods.js';
 import { message } from '../../../messages/message.js';
 import { hostCommand, onThisHost } from '../../../messages/typed-command.js';
-import { type Advice, buildStep, joinAdvice } from '../../result/finding.js';
-import { adviseFirewall } from '../../collect/network/firewall.js';
-import type { Trait } from '../../result/traits.js';
 import type { KubeconfigEvidence, KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { formatNames, type KubernetesVerdict, thisHost } from './finding.js';
+import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
+import { type Advice, buildStep, joinAdvice } from '../../result/finding.js';
+import type { Trait } from '../../result/traits.js';
+import { adviseFirewall } from '../steps/firewall-advice.js';
 import { adviseName, isUnresolved, listCutOff } from './endpoint.js';
 import { isEtcdOut } from './etcd.js';
+import type { KubernetesVerdict } from './finding.js';
 
 export const accessCodes = ['api-server-address-unreachable', 'api-server-rejects-clients'] as const;
 

@@ -4,13 +4,18 @@ import { type Group, listGroups } from '../../../base/collections.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import { type Advice, reportOk, type Verdict } from '../../result/finding.js';
-import { showObjects } from '../steps/view-commands.js';
 import type { CertificateRequestEvidence, KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { formatNames, thisHost } from './finding.js';
-import { findComponent, findOwnNodeName, hasJustStarted, leaseTakeoverMs } from '../../evidence/kubernetes/host-state.js';
+import {
+  findComponent,
+  findOwnNodeName,
+  hasJustStarted,
+  leaseTakeoverMs,
+} from '../../evidence/kubernetes/host-state.js';
+import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
 import { isLeaving } from '../../evidence/kubernetes/node-lifecycle.js';
 import { findServingRequest, listSettledNodes } from '../../evidence/kubernetes/settled-nodes.js';
+import { type Advice, reportOk, type Verdict } from '../../result/finding.js';
+import { showObjects } from '../steps/view-commands.js';
 
 export const kubeletAccessCodes = ['api-server-cannot-reach-kubelet'] as const;
 type KubeletAccessVerdict = Verdict<(typeof kubeletAccessCodes)[number]>;

@@ -4,12 +4,12 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import type { TypedCommand } from '../../../messages/typed-command.js';
 import { formatFacts } from '../../evidence/facts.js';
-import { defineRule, type Verdict } from '../../result/finding.js';
-import { showObjects } from '../steps/view-commands.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
 import type { KubernetesEvidence, NamespaceEvidence } from '../../evidence/kubernetes/evidence.js';
-import { formatNames } from './finding.js';
-import { isControllerSilent } from './controllers.js';
+import { formatNames } from '../../evidence/kubernetes/names.js';
+import { isControllerSilent } from '../../evidence/kubernetes/silent-controllers.js';
+import { defineRule, type Verdict } from '../../result/finding.js';
+import { showObjects } from '../steps/view-commands.js';
 
 export const namespacesRule = defineRule('namespaces', 'control', ['namespace-terminating'], judgeNamespaces);
 

@@ -2,29 +2,40 @@ import { listGroups } from '../../../base/collections.js';
 import { byteSize, formatAge, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { restartKubeletCommand } from '../../../etcd/distributions/steps/pods.js';
-import type { Text } from '../../../messages/message.js';
-import { message } from '../../../messages/message.js';
+import { message, type Text } from '../../../messages/message.js';
 import { hostCommand, onOtherHost, type TypedCommand } from '../../../messages/typed-command.js';
-import { buildStep, defineRule, joinAdvice, reportInGrace, reportOk, type Verdict } from '../../result/finding.js';
-import { showObjects } from '../steps/view-commands.js';
 import { findClusterTime, findOldLeases } from '../../evidence/kubernetes/cluster-time.js';
-import {
-  type DiskShortage,
-  isComplete,
-  type KubernetesEvidence,
-  type LeaseEvidence,
-  type NodeEvidence,
+import type {
+  DiskShortage,
+  KubernetesEvidence,
+  LeaseEvidence,
+  NodeEvidence,
 } from '../../evidence/kubernetes/evidence.js';
-import { formatNames, thisHost } from './finding.js';
-import { showKubelet } from '../steps/host-commands.js';
-import { findComponent, findOwnNodeName, hasJustStarted, leaseTakeoverMs } from '../../evidence/kubernetes/host-state.js';
+import {
+  findComponent,
+  findOwnNodeName,
+  hasJustStarted,
+  leaseTakeoverMs,
+} from '../../evidence/kubernetes/host-state.js';
+import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
 import {
   absenceMaxMs,
   findJoiningNodes,
   findPlannedAbsences,
+  findSilentNodes,
   hasBeenReady,
   nodeStartMs,
 } from '../../evidence/kubernetes/node-lifecycle.js';
+import {
+  buildStep,
+  defineRule,
+  joinAdvice,
+  reportInGrace,
+  reportOk,
+  type Verdict,
+} from '../../result/finding.js';
+import { showKubelet } from '../steps/host-commands.js';
+import { showObjects } from '../steps/view-commands.js';
 import { blameNetworkPods } from './network-pods.js';
 
 const codes = [
@@ -75,16 +86,6 @@ function remarkOnNodes(nodes: readonly string[], state: string, maxMs: number): 
   const title = `${nodes.length === 1 ? `node ${names} is` : `nodes ${names} are`} ${state}`;
   const why = `this is expected for a while. It is a warning after ${formatAge(maxMs)}`;
   return nodes.length === 0 ? [] : [{ ...reportOk(title, names), why }];
-}
-
-/** The lease of a removed node stays for a while. If the nodes were read, only leases that have a node count. */
-export function findSilentNodes(evidence: KubernetesEvidence): readonly LeaseEvidence[] {
-  const starting = hasJustStarted(evidence, 'kubelet', leaseTakeoverMs)
-    ? findOwnNodeName(evidence)
-    : undefined;
-  const silent = findOldLeases(evidence.nodeLeases.items, evidence).filter(({ name }) => name !== starting);
-  const names = new Set(evidence.nodes.items.map(({ name }) => name));
-  return isComplete(evidence.nodes) ? silent.filter(({ name }) => names.has(name)) : silent;
 }
 
 /**

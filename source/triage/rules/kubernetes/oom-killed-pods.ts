@@ -2,8 +2,8 @@
 
 import type { Group } from '../../../base/collections.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import type { Advice } from '../../result/finding.js';
 import type { OomKill, PodEvidence } from '../../evidence/kubernetes/evidence.js';
+import type { Advice } from '../../result/finding.js';
 
 /** A pod with another status has another problem by now. */
 export const findOomKill = ({ status, oomKill }: PodEvidence): OomKill | undefined =>

@@ -1,9 +1,9 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import { buildStep, defineRule, joinAdvice, type Verdict } from '../../result/finding.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { thisHost } from './finding.js';
+import { thisHost } from '../../evidence/kubernetes/names.js';
+import { buildStep, defineRule, joinAdvice, type Verdict } from '../../result/finding.js';
 
 const code = 'host-network-setting-off';
 export const podNetworkRule = defineRule('pod-network', 'nodes', [code], judgePodNetwork);

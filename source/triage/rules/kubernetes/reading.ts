@@ -1,8 +1,8 @@
 import { formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { defineRule, reportUnknown, type Verdict } from '../../result/finding.js';
 import type { KubernetesEvidence, ReadObjects } from '../../evidence/kubernetes/evidence.js';
-import { formatNames } from './finding.js';
+import { formatNames } from '../../evidence/kubernetes/names.js';
+import { defineRule, reportUnknown, type Verdict } from '../../result/finding.js';
 import { judgeEncryption } from './storage/encryption.js';
 
 export const readingRule = defineRule('reading', 'objects', [], judgeReading);

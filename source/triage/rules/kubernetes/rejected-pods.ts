@@ -4,12 +4,12 @@ import { compareTexts, type Group, listGroups, sumOf } from '../../../base/colle
 import { dayMs, formatCount, minuteMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { quoteLine } from '../../../host/logs/quote.js';
+import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
+import type { KubernetesEvidence, WorkloadEvidence } from '../../evidence/kubernetes/evidence.js';
+import { formatNames } from '../../evidence/kubernetes/names.js';
 import type { Verdict } from '../../result/finding.js';
 import { isProblem } from '../../result/severity.js';
 import { showObjects } from '../steps/view-commands.js';
-import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
-import type { KubernetesEvidence, WorkloadEvidence } from '../../evidence/kubernetes/evidence.js';
-import { formatNames } from './finding.js';
 import { isEtcdOut } from './etcd.js';
 import { judgeWebhooks } from './webhooks.js';
 

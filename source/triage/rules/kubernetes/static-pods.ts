@@ -3,17 +3,23 @@ import type { ManifestProof } from '../../../host/last-run/last-run.js';
 import { manifestDirectory } from '../../../host/manifests/directory.js';
 import { hostCommand, repairCommand } from '../../../messages/typed-command.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
+import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
+import type {
+  KubeadmNode,
+  KubernetesEvidence,
+  MissingFile,
+  StaticPodEvidence,
+} from '../../evidence/kubernetes/evidence.js';
+import { findComponent, isHostApiServerDown } from '../../evidence/kubernetes/host-state.js';
+import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
 import { describeManifestDoubt, mayAdviseMove } from '../../evidence/start/manifest-doubt.js';
 import { type Advice, defineRule, reportOk, type Verdict } from '../../result/finding.js';
 import type { Severity } from '../../result/severity.js';
-import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
-import type { KubeadmNode, KubernetesEvidence, MissingFile, StaticPodEvidence } from '../../evidence/kubernetes/evidence.js';
-import { formatNames, type KubernetesVerdict, thisHost } from './finding.js';
-import { findComponent } from '../../evidence/kubernetes/host-state.js';
 import { rewriteKubeconfig, rewriteManifest } from '../steps/kubeadm-commands.js';
 import { isControllerDown } from './controllers.js';
 import { isEtcdOut } from './etcd.js';
-import { hasOtherApiServer, isHostApiServerDown } from './host-api-server.js';
+import type { KubernetesVerdict } from './finding.js';
+import { hasOtherApiServer } from './host-api-server.js';
 import { judgeCopies } from './manifest-copies.js';
 
 const codes = [

@@ -1,15 +1,15 @@
 /** Finds the links whose failure is seen to reach a problem of Kubernetes. Only their faults can have caused it. */
 
-import { isKubernetesLink, type LinkId } from '../../result/links.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
-import type { Finding } from '../../result/finding.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { thisHost } from './finding.js';
-import { findOwnNodeName } from '../../evidence/kubernetes/host-state.js';
+import { findOwnNodeName, isHostApiServerDown } from '../../evidence/kubernetes/host-state.js';
+import { thisHost } from '../../evidence/kubernetes/names.js';
+import type { Finding } from '../../result/finding.js';
+import { isKubernetesLink, type LinkId } from '../../result/links.js';
 import { judgeRestarts } from './api-server-restarts.js';
 import { isEtcdOut } from './etcd.js';
-import { hasOtherApiServer, isHostApiServerDown } from './host-api-server.js';
+import { hasOtherApiServer } from './host-api-server.js';
 import { judgeAccess } from './kubeconfigs.js';
 
 export function addSuspects<Found extends Finding>(finding: Found, evidence: KubernetesEvidence): Found {

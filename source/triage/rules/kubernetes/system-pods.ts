@@ -2,18 +2,29 @@ import { type Group, listGroups } from '../../../base/collections.js';
 import { formatAge, formatCount, formatNumber, hourMs, minuteMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { hostCommand } from '../../../messages/typed-command.js';
+import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
+import type {
+  KubernetesEvidence,
+  PodEvidence,
+  WorkloadEvidence,
+} from '../../evidence/kubernetes/evidence.js';
+import { findComponent, findOwnNodeName, hasJustStarted } from '../../evidence/kubernetes/host-state.js';
+import { formatNames, identifyWorkload, workloadOf } from '../../evidence/kubernetes/names.js';
+import {
+  findJoiningNodes,
+  findPlannedAbsences,
+  findReturnedNodes,
+  findSilentNodes,
+  isLeaving,
+} from '../../evidence/kubernetes/node-lifecycle.js';
+import { isControllerSilent } from '../../evidence/kubernetes/silent-controllers.js';
 import { type Advice, defineRule, reportOk, type Verdict } from '../../result/finding.js';
 import { isProblem } from '../../result/severity.js';
-import { showObjects } from '../steps/view-commands.js';
-import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
-import type { KubernetesEvidence, ObjectName, PodEvidence, WorkloadEvidence } from '../../evidence/kubernetes/evidence.js';
-import { formatNames } from './finding.js';
 import { isThisNode } from '../steps/host-commands.js';
-import { findComponent, findOwnNodeName, hasJustStarted } from '../../evidence/kubernetes/host-state.js';
-import { findJoiningNodes, findPlannedAbsences, findReturnedNodes, isLeaving } from '../../evidence/kubernetes/node-lifecycle.js';
-import { explainLostLease, isControllerSilent } from './controllers.js';
+import { showObjects } from '../steps/view-commands.js';
+import { explainLostLease } from './controllers.js';
 import { blameNetworkPods, isFailingNetworkPod, startingStatus } from './network-pods.js';
-import { findSilentNodes, judgeNodes } from './nodes.js';
+import { judgeNodes } from './nodes.js';
 import { adviseOnOomKill, describeMemoryLimit, findOomKill, nameOomKill } from './oom-killed-pods.js';
 import { judgeWebhooks } from './webhooks.js';
 
@@ -120,12 +131,6 @@ const isRestarting = (pod: PodEvidence, evidence: KubernetesEvidence): boolean =
   pod.node === findOwnNodeName(evidence) &&
   (isWaiting(pod) || pod.status === 'Completed') &&
   hasJustStarted(evidence, 'kubelet', restartMs);
-
-/** `coredns-7d4b9c8f5b-x2x7k` → `coredns`, `kube-proxy-x2x7k` → `kube-proxy`. */
-const workloadOf = (name: string): string => name.replace(/(?:-[a-f0-9]{6,10})?-[a-z0-9]{5}$/u, '');
-
-export const identifyWorkload = ({ namespace, name }: ObjectName): string =>
-  `${namespace}/${workloadOf(name)}`;
 
 /** Restarts from long before the pod became unready do not explain its state. */
 function omitOldRestarts(pod: PodEvidence): PodEvidence {

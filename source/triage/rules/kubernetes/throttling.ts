@@ -2,12 +2,9 @@ import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { hostCommand, onExamined } from '../../../messages/typed-command.js';
 import { listFacts } from '../../evidence/facts.js';
+import { findThrottled } from '../../evidence/kubernetes/api-load.js';
+import type { KubernetesEvidence, Throttling } from '../../evidence/kubernetes/evidence.js';
 import type { Advice, Verdict } from '../../result/finding.js';
-import type { KubeconfigEvidence, KubernetesEvidence, Throttling } from '../../evidence/kubernetes/evidence.js';
-
-/** The administrator's kubeconfig comes before the caller's. */
-export const findThrottled = ({ kubeconfigs }: KubernetesEvidence): KubeconfigEvidence | undefined =>
-  kubeconfigs?.find(({ throttledBy }) => throttledBy !== undefined);
 
 /**
  * Only a request that was rejected now is a fault. The counters and the running requests explain it. Throttling that

@@ -3,22 +3,10 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import { reloadUnits, showService } from '../../../etcd/distributions/supervisors/unit.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import { type Advice, buildStep, joinAdvice } from '../../result/finding.js';
 import type { ComponentUnit } from '../../evidence/kubernetes/evidence.js';
+import { isUnitDown, needsOnlyStart } from '../../evidence/kubernetes/host-state.js';
+import { type Advice, buildStep, joinAdvice } from '../../result/finding.js';
 import { adviseOnHostMemory } from './memory-kill.js';
-
-export const isUnitDown = (unit: ComponentUnit | undefined): unit is ComponentUnit =>
-  unit?.state === 'stopped' || unit?.state === 'restarting';
-
-/** With these lines, a program gives up because etcd or the API server does not respond. */
-const followsOutage = /leaderelection lost|storage (?:factory|backend)|PostStartHook|deadline exceeded/iu;
-
-/** True if systemd does not start the unit by itself, and nothing shows that it would fail again. */
-export const needsOnlyStart = ({ state, end, lastLogLine }: ComponentUnit): boolean =>
-  state === 'stopped' &&
-  (lastLogLine === undefined
-    ? end === undefined || ['planned', 'signal', 'exit'].includes(end.reason)
-    : followsOutage.test(lastLogLine));
 
 /** Parts of the evidence. */
 export function describeUnit(found: ComponentUnit | undefined): readonly string[] {

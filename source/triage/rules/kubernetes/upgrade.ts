@@ -4,10 +4,9 @@ import { formatAge } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import { type Facts, formatFacts, listFacts } from '../../evidence/facts.js';
-import { type Advice, defineRule, type Finding, listSteps, type Verdict } from '../../result/finding.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { formatNames } from './finding.js';
 import { findOwnNodeName } from '../../evidence/kubernetes/host-state.js';
+import { formatNames } from '../../evidence/kubernetes/names.js';
 import {
   configurationFields,
   controlPlane,
@@ -15,9 +14,15 @@ import {
   upgradedPrograms,
   type Version,
 } from '../../evidence/kubernetes/upgrade/evidence.js';
-import { findPodFailure, type PodFailure } from './upgrade/failure.js';
-import { type Activity, findUpgrade, type Part, type Upgrade } from '../../evidence/kubernetes/upgrade/state.js';
+import { findPodFailure, type PodFailure } from '../../evidence/kubernetes/upgrade/pod-failure.js';
+import {
+  type Activity,
+  findUpgrade,
+  type Part,
+  type Upgrade,
+} from '../../evidence/kubernetes/upgrade/state.js';
 import { formatMinor, formatVersion } from '../../evidence/kubernetes/upgrade/versions.js';
+import { type Advice, defineRule, type Finding, listSteps, type Verdict } from '../../result/finding.js';
 
 const codes = ['upgrade-under-way', 'kube-version-skew'] as const;
 type Code = (typeof codes)[number];

@@ -3,6 +3,16 @@ import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { changeWithKubectl } from '../../../messages/kubectl.js';
 import type { TypedCommand } from '../../../messages/typed-command.js';
+import { type AdmissionRequest, matchesRequest } from '../../evidence/kubernetes/admission.js';
+import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
+import type {
+  BackendEvidence,
+  ConversionEvidence,
+  KubernetesEvidence,
+  ServiceName,
+  WebhookEvidence,
+} from '../../evidence/kubernetes/evidence.js';
+import { formatNames, serviceText } from '../../evidence/kubernetes/names.js';
 import {
   type Advice,
   buildStep,
@@ -13,18 +23,8 @@ import {
   type Verdict,
 } from '../../result/finding.js';
 import { showObjects } from '../steps/view-commands.js';
-import { serviceText } from '../../collect/kubernetes/backends.js';
-import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
-import type {
-  BackendEvidence,
-  ConversionEvidence,
-  KubernetesEvidence,
-  ServiceName,
-  WebhookEvidence,
-} from '../../evidence/kubernetes/evidence.js';
-import { formatNames, type KubernetesVerdict } from './finding.js';
-import { type AdmissionRequest, matchesRequest } from './admission.js';
 import { type BundleFault, findBundleFault, renewBundle } from './ca-bundle.js';
+import type { KubernetesVerdict } from './finding.js';
 
 const codes = [
   'webhook-unavailable',

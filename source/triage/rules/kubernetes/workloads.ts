@@ -8,13 +8,20 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { quoteLine } from '../../../host/logs/quote.js';
 import { changeWithKubectl } from '../../../messages/kubectl.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import { buildStep, defineRule, joinAdvice, reportInGrace, reportOk, type Verdict } from '../../result/finding.js';
-import { isProblem } from '../../result/severity.js';
-import { showObjects } from '../steps/view-commands.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
 import type { BlockedGroup, KubernetesEvidence, PodCount } from '../../evidence/kubernetes/evidence.js';
-import { formatNames } from './finding.js';
-import { hasAutoscaler, scaleUpMaxMs } from '../../collect/kubernetes/scale-up.js';
+import { formatNames } from '../../evidence/kubernetes/names.js';
+import { hasAutoscaler, scaleUpMaxMs } from '../../evidence/kubernetes/scale-up.js';
+import {
+  buildStep,
+  defineRule,
+  joinAdvice,
+  reportInGrace,
+  reportOk,
+  type Verdict,
+} from '../../result/finding.js';
+import { isProblem } from '../../result/severity.js';
+import { showObjects } from '../steps/view-commands.js';
 import { explainClosedNodes } from './closed-nodes.js';
 import { isEtcdOut } from './etcd.js';
 import { judgeNodes } from './nodes.js';

@@ -1,14 +1,15 @@
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { hasQuorum } from '../../evidence/cluster/quorum.js';
+import { findFailure } from '../../evidence/probe-result.js';
 import { type Proof, proven, unchecked } from '../../result/chain.js';
 import { essentialRules } from '../../result/severity.js';
-import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findFailure } from '../../evidence/probe-result.js';
 import { alarmsRule } from '../cluster/alarms.js';
 import { dataRule } from '../cluster/data.js';
 import { applyLagRule, raftLagRule } from '../cluster/lag.js';
 import { leaderRule } from '../cluster/leader.js';
 import { memberReadsRule } from '../cluster/member-reads.js';
 import { memberAnswersRule } from '../cluster/members.js';
-import { hasQuorum, quorumRule } from '../cluster/quorum.js';
+import { quorumRule } from '../cluster/quorum.js';
 
 export const consensusLink = {
   id: 'consensus',

@@ -1,15 +1,15 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
-import { type Proof, proven, unchecked } from '../../result/chain.js';
-import { findDownMember } from '../../evidence/host/down-member.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { findDownMember } from '../../evidence/host/down-member.js';
 import { findHostEtcd, findServingOnHost } from '../../evidence/host/own-member.js';
 import { findFailure, findValue } from '../../evidence/probe-result.js';
+import { type Proof, proven, unchecked } from '../../result/chain.js';
 import { clockRule } from '../host/clock.js';
-import { crashLoopRule } from '../logs/crash-loop.js';
 import { repairRule } from '../host/repair.js';
-import { supervisorRule } from '../services/supervisor.js';
+import { crashLoopRule } from '../logs/crash-loop.js';
 import { unitLimitRule } from '../logs/unit-limit.js';
+import { supervisorRule } from '../services/supervisor.js';
 import { explainMissingMember } from './without-member.js';
 
 export const hostLink = {

@@ -1,10 +1,10 @@
 import { formatCount } from '../../../base/text/quantities.js';
-import { type Proof, proven, unchecked } from '../../result/chain.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findHostEtcd, findServingOnHost } from '../../evidence/host/own-member.js';
 import { findFailure } from '../../evidence/probe-result.js';
-import { membershipRule } from '../membership/membership.js';
+import { type Proof, proven, unchecked } from '../../result/chain.js';
 import { sameClusterRule } from '../data-directories/same-cluster.js';
+import { membershipRule } from '../membership/membership.js';
 import { splitBrainRule } from '../split-brain/split-brain.js';
 import { explainMissingMember } from './without-member.js';
 

@@ -1,8 +1,8 @@
-import { nothingToCheck, type Proof, proven, unchecked } from '../../result/chain.js';
-import { isListComplete } from '../../evidence/host/down-member.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findMemberOnHost, findPeerPaths } from '../../evidence/host/own-member.js';
 import { isRunning } from '../../evidence/cluster/responding-members.js';
+import { isListComplete } from '../../evidence/host/down-member.js';
+import { findMemberOnHost, findPeerPaths } from '../../evidence/host/own-member.js';
+import { nothingToCheck, type Proof, proven, unchecked } from '../../result/chain.js';
 import { listConnections, peerConnectionsRule } from '../peers/peer-connections.js';
 import { peerPathsRule } from '../peers/peer-paths.js';
 

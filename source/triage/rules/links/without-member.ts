@@ -1,7 +1,7 @@
-import { nothingToCheck, type Proof, unchecked } from '../../result/chain.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findFailure, findValue } from '../../evidence/probe-result.js';
 import { findSilentEndpoints } from '../../evidence/cluster/silent-endpoints.js';
+import { findFailure, findValue } from '../../evidence/probe-result.js';
+import { nothingToCheck, type Proof, unchecked } from '../../result/chain.js';
 
 /**
  * Returns the proof of a link if no member was found on this host. If the files could not be read, there may be a

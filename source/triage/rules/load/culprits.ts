@@ -8,12 +8,12 @@ import { byteSize, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { Competitor } from '../../../host/load/competitors.js';
 import type { Resource } from '../../../host/load/resources.js';
-import type { Advice } from '../../result/finding.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { ClientTraffic, LimitOrigin } from '../../evidence/load/evidence.js';
-import { memberLabel } from '../../evidence/cluster/responding-members.js';
-import { findHostLoad } from './shortage.js';
+import { findHostLoad } from '../../evidence/load/shortage.js';
+import type { Advice } from '../../result/finding.js';
 
 export const formatCores = (cores: number): string => `${cores.toFixed(2)} cores`;
 

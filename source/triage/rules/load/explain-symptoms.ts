@@ -1,8 +1,8 @@
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { findVoters, memberLabel } from '../../evidence/cluster/responding-members.js';
 import { type Finding, isAbout, isRemark, wholeCluster } from '../../result/finding.js';
 import { isProblem } from '../../result/severity.js';
 import { hasTrait } from '../../result/traits.js';
-import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findVoters, memberLabel } from '../../evidence/cluster/responding-members.js';
 
 /** A member that does not serve for no known reason may be stalled too. */
 const isFailure = (finding: Finding): boolean =>

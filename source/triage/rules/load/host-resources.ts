@@ -1,16 +1,16 @@
 import { byteSize, duration, percent, perSecond, shortDuration } from '../../../base/text/quantities.js';
-import { type Advice, defineRule, type Verdict } from '../../result/finding.js';
-import { findDownMember } from '../../evidence/host/down-member.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { memberLabel } from '../../evidence/cluster/responding-members.js';
+import { findDownMember } from '../../evidence/host/down-member.js';
 import { findPeerPaths } from '../../evidence/host/own-member.js';
 import type { HostLoad } from '../../evidence/load/evidence.js';
-import type { PathFault } from '../../evidence/peers/evidence.js';
-import { memberLabel } from '../../evidence/cluster/responding-members.js';
-import { describeCompetitors, formatCores, suggestLifting } from './culprits.js';
-import { isFailing } from './failing-members.js';
+import { isFailing } from '../../evidence/load/failing-members.js';
 import { lastingWindowMs } from '../../evidence/load/plan-measurement.js';
-import { exceedsMemoryLimit, findShortage, type Shortage } from './shortage.js';
+import { exceedsMemoryLimit, findShortage, type Shortage } from '../../evidence/load/shortage.js';
+import type { PathFault } from '../../evidence/peers/evidence.js';
 import { needsReplacementData, type StartCause } from '../../evidence/start/cause.js';
+import { type Advice, defineRule, type Verdict } from '../../result/finding.js';
+import { describeCompetitors, formatCores, suggestLifting } from './culprits.js';
 
 const codes = ['cpu-shortage', 'memory-shortage'] as const;
 export const hostResourcesRule = defineRule('host-resources', 'processes', codes, judgeHostResources, {

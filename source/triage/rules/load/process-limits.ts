@@ -2,17 +2,16 @@ import { formatList } from '../../../base/text/format-list.js';
 import { byteSize, formatNumber, percent } from '../../../base/text/quantities.js';
 import { message } from '../../../messages/message.js';
 import { onOtherHost } from '../../../messages/typed-command.js';
-import { buildSubject, defineRule, reportOk, type Verdict } from '../../result/finding.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findMemberOnHost, findServingOnHost } from '../../evidence/host/own-member.js';
 import { findMeasuredMembers, type MeasuredMember } from '../../evidence/cluster/measured-members.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
+import { findMemberOnHost, findServingOnHost } from '../../evidence/host/own-member.js';
+import { reservedFiles } from '../../evidence/load/shortage.js';
 import { isOutOfConnections } from '../../evidence/start/cause.js';
+import { buildSubject, defineRule, reportOk, type Verdict } from '../../result/finding.js';
 
 const filesWarning = 0.8;
 const filesCritical = 0.95;
-/** Each client listener accepts this many connections fewer than the limit (etcd: embed/etcd.go, reservedInternalFDNum). */
-export const reservedFiles = 150;
 
 export const openFilesRule = defineRule('open-files', 'processes', ['open-files-near-limit'], judgeOpenFiles);
 

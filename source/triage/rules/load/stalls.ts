@@ -1,14 +1,14 @@
 import { duration, minuteMs, secondMs } from '../../../base/text/quantities.js';
 import { message } from '../../../messages/message.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import { defineRule, type Verdict } from '../../result/finding.js';
 import { listDefragmentationSigns, waitForDefragmentation } from '../../evidence/cluster/defragmentation.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
-import { commandsOf, findMemberOnHost } from '../../evidence/host/own-member.js';
-import { findValue } from '../../evidence/probe-result.js';
+import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
+import { commandsOf, findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { Stall } from '../../evidence/load/stalls.js';
-import { hasQuorum } from '../cluster/quorum.js';
+import { findValue } from '../../evidence/probe-result.js';
+import { defineRule, type Verdict } from '../../result/finding.js';
 import { adviseOnDefragmentations, defragmentationImpact } from '../logs/slow-requests.js';
 
 /** The default timeout of etcdctl, and of etcd's own writes. */

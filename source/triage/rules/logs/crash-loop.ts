@@ -2,15 +2,15 @@ import { formatAge, hourMs, minuteMs } from '../../../base/text/quantities.js';
 import type { Text } from '../../../messages/message.js';
 import { message } from '../../../messages/message.js';
 import { hostCommand, shellCommand } from '../../../messages/typed-command.js';
-import { chainFacts, type Facts } from '../../evidence/facts.js';
-import { defineRule, type Verdict } from '../../result/finding.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import { memberLabel } from '../../evidence/cluster/responding-members.js';
+import { chainFacts, type Facts } from '../../evidence/facts.js';
 import { commandsOf, findServingOnHost } from '../../evidence/host/own-member.js';
 import { type FailedRun, failureWindowMs, type LogEvidence } from '../../evidence/logs/evidence.js';
-import { findValue } from '../../evidence/probe-result.js';
-import { memberLabel } from '../../evidence/cluster/responding-members.js';
-import { kernelMessages } from '../../evidence/start/messages/host.js';
 import { findEndingLimit } from '../../evidence/logs/unit-limit.js';
+import { findValue } from '../../evidence/probe-result.js';
+import { kernelMessages } from '../../evidence/start/messages/host.js';
+import { defineRule, type Verdict } from '../../result/finding.js';
 
 const loopLength = 3;
 /** Reboots and operators also stop etcd. So without a known cause, only this many stops count as a loop. */

@@ -11,10 +11,11 @@ import {
 import type { Text } from '../../../messages/message.js';
 import { message } from '../../../messages/message.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import { chainFacts, type Fact } from '../../evidence/facts.js';
-import { defineRule, type Verdict } from '../../result/finding.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { memberLabel } from '../../evidence/cluster/responding-members.js';
+import { chainFacts, type Fact } from '../../evidence/facts.js';
 import { findMemberOnHost, findServingOnHost } from '../../evidence/host/own-member.js';
+import { stallMinMs } from '../../evidence/load/stalls.js';
 import {
   type Delay,
   largeResponseBytes,
@@ -23,9 +24,8 @@ import {
   slowWindowMs,
 } from '../../evidence/logs/evidence.js';
 import { findValue } from '../../evidence/probe-result.js';
-import { memberLabel } from '../../evidence/cluster/responding-members.js';
+import { defineRule, type Verdict } from '../../result/finding.js';
 import { describeUnmeasuredHosts } from '../load/culprits.js';
-import { stallMinMs } from '../../evidence/load/stalls.js';
 
 const groupsShown = 3;
 

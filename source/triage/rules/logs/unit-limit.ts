@@ -3,14 +3,14 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { addDropIn } from '../../../etcd/distributions/supervisors/unit.js';
 import type { UnitLimit } from '../../../host/logs/run-end.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import { buildStep, defineRule, joinAdvice, type Verdict } from '../../result/finding.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findServingOnHost } from '../../evidence/host/own-member.js';
-import { findValue } from '../../evidence/probe-result.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findRestartCost } from '../../evidence/cluster/restart-cost.js';
+import { findServingOnHost } from '../../evidence/host/own-member.js';
 import type { RecordedUnit } from '../../evidence/logs/runs.js';
 import { findEndedRun, findEndingLimit } from '../../evidence/logs/unit-limit.js';
+import { findValue } from '../../evidence/probe-result.js';
+import { buildStep, defineRule, joinAdvice, type Verdict } from '../../result/finding.js';
 
 export const unitLimitRule = defineRule('unit-limit', 'processes', ['unit-ends-member'], judgeUnitLimit, {
   all: ['about-unit-limit', 'blames-no-file'],

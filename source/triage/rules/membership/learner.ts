@@ -1,8 +1,6 @@
 import { formatAge, formatCount, formatNumber, percent } from '../../../base/text/quantities.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
-import { findDownMember, needsClusterData } from '../../evidence/host/down-member.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
-import { findFailure } from '../../evidence/probe-result.js';
+import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { raftLagWarning } from '../../evidence/cluster/raft-lag.js';
 import {
   findRespondingLeader,
@@ -10,9 +8,11 @@ import {
   memberLabel,
   type RespondingMember,
 } from '../../evidence/cluster/responding-members.js';
-import { promotionCommand, removalCommand } from '../steps/advised-commands.js';
+import { findDownMember, needsClusterData } from '../../evidence/host/down-member.js';
 import { dataGapAdvice, learnerProgress } from '../../evidence/membership/learner-progress.js';
-import { hasQuorum } from '../cluster/quorum.js';
+import { findFailure } from '../../evidence/probe-result.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import { promotionCommand, removalCommand } from '../steps/advised-commands.js';
 
 /** A learner that is behind and has not moved for this long does not catch up by itself. */
 const stuckAfterMs = 60_000;

@@ -4,30 +4,13 @@ import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, hexId } from '../../../base/text/quantities.js';
 import { listStartCommands } from '../../../etcd/distributions/printed-steps.js';
 import { message, setting } from '../../../messages/message.js';
-import { type Advice, defineRule, type Verdict } from '../../result/finding.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
-import { findValue } from '../../evidence/probe-result.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
+import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { isReadyForRemoval, listLeftOverMembers } from '../../evidence/membership/left-over-members.js';
+import { findValue } from '../../evidence/probe-result.js';
+import { type Advice, defineRule, type Verdict } from '../../result/finding.js';
 import { removalCommand } from '../steps/advised-commands.js';
-
-export function listLeftOverMembers({ host, members }: ClusterEvidence): readonly MemberEvidence[] {
-  return members.filter(
-    ({ id, status }) => id !== undefined && !status.known && findValue(host?.leftOver)?.ids.includes(id),
-  );
-}
-
-/** The cluster as Raft has it. The other rules would take the left-over members for voters that are down. */
-export function omitLeftOverMembers(evidence: ClusterEvidence): ClusterEvidence {
-  const leftOver = listLeftOverMembers(evidence);
-  return leftOver.length === 0
-    ? evidence
-    : { ...evidence, members: evidence.members.filter((member) => !leftOver.includes(member)) };
-}
-
-/** etcd 3.6 panics when it removes a member that its v2 store lacks. Only this host's store is known. */
-export const isReadyForRemoval = ({ host }: ClusterEvidence): boolean =>
-  findValue(host?.leftOver)?.inV2Store === 'now';
 
 export const leftOverMembersRule = defineRule(
   'left-over-members',

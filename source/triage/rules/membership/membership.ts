@@ -1,11 +1,11 @@
 import { formatCount } from '../../../base/text/quantities.js';
 import { message } from '../../../messages/message.js';
 import { hostCommand, onOtherHost } from '../../../messages/typed-command.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findServingOnHost } from '../../evidence/host/own-member.js';
 import { findValue } from '../../evidence/probe-result.js';
-import { memberLabel } from '../../evidence/cluster/responding-members.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
 
 export const membershipRule = defineRule('membership', 'members', ['other-cluster-calls'], judgeMembership);
 

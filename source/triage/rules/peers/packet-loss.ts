@@ -2,10 +2,10 @@ import { formatList } from '../../../base/text/format-list.js';
 import { duration, formatCount, formatNumber, shortDuration } from '../../../base/text/quantities.js';
 import { message } from '../../../messages/message.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import { buildSubject, defineRule, type Verdict } from '../../result/finding.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findVoters, memberLabel, namesOf } from '../../evidence/cluster/responding-members.js';
 import { findPacketLoss, hasFailedRead, type PacketLoss } from '../../evidence/load/read-stalls.js';
+import { buildSubject, defineRule, type Verdict } from '../../result/finding.js';
 
 export const packetLossRule = defineRule('packet-loss', 'latency', ['lossy-peer-network'], judgePacketLoss);
 

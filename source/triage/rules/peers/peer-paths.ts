@@ -4,17 +4,9 @@ import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { message, setting } from '../../../messages/message.js';
 import { hostCommand, onExamined, onOtherHost } from '../../../messages/typed-command.js';
-import { quoteOwnLog } from '../../evidence/facts.js';
-import {
-  buildSubject,
-  defineRule,
-  joinAdvice,
-  reportOk,
-  reportUnknown,
-  type Verdict,
-} from '../../result/finding.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { adviseOpening, formatPorts } from '../steps/firewall-advice.js';
+import { hasQuorum } from '../../evidence/cluster/quorum.js';
+import { quoteOwnLog } from '../../evidence/facts.js';
 import {
   commandsOf,
   findHostEtcd,
@@ -25,8 +17,16 @@ import {
 } from '../../evidence/host/own-member.js';
 import type { BrokenPath, PathFault } from '../../evidence/peers/evidence.js';
 import { waitingMessages } from '../../evidence/start/messages/etcd.js';
+import {
+  buildSubject,
+  defineRule,
+  joinAdvice,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+} from '../../result/finding.js';
+import { adviseOpening, formatPorts } from '../steps/firewall-advice.js';
 import { isStarting } from './peer-connections.js';
-import { hasQuorum } from '../cluster/quorum.js';
 
 const updatePeerUrl = onExamined('member', 'update', 'NAME', 'PEER_URL');
 

@@ -2,7 +2,6 @@ import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, shortDuration } from '../../../base/text/quantities.js';
 import { message, setting, type Text } from '../../../messages/message.js';
 import { onExamined } from '../../../messages/typed-command.js';
-import { buildSubject, defineRule, listSteps, reportOk, type Verdict } from '../../result/finding.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import {
   areSlow,
@@ -12,9 +11,16 @@ import {
   findMeasuredMembers,
   formatPeriod,
 } from '../../evidence/cluster/measured-members.js';
-import { findRespondingLeader, findVoters, labelOf, memberLabel, quorumSize } from '../../evidence/cluster/responding-members.js';
-import { describeUnmeasuredHosts } from '../load/culprits.js';
+import {
+  findRespondingLeader,
+  findVoters,
+  labelOf,
+  memberLabel,
+  quorumSize,
+} from '../../evidence/cluster/responding-members.js';
 import { findSlowReads, roundTripGuidanceMs, type SlowLink } from '../../evidence/load/slow-reads.js';
+import { buildSubject, defineRule, listSteps, reportOk, type Verdict } from '../../result/finding.js';
+import { describeUnmeasuredHosts } from '../load/culprits.js';
 import { adviseNearerLeader } from '../steps/advised-commands.js';
 
 /**

@@ -3,8 +3,8 @@
 import { formatAge, minuteMs, secondMs } from '../../../base/text/quantities.js';
 import type { MarkKind, Timeline } from '../../../keyspace/history/timeline/timeline.js';
 import type { ClusterEvidence, MemberChange } from '../../evidence/cluster/evidence.js';
-import { listReigns, type MemberSightings } from './periods.js';
 import type { RecentEvent } from '../../result/recent/recent-past.js';
+import { listReigns, type MemberSightings } from './periods.js';
 import type { SeenTerm } from './sightings.js';
 
 /** A run that ended longer before a start may not be the run before it. The kubelet's back-off is five minutes. */

@@ -4,7 +4,6 @@ import { hexId } from '../../../base/text/quantities.js';
 import { narrowBounds } from '../../../keyspace/history/timeline/time-bounds.js';
 import type { TimeBounds, Timeline } from '../../../keyspace/history/timeline/timeline.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
-import { findValue } from '../../evidence/probe-result.js';
 import {
   findLeader,
   isFromSnapshot,
@@ -14,11 +13,9 @@ import {
   listStatuses,
   memberLabel,
 } from '../../evidence/cluster/responding-members.js';
-import { describeElection, listMarkEvents, listMemberEvents, listSeenChanges } from './events.js';
-import { orderEvents } from './order-events.js';
-import { listPeriods, type MemberSightings } from './periods.js';
-import { addProbe, countLeaderChanges, firstTerm, type ProbedSightings } from './probed-sightings.js';
+import { findValue } from '../../evidence/probe-result.js';
 import {
+  firstTerm,
   isStart,
   type MemberPast,
   type PastSource,
@@ -27,6 +24,10 @@ import {
   recentMs,
   type Since,
 } from '../../result/recent/recent-past.js';
+import { describeElection, listMarkEvents, listMemberEvents, listSeenChanges } from './events.js';
+import { orderEvents } from './order-events.js';
+import { listPeriods, type MemberSightings } from './periods.js';
+import { addProbe, countLeaderChanges, type ProbedSightings } from './probed-sightings.js';
 import { type MirroredEnd, seeHostRecord, seeMirrorPods, seeTimeline } from './recorded-sightings.js';
 import {
   joinSightings,

@@ -2,9 +2,15 @@
 
 import type { MemberMetrics } from '../../../etcd/metrics/member-metrics.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import {
+  findLeader,
+  findVoters,
+  isRunning,
+  listStatuses,
+  quorumSize,
+} from '../../evidence/cluster/responding-members.js';
 import { findValue } from '../../evidence/probe-result.js';
-import { findLeader, findVoters, isRunning, listStatuses, quorumSize } from '../../evidence/cluster/responding-members.js';
-import { recentMs } from '../../result/recent/recent-past.js';
+import { firstTerm, recentMs } from '../../result/recent/recent-past.js';
 import {
   joinSightings,
   keyOf,
@@ -20,9 +26,6 @@ export interface ProbedSightings extends Sightings {
   readonly silences: readonly (Span & { readonly member: MemberKey })[];
   readonly probedAtMs: number;
 }
-
-/** The first election of a new or restored cluster. */
-export const firstTerm = 2;
 
 /** Metrics are read less often than the status, so they may describe the process before a restart. */
 function findCurrentMetrics({ status, metrics }: MemberEvidence): MemberMetrics | undefined {

@@ -1,28 +1,22 @@
 import { formatAge, formatNumber, percent } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { Text } from '../../../messages/message.js';
-import { message, setting } from '../../../messages/message.js';
+import { message, setting, type Text } from '../../../messages/message.js';
 import { renderPlain } from '../../../messages/render.js';
 import { onExamined } from '../../../messages/typed-command.js';
-import { buildStep, buildSubject, defineRule, joinAdvice, type Verdict } from '../../result/finding.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import { findValue } from '../../evidence/probe-result.js';
 import { isHarmful, type Refusal } from '../../evidence/refusals/count.js';
-import { findLastingRefusals } from '../../evidence/refusals/lasting.js';
+import { findLastingRefusals, hasOutage } from '../../evidence/refusals/lasting.js';
+import { buildStep, buildSubject, defineRule, joinAdvice, type Verdict } from '../../result/finding.js';
 import { judgeRefusedWatches } from './watches.js';
-import { listStatuses, memberLabel } from '../../evidence/cluster/responding-members.js';
 
 export const refusalsRule = defineRule('refusals', 'members', ['requests-refused'], judgeRefusals, {
   all: ['blames-no-file'],
 });
 
 const shownMax = 3;
-
-/** True if another rule reports why the cluster refuses requests. */
-export const hasOutage = (evidence: ClusterEvidence): boolean =>
-  (!evidence.quorumRead.known && evidence.quorumRead.why.reason !== 'not-permitted') ||
-  listStatuses(evidence).some(({ leader, alarms }) => leader === undefined || alarms.length > 0);
 
 /**
  * Only a client's fault is a warning. Other rules judge the cluster's faults by its present state, because the counters

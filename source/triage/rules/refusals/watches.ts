@@ -2,11 +2,11 @@
 
 import { formatNumber, perSecond } from '../../../base/text/quantities.js';
 import { measureLoad } from '../../../etcd/metrics/load.js';
-import type { Verdict } from '../../result/finding.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import { findMeasuredMembers, type MeasuredMember } from '../../evidence/cluster/measured-members.js';
+import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import { findValue } from '../../evidence/probe-result.js';
+import type { Verdict } from '../../result/finding.js';
 
 const requestsMin = { count: 4, perSecond: 2 };
 const loggedMin = 30;

@@ -1,8 +1,8 @@
 import { message } from '../../../messages/message.js';
 import { onExamined, onOtherHost } from '../../../messages/typed-command.js';
-import { buildStep, buildSubject, defineRule, joinAdvice, type Verdict } from '../../result/finding.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { isManagedCluster } from '../../evidence/host/own-member.js';
+import type { ClusterSide, Rival } from '../../evidence/split-brain/evidence.js';
 import {
   describeRunning,
   describeSide,
@@ -13,7 +13,7 @@ import {
   type SplitBrain,
   saveSideCommand,
 } from '../../evidence/split-brain/sides.js';
-import type { ClusterSide, Rival } from '../../evidence/split-brain/evidence.js';
+import { buildStep, buildSubject, defineRule, joinAdvice, type Verdict } from '../../result/finding.js';
 import { suggestRecover } from '../steps/advised-commands.js';
 
 const codes = ['second-cluster', 'second-cluster-without-data', 'members-in-other-cluster'] as const;

@@ -4,17 +4,17 @@ import { byteSize, formatAge, formatCount, formatNumber } from '../../../base/te
 import { safeText } from '../../../base/text/safe-text.js';
 import { showJournal, showService } from '../../../etcd/distributions/supervisors/unit.js';
 import { hostCommand, onExamined } from '../../../messages/typed-command.js';
-import { formatFacts } from '../../evidence/facts.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
-import type { Severity } from '../../result/severity.js';
-import { showUsage } from '../steps/view-commands.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findFailure } from '../../evidence/probe-result.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
-import { lacksInodes, usableBytes } from '../disk/disk-space.js';
-import { describeFailures } from '../cluster/silent-members.js';
+import { lacksInodes, usableBytes } from '../../evidence/disk/disk-space.js';
+import { formatFacts } from '../../evidence/facts.js';
+import { findFailure } from '../../evidence/probe-result.js';
 import { describeSqlSize } from '../../evidence/sql-store/size.js';
 import { backlogRevisions, nameStore } from '../../evidence/sql-store/store.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import type { Severity } from '../../result/severity.js';
+import { describeFailures } from '../cluster/silent-members.js';
+import { showUsage } from '../steps/view-commands.js';
 
 const responseCodes = [
   'sql-store-down',

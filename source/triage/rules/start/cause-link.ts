@@ -1,7 +1,7 @@
-import type { LinkId } from '../../result/links.js';
 import type { StartCause } from '../../evidence/start/cause.js';
 import type { CauseId } from '../../evidence/start/cause-ids.js';
 import { kernelMessages, kubeletMessages } from '../../evidence/start/messages/host.js';
+import type { LinkId } from '../../result/links.js';
 
 /** The causes that would keep any program from starting on this host. All others concern the member or its cluster. */
 const hostCauseIds: readonly CauseId[] = [

@@ -9,31 +9,10 @@ import { formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import { isFarBelow } from '../../../etcd/identity/choose-side.js';
-import type { Text } from '../../../messages/message.js';
-import { message } from '../../../messages/message.js';
+import { message, type Text } from '../../../messages/message.js';
 import { onExamined, onThisHost } from '../../../messages/typed-command.js';
-import { type Advice, addNote, joinSteps, listSteps, type Verdict } from '../../result/finding.js';
 import { isDefragmenting, waitForDefragmentation } from '../../evidence/cluster/defragmentation.js';
-import {
-  type DownMember,
-  describeData,
-  findDownMember,
-  isListComplete,
-  listBrokenVoterPaths,
-  listRejoinFlags,
-  listSafeStartCommands,
-} from '../../evidence/host/down-member.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import {
-  describeFirstChecks,
-  describeRepeatedError,
-  findHostEtcd,
-  isManagedCluster,
-  listOwnPeerUrls,
-} from '../../evidence/host/own-member.js';
-import { describeManifestDoubt } from '../../evidence/start/manifest-doubt.js';
-import { describeWrongClusterRisk, weighOwnData } from '../../evidence/data-directories/own-data.js';
-import { findFailure, findValue } from '../../evidence/probe-result.js';
 import {
   findRespondingMembers,
   findVoters,
@@ -42,15 +21,34 @@ import {
   newestRevision,
   quorumSize,
 } from '../../evidence/cluster/responding-members.js';
-import { findRivalOfData } from '../../evidence/split-brain/sides.js';
+import { describeWrongClusterRisk, weighOwnData } from '../../evidence/data-directories/own-data.js';
+import {
+  type DownMember,
+  describeData,
+  findDownMember,
+  hasCompetingCluster,
+  isListComplete,
+  listBrokenVoterPaths,
+  listRejoinFlags,
+  listSafeStartCommands,
+  nameOf,
+} from '../../evidence/host/down-member.js';
+import {
+  describeFirstChecks,
+  describeRepeatedError,
+  findHostEtcd,
+  isManagedCluster,
+  listOwnPeerUrls,
+} from '../../evidence/host/own-member.js';
+import { findFailure, findValue } from '../../evidence/probe-result.js';
 import { isPending } from '../../evidence/start/cause.js';
+import { awaitsFirstStart } from '../../evidence/start/first-start.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';
+import { describeManifestDoubt } from '../../evidence/start/manifest-doubt.js';
 import { describeDataElsewhere, listStartDoubts } from '../../evidence/start/start-doubt.js';
+import { type Advice, addNote, joinSteps, listSteps, type Verdict } from '../../result/finding.js';
 import { describeReplacement, replacementCommand, suggestRecover } from '../steps/advised-commands.js';
-import { awaitsFirstStart, describeConditionalStart } from './first-start.js';
-
-export const nameOf = ({ member, etcd }: Pick<DownMember, 'member' | 'etcd'>): string =>
-  safeText(member?.name || etcd.name || 'the member of this host');
+import { describeConditionalStart } from './first-start.js';
 
 const directoryOf = ({ etcd }: DownMember): string => safeText(etcd.dataDirectory ?? '');
 
@@ -244,14 +242,6 @@ export function describeStart(evidence: ClusterEvidence, down: DownMember): Text
       : `, whose database has revision ${formatNumber(revision)}`;
   return message`start ${name} on this host${has}${how}. If it stays down, ${check}`;
 }
-
-/**
- * True when another cluster responds in place of a member. If it is the result of a recovery, a quorum of the old
- * members would be a second cluster that accepts writes.
- */
-export const hasCompetingCluster = (evidence: ClusterEvidence): boolean =>
-  (evidence.host?.isSource === true && evidence.otherClusters.length > 0) ||
-  findRivalOfData(evidence) !== undefined;
 
 export const repairPathFirst = 'first repair the path to the other members, then run triage again';
 

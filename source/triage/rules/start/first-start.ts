@@ -3,23 +3,11 @@
 import { listStartCommands } from '../../../etcd/distributions/printed-steps.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { joinTexts, message, type Text } from '../../../messages/message.js';
-import type { DownMember } from '../../evidence/host/down-member.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import type { DownMember } from '../../evidence/host/down-member.js';
 import { mayAdviseMove } from '../../evidence/start/manifest-doubt.js';
-import { isSetToJoin } from './member-list.js';
+import { isSetToJoin } from '../../evidence/start/member-list.js';
 import { findAddition } from '../../evidence/start/member-past.js';
-
-/** True if the finding about this host's member has all the advice, so that no recovery is offered. */
-export const awaitsFirstStart = (down: DownMember | undefined): boolean =>
-  (down?.past === 'never-started' || down?.past === 'added') && down.causes.length > 0;
-
-/** With other settings, a start could bootstrap a second cluster. */
-export const canJoinByStart = ({ past, etcd, isRunning, manifestProof }: DownMember): boolean =>
-  past === 'added' &&
-  !isRunning &&
-  isSetToJoin(etcd) &&
-  etcd.forceNewClusterIn === undefined &&
-  mayAdviseMove(manifestProof);
 
 /**
  * Returns the start commands in a sentence with their condition, which only the operator can check. Undefined unless the

@@ -6,34 +6,24 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { listStartCommands, listStopCommands } from '../../../etcd/distributions/printed-steps.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import { reloadUnits } from '../../../etcd/distributions/supervisors/unit.js';
-import type { Text } from '../../../messages/message.js';
-import { message } from '../../../messages/message.js';
+import { message, type Text } from '../../../messages/message.js';
 import { hostCommand, isRepairCommand, onExamined, onThisHost } from '../../../messages/typed-command.js';
-import { rankLink } from '../../result/links.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { hasQuorum, listRequiredUnstartedVoters } from '../../evidence/cluster/quorum.js';
+import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { chainFacts, type Facts, listFacts } from '../../evidence/facts.js';
-import {
-  type Advice,
-  addNote,
-  buildStep,
-  defineRule,
-  joinAdvice,
-  reportOk,
-  reportUnknown,
-  type Verdict,
-  wholeCluster,
-} from '../../result/finding.js';
-import { isProblem } from '../../result/severity.js';
 import {
   type DownMember,
   findDownMember,
+  hasCompetingCluster,
   isAlone,
   isDamaged,
   isListComplete,
   listBrokenVoterPaths,
   listSafeStartCommands,
   listWalMoveCommands,
+  nameOf,
 } from '../../evidence/host/down-member.js';
-import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import {
   commandsOf,
   describeRepeatedError,
@@ -42,9 +32,7 @@ import {
   findServingOnHost,
   isManagedCluster,
 } from '../../evidence/host/own-member.js';
-import { findMountFault } from '../disk/mount-fault.js';
 import { findValue } from '../../evidence/probe-result.js';
-import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import {
   causeTraits,
   hasCauseTrait,
@@ -60,25 +48,37 @@ import {
   type StartEvidence,
 } from '../../evidence/start/cause.js';
 import { type CauseId, causeIds } from '../../evidence/start/cause-ids.js';
-import { findCauseLink } from './cause-link.js';
 import { checkAgainstCluster } from '../../evidence/start/cluster-facts.js';
+import { canJoinByStart } from '../../evidence/start/first-start.js';
 import { describeLog } from '../../evidence/start/last-lines.js';
 import { listStartDoubts } from '../../evidence/start/start-doubt.js';
-import { afterStop, findMemberToStop } from '../steps/stop-first.js';
+import {
+  type Advice,
+  addNote,
+  buildStep,
+  defineRule,
+  joinAdvice,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+  wholeCluster,
+} from '../../result/finding.js';
+import { rankLink } from '../../result/links.js';
+import { isProblem } from '../../result/severity.js';
+import { hasBadDates } from '../cluster/silent-members.js';
+import { findMountFault } from '../disk/mount-fault.js';
+import { judgePeerPaths } from '../peers/peer-paths.js';
 import { suggestRecover } from '../steps/advised-commands.js';
+import { afterStop, findMemberToStop } from '../steps/stop-first.js';
+import { findCauseLink } from './cause-link.js';
 import {
   describeImpact,
   describeStart,
-  hasCompetingCluster,
-  nameOf,
   repairPathFirst,
   suggestRejoin,
   suggestWithoutQuorum,
 } from './down-member.js';
-import { canJoinByStart, describeConditionalStart } from './first-start.js';
-import { judgePeerPaths } from '../peers/peer-paths.js';
-import { hasQuorum } from '../cluster/quorum.js';
-import { hasBadDates, listRequiredUnstartedVoters } from '../cluster/silent-members.js';
+import { describeConditionalStart } from './first-start.js';
 
 export const startFailureRule = defineRule(
   'start-failure',

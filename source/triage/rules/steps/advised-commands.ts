@@ -3,8 +3,6 @@
 import { calendarDay, clockTime, hexId, shortDuration } from '../../../base/text/quantities.js';
 import { message, type Text } from '../../../messages/message.js';
 import { type EtcdscopeCommand, onExamined, type TypedCommand } from '../../../messages/typed-command.js';
-import type { Advice } from '../../result/finding.js';
-import { showLargestKeys, showUsage } from './view-commands.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { mayRun } from '../../evidence/cluster/margin.js';
 import {
@@ -16,6 +14,8 @@ import {
   namesOf,
   newestRevision,
 } from '../../evidence/cluster/responding-members.js';
+import type { Advice } from '../../result/finding.js';
+import { showLargestKeys, showUsage } from './view-commands.js';
 
 /** The file name has the time of the first probe, so that no earlier snapshot is overwritten. */
 export function nameSnapshot({ history }: ClusterEvidence): string {

@@ -1,6 +1,8 @@
 import { formatList } from '../../../base/text/format-list.js';
-import { type Advice, buildStep, joinAdvice } from '../../result/finding.js';
+import { hostCommand } from '../../../messages/typed-command.js';
+import { type Firewall, listings } from '../../evidence/network/firewall.js';
 import type { MemberAccess } from '../../evidence/peers/evidence.js';
+import { type Advice, buildStep, joinAdvice } from '../../result/finding.js';
 
 export function formatPorts(ports: readonly number[]): string {
   const distinct = [...new Set(ports)].sort((one, other) => one - other);
@@ -28,3 +30,9 @@ export function adviseOpening({ ports, openings }: MemberAccess, hosts: string):
     'if clients such as API servers run on other hosts, open the client port for their addresses too',
   );
 }
+
+/** @param port such as `TCP port 2379` */
+export const adviseFirewall = (tools: readonly Firewall[] = [], port = 'this port') => ({
+  next: `find the rule of ${tools.join(' or ') || 'the firewall'} that blocks ${port}, and remove it`,
+  commands: tools.map((tool) => hostCommand(...listings[tool])),
+});

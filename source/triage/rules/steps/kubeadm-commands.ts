@@ -15,10 +15,10 @@ import {
 import { directoryOf } from '../../../host/shell-words.js';
 import { message } from '../../../messages/message.js';
 import { hostCommand, shellCommand } from '../../../messages/typed-command.js';
-import { signAuthorityAgain } from './certificate-commands.js';
-import { type Advice, addNote, buildStep, joinAdvice } from '../../result/finding.js';
-import { showObjects } from './view-commands.js';
 import type { KubeadmNode } from '../../evidence/kubernetes/evidence.js';
+import { type Advice, addNote, buildStep, joinAdvice } from '../../result/finding.js';
+import { signAuthorityAgain } from './certificate-commands.js';
+import { showObjects } from './view-commands.js';
 
 const toWord = (text: string): string => shellWord(safeText(text));
 

@@ -1,7 +1,7 @@
 import { controlPlaneOf } from '../../../etcd/distributions/registry.js';
 import { addKubeconfig, nameKubectlCluster } from '../../../messages/kubectl.js';
-import { type Advice, joinSteps, listSteps } from '../../result/finding.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
+import { type Advice, joinSteps, listSteps } from '../../result/finding.js';
 
 /** Gives each change by kubectl this master's kubeconfig. Elsewhere, the first such step names the cluster. */
 export function addKubectlTarget<T extends Advice>(advice: T, evidence: KubernetesEvidence): T {

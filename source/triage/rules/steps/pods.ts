@@ -15,10 +15,7 @@ import {
   type TypedCommand,
   worksOnHost,
 } from '../../../messages/typed-command.js';
-import { type Finding, isAbout, joinAdvice, joinSteps, listSteps } from '../../result/finding.js';
-import { hasTrait } from '../../result/traits.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
-import { findStatefulSet } from '../../evidence/host/own-member.js';
 import { mayRun } from '../../evidence/cluster/margin.js';
 import {
   findRespondingMembers,
@@ -28,6 +25,9 @@ import {
   isUnstarted,
   memberLabel,
 } from '../../evidence/cluster/responding-members.js';
+import { findStatefulSet } from '../../evidence/host/own-member.js';
+import { type Finding, isAbout, joinAdvice, joinSteps, listSteps } from '../../result/finding.js';
+import { hasTrait } from '../../result/traits.js';
 import { nameSnapshot, removalCommand, replacementCommand } from './advised-commands.js';
 import { planPortForwards } from './port-forwards.js';
 

@@ -12,17 +12,22 @@ import { findParkingPath } from '../../../host/manifests/directory.js';
 import { joinTexts, mapProse, message, type Text } from '../../../messages/message.js';
 import { renderPlain } from '../../../messages/render.js';
 import { onExamined, type TypedCommand } from '../../../messages/typed-command.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { hasQuorum } from '../../evidence/cluster/quorum.js';
+import {
+  type DownMember,
+  findDownMember,
+  hasCompetingCluster,
+  isDamaged,
+  nameOf,
+} from '../../evidence/host/down-member.js';
+import { isFrozenOrBlocked, isMisdirected, type StartCause } from '../../evidence/start/cause.js';
+import { canJoinByStart } from '../../evidence/start/first-start.js';
+import { listStartDoubts } from '../../evidence/start/start-doubt.js';
 import { type Advice, buildStep, type Finding, joinAdvice, listSteps } from '../../result/finding.js';
 import type { RuleId } from '../../result/rule-id.js';
 import { isProblem } from '../../result/severity.js';
 import { hasTrait } from '../../result/traits.js';
-import { type DownMember, findDownMember, isDamaged } from '../../evidence/host/down-member.js';
-import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { hasCompetingCluster, nameOf } from '../start/down-member.js';
-import { canJoinByStart } from '../start/first-start.js';
-import { hasQuorum } from '../cluster/quorum.js';
-import { isFrozenOrBlocked, isMisdirected, type StartCause } from '../../evidence/start/cause.js';
-import { listStartDoubts } from '../../evidence/start/start-doubt.js';
 
 /** True if the member may start only after a check or a choice of the operator, or not at all. */
 function isStartWithheld(evidence: ClusterEvidence, down: DownMember): boolean {

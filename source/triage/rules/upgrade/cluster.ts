@@ -3,8 +3,6 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { message } from '../../../messages/message.js';
 import { onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
-import { type EtcdRule, judgeCluster } from '../judge-etcd.js';
 import {
   findRespondingMembers,
   findVoters,
@@ -12,9 +10,11 @@ import {
   memberLabel,
   quorumSize,
 } from '../../evidence/cluster/responding-members.js';
-import { omitLeftOverMembers } from '../membership/left-over-members.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { omitLeftOverMembers } from '../../evidence/membership/left-over-members.js';
 import { listResponding, type UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import { type EtcdRule, judgeCluster } from '../judge-etcd.js';
 import { findPresentMinor } from './versions.js';
 
 const healthCodes = ['upgrade-cluster-unhealthy', 'upgrade-member-stopped'] as const;

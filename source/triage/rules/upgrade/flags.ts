@@ -10,10 +10,10 @@ import type { SettingForm } from '../../../host/setting-place.js';
 import { describeSetting, locateWord } from '../../../host/setting-sources.js';
 import { settingsFromVariables } from '../../../host/settings.js';
 import { formatSetting } from '../../../messages/setting-text.js';
-import { defineRule, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../result/finding.js';
-import { parseCommandLine } from '../../collect/configuration/flags/command-line.js';
 import type { Member } from '../../collect/configuration/member.js';
+import { parseCommandLine } from '../../evidence/configuration/command-line.js';
 import type { Target, UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
+import { defineRule, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../result/finding.js';
 import { findPresentMinor } from './versions.js';
 
 const codes = ['upgrade-setting-refused', 'upgrade-setting-ignored'] as const;

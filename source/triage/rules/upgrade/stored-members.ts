@@ -6,8 +6,8 @@ import { formatCount, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { compareMembers } from '../../../host/member-data/member-data.js';
 import { onExamined } from '../../../messages/typed-command.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
 import type { UpgradeData, UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
 import { findPresentMinor } from './versions.js';
 
 const codes = ['upgrade-left-over-members', 'upgrade-members-missing', 'upgrade-promotion-missing'] as const;

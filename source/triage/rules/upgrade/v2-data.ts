@@ -5,8 +5,15 @@ import { formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { message, setting } from '../../../messages/message.js';
 import { shellCommand } from '../../../messages/typed-command.js';
-import { addNote, defineRule, placeAdvice, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
 import type { UpgradeData, UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
+import {
+  addNote,
+  defineRule,
+  placeAdvice,
+  reportOk,
+  reportUnknown,
+  type Verdict,
+} from '../../result/finding.js';
 import { findPresentMinor } from './versions.js';
 
 const codes = ['upgrade-v2-data', 'upgrade-v2-requests'] as const;

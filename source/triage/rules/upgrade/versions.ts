@@ -4,11 +4,11 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { message } from '../../../messages/message.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import { findDefects, findFixedVersion } from '../../evidence/cluster/defects.js';
-import { findValue } from '../../evidence/probe-result.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
-import { patchBeforeUpgrade } from '../cluster/versions.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import { findValue } from '../../evidence/probe-result.js';
 import { listResponding, type UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import { patchBeforeUpgrade } from '../cluster/versions.js';
 
 const codes = [
   'upgrade-target-older',

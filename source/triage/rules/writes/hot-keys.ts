@@ -10,10 +10,9 @@ import {
 } from '../../../base/text/quantities.js';
 import type { FlippedField, FlipSide } from '../../../keyspace/history/flipped-field.js';
 import { createKeysCommand, type TypedCommand } from '../../../messages/typed-command.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
-import { showLargestKeys } from '../steps/view-commands.js';
-import type { ClusterEvidence, ProbeFailureReason } from '../../evidence/cluster/evidence.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
+import type { ProbeFailureReason } from '../../evidence/probe-result.js';
 import {
   type BusyKey,
   findWriteCount,
@@ -22,6 +21,8 @@ import {
   notableHistoryBytes,
   type RecentWrites,
 } from '../../evidence/writes/evidence.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import { showLargestKeys } from '../steps/view-commands.js';
 
 const codes = ['fighting-writers', 'hot-key'] as const;
 type Code = (typeof codes)[number];

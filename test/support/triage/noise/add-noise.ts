@@ -9,8 +9,8 @@ import { readMetricsPage } from '../../../../source/etcd/metrics/reading.js';
 import { summarizeReadings } from '../../../../source/etcd/metrics/summarize-readings.js';
 import type { Validity } from '../../../../source/host/credentials/validity.js';
 import type { HostFiles } from '../../../../source/host/host-files.js';
-import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { readLogEvidence } from '../../../../source/triage/collect/logs/running-member.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { findClusterTime } from '../../../../source/triage/evidence/kubernetes/cluster-time.js';
 import type {
   KubernetesEvidence,

@@ -5,8 +5,11 @@ import type { Installation } from '../../../../source/etcd/distributions/install
 import { describeKopsRecovery } from '../../../../source/etcd/distributions/procedures/kops.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { renderPlain } from '../../../../source/messages/render.js';
-import { createEarlierCheck, findEarlierData } from '../../../../source/triage/evidence/data-directories/earlier-data.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import {
+  createEarlierCheck,
+  findEarlierData,
+} from '../../../../source/triage/evidence/data-directories/earlier-data.js';
 import { judgeSameCluster } from '../../../../source/triage/rules/data-directories/same-cluster.js';
 import { printGuide, printScript } from '../../../support/printed-plans.js';
 import {

@@ -5,8 +5,8 @@ import { explainFileChange, hashFiles } from '../../../../source/actions/repair/
 import type { Choices, Remedy } from '../../../../source/actions/repair/remedy.js';
 import { hostCommand } from '../../../../source/messages/typed-command.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { isProblem } from '../../../../source/triage/result/severity.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import {
   allDown,
   causeOf,

@@ -9,8 +9,8 @@ import { explainUnconfirmed } from '../../../../source/actions/repair/repair-pla
 import type { Installation } from '../../../../source/etcd/distributions/installation.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { hostCommand } from '../../../../source/messages/typed-command.js';
-import type { LinkId } from '../../../../source/triage/result/links.js';
 import { type Finding, type FindingCode, toFinding } from '../../../../source/triage/result/finding.js';
+import type { LinkId } from '../../../../source/triage/result/links.js';
 import type { RuleId } from '../../../../source/triage/result/rule-id.js';
 import { clusterOf, hostOf, membersOf } from '../../../support/triage/cluster-evidence.js';
 

@@ -12,8 +12,8 @@ import {
 import type { RemedyContext } from '../../../../source/actions/repair/remedy.js';
 import { findMember } from '../../../../source/etcd/connect/discovery/discover.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import type { Finding } from '../../../../source/triage/result/finding.js';
 import type { KubeconfigEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
+import type { Finding } from '../../../../source/triage/result/finding.js';
 import {
   allDown,
   causeOf,

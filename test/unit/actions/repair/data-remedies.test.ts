@@ -9,7 +9,6 @@ import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
 import { hostCommand } from '../../../../source/messages/typed-command.js';
 import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import type { StartCause } from '../../../../source/triage/evidence/start/cause.js';
 import {
   findChoiceFlag,
@@ -17,6 +16,7 @@ import {
   type RepairAdvice,
 } from '../../../../source/triage/result/repair-advice.js';
 import { isProblem } from '../../../../source/triage/result/severity.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { printGuide } from '../../../support/printed-plans.js';
 import { listWords } from '../../../support/repair/outline.js';
 import {

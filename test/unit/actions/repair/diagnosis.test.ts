@@ -15,10 +15,10 @@ import type { RemedyContext } from '../../../../source/actions/repair/remedy.js'
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { renderPlain } from '../../../../source/messages/render.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import type { Correction } from '../../../../source/triage/evidence/start/cause.js';
-import type { Finding } from '../../../../source/triage/result/finding.js';
 import type { KubernetesEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
-import type { Examined } from '../../../../source/triage/evidence/observations.js';
+import type { Correction } from '../../../../source/triage/evidence/start/cause.js';
+import type { Examined } from '../../../../source/triage/result/diagnosis.js';
+import type { Finding } from '../../../../source/triage/result/finding.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import {
   causeOf,

@@ -13,11 +13,11 @@ import { findMember } from '../../../../source/etcd/connect/discovery/discover.j
 import { findCertificateDirectory } from '../../../../source/host/credentials/directory.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { HostReader } from '../../../../source/host/host-reader.js';
-import type { HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { certificateFilesRule } from '../../../../source/triage/rules/configuration/certificate-files.js';
-import { reportUnknown, toFinding } from '../../../../source/triage/result/finding.js';
 import { readApiAccess } from '../../../../source/triage/collect/kubernetes/host/api-server/access.js';
 import { readKubernetesHost } from '../../../../source/triage/collect/kubernetes/host/read-host.js';
+import type { HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { reportUnknown, toFinding } from '../../../../source/triage/result/finding.js';
+import { certificateFilesRule } from '../../../../source/triage/rules/configuration/certificate-files.js';
 import { createAuthority } from '../../../support/etcd/certificates.js';
 import { createHostTree, type HostTree } from '../../../support/hosts/host-tree.js';
 import { clusterOf, hostOf, membersOf } from '../../../support/triage/cluster-evidence.js';

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { findManifestRemedy } from '../../../../source/actions/repair/remedies/manifests.js';
 import type { RemedyContext } from '../../../../source/actions/repair/remedy.js';
-import type { IgnoredManifest, StaticPodEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
+import type {
+  IgnoredManifest,
+  StaticPodEvidence,
+} from '../../../../source/triage/evidence/kubernetes/evidence.js';
 import {
   apiServerOf,
   diagnosisOf,

@@ -13,8 +13,8 @@ import { findMember } from '../../../../source/etcd/connect/discovery/discover.j
 import type { HostEtcd } from '../../../../source/etcd/distributions/installation.js';
 import { findParkingPath } from '../../../../source/host/manifests/directory.js';
 import { hostCommand } from '../../../../source/messages/typed-command.js';
-import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { readMember } from '../../../../source/triage/collect/configuration/member.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { hostWith } from '../../../support/kubernetes/fake-kubernetes.js';
 import {
   causeOf,

@@ -9,9 +9,9 @@ import {
 } from '../../../../source/actions/repair/verification.js';
 import { supervisorOf } from '../../../../source/etcd/distributions/registry.js';
 import { onExamined } from '../../../../source/messages/typed-command.js';
-import type { Finding } from '../../../../source/triage/result/finding.js';
 import type { LeaseEvidence, NodeEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
-import type { Examined } from '../../../../source/triage/evidence/observations.js';
+import type { Examined } from '../../../../source/triage/result/diagnosis.js';
+import type { Finding } from '../../../../source/triage/result/finding.js';
 import {
   allDown,
   apiServerOf,

@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import type { Condition } from '../../../../source/actions/repair/remedy.js';
 import { WaitFailure, waitUntil } from '../../../../source/actions/repair/run-step.js';
 import { findWaitObstacle, type WaitEvidence } from '../../../../source/actions/repair/wait-obstacle.js';
+import type { LogCause } from '../../../../source/triage/evidence/kubernetes/evidence.js';
 import type { StartCause } from '../../../../source/triage/evidence/start/cause.js';
 import type { CauseId } from '../../../../source/triage/evidence/start/cause-ids.js';
-import type { LogCause } from '../../../../source/triage/evidence/kubernetes/evidence.js';
 import { masterOf } from '../../../support/repair/diagnoses.js';
 import { aloneAndDown, withStartCause } from '../../../support/triage/start-causes.js';
 

@@ -10,9 +10,9 @@ import { findPod } from '../../../../source/etcd/distributions/pod-names.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { findStatefulSet } from '../../../../source/triage/evidence/host/own-member.js';
+import { nextText } from '../../../../source/triage/result/finding.js';
 import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { planPortForwards } from '../../../../source/triage/rules/steps/port-forwards.js';
-import { nextText } from '../../../../source/triage/result/finding.js';
 import { printGuide, printScript } from '../../../support/printed-plans.js';
 import {
   clusterOf,

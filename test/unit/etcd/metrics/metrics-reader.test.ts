@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EtcdError } from '../../../../source/etcd/client/errors.js';
-import { collectEvidence } from '../../../../source/triage/collect/cluster/read-status.js';
 import { MetricsReader } from '../../../../source/triage/collect/cluster/metrics-reader.js';
+import { collectEvidence } from '../../../../source/triage/collect/cluster/read-status.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { rowText } from '../../../../source/base/text/rows.js';
-import { statusRows } from '../../../../source/inspector/app/screen/status-rows.js';
 import type { AppState } from '../../../../source/inspector/app/reduce.js';
+import { statusRows } from '../../../../source/inspector/app/screen/status-rows.js';
 import { eventually } from '../../../support/eventually.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';

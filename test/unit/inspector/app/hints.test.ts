@@ -6,9 +6,9 @@ import { findPendingView } from '../../../../source/inspector/app/input/pending-
 import { dialogHints, pageHints, paneHints } from '../../../../source/inspector/app/input/shortcuts.js';
 import { findDialogHost } from '../../../../source/inspector/app/layout/dialogs.js';
 import { contentOf, dialogOf } from '../../../../source/inspector/app/layout/panes.js';
+import { type AppState, reduceApp } from '../../../../source/inspector/app/reduce.js';
 import { dialogRoom } from '../../../../source/inspector/components/dialog.js';
 import { keyLabel } from '../../../../source/inspector/keymap/labels.js';
-import { type AppState, reduceApp } from '../../../../source/inspector/app/reduce.js';
 // Loaded here, the code of the drills is there at once, as `settle` expects.
 import '../../../../source/inspector/members/effects/own-cluster.js';
 import type { RunRepair } from '../../../../source/actions/repair/screen.js';

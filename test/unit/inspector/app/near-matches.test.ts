@@ -6,8 +6,8 @@ import { paletteContent } from '../../../../source/inspector/app/input/palette/p
 import { findCommand, parseLine } from '../../../../source/inspector/app/input/palette/suggestions.js';
 import { createTextTest } from '../../../../source/inspector/app/input/reader.js';
 import { listTabbedPanes } from '../../../../source/inspector/app/layout/tabs.js';
-import { formatRefusal } from '../../../../source/inspector/keymap/refusal.js';
 import { type AppState, reduceApp } from '../../../../source/inspector/app/reduce.js';
+import { formatRefusal } from '../../../../source/inspector/keymap/refusal.js';
 import { OwnCluster } from '../members/own-cluster.js';
 import { captureState, kubernetesKeys, pressKeys } from './sessions.js';
 

@@ -6,10 +6,10 @@ import { listPaneShortcuts } from '../../../../source/inspector/app/input/shortc
 import { subjectKinds } from '../../../../source/inspector/app/input/subjects/kinds.js';
 import { panes } from '../../../../source/inspector/app/layout/panes.js';
 import { listTabbedPanes } from '../../../../source/inspector/app/layout/tabs.js';
+import type { AppState } from '../../../../source/inspector/app/reduce.js';
 import { spokenLines } from '../../../../source/inspector/app/screen/screen-reader.js';
 import { keyLabel } from '../../../../source/inspector/keymap/labels.js';
 import { findListStep } from '../../../../source/inspector/keymap/list-bindings.js';
-import type { AppState } from '../../../../source/inspector/app/reduce.js';
 import { type PaneId, paneIds } from '../../../../source/inspector/state/intent.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { batchUpdates } from '../../../../source/inspector/components/use-app-state.js';
 import { initialApp } from '../../../../source/inspector/app/reduce.js';
+import { batchUpdates } from '../../../../source/inspector/components/use-app-state.js';
 
 test('a component hears once of events that come together, and not after it has left', async (t) => {
   const listener = t.mock.fn();

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { rowText, rowWidth } from '../../../../source/base/text/rows.js';
+import { initialApp } from '../../../../source/inspector/app/reduce.js';
 import { selectStatus, statusRows } from '../../../../source/inspector/app/screen/status-rows.js';
 import { BudgetMeter } from '../../../../source/inspector/effects/budget-meter.js';
 import { initialKeys, reduceKeys } from '../../../../source/inspector/keys/reduce.js';
-import { initialApp } from '../../../../source/inspector/app/reduce.js';
 import { Budget } from '../../../../source/keyspace/tree/budget.js';
 import { FakeClock } from '../../../support/inspector/fake-clock.js';
 import { VersionedCluster } from './versioned-cluster.js';

@@ -6,8 +6,8 @@ import { rowText, rowWidth } from '../../../../source/base/text/rows.js';
 import { initialMembers } from '../../../../source/inspector/members/reduce.js';
 import { membersPane } from '../../../../source/inspector/members/view/pane.js';
 import { laneRows } from '../../../../source/inspector/members/view/past/lanes.js';
-import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import type { RecentPast } from '../../../../source/triage/result/recent/recent-past.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { clusterOf, memberId, membersOf } from '../../../support/triage/cluster-evidence.js';
 import {
   eventAgo,

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { type AppEvent, initialApp, reduceApp } from '../../../../source/inspector/app/reduce.js';
 import {
   initialMembers,
   type MembersEvent,
@@ -7,7 +8,6 @@ import {
   reduceMembers,
   summarizeMembers,
 } from '../../../../source/inspector/members/reduce.js';
-import { type AppEvent, initialApp, reduceApp } from '../../../../source/inspector/app/reduce.js';
 import { revisionRates } from '../../../../source/inspector/state/summary.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { extendHistory } from '../../../../source/triage/evidence/cluster/history.js';

@@ -4,8 +4,8 @@ import { rowText, rowWidth } from '../../../../source/base/text/rows.js';
 import { tableHeading, tableRow } from '../../../../source/inspector/components/table.js';
 import { memberCells } from '../../../../source/inspector/members/view/table.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { memberSeverity } from '../../../../source/triage/result/member-severity.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import {
   clusterOf,
   memberId,

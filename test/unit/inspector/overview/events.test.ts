@@ -15,8 +15,8 @@ import { initialUndelete, reduceUndelete } from '../../../../source/inspector/un
 import type { LoggedChange } from '../../../../source/keyspace/watch/log-entry.js';
 import { WatchLog } from '../../../../source/keyspace/watch/watch-log.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { buildEtcdChain, judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import type { RecentEvent } from '../../../../source/triage/result/recent/recent-past.js';
+import { buildEtcdChain, judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { clusterOf, memberId, membersOf, silentMember } from '../../../support/triage/cluster-evidence.js';
 import { eventAgo, killedLeader, pastEndMs, pastOf } from '../../../support/triage/recent-pasts.js';
 

@@ -13,11 +13,11 @@ import { overviewBindings } from '../../../../source/inspector/overview/view/bin
 import { overviewContent } from '../../../../source/inspector/overview/view/pane.js';
 import { toLoggedChange } from '../../../../source/keyspace/watch/logged-change.js';
 import { WatchLog } from '../../../../source/keyspace/watch/watch-log.js';
+import { omitObjects } from '../../../../source/triage/collect/kubernetes/observe.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { buildEtcdChain, judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { citeFile } from '../../../../source/triage/evidence/facts.js';
 import type { JudgedKubernetes } from '../../../../source/triage/result/kubernetes-check.js';
-import { omitObjects } from '../../../../source/triage/collect/kubernetes/observe.js';
+import { buildEtcdChain, judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeStore } from '../../../support/inspector/fake-cluster.js';
 import { fullEtcd } from '../../../support/kubernetes/example-faults.js';

@@ -4,8 +4,8 @@ import {
   copySelection,
   explainNothingToCopy,
 } from '../../../../source/inspector/app/input/copy-selection.js';
-import { formatRefusal } from '../../../../source/inspector/keymap/refusal.js';
 import type { AppState } from '../../../../source/inspector/app/reduce.js';
+import { formatRefusal } from '../../../../source/inspector/keymap/refusal.js';
 import { noNatures, prepareContent } from '../../../../source/keyspace/values/content.js';
 import type { ValueFormat } from '../../../../source/keyspace/values/document.js';
 import { eventually } from '../../../support/eventually.js';

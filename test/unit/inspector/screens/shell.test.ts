@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { rowText } from '../../../../source/base/text/rows.js';
-import { selectStatus, statusRows } from '../../../../source/inspector/app/screen/status-rows.js';
 import { initialApp } from '../../../../source/inspector/app/reduce.js';
+import { selectStatus, statusRows } from '../../../../source/inspector/app/screen/status-rows.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { assertGolden, Screen, startMs, withScreen } from '../../../support/inspector/harness.js';

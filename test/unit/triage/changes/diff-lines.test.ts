@@ -6,7 +6,7 @@ import {
   formatHunks,
   listDiffLines,
   listSedArguments,
-} from '../../../../source/triage/collect/changes/diff-lines.js';
+} from '../../../../source/triage/evidence/changes/diff-lines.js';
 
 const diff = (before: readonly string[], after: readonly string[]): readonly string[] =>
   listDiffLines([...before, ''].join('\n'), [...after, ''].join('\n')).map(

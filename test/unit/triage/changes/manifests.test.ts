@@ -10,12 +10,13 @@ import type { EtcdClient } from '../../../../source/etcd/client/api.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { describeValue } from '../../../../source/kubernetes/codec/describe.js';
 import { compactJson } from '../../../../source/kubernetes/codec/print-json.js';
-import type { StaticPod } from '../../../../source/triage/evidence/changes/evidence.js';
-import { explainDiagnosis } from '../../../../source/triage/rules/changes/explain.js';
 import { observeChanges } from '../../../../source/triage/collect/changes/observe.js';
+import { diagnose } from '../../../../source/triage/diagnose.js';
+import type { StaticPod } from '../../../../source/triage/evidence/changes/evidence.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
+import { findKubernetes } from '../../../../source/triage/evidence/observations.js';
 import type { Finding } from '../../../../source/triage/result/finding.js';
-import { diagnose, findKubernetes } from '../../../../source/triage/evidence/observations.js';
+import { explainDiagnosis } from '../../../../source/triage/rules/changes/explain.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import {
   keyOf,

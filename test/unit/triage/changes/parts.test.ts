@@ -1,9 +1,9 @@
 /** Which parts a finding can be blamed on, and which of several changes it gets. */
 
 import assert from 'node:assert/strict';
-import { createExplainer } from '../../../../source/triage/explain-changes.js';
 import type { FileChange, Part } from '../../../../source/triage/evidence/changes/evidence.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
+import { createExplainer } from '../../../../source/triage/explain-changes.js';
 import type { Finding } from '../../../../source/triage/result/finding.js';
 import {
   addFlags,

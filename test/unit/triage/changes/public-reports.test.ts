@@ -7,8 +7,8 @@ import { explainNoRemedy } from '../../../../source/actions/repair/choose-remedy
 import { listDetails } from '../../../../source/commands/shared/output/findings.js';
 import { findRuns } from '../../../../source/host/logs/runs.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
-import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import { findRelevantError } from '../../../../source/triage/collect/logs/repeated-error.js';
+import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import type { Readiness } from '../../../../source/triage/evidence/kubernetes/evidence.js';
 import {
   addFlags,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { averageSteps, type LoadStep } from '../../../../source/triage/evidence/load/cluster-load.js';
 import { measureClients } from '../../../../source/triage/collect/load/connections.js';
+import { averageSteps, type LoadStep } from '../../../../source/triage/evidence/load/cluster-load.js';
 import { summarizeLoad } from '../../../../source/triage/report/load-table.js';
 
 const sample = (atMs: number, sent: Readonly<Record<string, number>>) => ({

@@ -10,12 +10,12 @@ import { commandText } from '../../../../source/messages/command-text.js';
 import { hostCommand, repairCommand } from '../../../../source/messages/typed-command.js';
 import { listPartsToCompare } from '../../../../source/triage/evidence/changes/parts.js';
 import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { judgeCluster, triageExitCode } from '../../../../source/triage/rules/judge-etcd.js';
-import { findReplacement } from '../../../../source/triage/rules/data-directories/same-cluster.js';
+import { findReplacement } from '../../../../source/triage/evidence/data-directories/earlier-data.js';
+import type { KubernetesEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
 import type { StartCause } from '../../../../source/triage/evidence/start/cause.js';
 import type { CauseId } from '../../../../source/triage/evidence/start/cause-ids.js';
 import { nextText } from '../../../../source/triage/result/finding.js';
-import type { KubernetesEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
+import { judgeCluster, triageExitCode } from '../../../../source/triage/rules/judge-etcd.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { printGuide } from '../../../support/printed-plans.js';
 import {

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findFlippedField } from '../../../../source/keyspace/history/flipped-field.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import type { BusyKey } from '../../../../source/triage/evidence/writes/evidence.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { foughtOverObject, largeHotKey, withBusyKey } from '../../../support/triage/busy-keys.js';
 import { clusterOf, memberId, probedAtMs, withStatus } from '../../../support/triage/cluster-evidence.js';
 

@@ -5,10 +5,10 @@ import { findMemberRemedy } from '../../../../source/actions/repair/remedies/mem
 import { findNewClusterRemedy } from '../../../../source/actions/repair/remedies/new-cluster.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
-import type { OwnCalls, PathFault, PeerPaths } from '../../../../source/triage/evidence/peers/evidence.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
+import type { OwnCalls, PathFault, PeerPaths } from '../../../../source/triage/evidence/peers/evidence.js';
 import { nextText } from '../../../../source/triage/result/finding.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import {
   causeOf,
   choosing,

@@ -4,12 +4,12 @@ import type { HostEtcd, Installation } from '../../../../source/etcd/distributio
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
 import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { addHostQuota } from '../../../../source/triage/evidence/host/own-member.js';
-import { type EtcdRule, judgeCluster, triageExitCode } from '../../../../source/triage/rules/judge-etcd.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
+import { addHostQuota } from '../../../../source/triage/evidence/host/own-member.js';
 import { type Finding, isRemark, joinUnknown } from '../../../../source/triage/result/finding.js';
 import type { Severity } from '../../../../source/triage/result/severity.js';
 import { countFindings, worstSeverity } from '../../../../source/triage/result/severity.js';
+import { type EtcdRule, judgeCluster, triageExitCode } from '../../../../source/triage/rules/judge-etcd.js';
 import {
   calmHistory,
   clusterId,

@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import { recoveryLines } from '../../../../source/actions/recovery/render-guide.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import { nextText } from '../../../../source/triage/result/finding.js';
 import { isProblem } from '../../../../source/triage/result/severity.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { printGuide } from '../../../support/printed-plans.js';
 import {
   clusterId,

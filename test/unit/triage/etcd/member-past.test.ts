@@ -3,9 +3,9 @@ import { findNewClusterRemedy } from '../../../../source/actions/repair/remedies
 import { findServiceRemedy } from '../../../../source/actions/repair/remedies/services.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import type { StartEvidence } from '../../../../source/triage/evidence/start/cause.js';
 import { nextText } from '../../../../source/triage/result/finding.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import {
   allDown,
   causeOf,

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import type { HostEtcd } from '../../../../source/etcd/distributions/installation.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import type { MissedListener } from '../../../../source/triage/evidence/host/evidence.js';
-import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { nextText } from '../../../../source/triage/result/finding.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { allDown, healthy, healthyAlone, withEtcd, withHost } from '../../../support/repair/diagnoses.js';
 import { memberOf, observed, silentMember } from '../../../support/triage/cluster-evidence.js';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import type { PathFault } from '../../../../source/triage/evidence/peers/evidence.js';
 import { worstSeverity } from '../../../../source/triage/result/severity.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import {
   clusterOf,
   hostOf,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import type { ReadSeries } from '../../../../source/triage/evidence/load/stalls.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { memberId, memberOf, notRead, silentMember } from '../../../support/triage/cluster-evidence.js';
 import {
   lossyTraffic,

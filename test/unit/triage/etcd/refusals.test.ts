@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseEntry } from '../../../../source/host/logs/entry.js';
 import { quoteLine } from '../../../../source/host/logs/quote.js';
-import { measureRefusals } from '../../../../source/triage/collect/refusals/measure-refusals.js';
 import { MetricsReader } from '../../../../source/triage/collect/cluster/metrics-reader.js';
+import { listLoggedRefusals } from '../../../../source/triage/collect/logs/refusals.js';
+import { measureRefusals } from '../../../../source/triage/collect/refusals/measure-refusals.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { findMeasuredMembers } from '../../../../source/triage/evidence/cluster/measured-members.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
-import { listLoggedRefusals } from '../../../../source/triage/collect/logs/refusals.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { writeExamplePage } from '../../../support/etcd/example-page.js';
 import {
   clusterOf,

@@ -6,8 +6,8 @@ import { recoveryLines } from '../../../../source/actions/recovery/render-guide.
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { toEndpointMember } from '../../../../source/triage/collect/cluster/member-list.js';
 import type { HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { nextText } from '../../../../source/triage/result/finding.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { printGuide } from '../../../support/printed-plans.js';
 import { clusterOf, hostOf, notRead, silentMember } from '../../../support/triage/cluster-evidence.js';
 

@@ -1,14 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { sumUpSlowRequests } from '../../../../source/triage/collect/logs/slow/slow-requests.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { judgeCluster, triageExitCode } from '../../../../source/triage/rules/judge-etcd.js';
-import type { HostLoad } from '../../../../source/triage/evidence/load/evidence.js';
-import type { SlowGroup } from '../../../../source/triage/evidence/logs/evidence.js';
-import { hostResourcesRule } from '../../../../source/triage/rules/load/host-resources.js';
-import { peerSpeedRule } from '../../../../source/triage/rules/peers/peer-speed.js';
-import { explainSymptoms } from '../../../../source/triage/rules/load/explain-symptoms.js';
-import { planMeasurement, showsSlowness } from '../../../../source/triage/evidence/load/plan-measurement.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
+import type { HostLoad } from '../../../../source/triage/evidence/load/evidence.js';
+import { planMeasurement, showsSlowness } from '../../../../source/triage/evidence/load/plan-measurement.js';
+import type { SlowGroup } from '../../../../source/triage/evidence/logs/evidence.js';
 import {
   type Finding,
   ignoreWarnings,
@@ -16,8 +13,11 @@ import {
   reportUnknown,
   toFinding,
 } from '../../../../source/triage/result/finding.js';
-import { sumUpSlowRequests } from '../../../../source/triage/collect/logs/slow/slow-requests.js';
 import { isPassed } from '../../../../source/triage/result/passed-checks.js';
+import { judgeCluster, triageExitCode } from '../../../../source/triage/rules/judge-etcd.js';
+import { explainSymptoms } from '../../../../source/triage/rules/load/explain-symptoms.js';
+import { hostResourcesRule } from '../../../../source/triage/rules/load/host-resources.js';
+import { peerSpeedRule } from '../../../../source/triage/rules/peers/peer-speed.js';
 import type { Durations } from '../../../support/etcd/example-page.js';
 import {
   clusterOf,

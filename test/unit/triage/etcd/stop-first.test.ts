@@ -7,9 +7,8 @@ import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { renderPlain } from '../../../../source/messages/render.js';
 import { commandUnless, hostCommand } from '../../../../source/messages/typed-command.js';
 import type { Change } from '../../../../source/triage/evidence/changes/evidence.js';
-import { addChange } from '../../../../source/triage/rules/changes/finding-text.js';
 import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
+import type { StaticPodEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
 import type { StartCause } from '../../../../source/triage/evidence/start/cause.js';
 import { fatalMessages } from '../../../../source/triage/evidence/start/messages/etcd.js';
 import {
@@ -20,7 +19,8 @@ import {
 } from '../../../../source/triage/evidence/start/messages/host.js';
 import type { Finding } from '../../../../source/triage/result/finding.js';
 import { listAdviceItems } from '../../../../source/triage/result/finding-details.js';
-import type { StaticPodEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
+import { addChange } from '../../../../source/triage/rules/changes/finding-text.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { judgeKubernetes } from '../../../../source/triage/rules/kubernetes/judge.js';
 import { masterOf } from '../../../support/repair/diagnoses.js';
 import {

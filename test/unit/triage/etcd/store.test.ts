@@ -13,8 +13,8 @@ import {
   triageHealth,
 } from '../../../../source/inspector/triage/reduce.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { buildEtcdChain, etcdJudge, judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { isPassed } from '../../../../source/triage/result/passed-checks.js';
+import { buildEtcdChain, etcdJudge, judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import {
   clusterOf,
   memberId,

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { dayMs, hourMs, minuteMs } from '../../../../source/base/text/quantities.js';
 import type { LifecycleRule } from '../../../../source/etcd/s3/bucket.js';
+import { findThreats } from '../../../../source/triage/collect/backups/stores/lifecycle-threats.js';
+import type { StoreContents, StoreEvidence } from '../../../../source/triage/evidence/backups/stores.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { judgeBackups } from '../../../../source/triage/rules/backups/backups.js';
 import { judgeStores } from '../../../../source/triage/rules/backups/stores/judge-stores.js';
-import type { StoreContents, StoreEvidence } from '../../../../source/triage/evidence/backups/stores.js';
-import { findThreats } from '../../../../source/triage/collect/backups/stores/lifecycle-threats.js';
 import { clusterOf } from '../../../support/triage/cluster-evidence.js';
 
 const nowMs = Date.UTC(2026, 10, 21, 10);

@@ -7,9 +7,9 @@ import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
 import { runCommandLine } from '../../../../source/startup/cli.js';
 import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import type { Finding } from '../../../../source/triage/result/finding.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { freePorts } from '../../../support/network/free-ports.js';
 import {
   clusterId,

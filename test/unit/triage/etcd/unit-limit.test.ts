@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readHostRuns } from '../../../../source/triage/collect/host/host-runs.js';
-import { crashLoopRule } from '../../../../source/triage/rules/logs/crash-loop.js';
 import { findEndingLimit } from '../../../../source/triage/evidence/logs/unit-limit.js';
+import { crashLoopRule } from '../../../../source/triage/rules/logs/crash-loop.js';
 import { observed, probedAtMs } from '../../../support/triage/cluster-evidence.js';
 import { runOf, startingUnit, withUnit } from '../../../support/triage/unit-runs.js';
 import { test } from '../../../support/untimed-test.js';

@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { StartCause } from '../../../../source/triage/evidence/start/cause.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import type { Readiness } from '../../../../source/triage/evidence/kubernetes/evidence.js';
-import { judgeKubernetes, worstKubernetesSeverity } from '../../../../source/triage/rules/kubernetes/judge.js';
+import type { StartCause } from '../../../../source/triage/evidence/start/cause.js';
+import {
+  judgeKubernetes,
+  worstKubernetesSeverity,
+} from '../../../../source/triage/rules/kubernetes/judge.js';
 import { encryptValue, testKey } from '../../../support/kubernetes/encryption.js';
 import {
   apiServerLog,

@@ -5,19 +5,20 @@ import type { AddressInfo } from 'node:net';
 import { after, type TestContext } from 'node:test';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { formatForRoot } from '../../../../source/messages/command-text.js';
-import { formatFacts } from '../../../../source/triage/evidence/facts.js';
-import { adviseFirewall, listFirewalls } from '../../../../source/triage/collect/network/firewall.js';
 import { listBalancers } from '../../../../source/triage/collect/kubernetes/endpoint/balancers.js';
-import type { EndpointOutage } from '../../../../source/triage/evidence/kubernetes/endpoint/evidence.js';
 import { examineEndpoint } from '../../../../source/triage/collect/kubernetes/endpoint/examine.js';
-import { selectEndpoint } from '../../../../source/triage/collect/kubernetes/endpoint/select.js';
+import { listFirewalls } from '../../../../source/triage/collect/network/firewall.js';
+import { formatFacts } from '../../../../source/triage/evidence/facts.js';
+import type { EndpointOutage } from '../../../../source/triage/evidence/kubernetes/endpoint/evidence.js';
+import { selectEndpoint } from '../../../../source/triage/evidence/kubernetes/endpoint/select.js';
 import type {
   KubeconfigEvidence,
   KubernetesEvidence,
 } from '../../../../source/triage/evidence/kubernetes/evidence.js';
-import { buildKubernetesChain, judgeKubernetes } from '../../../../source/triage/rules/kubernetes/judge.js';
-import { listBalancerSteps } from '../../../../source/triage/rules/kubernetes/endpoint.js';
 import { listRepairItems } from '../../../../source/triage/result/repair-advice.js';
+import { listBalancerSteps } from '../../../../source/triage/rules/kubernetes/endpoint.js';
+import { buildKubernetesChain, judgeKubernetes } from '../../../../source/triage/rules/kubernetes/judge.js';
+import { adviseFirewall } from '../../../../source/triage/rules/steps/firewall-advice.js';
 import { createAuthority } from '../../../support/etcd/certificates.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { manifest, manifests, masterWith } from '../../../support/kubernetes/example-faults.js';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import { triageBudget } from '../../../../source/triage/collect/kubernetes/probe-storage.js';
+import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import { exampleFaults } from '../../../support/kubernetes/example-faults.js';
 import { type FakeObject, judgeFake } from '../../../support/kubernetes/fake-kubernetes.js';
 import { kubernetesWith, nowMs, timeBefore } from '../../../support/kubernetes/objects.js';

@@ -5,8 +5,14 @@ import { describeValue } from '../../../../source/kubernetes/codec/describe.js';
 import { EtcdObjects } from '../../../../source/kubernetes/objects/etcd-objects.js';
 import { podTable } from '../../../../source/kubernetes/objects/tables/pods.js';
 import { countPods } from '../../../../source/triage/collect/kubernetes/census.js';
-import { readObjectEvidence, readWorkEvidence } from '../../../../source/triage/collect/kubernetes/collect.js';
-import { type NotReadyPod, readAllPods } from '../../../../source/triage/collect/kubernetes/not-ready-pods.js';
+import {
+  readObjectEvidence,
+  readWorkEvidence,
+} from '../../../../source/triage/collect/kubernetes/collect.js';
+import {
+  type NotReadyPod,
+  readAllPods,
+} from '../../../../source/triage/collect/kubernetes/not-ready-pods.js';
 import { ObjectReader, rangeOf } from '../../../../source/triage/collect/kubernetes/read-objects.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { withScreen } from '../../../support/inspector/harness.js';

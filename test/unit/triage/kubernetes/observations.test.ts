@@ -5,10 +5,10 @@ import type { AddressInfo } from 'node:net';
 import { after } from 'node:test';
 import type { TLSSocket } from 'node:tls';
 import { findRuns, keepsRestarting } from '../../../../source/host/logs/runs.js';
-import type { HostComponent } from '../../../../source/triage/evidence/kubernetes/evidence.js';
 import { findCallerKubeconfig } from '../../../../source/triage/collect/kubernetes/host/caller.js';
 import { observeHost } from '../../../../source/triage/collect/kubernetes/host/observe-host.js';
 import { readKubernetesHost } from '../../../../source/triage/collect/kubernetes/host/read-host.js';
+import type { HostComponent } from '../../../../source/triage/evidence/kubernetes/evidence.js';
 import { type CertificateFiles, createAuthority, loopbackHosts } from '../../../support/etcd/certificates.js';
 import { manifest, manifests, masterWith } from '../../../support/kubernetes/example-faults.js';
 import {

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { dayMs } from '../../../../source/base/text/quantities.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
-import { summarizeWork } from '../../../../source/triage/result/work-summary.js';
 import { isProblem } from '../../../../source/triage/result/severity.js';
+import { summarizeWork } from '../../../../source/triage/result/work-summary.js';
 import { type FakeObject, judgeFake, lookAtFake } from '../../../support/kubernetes/fake-kubernetes.js';
 import {
   kubernetesWith,

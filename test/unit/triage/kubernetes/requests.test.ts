@@ -1,19 +1,19 @@
 /** The messages come from Kubernetes 1.34 on real hosts. */
 
 import assert from 'node:assert/strict';
+import { findKubeletFailure } from '../../../../source/triage/collect/kubernetes/host/api-server/kubelets.js';
+import { tryList } from '../../../../source/triage/collect/kubernetes/host/api-server/throttling.js';
+import type { Reply } from '../../../../source/triage/collect/kubernetes/host/request.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import { countRejections, parseRequestDump } from '../../../../source/triage/evidence/kubernetes/api-load.js';
 import type {
   KubeconfigEvidence,
   KubernetesEvidence,
 } from '../../../../source/triage/evidence/kubernetes/evidence.js';
-import { findKubeletFailure } from '../../../../source/triage/collect/kubernetes/host/api-server/kubelets.js';
-import { tryList } from '../../../../source/triage/collect/kubernetes/host/api-server/throttling.js';
-import type { Reply } from '../../../../source/triage/collect/kubernetes/host/request.js';
+import { isProblem } from '../../../../source/triage/result/severity.js';
+import { summarizeWork } from '../../../../source/triage/result/work-summary.js';
 import { judgeKubernetes } from '../../../../source/triage/rules/kubernetes/judge.js';
 import { apiServerLink } from '../../../../source/triage/rules/kubernetes/links/api-server.js';
-import { summarizeWork } from '../../../../source/triage/result/work-summary.js';
-import { isProblem } from '../../../../source/triage/result/severity.js';
 import { masterWith } from '../../../support/kubernetes/example-faults.js';
 import { type FakeObject, lookAtFake } from '../../../support/kubernetes/fake-kubernetes.js';
 import {

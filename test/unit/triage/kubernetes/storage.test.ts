@@ -5,9 +5,12 @@ import { type BackupSurvey, listKeyUses } from '../../../../source/keyspace/stor
 import { listOldVersions } from '../../../../source/keyspace/storage/old-versions.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
-import { isControlPlaneProven } from '../../../../source/triage/result/verdict.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
-import { judgeKubernetes, worstKubernetesSeverity } from '../../../../source/triage/rules/kubernetes/judge.js';
+import { isControlPlaneProven } from '../../../../source/triage/result/verdict.js';
+import {
+  judgeKubernetes,
+  worstKubernetesSeverity,
+} from '../../../../source/triage/rules/kubernetes/judge.js';
 import { encryptValue, testKey } from '../../../support/kubernetes/encryption.js';
 import { masterFiles } from '../../../support/kubernetes/example-faults.js';
 import {

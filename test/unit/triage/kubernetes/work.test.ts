@@ -6,8 +6,8 @@ import { listMain } from '../../../../source/commands/diagnose/diagnosis-text.js
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import { nextText } from '../../../../source/triage/result/finding.js';
-import { summarizeWork } from '../../../../source/triage/result/work-summary.js';
 import { isProblem } from '../../../../source/triage/result/severity.js';
+import { summarizeWork } from '../../../../source/triage/result/work-summary.js';
 import { type FakeObject, judgeFake, lookAtFake } from '../../../support/kubernetes/fake-kubernetes.js';
 import {
   cordonedNode,

@@ -8,15 +8,15 @@ import {
 } from '../../../../source/keyspace/history/timeline/narrow-by-starts.js';
 import { formatBounds } from '../../../../source/keyspace/history/timeline/time-bounds.js';
 import type { Timeline, TimelineMark } from '../../../../source/keyspace/history/timeline/timeline.js';
+import { readRunRecord } from '../../../../source/triage/collect/logs/run-record.js';
 import { requestMetrics } from '../../../../source/triage/collect/requests.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { extendHistory } from '../../../../source/triage/evidence/cluster/history.js';
-import { readRunRecord } from '../../../../source/triage/collect/logs/run-record.js';
+import type { RecentPast } from '../../../../source/triage/result/recent/recent-past.js';
+import { summarizePast } from '../../../../source/triage/result/recent/summarize-past.js';
 import { judgePast } from '../../../../source/triage/rules/recent/judge-past.js';
 import { orderEvents } from '../../../../source/triage/rules/recent/order-events.js';
 import { addProbe } from '../../../../source/triage/rules/recent/probed-sightings.js';
-import type { RecentPast } from '../../../../source/triage/result/recent/recent-past.js';
-import { summarizePast } from '../../../../source/triage/result/recent/summarize-past.js';
 import { writeExamplePage } from '../../../support/etcd/example-page.js';
 import { tree } from '../../../support/hosts/searching.js';
 import {

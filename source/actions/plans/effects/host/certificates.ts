@@ -2,7 +2,7 @@ import { formatList } from '../../../../base/text/format-list.js';
 import { calendarDay } from '../../../../base/text/quantities.js';
 import type { IssuedCertificate } from '../../../../etcd/distributions/steps/host-effect.js';
 import { describeClock } from '../../../../host/clock/judge-clock.js';
-import { findClockProblem } from '../../../../triage/rules/host/clock-problem.js';
+import { findClockProblem } from '../../../../triage/evidence/host/clock.js';
 import { findValue } from '../../../../triage/evidence/probe-result.js';
 import type { PlanCheck } from '../../plan.js';
 import { cautionCheck, doubtCheck, failCheck, passCheck, unreadCheck } from '../../plan-checks.js';

@@ -1,7 +1,7 @@
 import { listOperatorProcesses } from '../../../../host/operator-processes.js';
+import { surveyData } from '../../../../triage/collect/data-directories/newer-data.js';
 import { findValue } from '../../../../triage/evidence/probe-result.js';
 import { explainUnreadData } from '../../../../triage/evidence/start/start-doubt.js';
-import { surveyData } from '../../../../triage/collect/data-directories/newer-data.js';
 import type { PlanCheck } from '../../plan.js';
 import { doubtCheck, unreadCheck } from '../../plan-checks.js';
 import type { HostContext } from './context.js';

@@ -8,10 +8,13 @@ import { kubeconfigPath } from '../../../../host/credentials/kubeadm.js';
 import { findKubeletPair, parseBoolean, readKubeletSettings } from '../../../../host/kubelet/settings.js';
 import { formatEndpoint } from '../../../../host/network/address-syntax.js';
 import { onExamined } from '../../../../messages/typed-command.js';
-import { type KubeadmSettings, runPhase } from '../../../../triage/rules/steps/certificate-commands.js';
-import { findHostEtcd } from '../../../../triage/evidence/host/own-member.js';
 import { listAlternativeNames } from '../../../../triage/collect/configuration/certificates/renewal.js';
-import { type KubernetesHost, readKubernetesHost } from '../../../../triage/collect/kubernetes/host/read-host.js';
+import {
+  type KubernetesHost,
+  readKubernetesHost,
+} from '../../../../triage/collect/kubernetes/host/read-host.js';
+import { findHostEtcd } from '../../../../triage/evidence/host/own-member.js';
+import { type KubeadmSettings, runPhase } from '../../../../triage/rules/steps/certificate-commands.js';
 import { type Refusal, type Remedy, type RemedyContext, type RemedyStep, refuse } from '../../remedy.js';
 import { refuseExpiredAuthorities, refuseSigning } from './authorities.js';
 import { planCallerCopy } from './caller-kubeconfig.js';

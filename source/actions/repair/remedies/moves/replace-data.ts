@@ -3,7 +3,7 @@
 import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
 import { distributionOf } from '../../../../etcd/distributions/registry.js';
 import { onExamined } from '../../../../messages/typed-command.js';
-import { hasQuorum } from '../../../../triage/rules/cluster/quorum.js';
+import { hasQuorum } from '../../../../triage/evidence/cluster/quorum.js';
 import { type Examination, isOfCertificate } from '../../../../triage/evidence/start/cause.js';
 import { type Refusal, type Remedy, type RemedyContext, type RemedyStep, refuse } from '../../remedy.js';
 import { replacesData } from '../../resume.js';

@@ -6,12 +6,16 @@ import { dayMs } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { directoryOf } from '../../../../host/shell-words.js';
 import { hostCommand, onExamined, type TypedCommand } from '../../../../messages/typed-command.js';
-import { installVerified, joinCommands, keyPlaceholder } from '../../../../triage/rules/steps/certificate-commands.js';
+import { memberLabel } from '../../../../triage/evidence/cluster/responding-members.js';
 import { isListComplete } from '../../../../triage/evidence/host/down-member.js';
 import { findHostEtcd, findMemberOnHost } from '../../../../triage/evidence/host/own-member.js';
-import { memberLabel } from '../../../../triage/evidence/cluster/responding-members.js';
 import { type Finding, isAbout } from '../../../../triage/result/finding.js';
 import { hasTrait } from '../../../../triage/result/traits.js';
+import {
+  installVerified,
+  joinCommands,
+  keyPlaceholder,
+} from '../../../../triage/rules/steps/certificate-commands.js';
 import type { Refusal, RemedyContext } from '../../remedy.js';
 import { listMisnamed, listReissues, type Reissue } from './reissues.js';
 

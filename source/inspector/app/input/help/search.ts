@@ -1,9 +1,9 @@
 /** The search of the help, over the actions, commands and shortcuts of all panes. */
 
 import { createRowTest } from '../../../../kubernetes/objects/list-filter.js';
-import type { AppState } from '../../reduce.js';
 import type { KeyHelp, KeySection } from '../../../ui/help.js';
 import type { Reader } from '../../../ui/reduce.js';
+import type { AppState } from '../../reduce.js';
 import { numberedBindings } from '../bindings.js';
 import { actionCommands } from '../palette/argument-commands.js';
 import type { Command } from '../palette/command.js';

@@ -1,9 +1,9 @@
 import { type Binding, offeredBindings } from '../../../keymap/binding.js';
 import { keyLabels } from '../../../keymap/labels.js';
-import type { AppState } from '../../reduce.js';
 import { type PaneId, paneIds } from '../../../state/intent.js';
 import type { KeyHelp, KeySection } from '../../../ui/help.js';
 import { type PaneOf, panes } from '../../layout/panes.js';
+import type { AppState } from '../../reduce.js';
 import { type AppBinding, globalBindings, numberedBindings } from '../bindings.js';
 import { selectionOf } from '../subjects/action.js';
 import { type SubjectKind, subjectKinds } from '../subjects/kinds.js';

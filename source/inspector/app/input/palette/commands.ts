@@ -4,6 +4,8 @@ import { isMovement } from '../../../keymap/list-bindings.js';
 import { drills } from '../../../members/drills.js';
 import { explainNoDrill } from '../../../members/own-cluster.js';
 import { explainNoMembers } from '../../../members/view/changes.js';
+import { type PaneId, paneIds } from '../../../state/intent.js';
+import { type PaneOf, panes } from '../../layout/panes.js';
 import {
   type AppEvent,
   type AppState,
@@ -11,8 +13,6 @@ import {
   type DomainStates,
   domainEvent,
 } from '../../reduce.js';
-import { type PaneId, paneIds } from '../../../state/intent.js';
-import { type PaneOf, panes } from '../../layout/panes.js';
 import { globalBindings } from '../bindings.js';
 import { explainNoCursor } from '../cursor-guard.js';
 import { type SubjectAction, selectionOf } from '../subjects/action.js';

@@ -1,8 +1,8 @@
 import type { Binding } from '../../../keymap/binding.js';
 import type { Subject } from '../../../keymap/subject.js';
-import type { AppEvent, AppState } from '../../reduce.js';
 import type { Intent, PaneId } from '../../../state/intent.js';
 import { type PaneOf, panes } from '../../layout/panes.js';
+import type { AppEvent, AppState } from '../../reduce.js';
 
 export interface Selection {
   readonly app: AppState;

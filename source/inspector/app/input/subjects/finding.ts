@@ -1,10 +1,10 @@
 import { canRepairHost } from '../../../../triage/evidence/host/repairable-host.js';
 import { findHostLog, findObjectsView, findTableCommand } from '../../../../triage/result/finding-targets.js';
 import { chooseRepair } from '../../../components/finding-shortcuts.js';
-import { domainEvent } from '../../reduce.js';
 import type { Intent } from '../../../state/intent.js';
 import { explainNoPlan } from '../../../state/session.js';
 import { selectContext } from '../../../triage/advice.js';
+import { domainEvent } from '../../reduce.js';
 import { type Selection, type SubjectAction, send } from './action.js';
 
 /** On a member's host, `R` also works on the other rows of a diagnosis, because a repair chooses its finding itself. */

@@ -4,8 +4,8 @@ import { builtInKinds } from '../../../../kubernetes/objects/built-in-kinds.js';
 import type { ObjectKind } from '../../../../kubernetes/objects/kind.js';
 import { advise } from '../../../keymap/refusal.js';
 import { hasPods, offerFormat } from '../../../objects/query.js';
-import { type AppEvent, domainEvent } from '../../reduce.js';
 import type { Intent } from '../../../state/intent.js';
+import { type AppEvent, domainEvent } from '../../reduce.js';
 import { type Selection, type SubjectAction, send } from './action.js';
 
 interface SelectedObject {

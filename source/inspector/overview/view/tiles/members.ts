@@ -5,8 +5,6 @@ import { span } from '../../../../base/text/rows.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { severitySign } from '../../../../base/text/severity-sign.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../triage/evidence/cluster/evidence.js';
-import { memberSeverity } from '../../../../triage/result/member-severity.js';
-import { findFailure } from '../../../../triage/evidence/probe-result.js';
 import {
   describeResponding,
   findLeader,
@@ -19,6 +17,8 @@ import {
   newestRevision,
   quorumSize,
 } from '../../../../triage/evidence/cluster/responding-members.js';
+import { findFailure } from '../../../../triage/evidence/probe-result.js';
+import { memberSeverity } from '../../../../triage/result/member-severity.js';
 import { isProblem, severityOrder } from '../../../../triage/result/severity.js';
 import type { ScreenRoom } from '../../../components/screen-room.js';
 import { columnWidth } from '../../../components/table.js';

@@ -14,7 +14,6 @@ import type { StoreSettings } from '../../../../etcd/s3/store-settings.js';
 import { findUsualInterval, managerFile } from '../../../../etcd/snapshots/list-snapshots.js';
 import { isFutureDated } from '../../../../etcd/snapshots/retention.js';
 import { openHost } from '../../../../host/host-files.js';
-import type { EarlierCheck } from '../../../evidence/data-directories/earlier-data.js';
 import {
   controlFiles,
   findSeries,
@@ -22,6 +21,7 @@ import {
   type UploadedBackup,
   uploadMs,
 } from '../../../evidence/backups/stores.js';
+import type { EarlierCheck } from '../../../evidence/data-directories/earlier-data.js';
 import { findScheduledDirectory } from '../backup-directories.js';
 import { type BackupOwner, isOwnBackup } from '../backup-owner.js';
 import { findGoodBackup } from './find-good-backup.js';

@@ -12,7 +12,7 @@ import { findValidityState } from '../../../../host/credentials/validity.js';
 import { isWildcard } from '../../../../host/network/address-syntax.js';
 import { type FlagUrl, parseUrls } from '../../../../host/network/flag-urls.js';
 import { describeSetting } from '../../../../host/setting-sources.js';
-import { formatValidity } from '../../../rules/configuration/certificate-dates.js';
+import { formatValidity } from '../../../evidence/configuration/validity.js';
 import type { Correction } from '../../../evidence/start/cause.js';
 import { hasPeers, isEnabled, listUrls, type Member, readOwnEntry } from '../member.js';
 import { configurationCause, type Results } from '../result.js';

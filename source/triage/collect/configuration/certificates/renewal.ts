@@ -7,6 +7,8 @@ import { findKeyPath, pairPath } from '../../../../host/credentials/kubeadm.js';
 import { canonicalHost } from '../../../../host/network/address-syntax.js';
 import { includesFile } from '../../../../host/resolve-links.js';
 import { hostCommand } from '../../../../messages/typed-command.js';
+import type { Correction } from '../../../evidence/start/cause.js';
+import { buildStep, joinAdvice } from '../../../result/finding.js';
 import {
   installVerified,
   keyPlaceholder,
@@ -14,8 +16,6 @@ import {
   signAuthority,
   signAuthorityAgain,
 } from '../../../rules/steps/certificate-commands.js';
-import type { Correction } from '../../../evidence/start/cause.js';
-import { buildStep, joinAdvice } from '../../../result/finding.js';
 import type { Member } from '../member.js';
 
 export type Renewal = Pick<Correction, 'next' | 'commands'>;

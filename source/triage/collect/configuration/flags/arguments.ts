@@ -4,10 +4,14 @@ import type { Argument } from '../../../../../node-core/shared/go-flags.js';
 import { formatList } from '../../../../base/text/format-list.js';
 import { type FlagProblem, findFlagProblem } from '../../../../etcd/distributions/etcd-flags.js';
 import { locateWord } from '../../../../host/setting-sources.js';
+import {
+  type CommandLine,
+  isInEveryVersion,
+  parseCommandLine,
+} from '../../../evidence/configuration/command-line.js';
 import type { Correction } from '../../../evidence/start/cause.js';
 import type { Member } from '../member.js';
 import { configurationCause, type Result, type Results } from '../result.js';
-import { type CommandLine, isInEveryVersion, parseCommandLine } from './command-line.js';
 import { listEditCommands } from './edit-commands.js';
 
 export async function checkArguments(member: Member): Promise<Results> {

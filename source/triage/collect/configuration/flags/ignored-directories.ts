@@ -8,8 +8,8 @@ import { describeSetting, findKeptComment, variableName } from '../../../../host
 import { settingsFromArguments } from '../../../../host/settings.js';
 import { parseEnvironmentFile } from '../../../../host/systemd/environment-file.js';
 import { textOf } from '../../../../host/yaml/yaml-value.js';
-import type { Correction } from '../../../evidence/start/cause.js';
 import type { Facts } from '../../../evidence/facts.js';
+import type { Correction } from '../../../evidence/start/cause.js';
 import { hasName, type Member } from '../member.js';
 import { configurationCause } from '../result.js';
 import { describeKey, describeKeyCorrection, readIgnoredKeys } from './ignored-keys.js';

@@ -5,8 +5,8 @@ import { isLoopbackUrl } from '../../../../host/network/address-syntax.js';
 import { describeSetting, locateKey } from '../../../../host/setting-sources.js';
 import { readUnitActivity } from '../../../../host/units.js';
 import { loadYamlFile } from '../../../../host/yaml/yaml-file.js';
-import type { Correction } from '../../../evidence/start/cause.js';
 import { listFacts } from '../../../evidence/facts.js';
+import type { Correction } from '../../../evidence/start/cause.js';
 import { hasPeers, type Member } from '../member.js';
 import { configurationCause } from '../result.js';
 

@@ -3,8 +3,8 @@ import { resolveLocalhost } from '../../../../host/network/address-syntax.js';
 import { type FlagUrl, formatUrl, isValidUrl, parseUrls } from '../../../../host/network/flag-urls.js';
 import { describeSetting } from '../../../../host/setting-sources.js';
 import { message, setting, type Text } from '../../../../messages/message.js';
-import type { Correction } from '../../../evidence/start/cause.js';
 import { listFacts } from '../../../evidence/facts.js';
+import type { Correction } from '../../../evidence/start/cause.js';
 import type { Member } from '../member.js';
 import { configurationCause } from '../result.js';
 

@@ -3,9 +3,14 @@ import { parseGoDuration } from '../../../../../node-core/shared/duration.js';
 import { parseGoBoolean } from '../../../../../node-core/shared/go-boolean.js';
 import { isValidUrl, parseUrls } from '../../../../host/network/flag-urls.js';
 import { describeSetting, findKeptComment } from '../../../../host/setting-sources.js';
+import {
+  isBooleanFlag,
+  isKnownFlag,
+  parseCommandLine,
+  stableName,
+} from '../../../evidence/configuration/command-line.js';
 import type { Member } from '../member.js';
 import { configurationCause, type Result } from '../result.js';
-import { isBooleanFlag, isKnownFlag, parseCommandLine, stableName } from './command-line.js';
 
 interface Format {
   /** Matches the names of its flags, without `experimental-`. */

@@ -13,7 +13,7 @@ import {
 } from '../../../../host/network/sockets.js';
 import { message } from '../../../../messages/message.js';
 import { hostCommand } from '../../../../messages/typed-command.js';
-import { reservedFiles } from '../../../rules/load/process-limits.js';
+import { reservedFiles } from '../../../evidence/load/shortage.js';
 import { listListeners, type Member } from '../member.js';
 import { isMemberProcess } from '../process/holders.js';
 import { hostCause, type Result } from '../result.js';

@@ -8,7 +8,9 @@ import { type FlagUrl, formatAddress, formatUrl, isSameSocket } from '../../../.
 import { hasAddress } from '../../../../host/network/local-address.js';
 import { listListeningSockets } from '../../../../host/network/sockets.js';
 import { describeSetting } from '../../../../host/setting-sources.js';
-import { adviseFirewall, type Firewall, listFirewalls } from '../../network/firewall.js';
+import type { Firewall } from '../../../evidence/network/firewall.js';
+import { adviseFirewall } from '../../../rules/steps/firewall-advice.js';
+import { listFirewalls } from '../../network/firewall.js';
 import { listListeners, listUrls, type Member } from '../member.js';
 import { configurationCause, hostCause, type Result, type Results } from '../result.js';
 import { checkConnectionLimit } from './connection-limit.js';

@@ -11,9 +11,9 @@ import { quoteLine } from '../../../../host/logs/quote.js';
 import { readManifests } from '../../../../host/manifests/directory.js';
 import { canonicalHost } from '../../../../host/network/address-syntax.js';
 import { isUnitDisabled, readUnitActivity } from '../../../../host/units.js';
+import type { Balancer } from '../../../evidence/kubernetes/endpoint/evidence.js';
 import { readAddressFiles } from '../../network/address-files.js';
 import { findFrozenService } from '../../services/frozen-processes.js';
-import type { Balancer } from '../../../evidence/kubernetes/endpoint/evidence.js';
 
 const findRole = (name: string): Balancer['role'] =>
   /keepalived|kube-vip/u.test(name) ? 'address' : 'proxy';

@@ -13,15 +13,19 @@ import { formatEndpoint, isLoopback } from '../../../../host/network/address-syn
 import { hostOf } from '../../../../host/network/http-get.js';
 import { isLocal } from '../../../../host/network/local-address.js';
 import { scaleTimeout } from '../../../../host/probe-budget.js';
-import type { ApiEndpoint, KubeconfigEvidence, KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
+import type { EndpointEvidence, EndpointOutage } from '../../../evidence/kubernetes/endpoint/evidence.js';
+import { listKubeconfigsFor } from '../../../evidence/kubernetes/endpoint/select.js';
+import type {
+  ApiEndpoint,
+  KubeconfigEvidence,
+  KubernetesEvidence,
+} from '../../../evidence/kubernetes/evidence.js';
+import { findSilentNodes } from '../../../evidence/kubernetes/node-lifecycle.js';
 import { type ApiAccess, readApiAccess } from '../host/api-server/access.js';
 import { getAuthorized, isDenied } from '../host/api-server/readiness.js';
 import type { HostProbeOptions } from '../host/probe-options.js';
 import { type KubernetesHost, readKubernetesHost } from '../host/read-host.js';
 import type { Reply } from '../host/request.js';
-import { findSilentNodes } from '../../../rules/kubernetes/nodes.js';
-import type { EndpointEvidence, EndpointOutage } from '../../../evidence/kubernetes/endpoint/evidence.js';
-import { listKubeconfigsFor } from './select.js';
 
 type Ports = Pick<HostProbeOptions, 'timeoutMs' | 'signal'>;
 

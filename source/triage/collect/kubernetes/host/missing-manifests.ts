@@ -1,6 +1,6 @@
 import { findMember } from '../../../../etcd/connect/discovery/discover.js';
-import { adviceMaxMs, chooseMovedManifest } from '../../start/prove-manifest.js';
 import type { StaticPodEvidence } from '../../../evidence/kubernetes/evidence.js';
+import { adviceMaxMs, chooseMovedManifest } from '../../start/prove-manifest.js';
 import type { KubernetesHost } from './read-host.js';
 
 /** Adds to each missing manifest the copy that fits the record of its last run best. */

@@ -6,7 +6,7 @@ import { findLastFatalLine } from '../../../../host/logs/component-log.js';
 import { findManifestDirectory, readManifests } from '../../../../host/manifests/directory.js';
 import { listMovedManifests } from '../../../../host/manifests/moved-copies.js';
 import type { StaticPodEvidence } from '../../../evidence/kubernetes/evidence.js';
-import { findFault, findLine, selectManifest } from './manifest-files.js';
+import { findFault, findLine, selectManifest } from '../../../evidence/kubernetes/host/manifest-files.js';
 import { describeProgram, type HostProgram } from './manifest-program.js';
 
 const apiServer = 'kube-apiserver';

@@ -13,7 +13,11 @@ import { dropKubernetesIfUnread } from '../../../../host/failed-reads.js';
 import { HostReader } from '../../../../host/host-reader.js';
 import { findKubeletKubeconfig } from '../../../../host/kubelet/settings.js';
 import { hostOf } from '../../../../host/network/http-get.js';
-import type { KubeadmNode, KubeconfigEvidence, KubeconfigUser } from '../../../evidence/kubernetes/evidence.js';
+import type {
+  KubeadmNode,
+  KubeconfigEvidence,
+  KubeconfigUser,
+} from '../../../evidence/kubernetes/evidence.js';
 import { findKubeletFailure } from './api-server/kubelets.js';
 import { tryList } from './api-server/throttling.js';
 import { findCallerKubeconfig } from './caller.js';

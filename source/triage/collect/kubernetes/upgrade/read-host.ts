@@ -11,8 +11,6 @@ import { readKernelFile } from '../../../../host/kernel-files.js';
 import { listOperatorProcesses } from '../../../../host/operator-processes.js';
 import { readKubeadmVersion } from '../../../../host/programs.js';
 import { readUnitActivity } from '../../../../host/units.js';
-import type { HostProbeOptions } from '../host/probe-options.js';
-import type { KubernetesHost } from '../host/read-host.js';
 import {
   controlPlane,
   type HostUpgrade,
@@ -21,7 +19,13 @@ import {
   upgradedPrograms,
   type Version,
 } from '../../../evidence/kubernetes/upgrade/evidence.js';
-import { findNewest, parseImageVersion, parseVersion } from '../../../evidence/kubernetes/upgrade/versions.js';
+import {
+  findNewest,
+  parseImageVersion,
+  parseVersion,
+} from '../../../evidence/kubernetes/upgrade/versions.js';
+import type { HostProbeOptions } from '../host/probe-options.js';
+import type { KubernetesHost } from '../host/read-host.js';
 
 type Ports = Pick<HostProbeOptions, 'nowMs' | 'environment'>;
 

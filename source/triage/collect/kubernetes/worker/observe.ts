@@ -1,21 +1,12 @@
 import type { HostFiles } from '../../../../host/host-files.js';
-import { collectGaps, type Gap } from '../../../../host/probe-budget.js';
+import { collectGaps } from '../../../../host/probe-budget.js';
+import type { WorkerEvidence } from '../../../evidence/kubernetes/worker.js';
 import { observe } from '../../observe.js';
-import type { ProbeResult } from '../../../evidence/cluster/evidence.js';
 import { probeKubernetesHost, runFollowUpProbes } from '../collect.js';
-import type { DiskShortage, KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
 import type { Environment } from '../host/caller.js';
 import { createLivePorts } from '../live-ports.js';
 import { omitObjects } from '../observe.js';
-import { listDiskShortages, type NetworkConfiguration, readNetworkConfiguration } from './resources.js';
-
-export interface WorkerEvidence {
-  /** It has no objects. */
-  readonly kubernetes: KubernetesEvidence;
-  readonly network: ProbeResult<NetworkConfiguration | undefined>;
-  readonly shortages: ProbeResult<readonly DiskShortage[] | undefined>;
-  readonly gaps: readonly Gap[];
-}
+import { listDiskShortages, readNetworkConfiguration } from './resources.js';
 
 interface WorkerPorts {
   readonly host: HostFiles;

@@ -6,8 +6,9 @@ import type { HostFiles } from '../../../../host/host-files.js';
 import { listEvictionThresholds } from '../../../../host/kubelet/eviction.js';
 import { readKubeletSettings } from '../../../../host/kubelet/settings.js';
 import { findTomlPath, listRuntimeFiles, readContainerdDirectories } from '../../../../host/runtime-files.js';
-import { findRuntimeUnit } from '../../services/kubelet-files.js';
 import type { DiskShortage } from '../../../evidence/kubernetes/evidence.js';
+import type { NetworkConfiguration } from '../../../evidence/kubernetes/worker.js';
+import { findRuntimeUnit } from '../../services/kubelet-files.js';
 import { cniDirectory, cniFileName } from '../host/pod-network.js';
 
 const ignoreMissing = (error: unknown): undefined => {
@@ -21,11 +22,6 @@ async function readRuntimePath(host: HostFiles, unit: string, key: string): Prom
   const paths = await listRuntimeFiles(host, unit);
   const texts = await Promise.all(paths.map((path) => host.read(path).catch(ignoreMissing)));
   return texts.flatMap((text) => findTomlPath(String(text ?? ''), key) ?? []).at(-1);
-}
-
-export interface NetworkConfiguration {
-  readonly directory: string;
-  readonly isEmpty: boolean;
 }
 
 /** Undefined for a runtime whose directory is not known. Rejects if a file cannot be read. */

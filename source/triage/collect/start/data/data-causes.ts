@@ -9,8 +9,8 @@ import { safeText } from '../../../../base/text/safe-text.js';
 import type { MemberFiles } from '../../../../host/member-data/member-files.js';
 import type { OldWal } from '../../../../host/member-data/old-wal.js';
 import { hostCommand, onThisHost } from '../../../../messages/typed-command.js';
-import type { StartCause } from '../../../evidence/start/cause.js';
 import { type Facts, mapObservations } from '../../../evidence/facts.js';
+import type { StartCause } from '../../../evidence/start/cause.js';
 import type { DatabaseScan } from './database-scan.js';
 import type { SoundWal, WalScan } from './wal-scan.js';
 

@@ -19,10 +19,10 @@ import {
 } from '../../../../host/member-data/member-files.js';
 import { findOldWal } from '../../../../host/member-data/old-wal.js';
 import { findSecondWal } from '../../../../host/member-data/second-wal.js';
+import { chainFacts, mapObservations } from '../../../evidence/facts.js';
 import type { Examination, StartCause } from '../../../evidence/start/cause.js';
 import { needsReplacementData } from '../../../evidence/start/cause.js';
 import type { CauseId } from '../../../evidence/start/cause-ids.js';
-import { chainFacts, mapObservations } from '../../../evidence/facts.js';
 import {
   type DataScans,
   findDataCauses,

@@ -4,8 +4,8 @@ import { supervisorOf } from '../../../../etcd/distributions/registry.js';
 import { addDropIn } from '../../../../etcd/distributions/supervisors/unit.js';
 import { isSnapshotStart, isWaiting } from '../../../../host/logs/runs.js';
 import { readLoadedState } from '../../../../host/systemd/loaded-state.js';
-import { createWitness, type StartCause } from '../../../evidence/start/cause.js';
 import { citeLine } from '../../../evidence/facts.js';
+import { createWitness, type StartCause } from '../../../evidence/start/cause.js';
 import { buildStep, joinAdvice } from '../../../result/finding.js';
 import type { SupervisorContext } from './context.js';
 

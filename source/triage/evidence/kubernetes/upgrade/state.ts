@@ -13,7 +13,7 @@ import {
   type UpgradedProgram,
   type Version,
 } from './evidence.js';
-import { findPodFailure } from '../../../rules/kubernetes/upgrade/failure.js';
+import { findPodFailure } from './pod-failure.js';
 import { compareVersions, findNewest, parseVersion } from './versions.js';
 
 /** A program on a node. */

@@ -6,9 +6,9 @@ import {
   type ManagerStore,
 } from '../../../../etcd/distributions/manager-store.js';
 import { hostCommand, shellCommand } from '../../../../messages/typed-command.js';
-import { buildStep, joinAdvice, type Verdict } from '../../../result/finding.js';
-import type { LoggedLoss } from '../../../evidence/logs/evidence.js';
 import type { StoreContents, StoreEvidence } from '../../../evidence/backups/stores.js';
+import type { LoggedLoss } from '../../../evidence/logs/evidence.js';
+import { buildStep, joinAdvice, type Verdict } from '../../../result/finding.js';
 
 const marker = 'etcd-cluster-created';
 const spec = 'etcd-cluster-spec';

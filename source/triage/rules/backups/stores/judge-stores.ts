@@ -3,11 +3,11 @@ import { formatAge, hourMs, minuteMs } from '../../../../base/text/quantities.js
 import { safeText } from '../../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../../base/text/sentence.js';
 import { onExamined, withoutCluster } from '../../../../messages/typed-command.js';
-import { formatFacts, listFacts } from '../../../evidence/facts.js';
-import { defineRule, reportUnknown, type Verdict } from '../../../result/finding.js';
-import type { ClusterEvidence } from '../../../evidence/cluster/evidence.js';
-import { findValue } from '../../../evidence/probe-result.js';
 import type { StoreEvidence } from '../../../evidence/backups/stores.js';
+import type { ClusterEvidence } from '../../../evidence/cluster/evidence.js';
+import { formatFacts, listFacts } from '../../../evidence/facts.js';
+import { findValue } from '../../../evidence/probe-result.js';
+import { defineRule, reportUnknown, type Verdict } from '../../../result/finding.js';
 import { judgeControlFiles, judgeLoggedLosses } from './control-files.js';
 import { judgeLifecycle } from './lifecycle.js';
 import { judgeUploads, uploadCodes } from './uploads.js';

@@ -3,10 +3,7 @@ import { safeText } from '../../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../../base/text/sentence.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
 import { hostCommand, shellCommand, withoutCluster } from '../../../../messages/typed-command.js';
-import type { Facts } from '../../../evidence/facts.js';
-import { type Advice, reportOk, reportUnknown, type Verdict } from '../../../result/finding.js';
-import type { BackupDirectory, ClusterEvidence } from '../../../evidence/cluster/evidence.js';
-import { findHostEtcd } from '../../../evidence/host/own-member.js';
+import { findBackupAgeMaxMs } from '../../../evidence/backups/backups.js';
 import {
   findSeries,
   type StoreContents,
@@ -14,7 +11,11 @@ import {
   type UploadedBackup,
   uploadMs,
 } from '../../../evidence/backups/stores.js';
-import { describeInterval, findBackupAgeMaxMs, saveCommand } from '../backups.js';
+import type { BackupDirectory, ClusterEvidence } from '../../../evidence/cluster/evidence.js';
+import type { Facts } from '../../../evidence/facts.js';
+import { findHostEtcd } from '../../../evidence/host/own-member.js';
+import { type Advice, reportOk, reportUnknown, type Verdict } from '../../../result/finding.js';
+import { describeInterval, saveCommand } from '../backups.js';
 
 export const uploadCodes = [
   'upload-damaged',

@@ -1,9 +1,9 @@
 import { safeText } from '../../../../base/text/safe-text.js';
+import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
+import { serviceText } from '../../../evidence/kubernetes/names.js';
 import { type Proof, proven, unchecked } from '../../../result/chain.js';
 import type { Rule } from '../../../result/finding.js';
 import type { RuleId } from '../../../result/rule-id.js';
-import { serviceText } from '../../../collect/kubernetes/backends.js';
-import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
 import { apiServerRule } from '../api-server.js';
 import { credentialsRule } from '../credentials.js';
 import { isHostApiServerWaitingForLists } from '../host-api-server.js';

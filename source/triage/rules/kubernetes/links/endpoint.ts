@@ -1,6 +1,6 @@
 import { safeText } from '../../../../base/text/safe-text.js';
-import { type Proof, proven, unchecked } from '../../../result/chain.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
+import { type Proof, proven, unchecked } from '../../../result/chain.js';
 
 /** This link has no rule of its own, because the released finding code for its faults belongs to the rule `api-server`. */
 export const endpointLink = { id: 'endpoint', rules: [], prove: proveEndpoint } as const;

@@ -1,10 +1,11 @@
 import { formatNumber } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
-import { type Proof, unchecked } from '../../../result/chain.js';
 import { findClusterTime } from '../../../evidence/kubernetes/cluster-time.js';
 import type { KubernetesEvidence, ReadObjects } from '../../../evidence/kubernetes/evidence.js';
+import { isHostApiServerDown } from '../../../evidence/kubernetes/host-state.js';
+import { type Proof, unchecked } from '../../../result/chain.js';
 import { isEtcdOut } from '../etcd.js';
-import { hasOtherApiServer, isHostApiServerDown } from '../host-api-server.js';
+import { hasOtherApiServer } from '../host-api-server.js';
 
 type Reading = Omit<ReadObjects<unknown>, 'items'>;
 

@@ -3,10 +3,10 @@ import { formatCount, formatNumber } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { isReadWhole, sumCounts } from '../../../../keyspace/storage/kind-storage.js';
 import { onExamined } from '../../../../messages/typed-command.js';
-import { defineRule, reportUnknown, type Verdict } from '../../../result/finding.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
-import { formatNames } from '../finding.js';
-import { formatResource } from './kinds.js';
+import { formatNames } from '../../../evidence/kubernetes/names.js';
+import { formatResource } from '../../../evidence/kubernetes/storage.js';
+import { defineRule, reportUnknown, type Verdict } from '../../../result/finding.js';
 
 export const coverageRule = defineRule('coverage', 'objects', [], judgeCoverage);
 

@@ -2,10 +2,11 @@ import { sumOf } from '../../../../base/collections.js';
 import { formatCount } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { countChecked, sumCounts } from '../../../../keyspace/storage/kind-storage.js';
+import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
+import { formatKeys, listLiveKinds } from '../../../evidence/kubernetes/storage.js';
 import { defineRule, reportOk, type Verdict } from '../../../result/finding.js';
 import { showDamaged } from '../../steps/view-commands.js';
-import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
-import { formatKeys, listLiveKinds, wholeListFails } from './kinds.js';
+import { wholeListFails } from './kinds.js';
 
 export const valuesRule = defineRule('values', 'objects', ['damaged-value'], judgeValues, {
   all: ['stops-no-program', 'blames-no-file'],

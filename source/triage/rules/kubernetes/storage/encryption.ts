@@ -1,4 +1,4 @@
-import { formatCount, formatNumber } from '../../../../base/text/quantities.js';
+import { formatCount } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import {
   type Counted,
@@ -9,9 +9,17 @@ import {
   type Protection,
   sumCounts,
 } from '../../../../keyspace/storage/kind-storage.js';
-import type { ConfiguredKey, KeyringOrigin } from '../../../../kubernetes/encryption/keyring.js';
+import type { KeyringOrigin } from '../../../../kubernetes/encryption/keyring.js';
 import { onExamined } from '../../../../messages/typed-command.js';
 import { listFacts } from '../../../evidence/facts.js';
+import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
+import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
+import {
+  formatKey,
+  formatKeys,
+  formatResource,
+  listLiveKinds,
+} from '../../../evidence/kubernetes/storage.js';
 import {
   addNote,
   defineRule,
@@ -20,9 +28,7 @@ import {
   type Verdict,
   wholeCluster,
 } from '../../../result/finding.js';
-import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
-import { formatNames, thisHost } from '../finding.js';
-import { formatAtLeast, formatKeys, formatResource, listLiveKinds } from './kinds.js';
+import { formatAtLeast } from './kinds.js';
 
 const codes = [
   'encryption-key-missing',
@@ -41,33 +47,7 @@ export const encryptionRule = defineRule('encryption', 'objects', codes, judgeEn
 
 type Group = Counted<Protection> & { readonly kind: KindStorage };
 
-/** `key1 (aescbc)` */
-export const formatKey = ({ provider, name, position }: ConfiguredKey): string =>
-  safeText(`${name} (${provider}${position === undefined ? '' : `, no. ${position} of this name`})`);
-
 const formatDistinct = (names: readonly string[]): string => formatNames([...new Set(names)]);
-
-export type Reasons = Partial<Record<Obstacle, string>>;
-
-const refusals: Reasons = {
-  'no-identity': 'the configuration has no identity provider for them',
-  'other-resource': 'the configuration has this key only for other resources',
-};
-
-/**
- * Returns a clause for each group of values that the configuration does not read.
- * @param reasons replaces the keyring's explanations
- */
-export function describeObstacles(kinds: readonly KindStorage[], reasons: Reasons = {}): readonly string[] {
-  return kinds.flatMap((kind) =>
-    kind.protections.flatMap(({ obstacle, count, explanation, ...key }) => {
-      const form = isPlain(key) ? 'in plaintext' : `with ${formatKey(key)}`;
-      return obstacle === undefined
-        ? []
-        : `${formatNumber(count)} of the ${formatResource(kind)} ${form} cannot be read: ${safeText(reasons[obstacle] ?? refusals[obstacle] ?? explanation)}`;
-    }),
-  );
-}
 
 /** Judges whether an API server with the known configuration can read each value. */
 export function judgeEncryption({ storage, host }: KubernetesEvidence): readonly Verdict<Code>[] {

@@ -11,12 +11,12 @@ import {
 import { message } from '../../../../messages/message.js';
 import { onExamined } from '../../../../messages/typed-command.js';
 import { findRespondingMembers } from '../../../evidence/cluster/responding-members.js';
-import { measureQuotaUse } from '../../cluster/storage.js';
-import { defineRule, reportOk, type Verdict } from '../../../result/finding.js';
+import { measureQuotaUse } from '../../../evidence/cluster/storage.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
-import { formatNames } from '../finding.js';
+import { formatNames } from '../../../evidence/kubernetes/names.js';
+import { formatResource } from '../../../evidence/kubernetes/storage.js';
+import { defineRule, reportOk, type Verdict } from '../../../result/finding.js';
 import { isHostApiServerWaitingForLists } from '../host-api-server.js';
-import { formatResource } from './kinds.js';
 
 const codes = ['event-flood', 'object-flood'] as const;
 type Code = (typeof codes)[number];

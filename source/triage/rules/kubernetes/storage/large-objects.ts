@@ -3,11 +3,11 @@ import { byteSize, dayMs, formatCount } from '../../../../base/text/quantities.j
 import { keyText, safeText } from '../../../../base/text/safe-text.js';
 import type { LargeObject } from '../../../../keyspace/storage/kind-storage.js';
 import { onExamined } from '../../../../messages/typed-command.js';
-import { defineRule, reportOk, type Verdict } from '../../../result/finding.js';
 import { findClusterTime } from '../../../evidence/kubernetes/cluster-time.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
-import { formatNames } from '../finding.js';
-import { listLiveKinds } from './kinds.js';
+import { formatNames } from '../../../evidence/kubernetes/names.js';
+import { listLiveKinds } from '../../../evidence/kubernetes/storage.js';
+import { defineRule, reportOk, type Verdict } from '../../../result/finding.js';
 
 export const largeObjectsRule = defineRule(
   'large-objects',

@@ -6,6 +6,8 @@ import type { TypeFault } from '../../../../kubernetes/objects/versions/readable
 import { changeWithKubectl } from '../../../../messages/kubectl.js';
 import { message } from '../../../../messages/message.js';
 import { type EtcdscopeCommand, onExamined } from '../../../../messages/typed-command.js';
+import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
+import { formatKeys, formatResource, listLiveKinds } from '../../../evidence/kubernetes/storage.js';
 import {
   type Advice,
   addNote,
@@ -16,8 +18,7 @@ import {
   type Verdict,
 } from '../../../result/finding.js';
 import { showDamaged, showObjects } from '../../steps/view-commands.js';
-import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
-import { formatAtLeast, formatKeys, formatResource, listLiveKinds, wholeListFails } from './kinds.js';
+import { formatAtLeast, wholeListFails } from './kinds.js';
 
 const codes = ['stored-type-unreadable', 'crd-version-removed'] as const;
 type Code = (typeof codes)[number];

@@ -1,15 +1,16 @@
 /** Makes an upgrade that is under way the headline, and the restarts its consequences. */
 
+import { listFacts } from '../../../evidence/facts.js';
+import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
+import { findPodFailure } from '../../../evidence/kubernetes/upgrade/pod-failure.js';
+import { findUpgrade } from '../../../evidence/kubernetes/upgrade/state.js';
 import { isUpgradeUnderWay } from '../../../result/consequences.js';
 import { type Judgement, replaceFindings } from '../../../result/diagnosis.js';
-import { rankLink } from '../../../result/links.js';
-import { listFacts } from '../../../evidence/facts.js';
 import { type Finding, type FindingCode, toFinding } from '../../../result/finding.js';
+import { rankLink } from '../../../result/links.js';
 import { sortWorstFirst } from '../../../result/severity.js';
-import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
 import { explainInterruption, reportUnderWay, upgradeRule } from '../upgrade.js';
-import { findPodFailure, isOfFailure } from './failure.js';
-import { findUpgrade } from '../../../evidence/kubernetes/upgrade/state.js';
+import { isOfFailure } from './failure.js';
 import { isSymptom } from './symptoms.js';
 
 export interface Judgements {

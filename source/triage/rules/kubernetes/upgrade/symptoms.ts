@@ -1,14 +1,14 @@
 /** Says which findings an upgrade causes. Any other finding is a fault of its own. */
 
-import { findMemberOnHost } from '../../../evidence/host/own-member.js';
 import { memberLabel } from '../../../evidence/cluster/responding-members.js';
+import { findMemberOnHost } from '../../../evidence/host/own-member.js';
+import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
+import { findOwnNodeName } from '../../../evidence/kubernetes/host-state.js';
+import { thisHost } from '../../../evidence/kubernetes/names.js';
+import type { Activity } from '../../../evidence/kubernetes/upgrade/state.js';
 import type { Finding } from '../../../result/finding.js';
 import { isProblem } from '../../../result/severity.js';
 import { hasTrait } from '../../../result/traits.js';
-import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
-import { thisHost } from '../finding.js';
-import { findOwnNodeName } from '../../../evidence/kubernetes/host-state.js';
-import type { Activity } from '../../../evidence/kubernetes/upgrade/state.js';
 
 const isOfStaticPods = ({ rule, subject }: Finding): boolean =>
   rule === 'system-pods' &&

@@ -2,6 +2,10 @@
 
 import { safeText } from '../../../../base/text/safe-text.js';
 import { onExamined } from '../../../../messages/typed-command.js';
+import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
+import { findComponent } from '../../../evidence/kubernetes/host-state.js';
+import { thisHost } from '../../../evidence/kubernetes/names.js';
+import type { WorkerEvidence } from '../../../evidence/kubernetes/worker.js';
 import { judgeLink, type Proof, proven, unchecked } from '../../../result/chain.js';
 import { type Diagnosis, joinJudgements } from '../../../result/diagnosis.js';
 import {
@@ -14,9 +18,6 @@ import {
   type Verdict,
 } from '../../../result/finding.js';
 import type { RuleId } from '../../../result/rule-id.js';
-import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
-import { thisHost } from '../finding.js';
-import { findComponent } from '../../../evidence/kubernetes/host-state.js';
 import { apiServerRule } from '../api-server.js';
 import { hostCertificatesRule } from '../host-certificates.js';
 import { hostServicesRule } from '../host-services.js';
@@ -24,7 +25,6 @@ import { judgeAccess } from '../kubeconfigs.js';
 import { describeShortage, judgeRegistration, nodesRule } from '../nodes.js';
 import { podNetworkRule } from '../pod-network.js';
 import { readingRule } from '../reading.js';
-import type { WorkerEvidence } from '../../../collect/kubernetes/worker/observe.js';
 
 export function diagnoseWorker(worker: WorkerEvidence, ignored: readonly string[]): Diagnosis {
   const evidence = adviseRenewal(worker.kubernetes);

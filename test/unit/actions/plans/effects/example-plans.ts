@@ -22,8 +22,8 @@ import type {
   DiskEvidence,
   MemberEvidence,
   MemberStatus,
-  ProbeFailureReason,
 } from '../../../../../source/triage/evidence/cluster/evidence.js';
+import type { ProbeFailureReason } from '../../../../../source/triage/evidence/probe-result.js';
 import {
   clusterId,
   clusterOf,

@@ -1,5 +1,8 @@
 import type { PlanStep } from '../../../../../source/actions/plans/plan.js';
-import type { LeftOverMembers, MemberEvidence } from '../../../../../source/triage/evidence/cluster/evidence.js';
+import type {
+  LeftOverMembers,
+  MemberEvidence,
+} from '../../../../../source/triage/evidence/cluster/evidence.js';
 import { writeExamplePage } from '../../../../support/etcd/example-page.js';
 import {
   clusterOf,

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import type { PlanStep } from '../../../../../source/actions/plans/plan.js';
 import { renderPlain } from '../../../../../source/messages/render.js';
-import type { ClusterEvidence, MemberEvidence } from '../../../../../source/triage/evidence/cluster/evidence.js';
+import type {
+  ClusterEvidence,
+  MemberEvidence,
+} from '../../../../../source/triage/evidence/cluster/evidence.js';
 import {
   clusterOf,
   memberOf,

@@ -5,14 +5,14 @@ import { join, relative } from 'node:path';
 import type { TestContext } from 'node:test';
 import { createRescuedClusterId } from '../../../../../node-core/formats/membership/rescued-cluster.js';
 import { dayMs, hexId } from '../../../../../source/base/text/quantities.js';
-import type { ClusterEvidence } from '../../../../../source/triage/evidence/cluster/evidence.js';
-import { judgeBackups } from '../../../../../source/triage/rules/backups/backups.js';
-import { assumeRescue } from '../../../../../source/triage/rules/data-directories/same-cluster.js';
 import { LocalEvidence } from '../../../../../source/triage/collect/backups/local-evidence.js';
 import {
   listSavedSnapshots,
   rememberSnapshot,
 } from '../../../../../source/triage/collect/backups/saved-snapshots.js';
+import type { ClusterEvidence } from '../../../../../source/triage/evidence/cluster/evidence.js';
+import { assumeRescue } from '../../../../../source/triage/evidence/data-directories/earlier-data.js';
+import { judgeBackups } from '../../../../../source/triage/rules/backups/backups.js';
 import { emptyFolder } from '../../../../support/empty-folder.js';
 import { clusterId, clusterOf, memberOf, probedAtMs } from '../../../../support/triage/cluster-evidence.js';
 import { test } from '../../../../support/untimed-test.js';

@@ -4,12 +4,12 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import type { HostStore } from '../../../../../source/etcd/backup-store/host-stores.js';
-import type { EarlierCheck } from '../../../../../source/triage/evidence/data-directories/earlier-data.js';
-import { judgeStores } from '../../../../../source/triage/rules/backups/stores/judge-stores.js';
 import {
   readStore,
   type StorePorts,
 } from '../../../../../source/triage/collect/backups/stores/read-store.js';
+import type { EarlierCheck } from '../../../../../source/triage/evidence/data-directories/earlier-data.js';
+import { judgeStores } from '../../../../../source/triage/rules/backups/stores/judge-stores.js';
 import { sampleDatabase, withHash } from '../../../../support/etcd/snapshots.js';
 import { packTar } from '../../../../support/etcd/tar.js';
 import { clusterOf } from '../../../../support/triage/cluster-evidence.js';

@@ -4,12 +4,12 @@ import { listIgnoredKeys } from '../../../../../source/etcd/distributions/ignore
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { settingsFromConfiguration } from '../../../../../source/host/settings.js';
 import { parseYaml } from '../../../../../source/host/yaml/read-yaml.js';
-import { findDownMember } from '../../../../../source/triage/evidence/host/down-member.js';
-import { judgeCluster } from '../../../../../source/triage/rules/judge-etcd.js';
-import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
 import { examineSetup } from '../../../../../source/triage/collect/configuration/examine-configuration.js';
 import { describeKeyCorrection } from '../../../../../source/triage/collect/configuration/flags/ignored-keys.js';
 import { blameIgnoredKeys } from '../../../../../source/triage/collect/start/blame-ignored-keys.js';
+import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
+import { findDownMember } from '../../../../../source/triage/evidence/host/down-member.js';
+import { judgeCluster } from '../../../../../source/triage/rules/judge-etcd.js';
 import type { HostTree } from '../../../../support/hosts/host-tree.js';
 import { examineHost } from '../../../../support/hosts/service-host.js';
 import { createYamlHost, directoryKeys } from '../../../../support/hosts/yaml-host.js';

@@ -10,13 +10,13 @@ import { measureResources, sampleResources } from '../../../../../source/host/lo
 import { findUnitSetting } from '../../../../../source/host/systemd/find-setting.js';
 import { noCommandFlags } from '../../../../../source/messages/command-flags.js';
 import { formatForRoot } from '../../../../../source/messages/command-text.js';
-import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
-import { nextText } from '../../../../../source/triage/result/finding.js';
 import { findLimitOrigin } from '../../../../../source/triage/collect/load/limit-origin.js';
 import {
   findFreeze,
   findFrozenService,
 } from '../../../../../source/triage/collect/services/frozen-processes.js';
+import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
+import { nextText } from '../../../../../source/triage/result/finding.js';
 import { tree } from '../../../../support/hosts/searching.js';
 import { hostOf, silentMember, withMetrics } from '../../../../support/triage/cluster-evidence.js';
 import { diagnoseEvidence } from '../../../../support/triage/diagnosis.js';

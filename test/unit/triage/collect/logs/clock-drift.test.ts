@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseEntry } from '../../../../../source/host/logs/entry.js';
-import { judgeCluster } from '../../../../../source/triage/rules/judge-etcd.js';
 import { listClockDrifts } from '../../../../../source/triage/collect/logs/clock-drift.js';
+import { judgeCluster } from '../../../../../source/triage/rules/judge-etcd.js';
 import {
   clusterOf,
   memberId,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { formatFact } from '../../../../../source/triage/evidence/facts.js';
 import { readLogEvidence } from '../../../../../source/triage/collect/logs/running-member.js';
 import { examineLogs } from '../../../../../source/triage/collect/start/examine-logs.js';
+import { formatFact } from '../../../../../source/triage/evidence/facts.js';
 import { hostWith } from '../../../../support/kubernetes/fake-kubernetes.js';
 import { nastyTexts, unseenCharacter } from '../../../../support/nasty-text.js';
 import { seededRandom, testSeed } from '../../../../support/seeded-random.js';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { mkdir, symlink } from 'node:fs/promises';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
-import { judgeCluster } from '../../../../../source/triage/rules/judge-etcd.js';
-import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
 import { findAbortedFileSystem } from '../../../../../source/triage/collect/logs/kernel-log.js';
 import { readLogEvidence } from '../../../../../source/triage/collect/logs/running-member.js';
+import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
+import { judgeCluster } from '../../../../../source/triage/rules/judge-etcd.js';
 import { tree } from '../../../../support/hosts/searching.js';
 import { clusterOf, hostOf, membersOf, probedAtMs } from '../../../../support/triage/cluster-evidence.js';
 import {

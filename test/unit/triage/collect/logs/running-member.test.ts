@@ -3,10 +3,10 @@ import { utimes } from 'node:fs/promises';
 import type { TestContext } from 'node:test';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { readHostLog } from '../../../../../source/triage/collect/host/host-checks.js';
-import { judgeCluster } from '../../../../../source/triage/rules/judge-etcd.js';
-import { findFailure, findValue } from '../../../../../source/triage/evidence/probe-result.js';
-import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
 import { readLogEvidence } from '../../../../../source/triage/collect/logs/running-member.js';
+import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
+import { findFailure, findValue } from '../../../../../source/triage/evidence/probe-result.js';
+import { judgeCluster } from '../../../../../source/triage/rules/judge-etcd.js';
 import { tree } from '../../../../support/hosts/searching.js';
 import { clusterOf, hostOf, membersOf, probedAtMs } from '../../../../support/triage/cluster-evidence.js';
 import {

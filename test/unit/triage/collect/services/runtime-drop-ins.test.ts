@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
-import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
 import {
   describeCgroupConflict,
   findKubeletFileCauses,
 } from '../../../../../source/triage/collect/services/kubelet-files.js';
+import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
 import { tree } from '../../../../support/hosts/searching.js';
 
 test('an imported file of containerd overrides the cgroup driver, and can disable the CRI', async (t) => {

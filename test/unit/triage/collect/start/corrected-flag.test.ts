@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { findMember } from '../../../../../source/etcd/connect/discovery/discover.js';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
+import { readFileFacts } from '../../../../../source/triage/collect/start/file-facts.js';
 import type { StartCause } from '../../../../../source/triage/evidence/start/cause.js';
 import { checkWitnesses } from '../../../../../source/triage/evidence/start/witness.js';
-import { readFileFacts } from '../../../../../source/triage/collect/start/file-facts.js';
 import { createHostTree } from '../../../../support/hosts/host-tree.js';
 import { test } from '../../../../support/untimed-test.js';
 

@@ -32,9 +32,9 @@ import { ConfState, Entry, HardState } from '../../../../../proto/generated/raft
 import { Snapshot } from '../../../../../proto/generated/walpb.js';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { findOldWal } from '../../../../../source/host/member-data/old-wal.js';
-import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
 import { examineData } from '../../../../../source/triage/collect/start/data/examine-data.js';
 import type { ReadOptions } from '../../../../../source/triage/collect/start/data/file-access.js';
+import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
 import { damages } from '../../../../support/etcd/damage.js';
 import { scaleRounds } from '../../../../support/rounds.js';
 import { seededRandom, testSeed } from '../../../../support/seeded-random.js';

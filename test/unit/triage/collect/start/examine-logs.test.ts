@@ -7,9 +7,9 @@ import type { TestContext } from 'node:test';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { readUnitJournal } from '../../../../../source/host/logs/journal.js';
 import { collectGaps } from '../../../../../source/host/probe-budget.js';
-import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
 import { examineLogs } from '../../../../../source/triage/collect/start/examine-logs.js';
 import { examineStart } from '../../../../../source/triage/collect/start/examine-start.js';
+import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
 import type { HostTree } from '../../../../support/hosts/host-tree.js';
 import { search, tree } from '../../../../support/hosts/searching.js';
 import {

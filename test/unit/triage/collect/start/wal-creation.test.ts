@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { quoteOwnLog } from '../../../../../source/triage/evidence/facts.js';
 import { explainWalCreation } from '../../../../../source/triage/collect/start/wal-creation.js';
+import { quoteOwnLog } from '../../../../../source/triage/evidence/facts.js';
 import { stepsText } from '../../../../support/triage/steps-text.js';
 import { test } from '../../../../support/untimed-test.js';
 

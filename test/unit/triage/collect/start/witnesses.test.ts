@@ -6,12 +6,12 @@ import { findMember } from '../../../../../source/etcd/connect/discovery/discove
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { noCommandFlags } from '../../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../../source/messages/command-text.js';
-import { listNewFacts } from '../../../../../source/triage/result/abridge.js';
-import type { ClusterEvidence } from '../../../../../source/triage/evidence/cluster/evidence.js';
-import { judgeCluster } from '../../../../../source/triage/rules/judge-etcd.js';
-import type { PeerPaths } from '../../../../../source/triage/evidence/peers/evidence.js';
-import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
 import { examineStart } from '../../../../../source/triage/collect/start/examine-start.js';
+import type { ClusterEvidence } from '../../../../../source/triage/evidence/cluster/evidence.js';
+import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
+import type { PeerPaths } from '../../../../../source/triage/evidence/peers/evidence.js';
+import { listNewFacts } from '../../../../../source/triage/result/abridge.js';
+import { judgeCluster } from '../../../../../source/triage/rules/judge-etcd.js';
 import { createAuthority } from '../../../../support/etcd/certificates.js';
 import { tree } from '../../../../support/hosts/searching.js';
 import { problemOf } from '../../../../support/repair/diagnoses.js';

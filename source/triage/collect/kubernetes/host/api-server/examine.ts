@@ -7,9 +7,9 @@ import { formatEndpoint } from '../../../../../host/network/address-syntax.js';
 import { hasAddress, isLocal, listOwnAddresses } from '../../../../../host/network/local-address.js';
 import { isThisMachine } from '../../../../../host/programs.js';
 import type { HostApiServer } from '../../../../evidence/kubernetes/evidence.js';
+import { findLine } from '../../../../evidence/kubernetes/host/manifest-files.js';
 import { findUnit } from '../../../../evidence/kubernetes/host-state.js';
 import type { LivePorts } from '../../live-ports.js';
-import { findLine } from '../manifest-files.js';
 import type { HostProgram } from '../manifest-program.js';
 import { findMemoryKill } from '../memory-kill.js';
 import type { HostProbeOptions } from '../probe-options.js';
@@ -54,9 +54,7 @@ export async function examineApiServer(
   const lostAddress = address && isIP(address) !== 0 && !(await hasAddress(address)) ? address : undefined;
   const move =
     lostAddress !== undefined &&
-    (await (
-      await import('../../../network/judge-move.js')
-    ).findMove(files, undefined, lostAddress));
+    (await (await import('../../../network/judge-move.js')).findMove(files, undefined, lostAddress));
   const isDown = ['refused', 'silent', 'not-ready'].includes(readiness.kind);
   const memoryKill =
     pod?.state.kind === 'there' && isDown ? await findMemoryKill(files, pod, ports.nowMs) : undefined;

@@ -6,8 +6,8 @@ import type { Entry } from '../../../../../host/logs/entry.js';
 import { readWriteTime } from '../../../../../host/logs/log-file.js';
 import { quoteLine } from '../../../../../host/logs/quote.js';
 import { findFailedRun, keepsRestarting } from '../../../../../host/logs/runs.js';
-import { findRepeatedError } from '../../../logs/repeated-error.js';
 import type { ApiServerLog, LogCause, LoggedFault } from '../../../../evidence/kubernetes/evidence.js';
+import { findRepeatedError } from '../../../logs/repeated-error.js';
 
 /** The first match counts. */
 const messages: readonly (readonly [LogCause, RegExp])[] = [

@@ -3,10 +3,18 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { HostFiles } from '../../../../../host/host-files.js';
 import { textAt } from '../../../../../kubernetes/codec/tree.js';
-import { countRejections, dumpPath, parseRequestDump } from '../../../../evidence/kubernetes/api-load.js';
-import type { KubeconfigEvidence, KubernetesEvidence, Throttling } from '../../../../evidence/kubernetes/evidence.js';
+import {
+  countRejections,
+  dumpPath,
+  findThrottled,
+  parseRequestDump,
+} from '../../../../evidence/kubernetes/api-load.js';
+import type {
+  KubeconfigEvidence,
+  KubernetesEvidence,
+  Throttling,
+} from '../../../../evidence/kubernetes/evidence.js';
 import { type ObjectReader, rangeOf } from '../../read-objects.js';
-import { findThrottled } from '../../../../rules/kubernetes/throttling.js';
 import { describeReply, type ReadPath } from '../kubeconfig-client.js';
 import type { Reply } from '../request.js';
 import { openApiServer } from './read-pages.js';

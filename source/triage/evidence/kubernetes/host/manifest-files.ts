@@ -5,7 +5,7 @@ import { errorMessage } from '../../../../../node-core/shared/error-message.js';
 import { type Manifest, selectRunning } from '../../../../host/manifests/manifest.js';
 import { findProgram } from '../../../../host/manifests/pod.js';
 import { baseName } from '../../../../host/shell-words.js';
-import type { IgnoredManifest, StaticPodEvidence } from '../../../evidence/kubernetes/evidence.js';
+import type { IgnoredManifest, StaticPodEvidence } from '../evidence.js';
 
 type Fault = Extract<StaticPodEvidence['state'], { kind: 'not-understood' | 'lacks-volume' }>;
 

@@ -1,15 +1,16 @@
-import { chainFacts } from '../../evidence/facts.js';
-import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
-import { findValue } from '../../evidence/probe-result.js';
-import { isMisdirected, isPending, needsReplacementData, type StartCause } from '../../evidence/start/cause.js';
-import { checkAgainstCluster } from '../../evidence/start/cluster-facts.js';
-import { describeJoinObstacle, findRejection } from '../../evidence/start/join-obstacle.js';
-import { createUnknownCause } from '../../evidence/start/last-lines.js';
+import { findRejection } from '../../rules/steps/join-obstacle.js';
+import { createMountCause } from '../../rules/steps/mounts.js';
+import type { ClusterEvidence } from '../cluster/evidence.js';
+import { chainFacts } from '../facts.js';
+import { findMemberOnHost } from '../host/own-member.js';
+import { findValue } from '../probe-result.js';
+import { isMisdirected, isPending, needsReplacementData, type StartCause } from './cause.js';
+import { checkAgainstCluster } from './cluster-facts.js';
+import { describeJoinObstacle } from './join-obstacle.js';
+import { createUnknownCause } from './last-lines.js';
 import { findBootstrapMismatch, findJoinMismatch } from './member-list.js';
-import { findAddition, judgeMemberPast } from '../../evidence/start/member-past.js';
-import { createMountCause } from '../steps/mounts.js';
-import type { Dismissal } from '../../evidence/start/witness.js';
+import { findAddition, judgeMemberPast } from './member-past.js';
+import type { Dismissal } from './witness.js';
 
 /**
  * The content of a member's data directory. `other-cluster` and `unlisted` are data that the cluster which responds

@@ -1,4 +1,4 @@
-import type { KubeconfigEvidence, KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
+import type { KubeconfigEvidence, KubernetesEvidence } from '../evidence.js';
 
 const findHost = (server: string): string | undefined => URL.parse(server)?.host;
 

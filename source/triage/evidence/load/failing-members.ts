@@ -1,5 +1,5 @@
-import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
+import { findMemberOnHost } from '../host/own-member.js';
 
 /**
  * Lists the members that may be too slow to return their status. This host's member may not even finish a handshake,

@@ -1,4 +1,4 @@
-import type { LabelRequirement, NamespaceEvidence, WebhookEvidence, WebhookRule } from '../../evidence/kubernetes/evidence.js';
+import type { LabelRequirement, NamespaceEvidence, WebhookEvidence, WebhookRule } from './evidence.js';
 
 export interface AdmissionRequest {
   readonly operation: 'CREATE' | 'UPDATE';

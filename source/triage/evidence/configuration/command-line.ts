@@ -1,8 +1,8 @@
 /** Parses etcd's arguments exactly as Go's flag package does. Discovery is more lenient. */
 
-import { type Argument, parseGoFlags } from '../../../../../node-core/shared/go-flags.js';
-import { findFlagProblem } from '../../../../etcd/distributions/etcd-flags.js';
-import type { Member } from '../member.js';
+import { type Argument, parseGoFlags } from '../../../../node-core/shared/go-flags.js';
+import { findFlagProblem } from '../../../etcd/distributions/etcd-flags.js';
+import type { Member } from '../../collect/configuration/member.js';
 
 export interface CommandLine {
   readonly flags: readonly Argument[];

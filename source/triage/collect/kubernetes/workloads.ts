@@ -6,9 +6,9 @@ import { type KubeMap, listAt, textAt } from '../../../kubernetes/codec/tree.js'
 import type { StoredObject } from '../../../kubernetes/objects/object-source.js';
 import { readEventTimes } from '../../../kubernetes/objects/tables/events.js';
 import { numberAt } from '../../../kubernetes/objects/tables/read-fields.js';
-import type { CreateFailure, WorkloadEvidence } from './evidence.js';
-import { readConditions, timeAt } from './object-evidence.js';
-import { type ObjectReader, rangeOf } from '../../collect/kubernetes/read-objects.js';
+import type { CreateFailure, WorkloadEvidence } from '../../evidence/kubernetes/evidence.js';
+import { readConditions, timeAt } from '../../evidence/kubernetes/object-evidence.js';
+import { type ObjectReader, rangeOf } from './read-objects.js';
 
 export const workloadKinds = ['Deployment', 'StatefulSet', 'DaemonSet'] as const;
 

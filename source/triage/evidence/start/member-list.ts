@@ -5,18 +5,18 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { message, setting } from '../../../messages/message.js';
 import { onExamined } from '../../../messages/typed-command.js';
-import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findHostEtcd, isManagedCluster, parseInitialCluster, sharesUrl } from '../../evidence/host/own-member.js';
-import { findValue } from '../../evidence/probe-result.js';
-import type { Correction, StartCause } from '../../evidence/start/cause.js';
+import type { ClusterEvidence } from '../cluster/evidence.js';
+import { findHostEtcd, isManagedCluster, parseInitialCluster, sharesUrl } from '../host/own-member.js';
+import { findValue } from '../probe-result.js';
+import type { Correction, StartCause } from './cause.js';
 import {
   type Addition,
   findAddition,
   findOtherInitialList,
   haveSameUrls,
   judgeMemberPast,
-} from '../../evidence/start/member-past.js';
-import { fatalMessages } from '../../evidence/start/messages/etcd.js';
+} from './member-past.js';
+import { fatalMessages } from './messages/etcd.js';
 
 export const isSetToJoin = ({ settings }: HostEtcd): boolean =>
   settings?.get('initial-cluster-state') === 'existing';

@@ -3,11 +3,11 @@
  * slow round trips, so its metrics alone would blame the disk or the network.
  */
 
-import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
-import type { HostLoad } from '../../evidence/load/evidence.js';
-import { busyCoresMin, findBusyMembers } from '../../evidence/load/busy-members.js';
-import { diskGuidanceMs, diskWarningMs, estimateFsyncMs } from '../../evidence/load/disk-delay.js';
+import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
+import { findMemberOnHost } from '../host/own-member.js';
+import { busyCoresMin, findBusyMembers } from './busy-members.js';
+import { diskGuidanceMs, diskWarningMs, estimateFsyncMs } from './disk-delay.js';
+import type { HostLoad } from './evidence.js';
 
 export interface Shortage {
   readonly member: MemberEvidence;
@@ -90,3 +90,6 @@ function findCpuShortage(load: HostLoad, fsyncMs: number, hasBusyClients: boolea
     ? { kind: 'cpu-contention', isSevere, isMild: !isSevere && averageMs < 10 }
     : undefined;
 }
+
+/** Each client listener accepts this many connections fewer than the limit (etcd: embed/etcd.go, reservedInternalFDNum). */
+export const reservedFiles = 150;

@@ -5,7 +5,6 @@ import { stripUrls } from '../../../base/credentials/urls.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { hiddenValue } from '../../../host/last-run/compare-pod.js';
 import { findLineEdits } from '../../../keyspace/history/line-edits.js';
-import type { DiffLine } from '../../result/finding.js';
 
 const lengthMax = 200;
 
@@ -116,4 +115,12 @@ export function listSedArguments(before: string, after: string): readonly string
   return canBeTyped && before !== '' && scripts.length <= scriptsMax
     ? scripts.flatMap((script) => ['-e', script])
     : undefined;
+}
+
+/** A line that a file had (`-`) or has (`+`), without secrets. */
+export interface DiffLine {
+  /** The line number in the current version of the file. */
+  readonly number: number;
+  readonly sign: '-' | '+';
+  readonly text: string;
 }
