@@ -1,0 +1,10 @@
+/** The entrance for a plan, a command or a pane that probes the cluster by itself, and needs no diagnosis. */
+
+export { compareData } from './collect/cluster/compare-data.js';
+export { MetricsReader } from './collect/cluster/metrics-reader.js';
+export { readWithQuorum } from './collect/cluster/read-status.js';
+export { addHostReport, type ReadHost } from './collect/host/host-report.js';
+export { LoadSampler } from './collect/load/load-sampler.js';
+export { type ObservePorts, probeCluster } from './collect/probe-cluster.js';
+export { addResults, type Probe, probes } from './collect/probe-list.js';
+export { captureResult, requestStatus, responseTimeoutMs } from './collect/requests.js';
