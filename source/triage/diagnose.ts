@@ -1,9 +1,10 @@
 import type { Observations } from './evidence/observations.js';
 import { findValue } from './evidence/probe-result.js';
-import { type Examined, type Judgement, joinJudgements } from './result/diagnosis.js';
+import type { Examined, Judgement } from './result/diagnosis.js';
 import { ignoreWarnings } from './result/finding.js';
 import { judgeUnread } from './result/kubernetes-check.js';
 import { explainDiagnosis } from './rules/changes/explain.js';
+import { joinJudgements } from './rules/join-judgements.js';
 import { buildEtcdChain, judgeCluster } from './rules/judge-etcd.js';
 import { buildKubernetesChain, judgeKubernetes } from './rules/kubernetes/judge.js';
 import { explainUpgrade } from './rules/kubernetes/upgrade/explain.js';

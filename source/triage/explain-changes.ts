@@ -4,9 +4,10 @@ import { type ChangePorts, observeChanges, searchMaxMs } from './collect/changes
 import { observe } from './collect/observe.js';
 import { findKubernetes } from './evidence/observations.js';
 import { buildProbeFailure } from './evidence/probe-result.js';
-import { type Examined, joinJudgements } from './result/diagnosis.js';
+import type { Examined } from './result/diagnosis.js';
 import type { Finding } from './result/finding.js';
 import { explainDiagnosis, listExplainable } from './rules/changes/explain.js';
+import { joinJudgements } from './rules/join-judgements.js';
 
 /**
  * Compares the failing parts of this host with their last working state, and adds the changes to the findings. A

@@ -12,17 +12,18 @@ import type { KubernetesEvidence } from '../../triage/evidence/kubernetes/eviden
 import { findKubernetes } from '../../triage/evidence/observations.js';
 import { findFailure } from '../../triage/evidence/probe-result.js';
 import { nameStore } from '../../triage/evidence/sql-store/store.js';
-import { type Diagnosis, type Examined, joinJudgements } from '../../triage/result/diagnosis.js';
-import { type Finding, ignoreWarnings, reportUnknown, toFinding } from '../../triage/result/finding.js';
+import type { Diagnosis, Examined } from '../../triage/result/diagnosis.js';
+import { type Finding, ignoreWarnings } from '../../triage/result/finding.js';
 import { isKubernetesLink } from '../../triage/result/links.js';
-import { worseSeverity } from '../../triage/result/severity.js';
-import { triageExitCode } from '../../triage/rules/judge-etcd.js';
+import { triageExitCode } from '../../triage/result/outcome.js';
+import { worseSeverity, worstKubernetesSeverity } from '../../triage/result/severity.js';
+import { joinJudgements } from '../../triage/rules/join-judgements.js';
 import {
   buildKubernetesChain,
   judgeKubernetes,
   kubernetesExitCode,
-  worstKubernetesSeverity,
 } from '../../triage/rules/kubernetes/judge.js';
+import { reportUnknown, toFinding } from '../../triage/rules/rule.js';
 import { examineCluster } from '../diagnose/examine.js';
 import { createObjectPorts } from '../diagnose/open-registry.js';
 import { askRepair, printDiagnosis } from '../diagnose/print-diagnosis.js';

@@ -3,11 +3,12 @@
 import type { Gap } from '../../host/probe-budget.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import type { Chain } from '../../triage/result/chain.js';
-import { type Examined, joinJudgements, replaceFindings } from '../../triage/result/diagnosis.js';
+import { type Examined, replaceFindings } from '../../triage/result/diagnosis.js';
 import { type Finding, findExplained, joinUnknown } from '../../triage/result/finding.js';
 import { judgeUnread, type KubernetesCheck } from '../../triage/result/kubernetes-check.js';
 import { isPassed } from '../../triage/result/passed-checks.js';
 import { isProblem } from '../../triage/result/severity.js';
+import { joinJudgements } from '../../triage/rules/join-judgements.js';
 import { selectKubernetes } from '../components/select-kubernetes.js';
 
 export interface Judgements {

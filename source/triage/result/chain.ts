@@ -1,8 +1,5 @@
-import { formatFacts } from '../evidence/facts.js';
-import { type Finding, type Rule, runRule } from './finding.js';
-import { type LinkId, linkLabels } from './links.js';
-import type { RuleId } from './rule-id.js';
-import { isEssential } from './severity.js';
+import type { Finding } from './finding.js';
+import type { LinkId } from './links.js';
 
 export interface Proof {
   readonly state: 'proven' | 'unchecked' | 'not-applicable';
@@ -28,42 +25,4 @@ export interface Link {
 
 export type Chain = readonly Link[];
 
-export interface LinkJudge<Evidence, Id extends RuleId = RuleId> {
-  readonly id: LinkId;
-  /** A problem that these rules find breaks the link, unless its verdict names another. The most urgent rule comes first. */
-  readonly rules: readonly Rule<Evidence, Id>[];
-  /** Rule ids and finding codes. If one of their findings is `unknown`, the link is unchecked. */
-  readonly needs?: readonly string[];
-  /** Returns a label to show instead of the default label, for example the name of this host's member. */
-  findLabel?(evidence: Evidence): string | undefined;
-  /** Says whether all observations were made that could show a fault of this link. */
-  prove(evidence: Evidence): Proof;
-}
-
-export const proven = (detail: string): Proof => ({ state: 'proven', detail });
-export const unchecked = (detail: string): Proof => ({ state: 'unchecked', detail });
-export const nothingToCheck = (detail: string): Proof => ({ ...unchecked(detail), scope: 'nothing' });
-
 export const isCritical = ({ finding }: Link): boolean => finding?.severity === 'critical';
-
-export const findFaults = <Evidence, Id extends RuleId>(
-  { id, rules }: Pick<LinkJudge<Evidence, Id>, 'id' | 'rules'>,
-  evidence: Evidence,
-): readonly Finding<Id>[] => rules.flatMap((rule) => runRule(rule, evidence, id));
-
-/** @param findings worst first */
-export function judgeLink<Evidence>(
-  { id, needs = [], prove, findLabel }: LinkJudge<Evidence>,
-  evidence: Evidence,
-  findings: readonly Finding[],
-): Link {
-  const label = findLabel?.(evidence) ?? linkLabels[id];
-  const fault = findings.find(({ link }) => link === id);
-  if (fault !== undefined) {
-    return { id, label, state: 'broken', detail: fault.title, finding: fault };
-  }
-  const unknown = findings.find((finding) => finding.severity === 'unknown' && isEssential(finding, needs));
-  return unknown === undefined
-    ? { id, label, ...prove(evidence) }
-    : { id, label, ...unchecked(formatFacts(unknown.evidence) || unknown.title), finding: unknown };
-}

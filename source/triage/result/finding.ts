@@ -1,28 +1,22 @@
-import { formatList } from '../../base/text/format-list.js';
-import { formatAge } from '../../base/text/quantities.js';
 import { capitalize } from '../../base/text/sentence.js';
 import { severitySign } from '../../base/text/severity-sign.js';
-import type { SettingPlace } from '../../host/setting-place.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
 import { commandText } from '../../messages/command-text.js';
-import { editProse, isMessage, joinTexts, type Text } from '../../messages/message.js';
-import { placeSettings, renderText } from '../../messages/render.js';
+import { editProse, joinTexts, type Text } from '../../messages/message.js';
+import { renderText } from '../../messages/render.js';
 import type { TypedCommand } from '../../messages/typed-command.js';
 import type { DiffLine } from '../evidence/changes/diff-lines.js';
 import { type Facts, formatFacts } from '../evidence/facts.js';
 import type { LinkId } from './links.js';
 import type { RuleId } from './rule-id.js';
 import { isProblem, type Severity, sortWorstFirst } from './severity.js';
-import type { Trait, TraitTable } from './traits.js';
+import type { Trait } from './traits.js';
 
 /** Each list of rules adds its codes here by declaration merging, because this file must not import the rules. */
 // biome-ignore lint/suspicious/noEmptyInterface: the lists of rules augment it
 export interface CodeLists {}
 
 export type FindingCode = CodeLists[keyof CodeLists];
-
-export type CodeOf<Rules extends readonly { readonly id: string; readonly codes: readonly string[] }[]> =
-  Rules[number]['codes'][number] | `${Rules[number]['id']}-${'ok' | 'unknown'}`;
 
 /** One result of a triage rule: what is wrong, why it matters and what to do next. */
 export interface Finding<Rule extends RuleId = RuleId> {
@@ -117,11 +111,6 @@ export interface Correction {
   readonly pastes: readonly { readonly place: string; readonly lines: readonly string[] }[];
 }
 
-/** The fields that name the members a finding is about. */
-export function buildSubject(names: readonly string[]): Pick<Finding, 'subject' | 'members'> {
-  return { subject: formatList(names), members: names };
-}
-
 export function isAbout({ subject, members }: Finding, name: string): boolean {
   return subject === name || members?.includes(name) === true;
 }
@@ -137,23 +126,6 @@ export type Advice = Pick<Finding, 'next' | 'commands'>;
 export const listSteps = (...parts: readonly (Steps | undefined)[]): readonly Text[] =>
   parts.flatMap<Text>((part) => part ?? []).filter((step) => step !== '');
 
-/** Joins advice that is followed in this order. The commands of a part stay with its last step. */
-export function joinAdvice(...parts: readonly (Steps | Partial<Advice> | undefined)[]): Required<Advice> {
-  const all = parts.map((part) => (isSteps(part) ? { next: part } : { ...part }));
-  return {
-    next: listSteps(...all.map(({ next }) => next)),
-    commands: all.flatMap(({ next, commands = [] }: Partial<Advice>) => {
-      const step = listSteps(next).at(-1);
-      return commands.map((command) => (step === undefined ? command : { step, ...command }));
-    }),
-  };
-}
-
-const isSteps = (value: unknown): value is Steps =>
-  typeof value === 'string' || isMessage(value) || Array.isArray(value);
-
-export const buildStep = (next: Steps, ...commands: readonly TypedCommand[]): Advice => ({ next, commands });
-
 /** Capitalizes the text, unless it begins with the name of a program or continues a sentence with "and". */
 export const startSentence = <T extends Text>(text: T) =>
   editProse(text, 0, (prose) =>
@@ -165,29 +137,6 @@ export const joinSteps = (...parts: readonly (Steps | undefined)[]): Text =>
     listSteps(...parts).map((step, index) => (index === 0 ? step : startSentence(step))),
     '. ',
   );
-
-/** Writes the settings in the advice as this host has them. */
-export function placeAdvice<T extends Advice>(advice: T, place: SettingPlace | undefined): T {
-  const { next, commands } = advice;
-  const write = (text: Text) => placeSettings(text, place);
-  return {
-    ...advice,
-    next: typeof next === 'string' || isMessage(next) ? write(next) : next.map(write),
-    ...(commands && {
-      commands: commands.map((each) => (each.step ? { ...each, step: write(each.step) } : each)),
-    }),
-  };
-}
-
-/** Puts a condition before the first step. */
-export const prefixSteps = (prefix: string, steps: Steps): Steps =>
-  listSteps(steps).map((step, index) => (index === 0 ? joinTexts([prefix, step]) : step));
-
-/** Adds an explanation or an alternative to the last step, so that it gets no number of its own. */
-export function addNote(steps: Steps, note: Steps): readonly Text[] {
-  const listed = listSteps(steps);
-  return listSteps(listed.slice(0, -1), joinSteps(listed.at(-1), note));
-}
 
 /** Returns the next steps and their commands as one text. */
 export function nextText({ next, commands = [] }: Advice, flags: CommandFlags): string {
@@ -258,7 +207,7 @@ export type Verdict<Code extends string = string> = Omit<
   readonly link?: LinkId | 'none' | undefined;
 } & ({ readonly code: Code } | NonProblem<Code>);
 
-interface NonProblem<Code> {
+export interface NonProblem<Code> {
   readonly severity: 'ok' | 'unknown';
   readonly code?: Code;
 }
@@ -268,78 +217,7 @@ export type RuleSubject =
   | ('store' | 'members' | 'Raft' | 'storage' | 'latency' | 'processes' | 'TLS')
   | ('API' | 'control' | 'nodes' | 'objects');
 
-export interface Rule<Evidence, Id extends RuleId = RuleId, Code extends string = FindingCode> {
-  readonly id: Id;
-  /** Undefined for a rule whose passed checks are not listed, such as a rule of `check upgrade`. */
-  readonly subject: RuleSubject | undefined;
-  readonly codes: readonly Code[];
-  readonly traits: TraitTable<string>;
-  /**
-   * Judges all of the evidence. Returns `unknown` when it cannot judge, and nothing only when the rule does not apply
-   * or another rule reports the same problem.
-   */
-  readonly judge: (evidence: Evidence) => readonly Verdict<Code>[];
-}
-
-/** The compiler refuses a `judge` that can return a code which is not in `codes`. */
-export const defineRule = <Evidence, Id extends RuleId, Code extends string = never>(
-  id: Id,
-  subject: RuleSubject | undefined,
-  codes: readonly Code[],
-  judge: (evidence: Evidence) => readonly Verdict<NoInfer<Code>>[],
-  traits: TraitTable<NoInfer<Code>> = {},
-): Rule<Evidence, Id, Code> => ({ id, subject, codes, judge, traits });
-
-/** @param ruleLink the link that the rule belongs to */
-export function toFinding<Id extends RuleId>(
-  { id, subject: group, traits = {} }: { readonly id: Id } & Partial<Pick<Rule<never>, 'subject' | 'traits'>>,
-  { code, link: ownLink, ...verdict }: Verdict<FindingCode>,
-  ruleLink?: LinkId,
-): Finding<Id> {
-  const link = ownLink ?? ruleLink ?? 'none';
-  const { severity, subject = wholeCluster } = verdict;
-  return {
-    rule: id,
-    code: code ?? (`${id}-${verdict.severity}` as FindingCode),
-    group,
-    // The JSON has the subject before the title.
-    ...(verdict.subject === undefined && { severity, subject }),
-    ...verdict,
-    subject,
-    traits: [code && traits['all'], code && traits[code], verdict.traits].flatMap((each) => each ?? []),
-    ...(link !== 'none' && isProblem(verdict.severity) && { link }),
-  };
-}
-
-export const runRule = <Evidence, Id extends RuleId>(
-  rule: Rule<Evidence, Id>,
-  evidence: Evidence,
-  link?: LinkId,
-): readonly Finding<Id>[] => rule.judge(evidence).map((verdict) => toFinding(rule, verdict, link));
-
-/** An ok or unknown verdict without a code, which every rule may return. */
-type PlainVerdict = Omit<Verdict, 'code' | 'severity'> & NonProblem<never>;
-
 export const wholeCluster = 'cluster';
-
-export function reportOk(title: string, subject: string = wholeCluster): PlainVerdict {
-  return { severity: 'ok', subject, title, why: '', evidence: '', next: '' };
-}
-
-export const reportNeutral = (title: string, subject?: string): PlainVerdict => ({
-  ...reportOk(title, subject),
-  isNeutral: true,
-});
-
-/**
- * Reports a fault that is too new to be a warning.
- * @param title must include the age of the fault
- */
-export const reportInGrace = (title: string, graceMs: number): PlainVerdict => ({
-  ...reportOk(title),
-  why: `this may end by itself. It is a warning after ${formatAge(graceMs)}`,
-  isInGrace: true,
-});
 
 /** A remark is an `ok` finding that is worth showing, because it has an explanation in `why`. */
 export function isRemark({ severity, why }: Verdict): boolean {
@@ -351,15 +229,6 @@ export const findSign = (finding: Finding): ReturnType<typeof severitySign> =>
   isRemark(finding) || finding.ignored || finding.isNeutral
     ? { text: '•', tone: 'plain' }
     : severitySign(finding.severity);
-
-export function reportUnknown(
-  title: string,
-  evidence: Facts,
-  next: Text = '',
-  subject: string = wholeCluster,
-): PlainVerdict {
-  return { severity: 'unknown', subject, title, why: '', evidence, next };
-}
 
 /** Returns a key that identifies a fault across probes. It omits the title, because the figures in a title change. */
 export const identifyFault = ({ code, cause, subject, severity }: Finding): string =>

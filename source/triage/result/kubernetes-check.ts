@@ -2,8 +2,8 @@ import type { Gap } from '../../host/probe-budget.js';
 import type { Census, UnhealthyNode, UnhealthyPod, UnreadyWorkload } from '../evidence/kubernetes/census.js';
 import type { KubernetesEvidence } from '../evidence/kubernetes/evidence.js';
 import type { Judgements } from '../rules/kubernetes/upgrade/explain.js';
+import { reportUnknown, toFinding } from '../rules/rule.js';
 import type { Judgement } from './diagnosis.js';
-import { reportUnknown, toFinding } from './finding.js';
 
 /** The known state of the Kubernetes whose API server keeps its objects in this etcd. */
 export type KubernetesCheck =

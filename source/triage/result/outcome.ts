@@ -1,11 +1,18 @@
 /** The verdict and the exit code of `triage`. */
 
-import { isSilent } from '../evidence/cluster/responding-members.js';
+import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
+import { findRespondingMembers, isSilent } from '../evidence/cluster/responding-members.js';
 import { findKubernetes } from '../evidence/observations.js';
-import { triageExitCode } from '../rules/judge-etcd.js';
-import { worstKubernetesSeverity } from '../rules/kubernetes/judge.js';
 import type { Examined } from './diagnosis.js';
-import { exitCodes, type Severity, type TriageExitCode, worseSeverity, worstSeverity } from './severity.js';
+import type { Finding } from './finding.js';
+import {
+  exitCodes,
+  type Severity,
+  type TriageExitCode,
+  worseSeverity,
+  worstKubernetesSeverity,
+  worstSeverity,
+} from './severity.js';
 
 export interface Verdicts {
   readonly verdict: Severity;
@@ -47,4 +54,20 @@ function isUnread({ observations }: Examined): boolean {
     [aliveApiServers, systemLeases, nodeLeases].some(({ problem }) => problem !== undefined) ||
     (host !== undefined && host.forbidden.length > 0)
   );
+}
+
+/**
+ * The exit code is 3 (unknown) when no member returned its status, although that finding is critical: a broken network
+ * looks the same. A cause on this host makes it 2.
+ */
+export function triageExitCode(evidence: ClusterEvidence, findings: readonly Finding[]): TriageExitCode {
+  const isCause = ({ cause, code, rule, severity, link, explainsSlowness }: Finding): boolean =>
+    cause !== undefined ||
+    code === 'defragmenting' ||
+    link === 'peers' ||
+    rule === 'clock' ||
+    (link === 'host' && explainsSlowness === true) ||
+    (evidence.start !== undefined && rule === 'certificates' && severity === 'critical');
+  const isKnown = findRespondingMembers(evidence).length > 0 || findings.some(isCause);
+  return exitCodes[isKnown ? worstSeverity(findings) : 'unknown'];
 }

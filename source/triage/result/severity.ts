@@ -70,3 +70,7 @@ export function worstSeverity(findings: readonly Rated[]): Severity {
 export const exitCodes = { ok: 0, warning: 1, critical: 2, unknown: 3 } as const;
 
 export type TriageExitCode = (typeof exitCodes)[Severity];
+
+export function worstKubernetesSeverity(findings: readonly Rated[]): Severity {
+  return findWorstSeverity(findings, essentialRules.kubernetes);
+}

@@ -5,11 +5,12 @@ import { findHostEtcd, findServingOnHost } from '../evidence/host/own-member.js'
 import { omitLeftOverMembers } from '../evidence/membership/left-over-members.js';
 import { findValue } from '../evidence/probe-result.js';
 import { omitOtherSides } from '../evidence/split-brain/sides.js';
-import { type Chain, findFaults, judgeLink } from '../result/chain.js';
+import type { Chain } from '../result/chain.js';
 import { explainsOtherData } from '../result/consequences.js';
-import { type CodeOf, type Finding, isAbout, placeAdvice, runRule } from '../result/finding.js';
+import { type Finding, isAbout } from '../result/finding.js';
 import { rankLink } from '../result/links.js';
-import { exitCodes, sortWorstFirst, type TriageExitCode, worstSeverity } from '../result/severity.js';
+import { sortWorstFirst } from '../result/severity.js';
+import { placeAdvice } from './advice.js';
 import { backupsRule } from './backups/backups.js';
 import { backupStoreRule } from './backups/stores/judge-stores.js';
 import { certificatesRule } from './cluster/certificates.js';
@@ -26,6 +27,7 @@ import { diskSpaceRule } from './disk/disk-space.js';
 import { diskSpeedRule } from './disk/disk-speed.js';
 import { putMountFirst } from './disk/mount-fault.js';
 import { adviseClockFirst } from './host/clock-problem.js';
+import { findFaults, judgeLink } from './link.js';
 import { consensusLink } from './links/consensus.js';
 import { hostLink } from './links/host.js';
 import { memberLink } from './links/member.js';
@@ -45,6 +47,7 @@ import { leftOverMembersRule } from './membership/left-over-members.js';
 import { packetLossRule } from './peers/packet-loss.js';
 import { peerSpeedRule } from './peers/peer-speed.js';
 import { refusalsRule } from './refusals/refusals.js';
+import { type CodeOf, runRule } from './rule.js';
 import { sqlStoreRules } from './sql-store/judge.js';
 import { adviseForPods } from './steps/pods.js';
 import { stopMemberFirst } from './steps/stop-first.js';
@@ -173,19 +176,3 @@ const shortenUnknown = (finding: Finding<EtcdRule>): Finding<EtcdRule> =>
   finding.rule !== 'backup-store'
     ? { ...finding, evidence: 'no member returned its status' }
     : finding;
-
-/**
- * The exit code is 3 (unknown) when no member returned its status, although that finding is critical: a broken network
- * looks the same. A cause on this host makes it 2.
- */
-export function triageExitCode(evidence: ClusterEvidence, findings: readonly Finding[]): TriageExitCode {
-  const isCause = ({ cause, code, rule, severity, link, explainsSlowness }: Finding): boolean =>
-    cause !== undefined ||
-    code === 'defragmenting' ||
-    link === 'peers' ||
-    rule === 'clock' ||
-    (link === 'host' && explainsSlowness === true) ||
-    (evidence.start !== undefined && rule === 'certificates' && severity === 'critical');
-  const isKnown = findRespondingMembers(evidence).length > 0 || findings.some(isCause);
-  return exitCodes[isKnown ? worstSeverity(findings) : 'unknown'];
-}

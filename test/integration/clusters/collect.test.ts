@@ -11,7 +11,8 @@ import { collectEvidence } from '../../../source/triage/collect/cluster/read-sta
 import { alarmsOf } from '../../../source/triage/evidence/cluster/alarms.js';
 import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
 import type { Finding } from '../../../source/triage/result/finding.js';
-import { judgeCluster, triageExitCode } from '../../../source/triage/rules/judge-etcd.js';
+import { triageExitCode } from '../../../source/triage/result/outcome.js';
+import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
 import { createAuthority, loopbackHosts } from '../../support/etcd/certificates.js';
 import { connect, failure } from '../../support/etcd/connect.js';
 import { etcdVersions, haveEtcd } from '../../support/etcd/etcd-binaries.js';

@@ -10,7 +10,8 @@ import { collectEvidence } from '../../../source/triage/collect/cluster/read-sta
 import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
 import { formatFacts } from '../../../source/triage/evidence/facts.js';
 import type { Finding } from '../../../source/triage/result/finding.js';
-import { judgeCluster, triageExitCode } from '../../../source/triage/rules/judge-etcd.js';
+import { triageExitCode } from '../../../source/triage/result/outcome.js';
+import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
 import { connect } from '../../support/etcd/connect.js';
 import { chooseVersions, etcdVersions, findEtcd, haveEtcd } from '../../support/etcd/etcd-binaries.js';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/start-etcd.js';

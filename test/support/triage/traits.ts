@@ -1,11 +1,7 @@
-import {
-  type Finding,
-  type FindingCode,
-  reportOk,
-  toFinding,
-} from '../../../source/triage/result/finding.js';
+import type { Finding, FindingCode } from '../../../source/triage/result/finding.js';
 import { etcdRules } from '../../../source/triage/rules/judge-etcd.js';
 import { kubernetesRules } from '../../../source/triage/rules/kubernetes/judge.js';
+import { reportOk, toFinding } from '../../../source/triage/rules/rule.js';
 
 /** Gives a hand-made finding the traits that its code has in its rule. */
 export function addTraits<Made extends Pick<Finding, 'code' | 'traits'>>(finding: Made): Made {

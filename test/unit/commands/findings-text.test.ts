@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hostCommand, onExamined } from '../../../source/messages/typed-command.js';
 import { quoteOwnLog } from '../../../source/triage/evidence/facts.js';
-import { joinJudgements } from '../../../source/triage/result/diagnosis.js';
 import type { Finding, FindingCode } from '../../../source/triage/result/finding.js';
 import type { RuleId } from '../../../source/triage/result/rule-id.js';
+import { joinJudgements } from '../../../source/triage/rules/join-judgements.js';
 import { countRows, printLines } from '../../support/triage/diagnosis.js';
 
 const findingOf = (code: string, severity: Finding['severity'], change: Partial<Finding> = {}): Finding => ({

@@ -13,15 +13,10 @@ import {
 } from '../../../source/messages/typed-command.js';
 import type { KubernetesEvidence } from '../../../source/triage/evidence/kubernetes/evidence.js';
 import { findingJson } from '../../../source/triage/report/finding-json.js';
-import {
-  type Finding,
-  listSteps,
-  nextText,
-  reportOk,
-  toFinding,
-} from '../../../source/triage/result/finding.js';
+import { type Finding, listSteps, nextText } from '../../../source/triage/result/finding.js';
 import { listDetailLines } from '../../../source/triage/result/finding-details.js';
 import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
+import { reportOk, toFinding } from '../../../source/triage/rules/rule.js';
 import { addKubectlTarget } from '../../../source/triage/rules/steps/kubectl-target.js';
 import { exampleFaults } from '../../support/kubernetes/example-faults.js';
 import { judgeFake } from '../../support/kubernetes/fake-kubernetes.js';

@@ -6,8 +6,9 @@ import type { Chain } from '../../../source/triage/result/chain.js';
 import { listConsequences } from '../../../source/triage/result/consequences.js';
 import type { Finding } from '../../../source/triage/result/finding.js';
 import { linkIds } from '../../../source/triage/result/links.js';
+import { triageExitCode } from '../../../source/triage/result/outcome.js';
 import { isProblem, worstSeverity } from '../../../source/triage/result/severity.js';
-import { buildEtcdChain, judgeCluster, triageExitCode } from '../../../source/triage/rules/judge-etcd.js';
+import { buildEtcdChain, judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
 import { judgeKubernetes } from '../../../source/triage/rules/kubernetes/judge.js';
 import {
   apiServerLog,

@@ -14,8 +14,9 @@ import { findDefragmentationFile } from '../../../source/triage/collect/disk/def
 import { findOpenDefragmentation } from '../../../source/triage/collect/logs/slow/defragmentations.js';
 import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
 import { joinSteps } from '../../../source/triage/result/finding.js';
+import { triageExitCode } from '../../../source/triage/result/outcome.js';
 import { isProblem } from '../../../source/triage/result/severity.js';
-import { judgeCluster, triageExitCode } from '../../../source/triage/rules/judge-etcd.js';
+import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
 import {
   clusterId,
   clusterOf,

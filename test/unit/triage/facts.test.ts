@@ -11,7 +11,7 @@ import {
 } from '../../../source/triage/evidence/facts.js';
 import { findingJson } from '../../../source/triage/report/finding-json.js';
 import { listNewFacts } from '../../../source/triage/result/abridge.js';
-import { reportUnknown, toFinding } from '../../../source/triage/result/finding.js';
+import { reportUnknown, toFinding } from '../../../source/triage/rules/rule.js';
 
 const report = (facts: Facts) => toFinding({ id: 'alarms' }, reportUnknown('alarms', facts));
 const inner = 'there is no space left on the device';

@@ -15,17 +15,12 @@ import { triagePane } from '../../../source/inspector/triage/view/pane.js';
 import { onExamined } from '../../../source/messages/typed-command.js';
 import { omitObjects } from '../../../source/triage/collect/kubernetes/observe.js';
 import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
-import {
-  type Finding,
-  type FindingCode,
-  reportOk,
-  reportUnknown,
-  toFinding,
-} from '../../../source/triage/result/finding.js';
+import type { Finding, FindingCode } from '../../../source/triage/result/finding.js';
 import type { KubernetesCheck } from '../../../source/triage/result/kubernetes-check.js';
 import type { RuleId } from '../../../source/triage/result/rule-id.js';
 import { buildEtcdChain } from '../../../source/triage/rules/judge-etcd.js';
 import { apiServerLink } from '../../../source/triage/rules/kubernetes/links/api-server.js';
+import { reportOk, reportUnknown, toFinding } from '../../../source/triage/rules/rule.js';
 import { clusterOf, hostOf, membersOf } from '../../support/triage/cluster-evidence.js';
 import { addTraits } from '../../support/triage/traits.js';
 

@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
-import { joinJudgements } from '../../../source/triage/result/diagnosis.js';
-import { type Finding, nextText, reportOk, toFinding } from '../../../source/triage/result/finding.js';
+import { type Finding, nextText } from '../../../source/triage/result/finding.js';
 import { isProblem, severityOrder } from '../../../source/triage/result/severity.js';
 import type { Trait } from '../../../source/triage/result/traits.js';
+import { joinJudgements } from '../../../source/triage/rules/join-judgements.js';
+import { reportOk, toFinding } from '../../../source/triage/rules/rule.js';
 import { masterWith } from '../../support/kubernetes/example-faults.js';
 import {
   type FakeKubernetes,

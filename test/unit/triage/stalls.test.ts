@@ -7,8 +7,9 @@ import { StallWatch } from '../../../source/triage/collect/load/stall-watch.js';
 import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
 import { formatFacts } from '../../../source/triage/evidence/facts.js';
 import type { Stall } from '../../../source/triage/evidence/load/stalls.js';
+import { triageExitCode } from '../../../source/triage/result/outcome.js';
 import { describeVerdict } from '../../../source/triage/result/verdict.js';
-import { judgeCluster, triageExitCode } from '../../../source/triage/rules/judge-etcd.js';
+import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
 import { SimulatedClock } from '../../support/ports/simulated-clock.js';
 import {
   clusterOf,

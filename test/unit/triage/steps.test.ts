@@ -3,20 +3,11 @@ import { test } from 'node:test';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { renderPlain } from '../../../source/messages/render.js';
 import { hostCommand } from '../../../source/messages/typed-command.js';
-import {
-  addNote,
-  buildStep,
-  type Finding,
-  joinAdvice,
-  listSteps,
-  nextText,
-  prefixSteps,
-  reportOk,
-  type Steps,
-  toFinding,
-} from '../../../source/triage/result/finding.js';
+import { type Finding, listSteps, nextText, type Steps } from '../../../source/triage/result/finding.js';
 import { listAdviceItems, listDetailLines } from '../../../source/triage/result/finding-details.js';
+import { addNote, buildStep, joinAdvice, prefixSteps } from '../../../source/triage/rules/advice.js';
 import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
+import { reportOk, toFinding } from '../../../source/triage/rules/rule.js';
 import { exampleFaults } from '../../support/kubernetes/example-faults.js';
 import { judgeFake } from '../../support/kubernetes/fake-kubernetes.js';
 import { nowMs } from '../../support/kubernetes/objects.js';

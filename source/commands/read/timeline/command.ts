@@ -1,6 +1,6 @@
 import { drawsAsciiOnly } from '../../../base/text/ascii-text.js';
-import { runRule } from '../../../triage/result/finding.js';
 import { bypassRule } from '../../../triage/rules/kubernetes/bypass.js';
+import { runRule } from '../../../triage/rules/rule.js';
 import type { Command } from '../../shared/command.js';
 import { withClient } from '../../shared/connection.js';
 import { withConsistency } from '../../shared/consistency.js';

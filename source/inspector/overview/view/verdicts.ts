@@ -2,7 +2,7 @@ import { formatList } from '../../../base/text/format-list.js';
 import { clockTime, formatCount, formatNumber, formatProgress } from '../../../base/text/quantities.js';
 import { describeSnapshotAge } from '../../../triage/evidence/backups/backups.js';
 import { nameStore } from '../../../triage/evidence/sql-store/store.js';
-import { type Diagnosis, joinJudgements } from '../../../triage/result/diagnosis.js';
+import type { Diagnosis } from '../../../triage/result/diagnosis.js';
 import { type Finding, findExplained } from '../../../triage/result/finding.js';
 import { describeUnchecked } from '../../../triage/result/format-chain.js';
 import { isKubernetesLink } from '../../../triage/result/links.js';
@@ -18,6 +18,7 @@ import {
   summarizeUnproven,
 } from '../../../triage/result/subject-verdict.js';
 import { describeVerdict, findNewFault, isUnreadObjects } from '../../../triage/result/verdict.js';
+import { joinJudgements } from '../../../triage/rules/join-judgements.js';
 import { selectKubernetes } from '../../components/select-kubernetes.js';
 import { markStaleVerdict } from '../../components/stale.js';
 import type { ShownFile } from '../../state/session.js';

@@ -31,7 +31,8 @@ import { message } from '../../../messages/message.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import { listDiffLines, listSedArguments } from '../../evidence/changes/diff-lines.js';
 import type { FileChange } from '../../evidence/changes/evidence.js';
-import { type Advice, buildStep, joinAdvice } from '../../result/finding.js';
+import type { Advice } from '../../result/finding.js';
+import { buildStep, joinAdvice } from '../../rules/advice.js';
 import { type Comparison, isShortlyBefore, kubeletConfigKey, nodeKey } from './context.js';
 import { type Errors, isNamed, readErrors } from './log-errors.js';
 

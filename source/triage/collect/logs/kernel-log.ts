@@ -17,7 +17,7 @@ import { hostCommand } from '../../../messages/typed-command.js';
 import { citeLine, listFacts } from '../../evidence/facts.js';
 import { type Correction, findCause, type StartCause } from '../../evidence/start/cause.js';
 import { kernelMessages } from '../../evidence/start/messages/host.js';
-import { buildStep, joinAdvice } from '../../result/finding.js';
+import { buildStep, joinAdvice } from '../../rules/advice.js';
 
 const slackMs = 2_000;
 

@@ -16,7 +16,7 @@ import { findKubeletKubeconfig, parseBoolean, readKubeletSettings } from '../../
 import { readContainerdFiles } from '../../../host/runtime-files.js';
 import { buildCause, type StartCause } from '../../evidence/start/cause.js';
 import { kubeletMessages } from '../../evidence/start/messages/host.js';
-import { addNote } from '../../result/finding.js';
+import { addNote } from '../../rules/advice.js';
 
 /** The path of the socket at which the kubelet expects the container runtime. */
 export async function findRuntimeSocket(host: HostFiles): Promise<string | undefined> {

@@ -17,7 +17,7 @@ import {
 } from '../../evidence/start/cause.js';
 import { createUnknownCause } from '../../evidence/start/last-lines.js';
 import { checkWitnesses, type Dismissal, describeDismissal } from '../../evidence/start/witness.js';
-import { prefixSteps } from '../../result/finding.js';
+import { prefixSteps } from '../../rules/advice.js';
 import { examineConfiguration } from '../configuration/examine-configuration.js';
 import type { ExaminationTask, ExaminedStart } from '../host/host-report.js';
 import { findAbortedFileSystem } from '../logs/kernel-log.js';

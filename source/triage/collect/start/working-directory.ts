@@ -3,7 +3,7 @@ import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import { findLogLine } from '../../evidence/facts.js';
 import type { StartCause } from '../../evidence/start/cause.js';
-import { buildStep, joinAdvice } from '../../result/finding.js';
+import { buildStep, joinAdvice } from '../../rules/advice.js';
 
 /** Corrects systemd's status 200/CHDIR, whose message names the program and not the directory that is at fault. */
 export function explainWorkingDirectory(logged: StartCause, etcd: HostEtcd): StartCause {

@@ -6,14 +6,7 @@ import { isUnstarted, memberLabel } from '../../evidence/cluster/responding-memb
 import { formatValidity } from '../../evidence/configuration/validity.js';
 import { commandsOf, findMemberOnHost } from '../../evidence/host/own-member.js';
 import { findFailure, findValue } from '../../evidence/probe-result.js';
-import {
-  buildSubject,
-  defineRule,
-  reportNeutral,
-  reportOk,
-  reportUnknown,
-  type Verdict,
-} from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
 import { validityTraits } from '../../result/traits.js';
 import {
   type DateProblem,
@@ -23,6 +16,7 @@ import {
   suggestKubeadmRenewal,
   suggestRenewal,
 } from '../configuration/certificate-dates.js';
+import { buildSubject, defineRule, reportNeutral, reportOk, reportUnknown } from '../rule.js';
 
 const codes = [
   'served-certificate-expiring',

@@ -6,14 +6,9 @@ import { onExamined, type TypedCommand } from '../../../messages/typed-command.j
 import type { ClusterEvidence, DataCheck, HashedMember } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers, labelOf } from '../../evidence/cluster/responding-members.js';
 import { findFailure } from '../../evidence/probe-result.js';
-import {
-  buildStep,
-  defineRule,
-  joinAdvice,
-  reportOk,
-  reportUnknown,
-  type Verdict,
-} from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { buildStep, joinAdvice } from '../advice.js';
+import { defineRule, reportOk, reportUnknown } from '../rule.js';
 import { nameSnapshot } from '../steps/advised-commands.js';
 
 /** Members with the same data. `mark` is the revision or the hash that they share, as a text. */

@@ -14,7 +14,8 @@ import {
   memberLabel,
 } from '../../evidence/cluster/responding-members.js';
 import { commandsOf } from '../../evidence/host/own-member.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { defineRule, reportOk, reportUnknown } from '../rule.js';
 import { diskCheck } from './lag.js';
 
 const codes = ['no-leader', 'leader-disagreement'] as const;

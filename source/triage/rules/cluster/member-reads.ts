@@ -10,7 +10,8 @@ import {
 } from '../../evidence/cluster/responding-members.js';
 import { commandsOf, describeRepeatedError, findMemberOnHost } from '../../evidence/host/own-member.js';
 import { findFailure } from '../../evidence/probe-result.js';
-import { buildSubject, defineRule, reportOk, type Verdict } from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { buildSubject, defineRule, reportOk } from '../rule.js';
 
 export const memberReadsRule = defineRule('member-reads', 'Raft', ['member-cannot-read'], judgeMemberReads, {
   all: ['follows-restart', 'follows-stall'],

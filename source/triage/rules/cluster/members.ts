@@ -26,15 +26,9 @@ import { findDownMember } from '../../evidence/host/down-member.js';
 import { commandsOf, describeFirstChecks, findHostEtcd } from '../../evidence/host/own-member.js';
 import type { ProbeFailure } from '../../evidence/probe-result.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';
-import {
-  buildSubject,
-  defineRule,
-  joinSteps,
-  reportOk,
-  reportUnknown,
-  type Verdict,
-} from '../../result/finding.js';
+import { joinSteps, type Verdict } from '../../result/finding.js';
 import { explainMissedListener } from '../host/missed-listener.js';
+import { buildSubject, defineRule, reportOk, reportUnknown } from '../rule.js';
 import { judgeDownMember, judgeUnknownMembers, suggestWithoutQuorum } from '../start/down-member.js';
 import { clusterCodes, judgeClusters } from './other-clusters.js';
 import {

@@ -5,7 +5,8 @@ import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { chainFacts } from '../../evidence/facts.js';
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import { findFailure } from '../../evidence/probe-result.js';
-import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { buildSubject, defineRule, reportOk, reportUnknown } from '../rule.js';
 
 export const metricsRule = defineRule('metrics', 'processes', [], judgeMetrics);
 

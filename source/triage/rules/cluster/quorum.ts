@@ -32,14 +32,8 @@ import {
 } from '../../evidence/host/own-member.js';
 import { learnerProgress } from '../../evidence/membership/learner-progress.js';
 import { findFailure } from '../../evidence/probe-result.js';
-import {
-  type Advice,
-  defineRule,
-  reportNeutral,
-  reportOk,
-  reportUnknown,
-  type Verdict,
-} from '../../result/finding.js';
+import type { Advice, Verdict } from '../../result/finding.js';
+import { defineRule, reportNeutral, reportOk, reportUnknown } from '../rule.js';
 import { suggestWithoutQuorum } from '../start/down-member.js';
 import { promotionCommand } from '../steps/advised-commands.js';
 

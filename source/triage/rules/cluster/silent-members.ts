@@ -35,15 +35,9 @@ import {
   findPeerPaths,
 } from '../../evidence/host/own-member.js';
 import { findFailure, findValue, type ProbeFailureReason } from '../../evidence/probe-result.js';
-import {
-  type Advice,
-  buildStep,
-  buildSubject,
-  joinAdvice,
-  joinSteps,
-  reportUnknown,
-  type Verdict,
-} from '../../result/finding.js';
+import { type Advice, joinSteps, type Verdict } from '../../result/finding.js';
+import { buildStep, joinAdvice } from '../advice.js';
+import { buildSubject, reportUnknown } from '../rule.js';
 import {
   describeReplacement,
   removalCommand,

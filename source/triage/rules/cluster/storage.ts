@@ -20,14 +20,8 @@ import {
 } from '../../evidence/cluster/storage.js';
 import { commandsOf } from '../../evidence/host/own-member.js';
 import { forecastFastFill, forecastFull, type Growth, roughTime } from '../../evidence/writes/forecast.js';
-import {
-  buildSubject,
-  defineRule,
-  reportNeutral,
-  reportOk,
-  reportUnknown,
-  type Verdict,
-} from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { buildSubject, defineRule, reportNeutral, reportOk, reportUnknown } from '../rule.js';
 import { adviseMissingVoters, freeSpaceCommands } from '../steps/advised-commands.js';
 
 const codes = ['quota-almost-full', 'quota-full-soon'] as const;

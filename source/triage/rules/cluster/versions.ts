@@ -9,7 +9,8 @@ import {
   memberLabel,
   type RespondingMember,
 } from '../../evidence/cluster/responding-members.js';
-import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { buildSubject, defineRule, reportOk, reportUnknown } from '../rule.js';
 
 /** The newest minor version of etcd 3 that gets no more fixes. */
 const endOfLifeMinor = 4;

@@ -9,7 +9,8 @@ import { joinTexts, mapProse } from '../../../messages/message.js';
 import { shellCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findHostEtcd } from '../../evidence/host/own-member.js';
-import { type Advice, reportOk, type Verdict } from '../../result/finding.js';
+import type { Advice, Verdict } from '../../result/finding.js';
+import { reportOk } from '../rule.js';
 import { replaceWithRepair } from '../steps/certificate-commands.js';
 
 const criticalMs = 7 * dayMs;

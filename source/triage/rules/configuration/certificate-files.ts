@@ -7,15 +7,9 @@ import { findValidityState } from '../../../host/credentials/validity.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { formatValidity } from '../../evidence/configuration/validity.js';
 import { findHostEtcd } from '../../evidence/host/own-member.js';
-import {
-  type Advice,
-  defineRule,
-  reportNeutral,
-  reportOk,
-  reportUnknown,
-  type Verdict,
-} from '../../result/finding.js';
+import type { Advice, Verdict } from '../../result/finding.js';
 import { validityTraits } from '../../result/traits.js';
+import { defineRule, reportNeutral, reportOk, reportUnknown } from '../rule.js';
 import {
   authorityRenewal,
   customRenewal,

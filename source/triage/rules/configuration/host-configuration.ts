@@ -19,8 +19,9 @@ import {
 } from '../../evidence/host/own-member.js';
 import { findValue } from '../../evidence/probe-result.js';
 import { findSplitBrain } from '../../evidence/split-brain/sides.js';
-import { defineRule, reportOk, type Verdict, wholeCluster } from '../../result/finding.js';
+import { type Verdict, wholeCluster } from '../../result/finding.js';
 import { findMountFault } from '../disk/mount-fault.js';
+import { defineRule, reportOk } from '../rule.js';
 
 const codes = [
   'clear-text-client-url',

@@ -12,7 +12,8 @@ import {
   listOutdatedPeerUrls,
 } from '../../evidence/host/own-member.js';
 import { isOfCertificate, isOutOfConnections, type StartCause } from '../../evidence/start/cause.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { defineRule, reportOk, reportUnknown } from '../rule.js';
 
 const consequences = {
   'member-address-unusable': 'etcd runs, but whatever uses that address cannot reach it',

@@ -27,15 +27,9 @@ import {
 import { findHostEtcd } from '../../evidence/host/own-member.js';
 import { findSurvivingSide, nameSide } from '../../evidence/split-brain/sides.js';
 import { describeDirectory } from '../../evidence/start/start-doubt.js';
-import {
-  type Advice,
-  buildStep,
-  defineRule,
-  joinAdvice,
-  joinSteps,
-  listSteps,
-  type Verdict,
-} from '../../result/finding.js';
+import { type Advice, joinSteps, listSteps, type Verdict } from '../../result/finding.js';
+import { buildStep, joinAdvice } from '../advice.js';
+import { defineRule } from '../rule.js';
 
 const codes = [
   'cluster-reinitialized',

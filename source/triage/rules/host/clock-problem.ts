@@ -4,8 +4,9 @@ import { formatClock } from '../../../host/clock/judge-clock.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import { isClockWrong, type ObservedClockProblem } from '../../evidence/host/clock.js';
 import { hasCauseTrait } from '../../evidence/start/cause.js';
-import { type Finding, listSteps, prefixSteps } from '../../result/finding.js';
+import { type Finding, listSteps } from '../../result/finding.js';
 import { hasTrait } from '../../result/traits.js';
+import { prefixSteps } from '../advice.js';
 
 /** Returns the finding for a wrong clock, without its code. */
 export const reportClock = (problem: ObservedClockProblem) =>

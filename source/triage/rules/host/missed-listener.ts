@@ -12,7 +12,8 @@ import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import type { MissedListener } from '../../evidence/host/evidence.js';
 import { findValue } from '../../evidence/probe-result.js';
-import { type Advice, buildStep, joinAdvice, placeAdvice, type Verdict } from '../../result/finding.js';
+import type { Advice, Verdict } from '../../result/finding.js';
+import { buildStep, joinAdvice, placeAdvice } from '../advice.js';
 
 /** Undefined unless one of the endpoints is refused for this reason. */
 export function explainMissedListener(

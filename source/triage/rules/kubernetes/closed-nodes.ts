@@ -12,7 +12,8 @@ import type {
 import { formatNames } from '../../evidence/kubernetes/names.js';
 import { cordonTaint, isLeaving, isNodeReady } from '../../evidence/kubernetes/node-lifecycle.js';
 import { hasAutoscaler } from '../../evidence/kubernetes/scale-up.js';
-import { buildStep, joinAdvice, type Verdict } from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { buildStep, joinAdvice } from '../advice.js';
 
 type Explanation = Pick<Verdict, 'subject' | 'title' | 'next' | 'commands'>;
 

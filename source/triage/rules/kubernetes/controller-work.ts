@@ -20,14 +20,9 @@ import {
 } from '../../evidence/kubernetes/host-state.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
 import { findJoiningNodes, isLeaving, isNodeReady } from '../../evidence/kubernetes/node-lifecycle.js';
-import {
-  buildStep,
-  defineRule,
-  joinAdvice,
-  reportOk,
-  reportUnknown,
-  type Verdict,
-} from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { buildStep, joinAdvice } from '../advice.js';
+import { defineRule, reportOk, reportUnknown } from '../rule.js';
 import { showKubelet, showProgram } from '../steps/host-commands.js';
 import { isAwaitingLease, isControllerDown } from './controllers.js';
 import { judgeDeletions } from './deletions.js';

@@ -25,7 +25,8 @@ import {
   isRetired,
   listUsedLeases,
 } from '../../evidence/kubernetes/silent-controllers.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { defineRule, reportOk, reportUnknown } from '../rule.js';
 import { adviseFirewall } from '../steps/firewall-advice.js';
 import { describeLastLogLine, showProgram } from '../steps/host-commands.js';
 import { isEtcdOut } from './etcd.js';

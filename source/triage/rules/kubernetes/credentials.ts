@@ -5,7 +5,8 @@ import type { KeyFault, KubernetesEvidence } from '../../evidence/kubernetes/evi
 import { findComponent, isHostApiServerDown } from '../../evidence/kubernetes/host-state.js';
 import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
 import { isControllerSilent } from '../../evidence/kubernetes/silent-controllers.js';
-import { defineRule, joinSteps, reportOk, type Verdict } from '../../result/finding.js';
+import { joinSteps, type Verdict } from '../../result/finding.js';
+import { defineRule, reportOk } from '../rule.js';
 import { rewriteKubeconfig } from '../steps/kubeadm-commands.js';
 import { listOverdueWork } from './controller-work.js';
 import type { KubernetesVerdict } from './finding.js';

@@ -17,7 +17,8 @@ import type { KubeconfigEvidence, KubernetesEvidence } from '../../evidence/kube
 import { findOwnNodeName } from '../../evidence/kubernetes/host-state.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
 import { findSilentNodes } from '../../evidence/kubernetes/node-lifecycle.js';
-import { type Advice, buildStep, joinAdvice } from '../../result/finding.js';
+import type { Advice } from '../../result/finding.js';
+import { buildStep, joinAdvice } from '../advice.js';
 import { adviseFirewall } from '../steps/firewall-advice.js';
 import { showProgram } from '../steps/host-commands.js';
 import type { KubernetesVerdict } from './finding.js';

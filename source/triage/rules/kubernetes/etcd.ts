@@ -6,7 +6,8 @@ import { isQuorumLost } from '../../evidence/cluster/quorum.js';
 import { findRespondingMembers, isSilent } from '../../evidence/cluster/responding-members.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { nameStore } from '../../evidence/sql-store/store.js';
-import { defineRule, type Verdict } from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { defineRule } from '../rule.js';
 
 const codes = ['kube-etcd-down', 'kube-etcd-no-quorum', 'kube-etcd-alarm'] as const;
 type Code = (typeof codes)[number];

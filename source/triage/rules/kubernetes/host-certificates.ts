@@ -8,7 +8,7 @@ import type {
   KubernetesEvidence,
 } from '../../evidence/kubernetes/evidence.js';
 import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
-import { type Advice, defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import type { Advice, Verdict } from '../../result/finding.js';
 import { validityTraits } from '../../result/traits.js';
 import {
   authorityRenewal,
@@ -19,6 +19,7 @@ import {
   remarkOnUnused,
   suggestRenewal,
 } from '../configuration/certificate-dates.js';
+import { defineRule, reportOk, reportUnknown } from '../rule.js';
 import { replaceWithRepair } from '../steps/certificate-commands.js';
 import { renewAuthorities, renewKubelet } from '../steps/kubeadm-commands.js';
 

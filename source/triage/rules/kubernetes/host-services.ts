@@ -18,15 +18,10 @@ import {
 import { thisHost } from '../../evidence/kubernetes/names.js';
 import { hasBeenReady } from '../../evidence/kubernetes/node-lifecycle.js';
 import { hasCauseTrait } from '../../evidence/start/cause.js';
-import {
-  type Advice,
-  buildStep,
-  defineRule,
-  joinAdvice,
-  reportOk,
-  type Verdict,
-} from '../../result/finding.js';
+import type { Advice, Verdict } from '../../result/finding.js';
 import { hasTrait } from '../../result/traits.js';
+import { buildStep, joinAdvice } from '../advice.js';
+import { defineRule, reportOk } from '../rule.js';
 import { showKubelet } from '../steps/host-commands.js';
 import { renewKubelet } from '../steps/kubeadm-commands.js';
 import { describeWaiting, explainSandboxes, listUnstartedPods } from './controller-work.js';

@@ -1,17 +1,17 @@
 import { findClockProblem } from '../../evidence/host/clock.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { type Chain, findFaults, judgeLink } from '../../result/chain.js';
-import { type CodeOf, type Finding, runRule } from '../../result/finding.js';
+import type { Chain } from '../../result/chain.js';
+import type { Finding } from '../../result/finding.js';
 import { rankLink } from '../../result/links.js';
 import {
-  essentialRules,
   exitCodes,
-  findWorstSeverity,
-  type Severity,
   sortWorstFirst,
   type TriageExitCode,
+  worstKubernetesSeverity,
 } from '../../result/severity.js';
 import { adviseClockFirst } from '../host/clock-problem.js';
+import { findFaults, judgeLink } from '../link.js';
+import { type CodeOf, runRule } from '../rule.js';
 import { addKubectlTarget } from '../steps/kubectl-target.js';
 import { stopMemberFirst } from '../steps/stop-first.js';
 import { bypassRule } from './bypass.js';
@@ -89,10 +89,6 @@ export function judgeKubernetes(evidence: KubernetesEvidence): readonly Kubernet
 
 export const buildKubernetesChain = (evidence: KubernetesEvidence, findings: readonly Finding[]): Chain =>
   links.map((link) => judgeLink(link, evidence, findings));
-
-export function worstKubernetesSeverity(findings: readonly Finding[]): Severity {
-  return findWorstSeverity(findings, essentialRules.kubernetes);
-}
 
 export function kubernetesExitCode(
   evidence: KubernetesEvidence,

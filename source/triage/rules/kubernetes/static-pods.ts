@@ -13,8 +13,9 @@ import type {
 import { findComponent, isHostApiServerDown } from '../../evidence/kubernetes/host-state.js';
 import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
 import { describeManifestDoubt, mayAdviseMove } from '../../evidence/start/manifest-doubt.js';
-import { type Advice, defineRule, reportOk, type Verdict } from '../../result/finding.js';
+import type { Advice, Verdict } from '../../result/finding.js';
 import type { Severity } from '../../result/severity.js';
+import { defineRule, reportOk } from '../rule.js';
 import { rewriteKubeconfig, rewriteManifest } from '../steps/kubeadm-commands.js';
 import { isControllerDown } from './controllers.js';
 import { isEtcdOut } from './etcd.js';

@@ -5,7 +5,8 @@ import { reloadUnits, showService } from '../../../etcd/distributions/supervisor
 import { hostCommand } from '../../../messages/typed-command.js';
 import type { ComponentUnit } from '../../evidence/kubernetes/evidence.js';
 import { isUnitDown, needsOnlyStart } from '../../evidence/kubernetes/host-state.js';
-import { type Advice, buildStep, joinAdvice } from '../../result/finding.js';
+import type { Advice } from '../../result/finding.js';
+import { buildStep, joinAdvice } from '../advice.js';
 import { adviseOnHostMemory } from './memory-kill.js';
 
 /** Parts of the evidence. */

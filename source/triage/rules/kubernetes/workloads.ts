@@ -12,15 +12,10 @@ import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
 import type { BlockedGroup, KubernetesEvidence, PodCount } from '../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
 import { hasAutoscaler, scaleUpMaxMs } from '../../evidence/kubernetes/scale-up.js';
-import {
-  buildStep,
-  defineRule,
-  joinAdvice,
-  reportInGrace,
-  reportOk,
-  type Verdict,
-} from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
 import { isProblem } from '../../result/severity.js';
+import { buildStep, joinAdvice } from '../advice.js';
+import { defineRule, reportInGrace, reportOk } from '../rule.js';
 import { showObjects } from '../steps/view-commands.js';
 import { explainClosedNodes } from './closed-nodes.js';
 import { isEtcdOut } from './etcd.js';

@@ -1,7 +1,7 @@
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { findFailure } from '../../evidence/probe-result.js';
-import { type Proof, proven, unchecked } from '../../result/chain.js';
+import type { Proof } from '../../result/chain.js';
 import { essentialRules } from '../../result/severity.js';
 import { alarmsRule } from '../cluster/alarms.js';
 import { dataRule } from '../cluster/data.js';
@@ -10,6 +10,7 @@ import { leaderRule } from '../cluster/leader.js';
 import { memberReadsRule } from '../cluster/member-reads.js';
 import { memberAnswersRule } from '../cluster/members.js';
 import { quorumRule } from '../cluster/quorum.js';
+import { proven, unchecked } from '../link.js';
 
 export const consensusLink = {
   id: 'consensus',

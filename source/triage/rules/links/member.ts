@@ -1,9 +1,10 @@
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findHostEtcd, findMemberOnHost } from '../../evidence/host/own-member.js';
-import { type Proof, proven, unchecked } from '../../result/chain.js';
+import type { Proof } from '../../result/chain.js';
 import { hostConfigurationRule } from '../configuration/host-configuration.js';
 import { memberSetupRule } from '../configuration/member-setup.js';
+import { proven, unchecked } from '../link.js';
 import { startFailureRule } from '../start/start-failure.js';
 import { explainMissingMember } from './without-member.js';
 

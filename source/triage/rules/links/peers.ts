@@ -2,7 +2,8 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { isRunning } from '../../evidence/cluster/responding-members.js';
 import { isListComplete } from '../../evidence/host/down-member.js';
 import { findMemberOnHost, findPeerPaths } from '../../evidence/host/own-member.js';
-import { nothingToCheck, type Proof, proven, unchecked } from '../../result/chain.js';
+import type { Proof } from '../../result/chain.js';
+import { nothingToCheck, proven, unchecked } from '../link.js';
 import { listConnections, peerConnectionsRule } from '../peers/peer-connections.js';
 import { peerPathsRule } from '../peers/peer-paths.js';
 

@@ -1,7 +1,8 @@
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findSilentEndpoints } from '../../evidence/cluster/silent-endpoints.js';
 import { findFailure, findValue } from '../../evidence/probe-result.js';
-import { nothingToCheck, type Proof, unchecked } from '../../result/chain.js';
+import type { Proof } from '../../result/chain.js';
+import { nothingToCheck, unchecked } from '../link.js';
 
 /**
  * Returns the proof of a link if no member was found on this host. If the files could not be read, there may be a

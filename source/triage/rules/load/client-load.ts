@@ -1,12 +1,12 @@
 import { byteSize, duration, perSecond } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { Text } from '../../../messages/message.js';
-import { message } from '../../../messages/message.js';
+import { message, type Text } from '../../../messages/message.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { type BusyLoad, busyCoresMin, measureBusyLoad } from '../../evidence/load/busy-members.js';
-import { defineRule, type Verdict } from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { defineRule } from '../rule.js';
 import { describeClients, formatCores } from './culprits.js';
 
 export const clientLoadRule = defineRule('clients', 'latency', ['client-load'], judgeClientLoad);

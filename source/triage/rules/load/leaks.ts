@@ -10,7 +10,9 @@ import { measureQuotaUse, quotaWarning } from '../../evidence/cluster/storage.js
 import { findGrowth, type Growth, manyWatchers, readCount } from '../../evidence/load/growth.js';
 import { findValue } from '../../evidence/probe-result.js';
 import { describeFillingLeases, measureUsedBytes } from '../../evidence/writes/lease-space.js';
-import { buildStep, defineRule, joinAdvice, type Verdict } from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { buildStep, joinAdvice } from '../advice.js';
+import { defineRule } from '../rule.js';
 import { describeClients } from './culprits.js';
 
 const codes = ['watchers-growing', 'many-watchers', 'leases-growing'] as const;

@@ -8,7 +8,8 @@ import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findMemberOnHost, findServingOnHost } from '../../evidence/host/own-member.js';
 import { reservedFiles } from '../../evidence/load/shortage.js';
 import { isOutOfConnections } from '../../evidence/start/cause.js';
-import { buildSubject, defineRule, reportOk, type Verdict } from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { buildSubject, defineRule, reportOk } from '../rule.js';
 
 const filesWarning = 0.8;
 const filesCritical = 0.95;

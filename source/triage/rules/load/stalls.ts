@@ -8,8 +8,9 @@ import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { commandsOf, findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { Stall } from '../../evidence/load/stalls.js';
 import { findValue } from '../../evidence/probe-result.js';
-import { defineRule, type Verdict } from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
 import { adviseOnDefragmentations, defragmentationImpact } from '../logs/slow-requests.js';
+import { defineRule } from '../rule.js';
 
 /** The default timeout of etcdctl, and of etcd's own writes. */
 const warningMs = 5 * secondMs;

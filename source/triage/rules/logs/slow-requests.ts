@@ -8,8 +8,7 @@ import {
   percent,
   secondMs,
 } from '../../../base/text/quantities.js';
-import type { Text } from '../../../messages/message.js';
-import { message } from '../../../messages/message.js';
+import { message, type Text } from '../../../messages/message.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
@@ -24,8 +23,9 @@ import {
   slowWindowMs,
 } from '../../evidence/logs/evidence.js';
 import { findValue } from '../../evidence/probe-result.js';
-import { defineRule, type Verdict } from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
 import { describeUnmeasuredHosts } from '../load/culprits.js';
+import { defineRule } from '../rule.js';
 
 const groupsShown = 3;
 

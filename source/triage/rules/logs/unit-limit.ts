@@ -10,7 +10,9 @@ import { findServingOnHost } from '../../evidence/host/own-member.js';
 import type { RecordedUnit } from '../../evidence/logs/runs.js';
 import { findEndedRun, findEndingLimit } from '../../evidence/logs/unit-limit.js';
 import { findValue } from '../../evidence/probe-result.js';
-import { buildStep, defineRule, joinAdvice, type Verdict } from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { buildStep, joinAdvice } from '../advice.js';
+import { defineRule } from '../rule.js';
 
 export const unitLimitRule = defineRule('unit-limit', 'processes', ['unit-ends-member'], judgeUnitLimit, {
   all: ['about-unit-limit', 'blames-no-file'],

@@ -11,7 +11,8 @@ import {
 import { findDownMember, needsClusterData } from '../../evidence/host/down-member.js';
 import { dataGapAdvice, learnerProgress } from '../../evidence/membership/learner-progress.js';
 import { findFailure } from '../../evidence/probe-result.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { defineRule, reportOk, reportUnknown } from '../rule.js';
 import { promotionCommand, removalCommand } from '../steps/advised-commands.js';
 
 /** A learner that is behind and has not moved for this long does not catch up by itself. */

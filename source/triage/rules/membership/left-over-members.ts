@@ -9,7 +9,8 @@ import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import { isReadyForRemoval, listLeftOverMembers } from '../../evidence/membership/left-over-members.js';
 import { findValue } from '../../evidence/probe-result.js';
-import { type Advice, defineRule, type Verdict } from '../../result/finding.js';
+import type { Advice, Verdict } from '../../result/finding.js';
+import { defineRule } from '../rule.js';
 import { removalCommand } from '../steps/advised-commands.js';
 
 export const leftOverMembersRule = defineRule(

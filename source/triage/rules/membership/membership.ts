@@ -5,7 +5,8 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findServingOnHost } from '../../evidence/host/own-member.js';
 import { findValue } from '../../evidence/probe-result.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { defineRule, reportOk, reportUnknown } from '../rule.js';
 
 export const membershipRule = defineRule('membership', 'members', ['other-cluster-calls'], judgeMembership);
 

@@ -5,7 +5,8 @@ import { hostCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findVoters, memberLabel, namesOf } from '../../evidence/cluster/responding-members.js';
 import { findPacketLoss, hasFailedRead, type PacketLoss } from '../../evidence/load/read-stalls.js';
-import { buildSubject, defineRule, type Verdict } from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { buildSubject, defineRule } from '../rule.js';
 
 export const packetLossRule = defineRule('packet-loss', 'latency', ['lossy-peer-network'], judgePacketLoss);
 

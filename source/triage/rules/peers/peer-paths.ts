@@ -17,14 +17,9 @@ import {
 } from '../../evidence/host/own-member.js';
 import type { BrokenPath, PathFault } from '../../evidence/peers/evidence.js';
 import { waitingMessages } from '../../evidence/start/messages/etcd.js';
-import {
-  buildSubject,
-  defineRule,
-  joinAdvice,
-  reportOk,
-  reportUnknown,
-  type Verdict,
-} from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { joinAdvice } from '../advice.js';
+import { buildSubject, defineRule, reportOk, reportUnknown } from '../rule.js';
 import { adviseOpening, formatPorts } from '../steps/firewall-advice.js';
 import { isStarting } from './peer-connections.js';
 

@@ -19,8 +19,9 @@ import {
   quorumSize,
 } from '../../evidence/cluster/responding-members.js';
 import { findSlowReads, roundTripGuidanceMs, type SlowLink } from '../../evidence/load/slow-reads.js';
-import { buildSubject, defineRule, listSteps, reportOk, type Verdict } from '../../result/finding.js';
+import { listSteps, type Verdict } from '../../result/finding.js';
 import { describeUnmeasuredHosts } from '../load/culprits.js';
+import { buildSubject, defineRule, reportOk } from '../rule.js';
 import { adviseNearerLeader } from '../steps/advised-commands.js';
 
 /**

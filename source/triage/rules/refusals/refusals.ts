@@ -9,7 +9,9 @@ import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import { findValue } from '../../evidence/probe-result.js';
 import { isHarmful, type Refusal } from '../../evidence/refusals/count.js';
 import { findLastingRefusals, hasOutage } from '../../evidence/refusals/lasting.js';
-import { buildStep, buildSubject, defineRule, joinAdvice, type Verdict } from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { buildStep, joinAdvice } from '../advice.js';
+import { buildSubject, defineRule } from '../rule.js';
 import { judgeRefusedWatches } from './watches.js';
 
 export const refusalsRule = defineRule('refusals', 'members', ['requests-refused'], judgeRefusals, {

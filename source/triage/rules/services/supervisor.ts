@@ -2,7 +2,8 @@ import { formatList } from '../../../base/text/format-list.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findValue } from '../../evidence/probe-result.js';
-import { defineRule, reportOk, type Verdict } from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { defineRule, reportOk } from '../rule.js';
 
 const subject = 'this host';
 

@@ -13,7 +13,9 @@ import {
   type SplitBrain,
   saveSideCommand,
 } from '../../evidence/split-brain/sides.js';
-import { buildStep, buildSubject, defineRule, joinAdvice, type Verdict } from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
+import { buildStep, joinAdvice } from '../advice.js';
+import { buildSubject, defineRule } from '../rule.js';
 import { suggestRecover } from '../steps/advised-commands.js';
 
 const codes = ['second-cluster', 'second-cluster-without-data', 'members-in-other-cluster'] as const;

@@ -46,7 +46,8 @@ import { awaitsFirstStart } from '../../evidence/start/first-start.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';
 import { describeManifestDoubt } from '../../evidence/start/manifest-doubt.js';
 import { describeDataElsewhere, listStartDoubts } from '../../evidence/start/start-doubt.js';
-import { type Advice, addNote, joinSteps, listSteps, type Verdict } from '../../result/finding.js';
+import { type Advice, joinSteps, listSteps, type Verdict } from '../../result/finding.js';
+import { addNote } from '../advice.js';
 import { describeReplacement, replacementCommand, suggestRecover } from '../steps/advised-commands.js';
 import { describeConditionalStart } from './first-start.js';
 

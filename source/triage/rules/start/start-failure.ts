@@ -52,22 +52,14 @@ import { checkAgainstCluster } from '../../evidence/start/cluster-facts.js';
 import { canJoinByStart } from '../../evidence/start/first-start.js';
 import { describeLog } from '../../evidence/start/last-lines.js';
 import { listStartDoubts } from '../../evidence/start/start-doubt.js';
-import {
-  type Advice,
-  addNote,
-  buildStep,
-  defineRule,
-  joinAdvice,
-  reportOk,
-  reportUnknown,
-  type Verdict,
-  wholeCluster,
-} from '../../result/finding.js';
+import { type Advice, type Verdict, wholeCluster } from '../../result/finding.js';
 import { rankLink } from '../../result/links.js';
 import { isProblem } from '../../result/severity.js';
+import { addNote, buildStep, joinAdvice } from '../advice.js';
 import { hasBadDates } from '../cluster/silent-members.js';
 import { findMountFault } from '../disk/mount-fault.js';
 import { judgePeerPaths } from '../peers/peer-paths.js';
+import { defineRule, reportOk, reportUnknown } from '../rule.js';
 import { suggestRecover } from '../steps/advised-commands.js';
 import { afterStop, findMemberToStop } from '../steps/stop-first.js';
 import { findCauseLink } from './cause-link.js';

@@ -2,7 +2,8 @@ import { formatList } from '../../../base/text/format-list.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import { type Firewall, listings } from '../../evidence/network/firewall.js';
 import type { MemberAccess } from '../../evidence/peers/evidence.js';
-import { type Advice, buildStep, joinAdvice } from '../../result/finding.js';
+import type { Advice } from '../../result/finding.js';
+import { buildStep, joinAdvice } from '../advice.js';
 
 export function formatPorts(ports: readonly number[]): string {
   const distinct = [...new Set(ports)].sort((one, other) => one - other);

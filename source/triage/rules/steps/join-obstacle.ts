@@ -9,7 +9,8 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findHostEtcd, findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { Correction } from '../../evidence/start/cause.js';
 import { describeRejection, listWorkingVoters } from '../../evidence/start/join-obstacle.js';
-import { type Advice, buildStep, joinAdvice } from '../../result/finding.js';
+import type { Advice } from '../../result/finding.js';
+import { buildStep, joinAdvice } from '../advice.js';
 import { removalCommand } from './advised-commands.js';
 
 /**

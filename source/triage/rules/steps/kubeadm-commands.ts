@@ -16,7 +16,8 @@ import { directoryOf } from '../../../host/shell-words.js';
 import { message } from '../../../messages/message.js';
 import { hostCommand, shellCommand } from '../../../messages/typed-command.js';
 import type { KubeadmNode } from '../../evidence/kubernetes/evidence.js';
-import { type Advice, addNote, buildStep, joinAdvice } from '../../result/finding.js';
+import type { Advice } from '../../result/finding.js';
+import { addNote, buildStep, joinAdvice } from '../advice.js';
 import { signAuthorityAgain } from './certificate-commands.js';
 import { showObjects } from './view-commands.js';
 

@@ -26,8 +26,9 @@ import {
   memberLabel,
 } from '../../evidence/cluster/responding-members.js';
 import { findStatefulSet } from '../../evidence/host/own-member.js';
-import { type Finding, isAbout, joinAdvice, joinSteps, listSteps } from '../../result/finding.js';
+import { type Finding, isAbout, joinSteps, listSteps } from '../../result/finding.js';
 import { hasTrait } from '../../result/traits.js';
+import { joinAdvice } from '../advice.js';
 import { nameSnapshot, removalCommand, replacementCommand } from './advised-commands.js';
 import { planPortForwards } from './port-forwards.js';
 

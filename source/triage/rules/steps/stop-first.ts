@@ -24,10 +24,11 @@ import {
 import { isFrozenOrBlocked, isMisdirected, type StartCause } from '../../evidence/start/cause.js';
 import { canJoinByStart } from '../../evidence/start/first-start.js';
 import { listStartDoubts } from '../../evidence/start/start-doubt.js';
-import { type Advice, buildStep, type Finding, joinAdvice, listSteps } from '../../result/finding.js';
+import { type Advice, type Finding, listSteps } from '../../result/finding.js';
 import type { RuleId } from '../../result/rule-id.js';
 import { isProblem } from '../../result/severity.js';
 import { hasTrait } from '../../result/traits.js';
+import { buildStep, joinAdvice } from '../advice.js';
 
 /** True if the member may start only after a check or a choice of the operator, or not at all. */
 function isStartWithheld(evidence: ClusterEvidence, down: DownMember): boolean {

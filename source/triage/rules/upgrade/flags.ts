@@ -13,7 +13,8 @@ import { formatSetting } from '../../../messages/setting-text.js';
 import type { Member } from '../../collect/configuration/member.js';
 import { parseCommandLine } from '../../evidence/configuration/command-line.js';
 import type { Target, UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
-import { defineRule, reportOk, reportUnknown, type Verdict, wholeCluster } from '../../result/finding.js';
+import { type Verdict, wholeCluster } from '../../result/finding.js';
+import { defineRule, reportOk, reportUnknown } from '../rule.js';
 import { findPresentMinor } from './versions.js';
 
 const codes = ['upgrade-setting-refused', 'upgrade-setting-ignored'] as const;

@@ -1,6 +1,7 @@
 import type { UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
-import { type CodeOf, type Finding, runRule } from '../../result/finding.js';
+import type { Finding } from '../../result/finding.js';
 import { findWorstSeverity, type Severity, sortWorstFirst } from '../../result/severity.js';
+import { type CodeOf, runRule } from '../rule.js';
 import { authenticationRule, backupRule, healthRule, otherHostsRule } from './cluster.js';
 import { flagsRule } from './flags.js';
 import { storedMembersRule } from './stored-members.js';

@@ -7,8 +7,9 @@ import { findDefects, findFixedVersion } from '../../evidence/cluster/defects.js
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findValue } from '../../evidence/probe-result.js';
 import { listResponding, type UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
-import { defineRule, reportOk, reportUnknown, type Verdict } from '../../result/finding.js';
+import type { Verdict } from '../../result/finding.js';
 import { patchBeforeUpgrade } from '../cluster/versions.js';
+import { defineRule, reportOk, reportUnknown } from '../rule.js';
 
 const codes = [
   'upgrade-target-older',

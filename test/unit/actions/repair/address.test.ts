@@ -16,7 +16,7 @@ import { formatForRoot } from '../../../../source/messages/command-text.js';
 import { probeKubernetesHost } from '../../../../source/triage/collect/kubernetes/collect.js';
 import { omitObjects } from '../../../../source/triage/collect/kubernetes/observe.js';
 import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { reportUnknown, toFinding } from '../../../../source/triage/result/finding.js';
+import { reportUnknown, toFinding } from '../../../../source/triage/rules/rule.js';
 import { createAuthority } from '../../../support/etcd/certificates.js';
 import { fakeNetwork } from '../../../support/hosts/fake-network.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';

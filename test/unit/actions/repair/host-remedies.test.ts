@@ -8,8 +8,8 @@ import { listReplacements } from '../../../../source/actions/repair/remedies/mov
 import { findMember } from '../../../../source/etcd/connect/discovery/discover.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import type { HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { reportUnknown, toFinding } from '../../../../source/triage/result/finding.js';
 import { certificateFilesRule } from '../../../../source/triage/rules/configuration/certificate-files.js';
+import { reportUnknown, toFinding } from '../../../../source/triage/rules/rule.js';
 import { type CertificateFiles, createAuthority } from '../../../support/etcd/certificates.js';
 import { createHostTree, kubeadmManifest, kubeadmUrls } from '../../../support/hosts/host-tree.js';
 import { clusterOf, hostOf, membersOf } from '../../../support/triage/cluster-evidence.js';

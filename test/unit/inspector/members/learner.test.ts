@@ -6,7 +6,8 @@ import { Budget, defaultRates } from '../../../../source/keyspace/tree/budget.js
 import { DirectoryListing } from '../../../../source/keyspace/tree/listing.js';
 import { RangeBatch } from '../../../../source/keyspace/tree/range-batch.js';
 import { collectEvidence } from '../../../../source/triage/collect/cluster/read-status.js';
-import { judgeCluster, triageExitCode } from '../../../../source/triage/rules/judge-etcd.js';
+import { triageExitCode } from '../../../../source/triage/result/outcome.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { bytes, connect, failure } from '../../../support/etcd/connect.js';
 import { etcdVersions, findEtcd, haveEtcd } from '../../../support/etcd/etcd-binaries.js';
 import { spawnEtcd } from '../../../support/etcd/etcd-process.js';

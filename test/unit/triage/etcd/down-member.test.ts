@@ -15,7 +15,8 @@ import type { KubernetesEvidence } from '../../../../source/triage/evidence/kube
 import type { StartCause } from '../../../../source/triage/evidence/start/cause.js';
 import type { CauseId } from '../../../../source/triage/evidence/start/cause-ids.js';
 import { nextText } from '../../../../source/triage/result/finding.js';
-import { judgeCluster, triageExitCode } from '../../../../source/triage/rules/judge-etcd.js';
+import { triageExitCode } from '../../../../source/triage/result/outcome.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { printGuide } from '../../../support/printed-plans.js';
 import {

@@ -7,9 +7,9 @@ import type { ClusterEvidence, MemberStatus } from '../../../../source/triage/ev
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import { addHostQuota } from '../../../../source/triage/evidence/host/own-member.js';
 import { type Finding, isRemark, joinUnknown } from '../../../../source/triage/result/finding.js';
-import type { Severity } from '../../../../source/triage/result/severity.js';
-import { countFindings, worstSeverity } from '../../../../source/triage/result/severity.js';
-import { type EtcdRule, judgeCluster, triageExitCode } from '../../../../source/triage/rules/judge-etcd.js';
+import { triageExitCode } from '../../../../source/triage/result/outcome.js';
+import { countFindings, type Severity, worstSeverity } from '../../../../source/triage/result/severity.js';
+import { type EtcdRule, judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import {
   calmHistory,
   clusterId,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { runRule } from '../../../../source/triage/result/finding.js';
 import { leaksRule } from '../../../../source/triage/rules/load/leaks.js';
+import { runRule } from '../../../../source/triage/rules/rule.js';
 import { clusterOf, withMetrics } from '../../../support/triage/cluster-evidence.js';
 
 const judge = (evidence: ClusterEvidence): string =>

@@ -3,7 +3,8 @@ import { test } from 'node:test';
 import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { extendHistory } from '../../../../source/triage/evidence/cluster/history.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
-import { type EtcdRule, judgeCluster, triageExitCode } from '../../../../source/triage/rules/judge-etcd.js';
+import { triageExitCode } from '../../../../source/triage/result/outcome.js';
+import { type EtcdRule, judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import type { Durations, ExamplePage } from '../../../support/etcd/example-page.js';
 import {
   calmHistory,

@@ -6,18 +6,14 @@ import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import type { HostLoad } from '../../../../source/triage/evidence/load/evidence.js';
 import { planMeasurement, showsSlowness } from '../../../../source/triage/evidence/load/plan-measurement.js';
 import type { SlowGroup } from '../../../../source/triage/evidence/logs/evidence.js';
-import {
-  type Finding,
-  ignoreWarnings,
-  reportOk,
-  reportUnknown,
-  toFinding,
-} from '../../../../source/triage/result/finding.js';
+import { type Finding, ignoreWarnings } from '../../../../source/triage/result/finding.js';
+import { triageExitCode } from '../../../../source/triage/result/outcome.js';
 import { isPassed } from '../../../../source/triage/result/passed-checks.js';
-import { judgeCluster, triageExitCode } from '../../../../source/triage/rules/judge-etcd.js';
+import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { explainSymptoms } from '../../../../source/triage/rules/load/explain-symptoms.js';
 import { hostResourcesRule } from '../../../../source/triage/rules/load/host-resources.js';
 import { peerSpeedRule } from '../../../../source/triage/rules/peers/peer-speed.js';
+import { reportOk, reportUnknown, toFinding } from '../../../../source/triage/rules/rule.js';
 import type { Durations } from '../../../support/etcd/example-page.js';
 import {
   clusterOf,

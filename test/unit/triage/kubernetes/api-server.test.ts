@@ -3,10 +3,8 @@ import { test } from 'node:test';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import type { Readiness } from '../../../../source/triage/evidence/kubernetes/evidence.js';
 import type { StartCause } from '../../../../source/triage/evidence/start/cause.js';
-import {
-  judgeKubernetes,
-  worstKubernetesSeverity,
-} from '../../../../source/triage/rules/kubernetes/judge.js';
+import { worstKubernetesSeverity } from '../../../../source/triage/result/severity.js';
+import { judgeKubernetes } from '../../../../source/triage/rules/kubernetes/judge.js';
 import { encryptValue, testKey } from '../../../support/kubernetes/encryption.js';
 import {
   apiServerLog,

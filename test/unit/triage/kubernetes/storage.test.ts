@@ -6,11 +6,9 @@ import { listOldVersions } from '../../../../source/keyspace/storage/old-version
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
+import { worstKubernetesSeverity } from '../../../../source/triage/result/severity.js';
 import { isControlPlaneProven } from '../../../../source/triage/result/verdict.js';
-import {
-  judgeKubernetes,
-  worstKubernetesSeverity,
-} from '../../../../source/triage/rules/kubernetes/judge.js';
+import { judgeKubernetes } from '../../../../source/triage/rules/kubernetes/judge.js';
 import { encryptValue, testKey } from '../../../support/kubernetes/encryption.js';
 import { masterFiles } from '../../../support/kubernetes/example-faults.js';
 import {

@@ -8,7 +8,7 @@ import { canonicalHost } from '../../../../host/network/address-syntax.js';
 import { includesFile } from '../../../../host/resolve-links.js';
 import { hostCommand } from '../../../../messages/typed-command.js';
 import type { Correction } from '../../../evidence/start/cause.js';
-import { buildStep, joinAdvice } from '../../../result/finding.js';
+import { buildStep, joinAdvice } from '../../../rules/advice.js';
 import {
   installVerified,
   keyPlaceholder,

@@ -14,7 +14,8 @@ import { findDenyingRule, type PathRule, pathLists, readSandbox } from '../../..
 import { message } from '../../../../messages/message.js';
 import { hostCommand, shellCommand } from '../../../../messages/typed-command.js';
 import type { Facts } from '../../../evidence/facts.js';
-import { type Advice, buildStep, joinAdvice } from '../../../result/finding.js';
+import type { Advice } from '../../../result/finding.js';
+import { buildStep, joinAdvice } from '../../../rules/advice.js';
 import type { Member } from '../member.js';
 import { configurationCause, type Result } from '../result.js';
 import { statOnHost } from './permissions.js';

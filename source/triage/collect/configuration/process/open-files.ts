@@ -15,7 +15,7 @@ import { findProgram } from '../../../../host/manifests/pod.js';
 import { listDescriptors } from '../../../../host/network/sockets.js';
 import { onExamined, withoutCluster } from '../../../../messages/typed-command.js';
 import type { Correction } from '../../../evidence/start/cause.js';
-import { buildStep, joinAdvice } from '../../../result/finding.js';
+import { buildStep, joinAdvice } from '../../../rules/advice.js';
 import { identifyFile, listPlacesNextTo, readDataDirectories } from '../../data-directories/older-data.js';
 import { findVolume } from '../files/volumes.js';
 import type { Member } from '../member.js';

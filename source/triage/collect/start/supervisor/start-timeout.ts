@@ -6,7 +6,7 @@ import { isSnapshotStart, isWaiting } from '../../../../host/logs/runs.js';
 import { readLoadedState } from '../../../../host/systemd/loaded-state.js';
 import { citeLine } from '../../../evidence/facts.js';
 import { createWitness, type StartCause } from '../../../evidence/start/cause.js';
-import { buildStep, joinAdvice } from '../../../result/finding.js';
+import { buildStep, joinAdvice } from '../../../rules/advice.js';
 import type { SupervisorContext } from './context.js';
 
 /**

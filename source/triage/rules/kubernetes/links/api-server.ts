@@ -1,9 +1,10 @@
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
 import { serviceText } from '../../../evidence/kubernetes/names.js';
-import { type Proof, proven, unchecked } from '../../../result/chain.js';
-import type { Rule } from '../../../result/finding.js';
+import type { Proof } from '../../../result/chain.js';
 import type { RuleId } from '../../../result/rule-id.js';
+import { proven, unchecked } from '../../link.js';
+import type { Rule } from '../../rule.js';
 import { apiServerRule } from '../api-server.js';
 import { credentialsRule } from '../credentials.js';
 import { isHostApiServerWaitingForLists } from '../host-api-server.js';

@@ -1,5 +1,6 @@
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
-import { type Proof, proven, unchecked } from '../../../result/chain.js';
+import type { Proof } from '../../../result/chain.js';
+import { proven, unchecked } from '../../link.js';
 import { certificateRequestsRule } from '../certificate-requests.js';
 import { controllerWorkRule } from '../controller-work.js';
 import { controllersRule } from '../controllers.js';

@@ -1,6 +1,7 @@
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
-import { type Proof, proven, unchecked } from '../../../result/chain.js';
+import type { Proof } from '../../../result/chain.js';
+import { proven, unchecked } from '../../link.js';
 
 /** This link has no rule of its own, because the released finding code for its faults belongs to the rule `api-server`. */
 export const endpointLink = { id: 'endpoint', rules: [], prove: proveEndpoint } as const;

@@ -1,5 +1,6 @@
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
-import { nothingToCheck, type Proof, proven } from '../../../result/chain.js';
+import type { Proof } from '../../../result/chain.js';
+import { nothingToCheck, proven } from '../../link.js';
 import { apiServicesRule } from '../api-services.js';
 import { essentialsRule } from '../essentials.js';
 import { nodesRule } from '../nodes.js';

@@ -4,7 +4,8 @@ import { safeText } from '../../../../base/text/safe-text.js';
 import { countChecked, sumCounts } from '../../../../keyspace/storage/kind-storage.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
 import { formatKeys, listLiveKinds } from '../../../evidence/kubernetes/storage.js';
-import { defineRule, reportOk, type Verdict } from '../../../result/finding.js';
+import type { Verdict } from '../../../result/finding.js';
+import { defineRule, reportOk } from '../../rule.js';
 import { showDamaged } from '../../steps/view-commands.js';
 import { wholeListFails } from './kinds.js';
 

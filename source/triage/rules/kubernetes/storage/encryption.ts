@@ -20,14 +20,9 @@ import {
   formatResource,
   listLiveKinds,
 } from '../../../evidence/kubernetes/storage.js';
-import {
-  addNote,
-  defineRule,
-  reportOk,
-  reportUnknown,
-  type Verdict,
-  wholeCluster,
-} from '../../../result/finding.js';
+import { type Verdict, wholeCluster } from '../../../result/finding.js';
+import { addNote } from '../../advice.js';
+import { defineRule, reportOk, reportUnknown } from '../../rule.js';
 import { formatAtLeast } from './kinds.js';
 
 const codes = [

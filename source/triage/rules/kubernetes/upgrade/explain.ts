@@ -6,9 +6,10 @@ import { findPodFailure } from '../../../evidence/kubernetes/upgrade/pod-failure
 import { findUpgrade } from '../../../evidence/kubernetes/upgrade/state.js';
 import { isUpgradeUnderWay } from '../../../result/consequences.js';
 import { type Judgement, replaceFindings } from '../../../result/diagnosis.js';
-import { type Finding, type FindingCode, toFinding } from '../../../result/finding.js';
+import type { Finding, FindingCode } from '../../../result/finding.js';
 import { rankLink } from '../../../result/links.js';
 import { sortWorstFirst } from '../../../result/severity.js';
+import { toFinding } from '../../rule.js';
 import { explainInterruption, reportUnderWay, upgradeRule } from '../upgrade.js';
 import { isOfFailure } from './failure.js';
 import { isSymptom } from './symptoms.js';

@@ -6,18 +6,13 @@ import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.j
 import { findComponent } from '../../../evidence/kubernetes/host-state.js';
 import { thisHost } from '../../../evidence/kubernetes/names.js';
 import type { WorkerEvidence } from '../../../evidence/kubernetes/worker.js';
-import { judgeLink, type Proof, proven, unchecked } from '../../../result/chain.js';
-import { type Diagnosis, joinJudgements } from '../../../result/diagnosis.js';
-import {
-  type FindingCode,
-  ignoreWarnings,
-  reportOk,
-  reportUnknown,
-  runRule,
-  toFinding,
-  type Verdict,
-} from '../../../result/finding.js';
+import type { Proof } from '../../../result/chain.js';
+import type { Diagnosis } from '../../../result/diagnosis.js';
+import { type FindingCode, ignoreWarnings, type Verdict } from '../../../result/finding.js';
 import type { RuleId } from '../../../result/rule-id.js';
+import { joinJudgements } from '../../join-judgements.js';
+import { judgeLink, proven, unchecked } from '../../link.js';
+import { reportOk, reportUnknown, runRule, toFinding } from '../../rule.js';
 import { apiServerRule } from '../api-server.js';
 import { hostCertificatesRule } from '../host-certificates.js';
 import { hostServicesRule } from '../host-services.js';

@@ -11,8 +11,8 @@ import { boundRevisions } from '../../../../../source/keyspace/history/timeline/
 import type { MarkKind, Timeline } from '../../../../../source/keyspace/history/timeline/timeline.js';
 import { noCommandFlags } from '../../../../../source/messages/command-flags.js';
 import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
-import { runRule } from '../../../../../source/triage/result/finding.js';
 import { bypassRule } from '../../../../../source/triage/rules/kubernetes/bypass.js';
+import { runRule } from '../../../../../source/triage/rules/rule.js';
 import { readScripted as read } from '../../../../support/history/read-scripted.js';
 import {
   apiServer,

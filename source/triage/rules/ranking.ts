@@ -1,6 +1,6 @@
-import type { Finding } from './finding.js';
-import { isProblem, sortWorstFirst } from './severity.js';
-import { hasTrait, isProvenCause } from './traits.js';
+import type { Finding } from '../result/finding.js';
+import { isProblem, sortWorstFirst } from '../result/severity.js';
+import { hasTrait, isProvenCause } from '../result/traits.js';
 
 const causes = (cause: Finding, finding: Finding): boolean =>
   isProblem(cause.severity) &&
