@@ -5,11 +5,7 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { openHost } from '../../host/host-files.js';
 import { collectGaps, type Gap, noteGap } from '../../host/probe-budget.js';
 import { awaitUntil } from '../../triage/collect/await-until.js';
-import {
-  collectEvidenceRepeatedly,
-  needsMoreProbes,
-  type RepeatPorts,
-} from '../../triage/collect/collect-repeatedly.js';
+import { collectEvidenceRepeatedly, needsMoreProbes, type RepeatPorts } from '../../triage/collect/collect-repeatedly.js';
 import { readHostLog } from '../../triage/collect/host/host-checks.js';
 import { createLivePorts } from '../../triage/collect/kubernetes/live-ports.js';
 import { observeKubernetes } from '../../triage/collect/kubernetes/observe.js';
@@ -21,7 +17,8 @@ import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js'
 import type { Observations } from '../../triage/evidence/observations.js';
 import { buildProbeFailure } from '../../triage/evidence/probe-result.js';
 import type { Examined } from '../../triage/result/diagnosis.js';
-import { closeGaps, listUnexplainedGaps } from '../../triage/result/gaps.js';
+import { closeGaps } from '../../host/close-gaps.js';
+import { listUnexplainedGaps } from '../../triage/result/gaps.js';
 import { needsRepairAdvice } from '../../triage/result/repair-advice.js';
 import { isProblem } from '../../triage/result/severity.js';
 import type { Invocation } from '../shared/command.js';

@@ -5,7 +5,7 @@ import { openHost } from '../../host/host-files.js';
 import { findWorker, locateControlPlane } from '../../host/kubelet/worker.js';
 import { observeWorker } from '../../triage/collect/kubernetes/worker/observe.js';
 import { chainJson } from '../../triage/report/finding-json.js';
-import { closeGaps } from '../../triage/result/gaps.js';
+import { closeGaps } from '../../host/close-gaps.js';
 import { exitCodes, worseSeverity } from '../../triage/result/severity.js';
 import { diagnoseWorker } from '../../triage/rules/kubernetes/worker/judge.js';
 import type { CommandIo, Invocation } from '../shared/command.js';

@@ -60,7 +60,7 @@ export async function hasStartFault(
   const { examineConfiguration } = await import(
     '../../triage/collect/configuration/examine-configuration.js'
   );
-  const { closeGaps } = await import('../../triage/result/gaps.js');
+  const { closeGaps } = await import('../../host/close-gaps.js');
   const check = async (): Promise<boolean> => {
     const { causes } = await examineConfiguration(openHost(io.env), etcd, { nowMs: io.now() });
     return causes.some((cause) => !isListening || isOfCertificate(cause));

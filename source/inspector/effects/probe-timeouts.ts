@@ -2,7 +2,8 @@
 
 import { collectGaps } from '../../host/probe-budget.js';
 import type { Examined } from '../../triage/result/diagnosis.js';
-import { listUnexplainedGaps, retryTimeoutScale } from '../../triage/result/gaps.js';
+import { listUnexplainedGaps } from '../../triage/result/gaps.js';
+import { retryTimeoutScale } from '../../host/close-gaps.js';
 import { isProblem } from '../../triage/result/severity.js';
 import { perSession } from './per-session.js';
 import type { Services } from './services.js';
