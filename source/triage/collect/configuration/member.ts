@@ -13,23 +13,20 @@ import type { MemberSetup } from '../../../host/launch.js';
 import type { StoredCluster } from '../../../host/member-data/stored-cluster.js';
 import { type FlagUrl, parseUrls } from '../../../host/network/flag-urls.js';
 import { readVersion } from '../../../host/program-version.js';
-import { readSources, type Sources } from '../../../host/setting-sources.js';
+import { readSources } from '../../../host/setting-sources.js';
+import type { ConfiguredMember } from '../../evidence/configuration/member.js';
 import { findValue } from '../../evidence/probe-result.js';
 import { readHostData } from '../membership/known-members.js';
 
 /** The configuration of this host's member, which is the input of all checks in this folder. */
-export interface Member extends MemberSetup {
+export interface Member extends ConfiguredMember {
   readonly host: HostFiles;
-  readonly etcd: HostEtcd;
   readonly nowMs: number;
   readonly view: HostView;
   /** True if it responds. A fault then counts even if it only keeps some clients out. */
   readonly isServing?: boolean;
   /** Peer URLs that only the member list has. */
   readonly outdatedPeerUrls?: readonly string[];
-  readonly sources: Sources;
-  /** True when a distribution writes etcd's settings, makes its certificates and sets owners at each start. */
-  readonly isManaged: boolean;
   /** True when the values in `settings` are exactly what etcd gets. */
   readonly isLiteral: boolean;
   /** True when etcd also gets no other settings. */

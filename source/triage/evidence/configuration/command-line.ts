@@ -2,7 +2,6 @@
 
 import { type Argument, parseGoFlags } from '../../../../node-core/shared/go-flags.js';
 import { findFlagProblem } from '../../../etcd/distributions/etcd-flags.js';
-import type { Member } from '../../collect/configuration/member.js';
 
 export interface CommandLine {
   readonly flags: readonly Argument[];
@@ -32,15 +31,6 @@ const releases = ['3.4.0', '3.5.0', '3.6.0', '3.7.0'];
 
 export const isInEveryVersion = (flag: string): boolean =>
   releases.every((version) => findFlagProblem(flag, version) === undefined);
-
-/** False also when the version is not known. etcd ignores a variable or a key for a flag that it lacks. */
-export async function isKnownFlag({ readVersion }: Member, flag: string): Promise<boolean> {
-  if (isInEveryVersion(flag)) {
-    return true;
-  }
-  const version = await readVersion();
-  return version !== undefined && findFlagProblem(flag, version) === undefined;
-}
 
 export function parseCommandLine(args: readonly string[]): CommandLine {
   const { flags, rest } = parseGoFlags(args, (name, next = '-') => {

@@ -1,7 +1,7 @@
 import type { MemberData } from '../../../host/member-data/member-data.js';
-import type { Member } from '../../collect/configuration/member.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { findRespondingMembers, type RespondingMember } from '../cluster/responding-members.js';
+import type { ConfiguredMember } from '../configuration/member.js';
 import type { ProbeResult } from '../probe-result.js';
 
 /** The version to which the operator wants to go. */
@@ -17,7 +17,7 @@ export interface UpgradeEvidence {
   /** Not known when no connection could be tried. */
   readonly cluster: ProbeResult<ClusterEvidence>;
   /** The files that start this host's member. */
-  readonly setup: ProbeResult<Member>;
+  readonly setup: ProbeResult<ConfiguredMember>;
   /** The version of the program or the image that those files name. */
   readonly installedVersion: string | undefined;
   readonly data: ProbeResult<UpgradeData>;

@@ -10,8 +10,8 @@ import type { SettingForm } from '../../../host/setting-place.js';
 import { describeSetting, locateWord } from '../../../host/setting-sources.js';
 import { settingsFromVariables } from '../../../host/settings.js';
 import { formatSetting } from '../../../messages/setting-text.js';
-import type { Member } from '../../collect/configuration/member.js';
 import { parseCommandLine } from '../../evidence/configuration/command-line.js';
+import type { ConfiguredMember } from '../../evidence/configuration/member.js';
 import type { Target, UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
 import { type Verdict, wholeCluster } from '../../result/finding.js';
 import { defineRule, reportOk, reportUnknown } from '../rule.js';
@@ -71,7 +71,7 @@ function judgeFlags(evidence: UpgradeEvidence): readonly Verdict<Code>[] {
 }
 
 /** With a configuration file, etcd still parses its command line, but reads no variables. */
-function listSettings({ launch, settings, sources }: Member): readonly Setting[] {
+function listSettings({ launch, settings, sources }: ConfiguredMember): readonly Setting[] {
   const flags = parseCommandLine(launch?.args ?? [])
     .flags.filter(({ name }) => !/[$`]/u.test(name))
     .map(({ name, value = '' }): Setting => ({ name, value, form: 'flag' }));
@@ -81,7 +81,11 @@ function listSettings({ launch, settings, sources }: Member): readonly Setting[]
   return [...flags, ...[...others].map(([name, value]): Setting => ({ name, value, form }))];
 }
 
-function findRefusal(setting: Setting, target: Target, { sources }: Member): SettingProblem | undefined {
+function findRefusal(
+  setting: Setting,
+  target: Target,
+  { sources }: ConfiguredMember,
+): SettingProblem | undefined {
   const { name, value, form } = setting;
   // With a configuration file, etcd ignores the values of flags. `--v2-deprecation` is an exception, because its parser
   // refuses `not-yet`.
@@ -141,7 +145,7 @@ function findCorrection(setting: Setting, target: Target): SettingProblem | unde
 const formatLike = ({ form }: Setting, name: string, value?: string): string =>
   formatSetting(form, name.replace(/\s.*/su, ''), value);
 
-function locate({ sources }: Member, { setting }: SettingProblem): string {
+function locate({ sources }: ConfiguredMember, { setting }: SettingProblem): string {
   if (setting.form === 'key') {
     return describeSetting(sources, setting.name);
   }
@@ -152,7 +156,7 @@ function locate({ sources }: Member, { setting }: SettingProblem): string {
 }
 
 function describeProblems(
-  member: Member,
+  member: ConfiguredMember,
   problems: readonly SettingProblem[],
 ): Pick<Verdict, 'subject' | 'evidence' | 'next'> {
   const hasSuccessor = problems.some((problem) => problem.hasSuccessor);
@@ -177,7 +181,7 @@ function nameSettings([first, ...others]: readonly SettingProblem[]): string {
 }
 
 const reportRefused = (
-  member: Member,
+  member: ConfiguredMember,
   target: Target,
   refused: readonly SettingProblem[],
 ): Verdict<Code> => ({
@@ -189,7 +193,7 @@ const reportRefused = (
 });
 
 const reportIgnored = (
-  member: Member,
+  member: ConfiguredMember,
   target: Target,
   ignored: readonly SettingProblem[],
 ): Verdict<Code> => ({
@@ -202,7 +206,7 @@ const reportIgnored = (
   ...describeProblems(member, ignored),
 });
 
-const reportHiddenFlags = ({ launch }: Member): Verdict<Code> =>
+const reportHiddenFlags = ({ launch }: ConfiguredMember): Verdict<Code> =>
   reportUnknown(
     'flags that this host’s files do not show',
     launch === undefined

@@ -8,10 +8,11 @@ import { describeSetting, locateWord, variableName } from '../../../../host/sett
 import type { Text } from '../../../../messages/message.js';
 import { message, setting } from '../../../../messages/message.js';
 import { hostCommand } from '../../../../messages/typed-command.js';
-import { isKnownFlag, parseCommandLine } from '../../../evidence/configuration/command-line.js';
+import { parseCommandLine } from '../../../evidence/configuration/command-line.js';
 import type { Correction } from '../../../evidence/start/cause.js';
 import { isEnabled, listListeners, type Member } from '../member.js';
 import { configurationCause, type Results } from '../result.js';
+import { isKnownFlag } from './values.js';
 
 export async function checkConflicts(member: Member): Promise<Results> {
   if (!member.isLiteral) {

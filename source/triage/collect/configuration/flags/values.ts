@@ -1,11 +1,12 @@
 import { isIP } from 'node:net';
 import { parseGoDuration } from '../../../../../node-core/shared/duration.js';
 import { parseGoBoolean } from '../../../../../node-core/shared/go-boolean.js';
+import { findFlagProblem } from '../../../../etcd/distributions/etcd-flags.js';
 import { isValidUrl, parseUrls } from '../../../../host/network/flag-urls.js';
 import { describeSetting, findKeptComment } from '../../../../host/setting-sources.js';
 import {
   isBooleanFlag,
-  isKnownFlag,
+  isInEveryVersion,
   parseCommandLine,
   stableName,
 } from '../../../evidence/configuration/command-line.js';
@@ -109,6 +110,15 @@ const formats: readonly Format[] = [
     expected: 'URLs with a host',
   },
 ];
+
+/** False also when the version is not known. etcd ignores a variable or a key for a flag that it lacks. */
+export async function isKnownFlag({ readVersion }: Member, flag: string): Promise<boolean> {
+  if (isInEveryVersion(flag)) {
+    return true;
+  }
+  const version = await readVersion();
+  return version !== undefined && findFlagProblem(flag, version) === undefined;
+}
 
 async function isRequired({ readVersion }: Member, { except }: Format): Promise<boolean> {
   if (except === undefined) {
