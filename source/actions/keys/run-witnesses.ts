@@ -22,6 +22,8 @@ export class RunWitnesses {
   readonly #revision: number;
   #witnesses: readonly Witness[];
   #settled: Discontinuity | undefined;
+  /** All witnesses were superseded after this reconnection. They stay so, and are not read again for each batch. */
+  #inconclusive: Discontinuity | undefined;
 
   /** @param revision the revision of the plan */
   constructor(kv: Pick<KvApi, 'range'>, revision: number, planned: readonly Witness[] = []) {
@@ -33,6 +35,9 @@ export class RunWitnesses {
   notePuts(applied: readonly KeyChange[], modRevision: number): void {
     const puts = applied.flatMap(({ put }) => (put === undefined ? [] : { key: put.key, modRevision }));
     this.#witnesses = [...this.#witnesses, ...puts].slice(-witnessesMax);
+    if (puts.length > 0) {
+      this.#inconclusive = undefined;
+    }
   }
 
   /** @throws EtcdError `other-cluster` if the batch could change the keys of another store */
@@ -41,12 +46,15 @@ export class RunWitnesses {
     if (isBeforePlan || found === this.#settled) {
       return;
     }
-    const compared = await Promise.all(this.#witnesses.map((each) => this.#compare(each)));
+    const witnesses = found === this.#inconclusive ? [] : this.#witnesses;
+    const compared = await Promise.all(witnesses.map((each) => this.#compare(each)));
     if (!compared.includes('different') && compared.includes('same')) {
       this.#settled = found;
     } else if (compared.includes('different') || (await this.#needsProof(batch))) {
       const message = `the run stopped, because ${describeDiscontinuity(found)}. The keys of the plan do not prove it either, so check that this is the right cluster`;
       throw new EtcdError('other-cluster', message, 'unproven history');
+    } else {
+      this.#inconclusive = found;
     }
   }
 
