@@ -12,16 +12,8 @@ import {
   readNetwork,
 } from '../../../host/network/addresses.js';
 import { parseUrls } from '../../../host/network/flag-urls.js';
+import type { MoveObstacle, MoveVerdict } from '../../evidence/network/move.js';
 import { type AddressFiles, readAddressFiles } from './address-files.js';
-
-/** `next` is an instruction without a capital or a period. */
-export interface MoveObstacle {
-  readonly reason: string;
-  readonly next: string;
-}
-
-/** `doubt` says why the host may not have moved after all. */
-export type MoveVerdict = { readonly address: string; readonly doubt: string | undefined } | MoveObstacle;
 
 interface AddressFacts extends AddressFiles, HostNetwork {
   /** The address that the host no longer has. */
@@ -54,12 +46,7 @@ export async function findMove(
     only === undefined
       ? 'it has no address in the same subnet or on the interface of the default route'
       : `it may be ${formatList(candidates.map(({ address }) => address))}`;
-  return (
-    ruleOutMove(facts) ?? {
-      reason: `its new address is not certain: ${why}`,
-      next: `give the host ${lost} again, or leave it with one new address in that subnet or on that interface until the repair is done`,
-    }
-  );
+  return ruleOutMove(facts) ?? { kind: 'ambiguous', lost, reason: `its new address is not certain: ${why}` };
 }
 
 /** Judges a move that was planned, and that may be partly done. */
@@ -72,7 +59,7 @@ export async function judgeMove(
   const facts = await readAddressFacts(host, etcd, lost);
   const present = facts.addresses.find((each) => each.address === address);
   return present === undefined
-    ? { reason: `this host does not have ${address}`, next: `give the host ${address} again` }
+    ? { kind: 'absent', lost, candidate: address, reason: `this host does not have ${address}` }
     : judge(present, facts);
 }
 
@@ -97,53 +84,42 @@ function judge(candidate: HostAddress, facts: AddressFacts): MoveVerdict {
   const doubt = explainDoubt(candidate, facts);
   return obstacle === undefined
     ? { address: candidate.address, doubt: doubt && safeText(doubt) }
-    : { reason: safeText(obstacle.reason), next: safeText(obstacle.next) };
+    : { ...obstacle, reason: safeText(obstacle.reason) };
 }
 
 /** Finds the proof that the host has not moved, whichever other addresses it has. */
 function ruleOutMove({ lost, floating, configured, addresses }: AddressFacts): MoveObstacle | undefined {
   if (floating.has(lost)) {
-    return {
-      reason: `${lost} is a floating address in ${safeText(floating.get(lost) ?? '')}`,
-      next: `find out why no master holds ${lost}, and start the service that assigns it`,
-    };
+    const reason = `${lost} is a floating address in ${safeText(floating.get(lost) ?? '')}`;
+    return { kind: 'lost-floats', lost, reason };
   }
   if (addresses.some(({ address }) => address === lost)) {
-    return {
-      reason: `this host has ${lost} again`,
-      next: `remove ${lost} only if the host is meant to move`,
-    };
+    return { kind: 'lost-is-back', lost, reason: `this host has ${lost} again` };
   }
   const path = configured.get(lost);
   return path === undefined
     ? undefined
-    : {
-        reason: `${safeText(path)} still assigns ${lost} to this host`,
-        next: `bring ${lost} up again. If the host has moved permanently, remove the address from that file`,
-      };
+    : { kind: 'lost-is-configured', lost, reason: `${safeText(path)} still assigns ${lost} to this host` };
 }
 
 /** Says why the address cannot be the new address of this host. */
 function ruleOutAddress(candidate: HostAddress, facts: AddressFacts): MoveObstacle | undefined {
   const { address, label, prefixLength, isLeased } = candidate;
   const { lost, floating, endpoints, apiServer, ofEtcd } = facts;
-  const next = `give the host ${lost} again, or a new address of its own`;
+  const refuse = (kind: MoveObstacle['kind'], reason: string) => ({ kind, lost, candidate: address, reason });
   if (floating.has(address)) {
-    return { reason: `${address} is a floating address in ${floating.get(address)}`, next };
+    return refuse('not-own', `${address} is a floating address in ${floating.get(address)}`);
   }
   if (ofEtcd === undefined && apiServer.advertised === lost && apiServer.probed.has(address)) {
-    return {
-      reason: `the probes in ${apiServer.probed.get(address)} use ${address} already, so ${lost} is not the address of this host`,
-      next: `bring back the load balancer or the floating address at ${lost}`,
-    };
+    const reason = `the probes in ${apiServer.probed.get(address)} use ${address} already, so ${lost} is not the address of this host`;
+    return refuse('lost-is-endpoint', reason);
   }
-  const orDeclare = `${next}. If ${address} is its own new address, list it under the host's name in /etc/hosts`;
   if (predatesLoss(address, facts)) {
     const reason = `${apiServer.certificate} names ${address} already, so that is the cluster's endpoint or a second address`;
     if (ofEtcd === undefined) {
-      return { reason, next };
+      return refuse('not-own', reason);
     }
-    return isDeclared(address, facts) ? undefined : { reason, next: orDeclare };
+    return isDeclared(address, facts) ? undefined : refuse('undeclared', reason);
   }
   // An interrupted repair, or the operator, has begun to move the files.
   const isAdopted = ofEtcd?.includes(address) === true || apiServer.isCertified(address);
@@ -156,7 +132,7 @@ function ruleOutAddress(candidate: HostAddress, facts: AddressFacts): MoveObstac
     (label !== undefined && `has the label ${label}, like a floating address`) ||
     (prefixLength === (isIP(address) === 6 ? 128 : 32) &&
       `is a /${prefixLength} that neither DHCP nor the network configuration assigns, like a floating address`);
-  return sign === false ? undefined : { reason: `${address} ${sign}`, next: orDeclare };
+  return sign === false ? undefined : refuse('undeclared', `${address} ${sign}`);
 }
 
 const isDeclared = (address: string, { configured, ofHostname }: AddressFacts): boolean =>

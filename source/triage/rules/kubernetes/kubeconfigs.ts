@@ -11,6 +11,7 @@ import type { Advice } from '../../result/finding.js';
 import type { Trait } from '../../result/traits.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { adviseFirewall } from '../steps/firewall-advice.js';
+import { adviseOnMove } from '../steps/move-obstacle.js';
 import { adviseName, isUnresolved, listCutOff } from './endpoint.js';
 import { isEtcdOut } from './etcd.js';
 import type { KubernetesVerdict } from './finding.js';
@@ -199,7 +200,7 @@ export function judgeAccess(
             next:
               moveObstacle === undefined
                 ? message`give this host its address again, or move the master to its new address with ${onThisHost('repair')}`
-                : `${moveObstacle.next}. No move is possible yet, because ${moveObstacle.reason}`,
+                : `${adviseOnMove(moveObstacle)}. No move is possible yet, because ${moveObstacle.reason}`,
             commands: [hostCommand('ip', '-brief', 'address')],
           }),
     },

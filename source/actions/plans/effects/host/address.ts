@@ -1,5 +1,6 @@
 import { connectPort } from '../../../../host/network/connect-port.js';
 import { judgeMove } from '../../../../triage/collect/network/judge-move.js';
+import { adviseOnMove } from '../../../../triage/rules/steps/move-obstacle.js';
 import type { PlanCheck } from '../../plan.js';
 import { doubtCheck, failCheck, passCheck } from '../../plan-checks.js';
 import type { HostContext, HostEffectOf } from './context.js';
@@ -12,7 +13,7 @@ export async function checkAddressChange(
 ): Promise<readonly PlanCheck[]> {
   const verdict = await judgeMove(files, etcd, from, to);
   if ('reason' in verdict) {
-    return [failCheck(`${verdict.reason}: ${verdict.next}`)];
+    return [failCheck(`${verdict.reason}: ${adviseOnMove(verdict)}`)];
   }
   // A clone of a running host would take over its member, or become a second cluster.
   if (port !== undefined && (await connectPort({ host: from, port }, timeoutMs)) === 'open') {

@@ -15,6 +15,7 @@ import { findMove } from '../../../../triage/collect/network/judge-move.js';
 import { readPeerCluster, readPeerTls } from '../../../../triage/collect/peers/peer-port.js';
 import { findHostEtcd } from '../../../../triage/evidence/host/own-member.js';
 import { findValue } from '../../../../triage/evidence/probe-result.js';
+import { adviseOnMove } from '../../../../triage/rules/steps/move-obstacle.js';
 import { type Refusal, type RemedyContext, refuse } from '../../remedy.js';
 
 /** The new address by old address. */
@@ -48,7 +49,7 @@ export async function findOwnMoves(
   for (const old of lost) {
     const move = await findMove(host, member?.etcd, old);
     if ('reason' in move) {
-      return refuseMove(`this host has lost ${old}, but ${move.reason}`, capitalize(move.next));
+      return refuseMove(`this host has lost ${old}, but ${move.reason}`, capitalize(adviseOnMove(move)));
     }
     moves.set(old, move.address);
   }

@@ -12,6 +12,7 @@ import { canBind, hasAddress } from '../../../../host/network/local-address.js';
 import type { Text } from '../../../../messages/message.js';
 import { message, setting } from '../../../../messages/message.js';
 import { hostCommand, onExamined, onOtherHost, onThisHost } from '../../../../messages/typed-command.js';
+import { adviseOnMove } from '../../../rules/steps/move-obstacle.js';
 import { findMove } from '../../network/judge-move.js';
 import { hasPeers, listListeners, type Member, readOwnEntry } from '../member.js';
 import { hostCause, type Result } from '../result.js';
@@ -72,7 +73,7 @@ async function reportMissing(member: Member, address: string): Promise<Result> {
     evidence,
     next:
       'reason' in move
-        ? message`${move.next}. No move is possible yet, because ${move.reason}. Once the host has moved, ${change}`
+        ? message`${adviseOnMove(move)}. No move is possible yet, because ${move.reason}. Once the host has moved, ${change}`
         : message`give the host ${address} again, if no other host has it${move.doubt === undefined ? '' : `: ${move.doubt}`}. Or ${change}`,
   });
 }
