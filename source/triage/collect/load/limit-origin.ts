@@ -3,7 +3,6 @@ import { findCgroupUnit } from '../../../host/cgroups.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import type { LimitSource } from '../../../host/load/cgroup-limits.js';
 import { findUnitSetting } from '../../../host/systemd/find-setting.js';
-import { hostCommand } from '../../../messages/typed-command.js';
 import type { LimitOrigin } from '../../evidence/load/evidence.js';
 
 /** Finds the file of a unit that sets a limit. Other limits, such as a pod's, are known by the file of their cgroup. */
@@ -13,10 +12,7 @@ export async function findLimitOrigin(
 ): Promise<LimitOrigin> {
   const unit = findCgroupUnit(directory);
   const assignment = unit && (await findUnitSetting(host, unit, [setting]));
-  if (!assignment) {
-    return { text: safeText(`the limit is in ${directory}/${file}`) };
-  }
-  // An empty value removes a limit. systemd applies that at once, without a restart.
-  const lift = hostCommand('systemctl', 'set-property', '--runtime', unit, `${setting}=`);
-  return { text: safeText(`the limit is ${assignment}`), lift };
+  return assignment
+    ? { text: safeText(`the limit is ${assignment}`), property: { unit, name: setting } }
+    : { text: safeText(`the limit is in ${directory}/${file}`) };
 }

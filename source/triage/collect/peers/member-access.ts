@@ -6,12 +6,12 @@ import type { HostFiles } from '../../../host/host-files.js';
 import { isLoopback, isWildcard } from '../../../host/network/address-syntax.js';
 import { findAliasAddress } from '../../../host/network/host-aliases.js';
 import type { MemberAccess } from '../../evidence/peers/evidence.js';
-import { planOpenings } from '../network/open-ports.js';
+import { listInputFilters } from '../network/input-filters.js';
 
 const lookupTimeoutMs = 1_000;
 
-/** The commands admit this host too, so that they suit the hosts of the other members. */
-export async function planMemberAccess(
+/** The sources include this host, so that the commands that admit them suit the hosts of the other members. */
+export async function readMemberAccess(
   host: HostFiles,
   members: readonly KnownMember[],
 ): Promise<MemberAccess> {
@@ -26,7 +26,7 @@ export async function planMemberAccess(
   const addresses = await Promise.all(peers.map((peer) => resolveHost(peer.host)));
   // A command that leaves out a member would look complete.
   const sources = addresses.some(({ length }) => length === 0) ? [] : [...new Set(addresses.flat())].sort();
-  return { ports, openings: await planOpenings(host, sources, ports) };
+  return { ports, filters: await listInputFilters(host, sources) };
 }
 
 async function resolveHost(name: string): Promise<readonly string[]> {

@@ -19,7 +19,7 @@ import { listListeners, type Member, readMember } from '../configuration/member.
 import { listConfigured } from '../membership/merge-members.js';
 import { findDialErrors, findRejectedCallers, isProxyError } from './dial-errors.js';
 import { findInboundFault } from './inbound-path.js';
-import { planMemberAccess } from './member-access.js';
+import { readMemberAccess } from './member-access.js';
 import { probeOutboundPath } from './outbound-path.js';
 import {
   isCertificateFailure,
@@ -125,7 +125,7 @@ export async function probePeerPaths(
   ]);
   const closed = results.flatMap(([{ name }, { isConnected }]) => (isConnected === false ? name : []));
   const isBlocked = broken.flat().some(({ fault }) => fault.step === 'tcp' || fault.step === 'inbound');
-  const access = isBlocked ? await planMemberAccess(host, evidence.members) : undefined;
+  const access = isBlocked ? await readMemberAccess(host, evidence.members) : undefined;
   const lists = results.flatMap(([member, { members: listed }]) =>
     member === own || listed === undefined ? [] : { peerUrls: member.peerUrls, members: listed },
   );

@@ -1,7 +1,6 @@
 import type { MemberMetrics } from '../../../etcd/metrics/member-metrics.js';
 import type { Competitor } from '../../../host/load/competitors.js';
 import type { Resource, ResourceUse } from '../../../host/load/resources.js';
-import type { TypedCommand } from '../../../messages/typed-command.js';
 
 /** A measurement, or the reason why it is missing. */
 type Measured<T> =
@@ -34,8 +33,8 @@ export interface HostLoad extends ResourceUse {
 export interface LimitOrigin {
   /** Says where the limit is set, for the evidence of a finding. */
   readonly text: string;
-  /** Removes the limit until the next boot. */
-  readonly lift?: TypedCommand;
+  /** Set if a file of a systemd unit sets the limit. */
+  readonly property?: { readonly unit: string; readonly name: string };
 }
 
 /** The connections of one client to this host's member, over an interval. */

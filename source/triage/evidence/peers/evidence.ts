@@ -1,5 +1,5 @@
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
-import type { HostCommand } from '../../../messages/typed-command.js';
+import type { InputFilter } from '../network/firewall.js';
 
 /** A fault between this host and a member's peer URL that a stopped member or a lost host cannot explain. */
 export type PathFault =
@@ -70,16 +70,10 @@ export interface UnreachedMember {
   readonly caller: string | undefined;
 }
 
-/** A command that opens ports in a firewall that is active on this host. */
-export interface FirewallOpening {
-  readonly tool: 'firewalld' | 'ufw' | 'nftables' | 'iptables';
-  readonly command: HostCommand;
-}
-
-/** The client and peer ports of the members, and the commands that open them for the members' addresses. */
+/** The client and peer ports of the members, and the filters of this host that the members' packets must pass. */
 export interface MemberAccess {
   readonly ports: readonly number[];
-  readonly openings: readonly FirewallOpening[];
+  readonly filters: readonly InputFilter[];
 }
 
 /** The member list that another member has returned at its peer port. */

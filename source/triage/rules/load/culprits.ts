@@ -8,6 +8,7 @@ import { byteSize, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { Competitor } from '../../../host/load/competitors.js';
 import type { Resource } from '../../../host/load/resources.js';
+import { hostCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
@@ -61,13 +62,17 @@ export function describeUnmeasuredHosts(
 }
 
 /** @param otherwise the advice if no command removes the limit */
-export const suggestLifting = (origin: LimitOrigin | undefined, otherwise: string): Advice =>
-  origin?.lift === undefined
-    ? { next: otherwise }
-    : {
-        next: 'lift the limit now, which needs no restart. Then raise or remove it where it is set, so that it does not return',
-        commands: [origin.lift],
-      };
+export function suggestLifting(origin: LimitOrigin | undefined, otherwise: string): Advice {
+  if (origin?.property === undefined) {
+    return { next: otherwise };
+  }
+  const { unit, name } = origin.property;
+  return {
+    next: 'lift the limit now, which needs no restart. Then raise or remove it where it is set, so that it does not return',
+    // An empty value removes a limit until the next boot.
+    commands: [hostCommand('systemctl', 'set-property', '--runtime', unit, `${name}=`)],
+  };
+}
 
 const clientsMax = 2;
 

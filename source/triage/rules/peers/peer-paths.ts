@@ -207,7 +207,7 @@ function advise(
     ...addresses.map(({ port }) => port),
     ...group.flatMap(({ fault }) => (fault.step === 'tcp' && fault.clientPort) || []),
   ];
-  const access = findPeerPaths(evidence)?.access ?? { ports: blocked, openings: [] };
+  const access = findPeerPaths(evidence)?.access ?? { ports: blocked, filters: [] };
   switch (step) {
     case 'name':
       return {

@@ -1,5 +1,8 @@
 import { formatList } from '../../../base/text/format-list.js';
+import { isIpv6 } from '../../../host/network/address-syntax.js';
+import type { HostCommand } from '../../../messages/typed-command.js';
 import { hostCommand } from '../../../messages/typed-command.js';
+import type { InputFilter } from '../../evidence/network/firewall.js';
 import { type Firewall, listings } from '../../evidence/network/firewall.js';
 import type { MemberAccess } from '../../evidence/peers/evidence.js';
 import type { Advice } from '../../result/finding.js';
@@ -19,17 +22,44 @@ const savingSteps = {
 } as const;
 
 /** @param hosts such as `this host` */
-export function adviseOpening({ ports, openings }: MemberAccess, hosts: string): Advice {
-  const tools = [...new Set(openings.map(({ tool }) => tool))];
+export function adviseOpening({ ports, filters }: MemberAccess, hosts: string): Advice {
+  const tools = [...new Set(filters.map(({ tool }) => tool))];
   const here = tools.length === 0 ? '' : `. This host uses ${formatList(tools)}`;
   return joinAdvice(
     buildStep(
       `open TCP ${formatPorts(ports)} for all members in the firewall and the security group of ${hosts}. The members then reconnect without a restart${here}`,
-      ...openings.map(({ command }) => command),
+      ...filters.map((filter) => openPortsCommand(filter, ports)),
     ),
     ...tools.map((tool) => savingSteps[tool]),
     'if clients such as API servers run on other hosts, open the client port for their addresses too',
   );
+}
+
+function openPortsCommand(filter: InputFilter, ports: readonly number[]): HostCommand {
+  switch (filter.tool) {
+    case 'ufw': {
+      const match = ['proto', 'tcp', 'from', filter.source, 'to', 'any', 'port', ports.join()];
+      return hostCommand('ufw', 'prepend', 'allow', ...match);
+    }
+    case 'firewalld': {
+      const { source, zone } = filter;
+      const [first = 0, second] = ports;
+      const ranges = ports.length === 2 && second === first + 1 ? [ports.join('-')] : ports;
+      const rules = ranges.flatMap((range) => [
+        '--add-rich-rule',
+        `rule family=${isIpv6(source) ? 'ipv6' : 'ipv4'} source address=${source} port port=${range} protocol=tcp accept`,
+      ]);
+      return hostCommand('firewall-cmd', ...(zone ? [`--zone=${zone}`] : []), ...rules);
+    }
+    case 'iptables': {
+      const match = ['-s', filter.sources.join(), '-p', 'tcp', '-m', 'multiport', '--dports', ports.join()];
+      return hostCommand(`${filter.family}tables`, '-I', 'INPUT', ...match, '-j', 'ACCEPT');
+    }
+    case 'nftables': {
+      const rule = `${filter.family} saddr { ${filter.sources.join(', ')} } tcp dport { ${ports.join(', ')} } accept`;
+      return hostCommand('nft', 'insert', 'rule', ...filter.chain, rule);
+    }
+  }
 }
 
 /** @param port such as `TCP port 2379` */
