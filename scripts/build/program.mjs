@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { cachedDataVersionTag, setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
 import { build } from 'esbuild';
+import { narrowEntrances } from './narrow-entrances.mjs';
 import { nativeModules } from './native-modules.mjs';
 import { listBundled, thirdPartyNotices } from './notices.mjs';
 import { editPackages, inkEdits, packageEdits } from './package-edits.mjs';
@@ -125,7 +126,7 @@ async function buildParts() {
     },
     alias: { ...settings.alias, 'node:process': './scripts/build/process.mjs' },
     entryPoints: { cli: 'source/startup/cli.ts', 'drop-in': 'source/startup/drop-in.ts' },
-    plugins: [editPackages(packageEdits)],
+    plugins: [editPackages(packageEdits), narrowEntrances],
     outdir: root,
     outExtension: { '.js': '.mjs' },
     splitting: true,
