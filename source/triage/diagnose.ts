@@ -1,5 +1,5 @@
+import { findValue } from '../host/probe-result.js';
 import type { Observations } from './evidence/observations.js';
-import { findValue } from './evidence/probe-result.js';
 import type { Examined, Judgement } from './result/diagnosis.js';
 import { ignoreWarnings } from './result/finding.js';
 import { judgeUnread } from './result/kubernetes-check.js';

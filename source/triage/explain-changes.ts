@@ -1,9 +1,9 @@
 import { collectFailedReads } from '../host/failed-reads.js';
+import { observe } from '../host/observe.js';
 import { describeGaps } from '../host/probe-budget.js';
+import { buildProbeFailure } from '../host/probe-result.js';
 import { type ChangePorts, observeChanges, searchMaxMs } from './collect/changes/observe.js';
-import { observe } from './collect/observe.js';
 import { findKubernetes } from './evidence/observations.js';
-import { buildProbeFailure } from './evidence/probe-result.js';
 import type { Examined } from './result/diagnosis.js';
 import type { Finding } from './result/finding.js';
 import { explainDiagnosis, listExplainable } from './rules/changes/explain.js';

@@ -7,4 +7,4 @@ export { addHostReport, type ReadHost } from './collect/host/host-report.js';
 export { LoadSampler } from './collect/load/load-sampler.js';
 export { type ObservePorts, probeCluster } from './collect/probe-cluster.js';
 export { addResults, type Probe, probes } from './collect/probe-list.js';
-export { captureResult, requestStatus, responseTimeoutMs } from './collect/requests.js';
+export { requestStatus } from './collect/requests.js';

@@ -4,6 +4,7 @@ import { formatCount } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { addsMembersItself, describeNewHost } from '../../etcd/distributions/new-member.js';
 import { findPod, isInSet, type Pod } from '../../etcd/distributions/pod-names.js';
+import { findFailure } from '../../host/probe-result.js';
 import { message } from '../../messages/message.js';
 import { comment, type Script } from '../../messages/script.js';
 import { onExamined } from '../../messages/typed-command.js';
@@ -22,7 +23,6 @@ import {
   learnerProgress,
   listUnreached,
 } from '../../triage/evidence/membership/learner-progress.js';
-import { findFailure } from '../../triage/evidence/probe-result.js';
 import { findNewMember, findQuotaFlag, hostOf, sharePeerUrl } from './new-member.js';
 import type { ClusterStep, NewMember } from './plan.js';
 import { describeForwarding, describeStartedPod } from './pod-start.js';

@@ -3,6 +3,7 @@
 import { formatList } from '../../base/text/format-list.js';
 import { formatCount, hexId } from '../../base/text/quantities.js';
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
+import { findFailure } from '../../host/probe-result.js';
 import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
@@ -31,7 +32,6 @@ import {
   listLeftOverMembers,
   omitLeftOverMembers,
 } from '../../triage/evidence/membership/left-over-members.js';
-import { findFailure } from '../../triage/evidence/probe-result.js';
 import { promotionCommand } from '../../triage/rules/steps/advised-commands.js';
 import { findNewMember } from './new-member.js';
 import type { NewMember, PlanCheck, PlanMember, PlanStep } from './plan.js';

@@ -1,6 +1,6 @@
+import { findValue } from '../../host/probe-result.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
-import { findValue } from '../../triage/evidence/probe-result.js';
 
 export const usualPageBytes = 4_096;
 

@@ -3,6 +3,7 @@
 import { formatList } from '../../base/text/format-list.js';
 import { byteSize } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { findFailure } from '../../host/probe-result.js';
 import type { Text } from '../../messages/message.js';
 import { hasAlarm } from '../../triage/evidence/cluster/alarms.js';
 import { findDefects, findFixedVersion } from '../../triage/evidence/cluster/defects.js';
@@ -18,7 +19,6 @@ import {
   memberLabel,
 } from '../../triage/evidence/cluster/responding-members.js';
 import { reclaimableBytes } from '../../triage/evidence/cluster/storage.js';
-import { findFailure } from '../../triage/evidence/probe-result.js';
 import { judgeData } from '../../triage/rules/cluster/data.js';
 import { judgeApplyLag, judgeRaftLag } from '../../triage/rules/cluster/lag.js';
 import type { PlanCheck } from './plan.js';

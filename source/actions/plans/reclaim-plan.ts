@@ -7,6 +7,7 @@
 import { formatList } from '../../base/text/format-list.js';
 import { byteSize, duration, formatCount, formatNumber, percent } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import type { ProbeResult } from '../../host/probe-result.js';
 import { message, type Text } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
 import { hasAlarm } from '../../triage/evidence/cluster/alarms.js';
@@ -19,7 +20,6 @@ import {
   type RespondingMember,
 } from '../../triage/evidence/cluster/responding-members.js';
 import { measureQuotaUse, reclaimableBytes } from '../../triage/evidence/cluster/storage.js';
-import type { ProbeResult } from '../../triage/evidence/probe-result.js';
 import { listPlanMembers } from './compact-plan.js';
 import type { DatedTarget } from './compact-target.js';
 import { confirmationFor } from './confirmation.js';

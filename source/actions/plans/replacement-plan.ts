@@ -6,6 +6,7 @@
 
 import { hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { findFailure } from '../../host/probe-result.js';
 import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
@@ -16,7 +17,6 @@ import {
   mayBeHealthy,
   memberLabel,
 } from '../../triage/evidence/cluster/responding-members.js';
-import { findFailure } from '../../triage/evidence/probe-result.js';
 import { findNewPod, planJoining } from './joining.js';
 import {
   checkMembership,

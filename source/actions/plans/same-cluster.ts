@@ -3,10 +3,10 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { toBytes } from '../../base/bytes/byte-string.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
+import { captureResult } from '../../etcd/client/capture-result.js';
 import { type Discontinuity, describeDiscontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import { readLiveIdentity } from '../../etcd/client/live-identity.js';
 import { type ClusterIdentity, compareClusters } from '../../etcd/identity/compare-clusters.js';
-import { captureResult } from '../../triage/collect/requests.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import {
   findRespondingLeader,

@@ -1,8 +1,8 @@
 import { fromBytes, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byte-string.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
+import { captureResult } from '../../etcd/client/capture-result.js';
 import type { ObservePorts } from '../../triage/collect/probe-cluster.js';
-import { captureResult } from '../../triage/collect/requests.js';
 import type { LoadOptions } from '../plans/load/load-options.js';
 import { type ExistingKeys, planLoad } from '../plans/load/load-plan.js';
 import { type PlanResult, refusePlan } from '../plans/plan.js';

@@ -2,7 +2,9 @@ import { byteSize } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { requireRaft } from '../../etcd/client/capabilities.js';
+import { captureResult } from '../../etcd/client/capture-result.js';
 import { findOldestReadableRevision } from '../../etcd/client/history-edge.js';
+import { buildProbeFailure, type ProbeResult } from '../../host/probe-result.js';
 import { findMoment, type MomentPorts } from '../../keyspace/history/find-moment.js';
 import type { RevisionClock } from '../../keyspace/history/revision-clock.js';
 import { describeLargestKinds } from '../../keyspace/largest-kinds.js';
@@ -12,14 +14,12 @@ import { message, type Text } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
 import { MetricsReader } from '../../triage/collect/cluster/metrics-reader.js';
 import { type ObservePorts, probeCluster } from '../../triage/collect/probe-cluster.js';
-import { captureResult } from '../../triage/collect/requests.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import {
   describeMissingMembers,
   findRespondingMembers,
   findVoters,
 } from '../../triage/evidence/cluster/responding-members.js';
-import { buildProbeFailure, type ProbeResult } from '../../triage/evidence/probe-result.js';
 import { measureUsedBytes } from '../../triage/evidence/writes/lease-space.js';
 import { type CompactFacts, planCompact } from '../plans/compact-plan.js';
 import type { CompactTarget, DatedTarget } from '../plans/compact-target.js';

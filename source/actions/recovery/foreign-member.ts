@@ -1,10 +1,11 @@
 /** Keeps the guide for one cluster away from this host's member of another cluster. */
 
+import { parseInitialCluster, sharesUrl } from '../../etcd/connect/members/member-urls.js';
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
+import { findValue } from '../../host/probe-result.js';
 import { comment, isForOtherHost, type ScriptLine } from '../../messages/script.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { findHostEtcd, parseInitialCluster, sharesUrl } from '../../triage/evidence/host/own-member.js';
-import { findValue } from '../../triage/evidence/probe-result.js';
+import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
 import type { RecoveryGuide } from './outline.js';
 
 /** True if this host has a member that is not in the examined cluster, and whose files do not show that it was. */

@@ -6,6 +6,7 @@ import { capitalize } from '../../base/text/sentence.js';
 import { listStopCommands } from '../../etcd/distributions/printed-steps.js';
 import { distributionOf } from '../../etcd/distributions/registry.js';
 import { chooseMember } from '../../etcd/identity/choose-side.js';
+import { findFailure, findValue } from '../../host/probe-result.js';
 import { editProse, message, setting, type Text } from '../../messages/message.js';
 import { placeSettings } from '../../messages/render.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
@@ -46,7 +47,6 @@ import {
   findStatefulSet,
   isManagedCluster,
 } from '../../triage/evidence/host/own-member.js';
-import { findFailure, findValue } from '../../triage/evidence/probe-result.js';
 import {
   describeRunning,
   describeSide,

@@ -1,6 +1,7 @@
 /** The way back for this host's member, if its cluster has continued without it. */
 
 import { hexId } from '../../base/text/quantities.js';
+import { sharesUrl } from '../../etcd/connect/members/member-urls.js';
 import { describeNewHost } from '../../etcd/distributions/new-member.js';
 import { type ProcedureStep, peerHostOf } from '../../etcd/distributions/procedures/script.js';
 import { onOtherHost, onThisHost } from '../../messages/typed-command.js';
@@ -12,7 +13,6 @@ import {
   findMemberOnHost,
   isManagedCluster,
   listOwnPeerUrls,
-  sharesUrl,
 } from '../../triage/evidence/host/own-member.js';
 import {
   describeSide,

@@ -2,10 +2,10 @@
 
 import { formatCount } from '../../base/text/quantities.js';
 import { listStepEffects } from '../../etcd/distributions/steps/remedy-step.js';
+import { observe } from '../../host/observe.js';
+import { findValue } from '../../host/probe-result.js';
 import { joinTexts, message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
-import { observe } from '../../triage/collect/observe.js';
-import { findValue } from '../../triage/evidence/probe-result.js';
 import type { Examined } from '../../triage/result/diagnosis.js';
 import type { Finding } from '../../triage/result/finding.js';
 import { isOfOtherHosts, type RepairAdvice } from '../../triage/result/repair-advice.js';

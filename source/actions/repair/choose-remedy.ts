@@ -1,9 +1,9 @@
 import { distributionOf, supervisorOf } from '../../etcd/distributions/registry.js';
+import { findValue } from '../../host/probe-result.js';
 import { isDefragmenting } from '../../triage/evidence/cluster/defragmentation.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
 import { findKubernetes } from '../../triage/evidence/observations.js';
-import { findValue } from '../../triage/evidence/probe-result.js';
 import type { Examined } from '../../triage/result/diagnosis.js';
 import type { Finding } from '../../triage/result/finding.js';
 import { linkIds } from '../../triage/result/links.js';

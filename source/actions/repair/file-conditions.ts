@@ -5,10 +5,10 @@ import { findRescuedRevision } from '../../../node-core/formats/membership/rescu
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import { hexId } from '../../base/text/quantities.js';
 import { findMember } from '../../etcd/connect/discovery/discover.js';
+import { readHostData } from '../../etcd/connect/members/read-members.js';
 import type { HostFiles } from '../../host/host-files.js';
-import { readHostData } from '../../triage/collect/membership/known-members.js';
-import { observeIds } from '../../triage/collect/membership/stored-ids.js';
-import type { ProbeResult } from '../../triage/evidence/probe-result.js';
+import { observeIds } from '../../host/member-data/stored-ids.js';
+import type { ProbeResult } from '../../host/probe-result.js';
 import type { Condition } from './remedy.js';
 
 type FileCondition = Extract<Condition, { kind: 'file-exists' | 'file-missing' | 'data-replaced' }>;

@@ -8,11 +8,11 @@ import { dropPeriod } from '../../base/text/sentence.js';
 import { compareListed, listSnapshots } from '../../etcd/snapshots/list-snapshots.js';
 import { inspectFile, isBackup, type ListedSnapshot } from '../../etcd/snapshots/listed-file.js';
 import { openHost } from '../../host/host-files.js';
+import { observe } from '../../host/observe.js';
+import { findValue } from '../../host/probe-result.js';
 import { LocalEvidence, type LocalEvidenceOptions } from '../../triage/collect/backups/local-evidence.js';
-import { observe } from '../../triage/collect/observe.js';
 import { findNewestStored } from '../../triage/evidence/backups/stores.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { findValue } from '../../triage/evidence/probe-result.js';
 
 export interface KnownBackups {
   /** Newest first. They may belong to another cluster. */

@@ -3,10 +3,10 @@
 import { duration, minuteMs } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { controlPlane } from '../../etcd/distributions/steps/pods.js';
+import { findValue } from '../../host/probe-result.js';
 import type { RunningProcess } from '../../host/process-start.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import type { RecordedRun } from '../../triage/evidence/logs/runs.js';
-import { findValue } from '../../triage/evidence/probe-result.js';
 import type { RemedyStep } from './remedy.js';
 import { isRestart } from './undo.js';
 

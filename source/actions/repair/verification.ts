@@ -2,13 +2,13 @@
 
 import { safeText } from '../../base/text/safe-text.js';
 import { controlPlane } from '../../etcd/distributions/steps/pods.js';
+import { findValue } from '../../host/probe-result.js';
 import { findLoginRefusal, hasQuorum } from '../../triage/evidence/cluster/quorum.js';
 import { memberLabel } from '../../triage/evidence/cluster/responding-members.js';
 import { findDownMember } from '../../triage/evidence/host/down-member.js';
 import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
 import { findOwnNodeName } from '../../triage/evidence/kubernetes/host-state.js';
 import { findSilentNodes } from '../../triage/evidence/kubernetes/node-lifecycle.js';
-import { findValue } from '../../triage/evidence/probe-result.js';
 import { hasCauseTrait } from '../../triage/evidence/start/cause.js';
 import { type Finding, isAbout } from '../../triage/result/finding.js';
 import { isKubernetesLink } from '../../triage/result/links.js';

@@ -5,6 +5,7 @@ import { formatList } from '../../base/text/format-list.js';
 import { calendarDay, clockTime, formatCount, formatNumber, hexId } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { ListedSnapshot } from '../../etcd/snapshots/listed-file.js';
+import { findValue } from '../../host/probe-result.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import {
   findRespondingMembers,
@@ -15,7 +16,6 @@ import {
 } from '../../triage/evidence/cluster/responding-members.js';
 import { findDownMember, isDamaged, isListComplete } from '../../triage/evidence/host/down-member.js';
 import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
-import { findValue } from '../../triage/evidence/probe-result.js';
 import { findOwnChoiceFlag } from '../../triage/result/repair-advice.js';
 import { describeData } from '../rescue/source-data.js';
 import type { Refusal } from './remedy.js';

@@ -8,13 +8,13 @@ import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import { safeText } from '../../base/text/safe-text.js';
+import { readPeerCluster, readPeerTls } from '../../etcd/client/peer-port.js';
 import { parseEndpointUrl } from '../../etcd/connect/endpoint.js';
+import { sharesUrl } from '../../etcd/connect/members/member-urls.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import type { HostFiles } from '../../host/host-files.js';
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
 import { scaleTimeout } from '../../host/probe-budget.js';
-import { readPeerCluster, readPeerTls } from '../../triage/collect/peers/peer-port.js';
-import { sharesUrl } from '../../triage/evidence/host/own-member.js';
 import { RescueError } from './errors.js';
 import type { LocalMember } from './local-member.js';
 

@@ -17,14 +17,14 @@ import type { Task } from '../../etcd/snapshots/restore-snapshot.js';
 import { ignoreFailedReads } from '../../host/failed-reads.js';
 import { type HostFiles, openHost } from '../../host/host-files.js';
 import { findJobDirectories } from '../../host/jobs/backup-jobs.js';
+import { observe } from '../../host/observe.js';
+import { findValue } from '../../host/probe-result.js';
 import {
   findScheduledDirectory,
   listKubesprayDirectories,
 } from '../../triage/collect/backups/backup-directories.js';
 import { listSavedSnapshots } from '../../triage/collect/backups/saved-snapshots.js';
 import { listOtherStores } from '../../triage/collect/backups/stores/known-stores.js';
-import { observe } from '../../triage/collect/observe.js';
-import { findValue } from '../../triage/evidence/probe-result.js';
 import { RescueError } from './errors.js';
 import type { LocalMember } from './local-member.js';
 import { recallCluster } from './remember-cluster.js';

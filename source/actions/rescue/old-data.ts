@@ -9,18 +9,18 @@ import { listDirectory } from '../../../node-core/shared/list-directory.js';
 import { explainError } from '../../base/errors/explain-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
-import { type HostFiles, hasAny, hungDiskCode } from '../../host/host-files.js';
-import type { DataPaths } from '../../host/last-run/stored-values.js';
-import { readAuthEnabled } from '../../host/member-data/membership.js';
-import { readV2Keys } from '../../host/member-data/v2-keys.js';
-import { withFile } from '../../host/read-file.js';
+import { sharesUrl } from '../../etcd/connect/members/member-urls.js';
 import {
   type DataDirectory,
   expandPlaces,
   locateMemberDirectory,
   readDataDirectory,
-} from '../../triage/collect/data-directories/older-data.js';
-import { sharesUrl } from '../../triage/evidence/host/own-member.js';
+} from '../../etcd/snapshots/older-data.js';
+import { type HostFiles, hasAny, hungDiskCode } from '../../host/host-files.js';
+import type { DataPaths } from '../../host/last-run/stored-values.js';
+import { readAuthEnabled } from '../../host/member-data/membership.js';
+import { readV2Keys } from '../../host/member-data/v2-keys.js';
+import { withFile } from '../../host/read-file.js';
 
 export interface OldData {
   readonly files: HostFiles;

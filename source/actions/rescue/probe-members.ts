@@ -6,19 +6,20 @@
 import { compareNaturally } from '../../base/text/natural-order.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
-import type { KnownMember } from '../../etcd/distributions/known-members.js';
-import { isLoopbackUrl } from '../../host/network/address-syntax.js';
-import { createMember } from '../../triage/collect/membership/merge-members.js';
-import { findResponsivePort } from '../../triage/collect/peers/peer-path.js';
+import { responseTimeoutMs } from '../../etcd/client/capture-result.js';
 import {
   type PeerTls,
   type PortState,
   probePort,
   readPeerCluster,
   readPeerRevision,
-} from '../../triage/collect/peers/peer-port.js';
-import { requestStatus, responseTimeoutMs } from '../../triage/collect/requests.js';
-import { sharesUrl } from '../../triage/evidence/host/own-member.js';
+} from '../../etcd/client/peer-port.js';
+import { sharesUrl } from '../../etcd/connect/members/member-urls.js';
+import { createMember } from '../../etcd/connect/members/merge-members.js';
+import type { KnownMember } from '../../etcd/distributions/known-members.js';
+import { isLoopbackUrl } from '../../host/network/address-syntax.js';
+import { findResponsivePort } from '../../triage/collect/peers/peer-path.js';
+import { requestStatus } from '../../triage/collect/requests.js';
 import { readClaim } from './cluster-claim.js';
 
 export interface CandidateMember extends KnownMember {

@@ -1,10 +1,10 @@
 /** Compares the data of this host's member with the cluster that it is to join. */
 
 import { findRescuedRevision } from '../../../node-core/formats/membership/rescued-cluster.js';
+import { sharesUrl } from '../../etcd/connect/members/member-urls.js';
 import { type ClusterIdentity, compareClusters, type Rescue } from '../../etcd/identity/compare-clusters.js';
 import { compareMembers } from '../../etcd/identity/compare-members.js';
 import { explainOtherCluster } from '../../etcd/identity/other-cluster.js';
-import { sharesUrl } from '../../triage/evidence/host/own-member.js';
 import type { LocalMember } from './local-member.js';
 
 /** The texts are clauses. */

@@ -1,9 +1,9 @@
 import { stateDirectory } from '../../base/files/state-directory.js';
 import { userHome } from '../../base/files/user-home.js';
+import { KnownClusters } from '../../etcd/connect/members/known-clusters.js';
+import { plainUrl } from '../../etcd/connect/members/member-urls.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
-import { KnownClusters } from '../../triage/collect/membership/known-clusters.js';
-import { plainUrl } from '../../triage/evidence/host/own-member.js';
 import type { RescuePorts } from './situation.js';
 
 const openMemory = ({ environment }: Pick<RescuePorts, 'environment'>) =>

@@ -5,9 +5,9 @@ import type { Resolved } from '../../etcd/connect/resolve-connection.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import type { KnownMembers } from '../../etcd/distributions/known-members.js';
 import { type HostFiles, openHost } from '../../host/host-files.js';
+import { observe } from '../../host/observe.js';
 import { collectGaps, describeGaps } from '../../host/probe-budget.js';
 import type { ReadHost } from '../../triage/collect/host/host-report.js';
-import { observe } from '../../triage/collect/observe.js';
 import { isOfCertificate, type StartCause } from '../../triage/evidence/start/cause.js';
 import type { CommandIo } from './command.js';
 import { writeHint } from './output/hint.js';
@@ -104,7 +104,7 @@ function createMemberReader(
     if (etcd === undefined) {
       return undefined;
     }
-    const { readKnownMembers } = await import('../../triage/collect/membership/known-members.js');
+    const { readKnownMembers } = await import('../../etcd/connect/members/read-members.js');
     return readKnownMembers({ host: openHost(io.env), etcd, environment: io.env, canGuess });
   };
   let latest: { readonly atMs: number; readonly members: Promise<KnownMembers | undefined> } | undefined;

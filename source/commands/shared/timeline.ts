@@ -3,6 +3,7 @@ import { explainError } from '../../base/errors/explain-error.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { readApiServerName } from '../../etcd/connect/discovery/api-server-name.js';
+import { listKeptData } from '../../etcd/files/kept-data.js';
 import { listNames, openHost, statFile } from '../../host/host-files.js';
 import { findWal, type WalSearch } from '../../host/member-data/find-wal.js';
 import { describeProgress } from '../../keyspace/history/log/past.js';
@@ -14,7 +15,6 @@ import {
 import type { EarlierData } from '../../keyspace/history/timeline/rescue-marks.js';
 import type { Timeline, WritersCheck } from '../../keyspace/history/timeline/timeline.js';
 import { createPacedReads } from '../../keyspace/paced-reads.js';
-import { listKeptData } from '../../triage/collect/data-directories/kept-data.js';
 import type { CommandIo } from './command.js';
 import type { ConnectionTarget } from './connection.js';
 import { ProgressLine } from './progress.js';

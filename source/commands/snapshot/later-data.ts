@@ -14,6 +14,7 @@ import {
 import { recallCluster } from '../../actions/rescue/remember-cluster.js';
 import { formatAge, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { type DataDirectory, listPlacesNextTo } from '../../etcd/snapshots/older-data.js';
 import { type RestoreTarget, requireFreeTarget } from '../../etcd/snapshots/restore-snapshot.js';
 import { suggestCommonBump, warnOfEarlierRevision } from '../../etcd/snapshots/revision-bump.js';
 import { readSnapshotFacts } from '../../etcd/snapshots/snapshot-facts.js';
@@ -22,7 +23,6 @@ import { machineHostFiles } from '../../host/host-files.js';
 import { readAuthEnabled } from '../../host/member-data/membership.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { onExamined } from '../../messages/typed-command.js';
-import { type DataDirectory, listPlacesNextTo } from '../../triage/collect/data-directories/older-data.js';
 import { requireYes } from '../shared/ask-line.js';
 import type { Invocation } from '../shared/command.js';
 import { writeHint } from '../shared/output/hint.js';

@@ -15,13 +15,13 @@ import {
   probeSituation,
 } from '../../actions/rescue/situation.js';
 import { safeText } from '../../base/text/safe-text.js';
+import { sharesUrl } from '../../etcd/connect/members/member-urls.js';
 import type { RestoreTarget } from '../../etcd/snapshots/restore-snapshot.js';
 import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import { findAbsentMounts } from '../../host/absent-mounts.js';
 import { openHost } from '../../host/host-files.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { onThisHost } from '../../messages/typed-command.js';
-import { sharesUrl } from '../../triage/evidence/host/own-member.js';
 import { explainAbsentMounts } from '../../triage/rules/steps/mounts.js';
 import { createRescuePorts, withMemberClient } from '../change/stopped-member.js';
 import type { Invocation } from '../shared/command.js';

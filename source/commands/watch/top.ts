@@ -5,6 +5,8 @@ import { safeText } from '../../base/text/safe-text.js';
 import type { EtcdClient, WatchMessage } from '../../etcd/client/api.js';
 import { describeDiscontinuity } from '../../etcd/client/continuity/discontinuity.js';
 import type { EtcdError } from '../../etcd/client/errors.js';
+import { observe } from '../../host/observe.js';
+import { findValue } from '../../host/probe-result.js';
 import { countChange } from '../../keyspace/watch/count-change.js';
 import { wholeBytesMax } from '../../keyspace/watch/log-entry.js';
 import { toLoggedChange } from '../../keyspace/watch/logged-change.js';
@@ -17,9 +19,7 @@ import {
 } from '../../keyspace/watch/rates.js';
 import { WriterBudget } from '../../keyspace/watch/writer-budget.js';
 import { LoadSampler } from '../../triage/collect/load/load-sampler.js';
-import { observe } from '../../triage/collect/observe.js';
 import { averageSteps } from '../../triage/evidence/load/cluster-load.js';
-import { findValue } from '../../triage/evidence/probe-result.js';
 import {
   isLoadDimension,
   type LoadDimension,

@@ -1,9 +1,9 @@
 /** Decides when the recent past is read, and from where. */
 
+import { findValue } from '../../host/probe-result.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findKeyCount, findRespondingMembers } from '../../triage/evidence/cluster/responding-members.js';
 import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
-import { findValue } from '../../triage/evidence/probe-result.js';
 import type { KubernetesCheck } from '../../triage/result/kubernetes-check.js';
 import type { Intent } from '../state/intent.js';
 import { type Step, step } from '../state/step.js';

@@ -1,3 +1,4 @@
+import { responseTimeoutMs } from '../../etcd/client/capture-result.js';
 import type { HostFiles } from '../../host/host-files.js';
 import type { ClusterEvidence, LatencyRound } from '../evidence/cluster/evidence.js';
 import { findMeasuredMembers } from '../evidence/cluster/measured-members.js';
@@ -11,7 +12,6 @@ import { probeLatency, roundIntervalMs } from './load/probe-latency.js';
 import { probeCluster } from './probe-cluster.js';
 import { addResults, type Probe, type ProbeSession, probes } from './probe-list.js';
 import { measureRefusals } from './refusals/measure-refusals.js';
-import { responseTimeoutMs } from './requests.js';
 import type { WritePorts } from './writes/recent-writes.js';
 
 export interface RepeatPorts extends WritePorts {

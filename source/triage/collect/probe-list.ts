@@ -1,11 +1,11 @@
 /** The probes that add to the result of `probeCluster`. A command runs them once, and the inspector repeats them. */
 
 import { minuteMs, secondMs } from '../../base/text/quantities.js';
+import { findValue } from '../../host/probe-result.js';
 import { notableLeases } from '../../keyspace/leases/pile.js';
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
 import { diskWindowMs, showsSlowness } from '../evidence/load/plan-measurement.js';
 import { findPacketLoss } from '../evidence/load/read-stalls.js';
-import { findValue } from '../evidence/probe-result.js';
 import { readFromEachMember } from './cluster/member-reads.js';
 import type { MetricsReader } from './cluster/metrics-reader.js';
 import { checkHost, readHostLog, showsTrouble } from './host/host-checks.js';

@@ -1,8 +1,8 @@
 import type { Gap } from '../../host/probe-budget.js';
+import { findValue, type ProbeResult } from '../../host/probe-result.js';
 import type { Changes } from './changes/evidence.js';
 import type { ClusterEvidence } from './cluster/evidence.js';
 import type { KubernetesEvidence } from './kubernetes/evidence.js';
-import { findValue, type ProbeResult } from './probe-result.js';
 
 /** Everything that one diagnosis has read. It is plain data, so an outage can be recorded and judged again. */
 export interface Observations {

@@ -1,9 +1,9 @@
+import { findValue } from '../../host/probe-result.js';
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
 import { findRespondingMembers, memberLabel } from '../evidence/cluster/responding-members.js';
 import { findClockProblem } from '../evidence/host/clock.js';
 import { findHostEtcd, findServingOnHost } from '../evidence/host/own-member.js';
 import { omitLeftOverMembers } from '../evidence/membership/left-over-members.js';
-import { findValue } from '../evidence/probe-result.js';
 import { omitOtherSides } from '../evidence/split-brain/sides.js';
 import type { Chain } from '../result/chain.js';
 import { explainsOtherData } from '../result/consequences.js';

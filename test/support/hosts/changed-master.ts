@@ -18,6 +18,7 @@ import { findChangeRemedy } from '../../../source/actions/repair/remedies/change
 import type { Choices } from '../../../source/actions/repair/remedy.js';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import type { HostFiles } from '../../../source/host/host-files.js';
+import { findValue } from '../../../source/host/probe-result.js';
 import { describeValue } from '../../../source/kubernetes/codec/describe.js';
 import { compactJson } from '../../../source/kubernetes/codec/print-json.js';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
@@ -28,7 +29,6 @@ import type {
   LeaseEvidence,
 } from '../../../source/triage/evidence/kubernetes/evidence.js';
 import { findKubernetes } from '../../../source/triage/evidence/observations.js';
-import { findValue } from '../../../source/triage/evidence/probe-result.js';
 import { addChanges } from '../../../source/triage/explain-changes.js';
 import type { Examined } from '../../../source/triage/result/diagnosis.js';
 import { type Finding, nextText } from '../../../source/triage/result/finding.js';

@@ -1,6 +1,7 @@
 import type { HostEtcd } from '../../../source/etcd/distributions/installation.js';
 import { readMetricsPage } from '../../../source/etcd/metrics/reading.js';
 import { summarizeReadings } from '../../../source/etcd/metrics/summarize-readings.js';
+import type { ProbeFailureReason } from '../../../source/host/probe-result.js';
 import type {
   ClusterEvidence,
   ClusterHistory,
@@ -10,7 +11,6 @@ import type {
 } from '../../../source/triage/evidence/cluster/evidence.js';
 import { extendHistory } from '../../../source/triage/evidence/cluster/history.js';
 import type { Stall } from '../../../source/triage/evidence/load/stalls.js';
-import type { ProbeFailureReason } from '../../../source/triage/evidence/probe-result.js';
 import { type ExamplePage, writeExamplePage } from '../etcd/example-page.js';
 /** Evidence of a healthy cluster, with the values of real members, for tests to change. */
 

@@ -1,5 +1,6 @@
 import { createRescuedClusterId } from '../../../node-core/formats/membership/rescued-cluster.js';
 import type { StoredCluster } from '../../../source/host/member-data/stored-cluster.js';
+import type { ProbeResult } from '../../../source/host/probe-result.js';
 import { message } from '../../../source/messages/message.js';
 import { hostCommand } from '../../../source/messages/typed-command.js';
 import type { StoreContents, StoreEvidence } from '../../../source/triage/evidence/backups/stores.js';
@@ -13,7 +14,6 @@ import type {
 } from '../../../source/triage/evidence/cluster/evidence.js';
 import type { LogEvidence } from '../../../source/triage/evidence/logs/evidence.js';
 import type { PathFault } from '../../../source/triage/evidence/peers/evidence.js';
-import type { ProbeResult } from '../../../source/triage/evidence/probe-result.js';
 import type { StartCause } from '../../../source/triage/evidence/start/cause.js';
 import type { EtcdRule } from '../../../source/triage/rules/judge-etcd.js';
 import { foughtOverObject, largeHotKey, withBusyKey } from './busy-keys.js';

@@ -7,7 +7,7 @@ import { recallDeletion } from '../../../source/actions/keys/delete-plan.js';
 import { findClusterOfRun, findLoggedRuns } from '../../../source/actions/keys/earlier-runs.js';
 import { readAuditLog } from '../../../source/actions/plans/audit-file.js';
 import { findRememberedMembers } from '../../../source/actions/plans/new-member-log.js';
-import { KnownClusters } from '../../../source/triage/collect/membership/known-clusters.js';
+import { KnownClusters } from '../../../source/etcd/connect/members/known-clusters.js';
 import type { Check } from './release.js';
 
 const clusterId = 0xcd11e86392339c47n;

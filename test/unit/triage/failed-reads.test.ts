@@ -10,6 +10,7 @@ import { findJournal, readJournal } from '../../../source/actions/repair/journal
 import { listFilesToKeep } from '../../../source/actions/repair/kept-files.js';
 import { focusOnKubernetes } from '../../../source/commands/kube/triage.js';
 import { discover } from '../../../source/etcd/connect/discovery/discover.js';
+import { readDataDirectories } from '../../../source/etcd/snapshots/older-data.js';
 import { dropIfUnread, ignoreFailedReads, tryRead } from '../../../source/host/failed-reads.js';
 import { machineHostFiles, oncePerHost, readText } from '../../../source/host/host-files.js';
 import { findProcesses } from '../../../source/host/kernel-files.js';
@@ -19,7 +20,6 @@ import { listListeningSockets } from '../../../source/host/network/sockets.js';
 import { collectGaps } from '../../../source/host/probe-budget.js';
 import { hostCommand } from '../../../source/messages/typed-command.js';
 import { examineSetup } from '../../../source/triage/collect/configuration/examine-configuration.js';
-import { readDataDirectories } from '../../../source/triage/collect/data-directories/older-data.js';
 import { probeKubernetesHost } from '../../../source/triage/collect/kubernetes/collect.js';
 import { findPodNetworkFault } from '../../../source/triage/collect/kubernetes/host/pod-network.js';
 import { readKubernetesHost } from '../../../source/triage/collect/kubernetes/host/read-host.js';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { findValue } from '../../../source/host/probe-result.js';
 import { diagnose } from '../../../source/triage/diagnose.js';
-import { findValue } from '../../../source/triage/evidence/probe-result.js';
 import { findFindingKey, findHostLog } from '../../../source/triage/result/finding-targets.js';
 import { showKubelet } from '../../../source/triage/rules/steps/host-commands.js';
 import { machineRules } from '../../support/real-hosts/outages.js';

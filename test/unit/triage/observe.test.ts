@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { observe } from '../../../source/host/observe.js';
 import { collectGaps } from '../../../source/host/probe-budget.js';
 import { addHostReport } from '../../../source/triage/collect/host/host-report.js';
-import { observe } from '../../../source/triage/collect/observe.js';
 import { buildEtcdChain, judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
 import { clusterOf, membersOf } from '../../support/triage/cluster-evidence.js';
 

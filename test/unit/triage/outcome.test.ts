@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { buildProbeFailure } from '../../../source/host/probe-result.js';
 import { omitObjects } from '../../../source/triage/collect/kubernetes/observe.js';
 import { diagnose } from '../../../source/triage/diagnose.js';
 import { findKubernetes, type Observations } from '../../../source/triage/evidence/observations.js';
-import { buildProbeFailure } from '../../../source/triage/evidence/probe-result.js';
 import { decideOutcome } from '../../../source/triage/result/outcome.js';
 import { machineRules } from '../../support/real-hosts/outages.js';
 import { readRecordings } from '../../support/real-hosts/recording.js';

@@ -1,8 +1,8 @@
 import { ExpectedError } from '../../../../node-core/shared/expected-error.js';
+import { captureResult } from '../../../etcd/client/capture-result.js';
 import { findProbeKey } from '../../../etcd/client/probe-key.js';
 import type { CommandFlags } from '../../../messages/command-flags.js';
 import { renderText } from '../../../messages/render.js';
-import { captureResult } from '../../../triage/collect/requests.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { failedChecks, type PlanCheck } from '../plan.js';
 import type { CheckPorts } from './derive-checks.js';

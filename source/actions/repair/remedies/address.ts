@@ -16,6 +16,7 @@ import {
 } from '../../../etcd/distributions/steps/pods.js';
 import { readKubeconfig } from '../../../host/credentials/kubeconfig.js';
 import { HostReader } from '../../../host/host-reader.js';
+import { findValue } from '../../../host/probe-result.js';
 import { isThisMachine } from '../../../host/programs.js';
 import { hostCommand, onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import { readMember } from '../../../triage/collect/configuration/member.js';
@@ -26,7 +27,6 @@ import {
   findMemberOnHost,
   listOutdatedPeerUrls,
 } from '../../../triage/evidence/host/own-member.js';
-import { findValue } from '../../../triage/evidence/probe-result.js';
 import { needsReplacementData } from '../../../triage/evidence/start/cause.js';
 import { hasChoice } from '../choices.js';
 import type { FindRemedy, Refusal, Remedy, RemedyContext, RemedyStep } from '../remedy.js';

@@ -2,6 +2,7 @@
 
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { onExamined } from '../../../messages/typed-command.js';
@@ -15,7 +16,7 @@ import {
   listRejoinFlags,
   needsClusterData,
 } from '../../../triage/evidence/host/down-member.js';
-import { findMemberOnHost, findServingOnHost, sharesUrl } from '../../../triage/evidence/host/own-member.js';
+import { findMemberOnHost, findServingOnHost } from '../../../triage/evidence/host/own-member.js';
 import type { ClusterSide } from '../../../triage/evidence/split-brain/evidence.js';
 import {
   describeRunning,

@@ -3,6 +3,7 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { capitalize } from '../../../base/text/sentence.js';
+import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { editProse, message } from '../../../messages/message.js';
 import { placeSettings } from '../../../messages/render.js';
@@ -25,7 +26,7 @@ import {
   listBrokenVoterPaths,
   listWalMoveCommands,
 } from '../../../triage/evidence/host/down-member.js';
-import { findMemberOnHost, findServingOnHost, sharesUrl } from '../../../triage/evidence/host/own-member.js';
+import { findMemberOnHost, findServingOnHost } from '../../../triage/evidence/host/own-member.js';
 import { needsReplacementData } from '../../../triage/evidence/start/cause.js';
 import { awaitsFirstStart } from '../../../triage/evidence/start/first-start.js';
 import { describeDataElsewhere } from '../../../triage/evidence/start/start-doubt.js';

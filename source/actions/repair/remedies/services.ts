@@ -1,6 +1,7 @@
 /** Starts the services of this host and its member, after the corrections that triage is certain of. */
 
 import { formatList } from '../../../base/text/format-list.js';
+import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { enableUnit } from '../../../etcd/distributions/supervisors/unit.js';
 import { isUnitDisabled } from '../../../host/units.js';
@@ -20,7 +21,7 @@ import {
   listBrokenVoterPaths,
   nameOf,
 } from '../../../triage/evidence/host/down-member.js';
-import { findHostEtcd, sharesUrl } from '../../../triage/evidence/host/own-member.js';
+import { findHostEtcd } from '../../../triage/evidence/host/own-member.js';
 import { isFrozenOrBlocked, type StartCause } from '../../../triage/evidence/start/cause.js';
 import type { CauseId } from '../../../triage/evidence/start/cause-ids.js';
 import { canJoinByStart } from '../../../triage/evidence/start/first-start.js';

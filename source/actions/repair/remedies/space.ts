@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { capitalize } from '../../../base/text/sentence.js';
+import { findValue } from '../../../host/probe-result.js';
 import { leaseBytes } from '../../../keyspace/leases/pile.js';
 import { message, setting } from '../../../messages/message.js';
 import { placeSettings } from '../../../messages/render.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import { findRespondingMembers } from '../../../triage/evidence/cluster/responding-members.js';
 import { measureKnownUse } from '../../../triage/evidence/cluster/storage.js';
-import { findValue } from '../../../triage/evidence/probe-result.js';
 import { describeFillingLeases, revokeUnusedAdvice } from '../../../triage/evidence/writes/lease-space.js';
 import { hasChoice } from '../choices.js';
 import type { FindRemedy, Remedy, RemedyContext } from '../remedy.js';

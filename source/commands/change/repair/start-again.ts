@@ -27,8 +27,8 @@ import { listHostMembers, locateMember, probeSituation } from '../../../actions/
 import { explainError } from '../../../base/errors/explain-error.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
+import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import { renderForCaller } from '../../../messages/caller.js';
-import { sharesUrl } from '../../../triage/evidence/host/own-member.js';
 import { withClient } from '../../shared/connection.js';
 import { ProgressLine } from '../../shared/progress.js';
 import type { RepairSession } from './session.js';

@@ -5,6 +5,7 @@ import { calendarDay, formatAge } from '../../../base/text/quantities.js';
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { findFailure } from '../../../host/probe-result.js';
 import type {
   CertificateEvidence,
   ClusterEvidence,
@@ -12,7 +13,6 @@ import type {
 } from '../../../triage/evidence/cluster/evidence.js';
 import { memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
 import type { HostEvidence } from '../../../triage/evidence/kubernetes/evidence.js';
-import { findFailure } from '../../../triage/evidence/probe-result.js';
 
 type Dates = Omit<CertificateEvidence, 'subject'>;
 

@@ -12,6 +12,7 @@ import {
 import type { Row } from '../../../base/text/row.js';
 import { span } from '../../../base/text/rows.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { findFailure } from '../../../host/probe-result.js';
 import { isAboutMember } from '../../../triage/evidence/cluster/alarms.js';
 import { describeMetrics } from '../../../triage/evidence/cluster/describe-metrics.js';
 import type {
@@ -21,7 +22,6 @@ import type {
   QuotaEvidence,
 } from '../../../triage/evidence/cluster/evidence.js';
 import { describeDetour } from '../../../triage/evidence/cluster/responding-members.js';
-import { findFailure } from '../../../triage/evidence/probe-result.js';
 
 const labelWidth = 13;
 

@@ -4,21 +4,22 @@ import { findRescuedRevision } from '../../../../node-core/formats/membership/re
 import { stateDirectory } from '../../../base/files/state-directory.js';
 import { userHome } from '../../../base/files/user-home.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
+import { type KnownCluster, KnownClusters } from '../../../etcd/connect/members/known-clusters.js';
+import { plainUrl } from '../../../etcd/connect/members/member-urls.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
+import { isKeptData, readLeftCluster } from '../../../etcd/files/kept-data.js';
 import { isFarBelow } from '../../../etcd/identity/choose-side.js';
 import { readRescues } from '../../../etcd/identity/rescue-record.js';
 import { isS3Url } from '../../../etcd/s3/location.js';
 import type { ListedSnapshot } from '../../../etcd/snapshots/listed-file.js';
+import type { OlderClusterData, OlderData, Search } from '../../../etcd/snapshots/older-data.js';
 import { ignoreFailedReads } from '../../../host/failed-reads.js';
 import { openHost } from '../../../host/host-files.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
+import { observe, observeOrDefault } from '../../../host/observe.js';
 import { collectGaps, hasEtcdGaps } from '../../../host/probe-budget.js';
-import type {
-  BackupDirectory,
-  ClusterEvidence,
-  OlderData,
-  SeenCluster,
-} from '../../evidence/cluster/evidence.js';
+import { findValue } from '../../../host/probe-result.js';
+import type { BackupDirectory, ClusterEvidence, SeenCluster } from '../../evidence/cluster/evidence.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { newestRevision } from '../../evidence/cluster/responding-members.js';
 import {
@@ -34,14 +35,8 @@ import {
   findMemberOnHost,
   findServingOnHost,
   listOwnPeerUrls,
-  plainUrl,
 } from '../../evidence/host/own-member.js';
-import { findValue } from '../../evidence/probe-result.js';
-import { isKeptData, readLeftCluster } from '../data-directories/kept-data.js';
-import type { OlderClusterData, Search } from '../data-directories/older-data.js';
 import type { SampledData } from '../data-directories/restored-copies.js';
-import { type KnownCluster, KnownClusters } from '../membership/known-clusters.js';
-import { observe, observeOrDefault } from '../observe.js';
 import type { BackupOwner } from './backup-owner.js';
 import { StoreMemory } from './stores/store-memory.js';
 
@@ -498,7 +493,7 @@ export class LocalEvidence {
     const isOfCluster = (urls: readonly string[]): boolean =>
       urls.some((url) => peers.includes(plainUrl(url)));
     const { removedDataPlace } = distributionOf(findHostEtcd(evidence)?.installation);
-    const { findOlderData } = await import('../data-directories/older-data.js');
+    const { findOlderData } = await import('../../../etcd/snapshots/older-data.js');
     return findOlderData(openHost(this.#options.environment), revision, {
       isOfCluster,
       removedDataPlace,

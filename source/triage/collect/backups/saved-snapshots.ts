@@ -6,12 +6,12 @@
 import { realpath, stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import type { Environment } from '../../../etcd/connect/flags.js';
+import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import { compareClusters } from '../../../etcd/identity/compare-clusters.js';
 import { inspectFile, type ListedSnapshot, withFileSource } from '../../../etcd/snapshots/listed-file.js';
 import { readSnapshotFacts } from '../../../etcd/snapshots/snapshot-facts.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { withFile } from '../../../host/read-file.js';
-import { sharesUrl } from '../../evidence/host/own-member.js';
 import { createOwnerCheck, type Owner } from './backup-directories.js';
 import { type SavedSnapshot, StoreMemory } from './stores/store-memory.js';
 

@@ -3,6 +3,7 @@
 import { posix } from 'node:path';
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { plainUrl } from '../../../etcd/connect/members/member-urls.js';
 import { type HostFiles, statFile } from '../../../host/host-files.js';
 import { podSchema } from '../../../host/last-run/mirror-pod.js';
 import type { Manifest } from '../../../host/manifests/manifest.js';
@@ -14,7 +15,6 @@ import { formatYaml } from '../../../host/yaml/restore-text.js';
 import { findYamlValue, itemsOf, textOf, type YamlValue } from '../../../host/yaml/yaml-value.js';
 import { type DiffLine, listDiffLines } from '../../evidence/changes/diff-lines.js';
 import { isReady } from '../../evidence/changes/parts.js';
-import { plainUrl } from '../../evidence/host/own-member.js';
 import type { Correction } from '../../result/finding.js';
 import { describeProgram, type ManifestProgram } from '../kubernetes/host/manifest-program.js';
 import type { Comparison, PodFile } from './context.js';

@@ -3,6 +3,7 @@
  * of all data.
  */
 
+import { captureResult } from '../../../etcd/client/capture-result.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
 import { isCompacted } from '../../../etcd/client/read-failure.js';
 import type {
@@ -14,7 +15,7 @@ import type {
   MemberStatus,
 } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers, type RespondingMember } from '../../evidence/cluster/responding-members.js';
-import { captureResult, type ProbePorts, requestStatus } from '../requests.js';
+import { type ProbePorts, requestStatus } from '../requests.js';
 import type { ProbeContext } from './probe-context.js';
 
 /** A member's status, read twice. */

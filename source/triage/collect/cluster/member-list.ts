@@ -2,9 +2,10 @@
 
 import type * as etcd from '../../../../proto/generated/etcdserverpb.js';
 import { compareHostNames } from '../../../base/text/natural-order.js';
+import { captureResult } from '../../../etcd/client/capture-result.js';
 import type { KnownMembers } from '../../../etcd/distributions/known-members.js';
-import { buildProbeFailure, type ProbeFailureReason, type ProbeResult } from '../../evidence/probe-result.js';
-import { captureResult, requestStatus } from '../requests.js';
+import { buildProbeFailure, type ProbeFailureReason, type ProbeResult } from '../../../host/probe-result.js';
+import { requestStatus } from '../requests.js';
 import { requestMemberList } from './other-clusters.js';
 import { type ListedMember, type ProbeContext, retryOnOthers } from './probe-context.js';
 

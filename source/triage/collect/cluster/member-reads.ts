@@ -1,7 +1,8 @@
+import { captureResult } from '../../../etcd/client/capture-result.js';
 import type { ClusterEvidence, MemberRead } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
 import { roundTripGuidanceMs } from '../../evidence/load/slow-reads.js';
-import { captureResult, type ProbePorts } from '../requests.js';
+import type { ProbePorts } from '../requests.js';
 import { readWithQuorum } from './read-status.js';
 
 const readsMax = 5;

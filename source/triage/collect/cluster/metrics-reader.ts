@@ -1,11 +1,12 @@
+import { responseTimeoutMs } from '../../../etcd/client/capture-result.js';
 import { LoadHistory, type LoadSample } from '../../../etcd/metrics/load-history.js';
 import type { MemberMetrics } from '../../../etcd/metrics/member-metrics.js';
 import type { MetricsReading } from '../../../etcd/metrics/reading.js';
 import { summarizeReadings } from '../../../etcd/metrics/summarize-readings.js';
+import { buildProbeFailure, type ProbeFailure, type ProbeResult } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../../evidence/cluster/evidence.js';
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
-import { buildProbeFailure, type ProbeFailure, type ProbeResult } from '../../evidence/probe-result.js';
-import { type MetricsPorts, requestMetrics, responseTimeoutMs } from '../requests.js';
+import { type MetricsPorts, requestMetrics } from '../requests.js';
 
 /** Metrics are read less often than the status, because a page has some hundred kilobytes. */
 const everyMs = 12_000;

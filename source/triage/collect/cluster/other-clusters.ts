@@ -4,10 +4,10 @@ import type * as etcd from '../../../../proto/generated/etcdserverpb.js';
 import { type Group, listGroups } from '../../../base/collections.js';
 import { hexId } from '../../../base/text/quantities.js';
 import type { CallOptions } from '../../../etcd/client/api.js';
+import { captureResult } from '../../../etcd/client/capture-result.js';
 import { normalizeUrl } from '../../../etcd/client/cluster-vote.js';
+import { buildProbeFailure, type ProbeResult } from '../../../host/probe-result.js';
 import type { MemberEvidence, MemberStatus, OtherCluster } from '../../evidence/cluster/evidence.js';
-import { buildProbeFailure, type ProbeResult } from '../../evidence/probe-result.js';
-import { captureResult } from '../requests.js';
 import { callOptions, type EndpointResult, type ProbeContext } from './probe-context.js';
 
 export function requestMemberList(

@@ -1,7 +1,8 @@
 import type { CallOptions } from '../../../etcd/client/api.js';
+import { captureResult, responseTimeoutMs } from '../../../etcd/client/capture-result.js';
+import type { ProbeFailureReason, ProbeResult } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence, MemberStatus } from '../../evidence/cluster/evidence.js';
-import type { ProbeFailureReason, ProbeResult } from '../../evidence/probe-result.js';
-import { captureResult, type ProbePorts, responseTimeoutMs } from '../requests.js';
+import type { ProbePorts } from '../requests.js';
 
 /** The client, the previous evidence and the options for one probe of the cluster. */
 export interface ProbeContext extends ProbePorts {

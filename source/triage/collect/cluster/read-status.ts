@@ -1,7 +1,9 @@
 import type { EtcdClient } from '../../../etcd/client/api.js';
+import { captureResult } from '../../../etcd/client/capture-result.js';
 import { normalizeUrl } from '../../../etcd/client/cluster-vote.js';
 import { ignoreDenied } from '../../../etcd/client/read-failure.js';
 import { isRenewalDue } from '../../../host/credentials/validity.js';
+import { buildProbeFailure, findValue, type ProbeResult } from '../../../host/probe-result.js';
 import type {
   ClusterEvidence,
   DeadEndpoint,
@@ -16,9 +18,8 @@ import {
   isInconclusive,
   mayBeHealthy,
 } from '../../evidence/cluster/responding-members.js';
-import { buildProbeFailure, findValue, type ProbeResult } from '../../evidence/probe-result.js';
 import { addPeerContact } from '../peers/peer-contact.js';
-import { captureResult, createTimeoutSignal, type ProbePorts, requestStatus } from '../requests.js';
+import { createTimeoutSignal, type ProbePorts, requestStatus } from '../requests.js';
 import { findRevisionConflict } from './compare-data.js';
 import { listMembers, proxiedList, recallMembers } from './member-list.js';
 import { buildOtherClusterResult, dropForeignStatus, findOtherClusters } from './other-clusters.js';

@@ -15,8 +15,8 @@ import { type FlagUrl, parseUrls } from '../../../host/network/flag-urls.js';
 import { readVersion } from '../../../host/program-version.js';
 import { readSources } from '../../../host/setting-sources.js';
 import type { ConfiguredMember } from '../../evidence/configuration/member.js';
-import { findValue } from '../../evidence/probe-result.js';
-import { readHostData } from '../membership/known-members.js';
+import { findValue } from '../../../host/probe-result.js';
+import { readHostData } from '../../../etcd/connect/members/read-members.js';
 
 /** The configuration of this host's member, which is the input of all checks in this folder. */
 export interface Member extends ConfiguredMember {

@@ -8,7 +8,15 @@ import { withConfigurationFile } from '../../../etcd/connect/discovery/settings-
 import { listServices } from '../../../etcd/connect/discovery/system-service.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
+import { isKeptData } from '../../../etcd/files/kept-data.js';
 import { chooseSide } from '../../../etcd/identity/choose-side.js';
+import {
+  type DataDirectory,
+  listPlacesNextTo,
+  type OlderData,
+  readDataDirectories,
+  readDataDirectory,
+} from '../../../etcd/snapshots/older-data.js';
 import { expandPlace } from '../../../host/expand-place.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { findFlagPath } from '../../../host/host-path.js';
@@ -18,16 +26,9 @@ import { readManifest } from '../../../host/manifests/manifest.js';
 import { listMovedManifests } from '../../../host/manifests/moved-copies.js';
 import { findProgram, type PodProgram } from '../../../host/manifests/pod.js';
 import { readDatabase, readRaftSnapshot } from '../../../host/member-data/membership.js';
-import type { NewerData, OlderData } from '../../evidence/cluster/evidence.js';
-import { buildProbeFailure, type ProbeResult } from '../../evidence/probe-result.js';
-import { observe } from '../observe.js';
-import { isKeptData } from './kept-data.js';
-import {
-  type DataDirectory,
-  listPlacesNextTo,
-  readDataDirectories,
-  readDataDirectory,
-} from './older-data.js';
+import { observe } from '../../../host/observe.js';
+import { buildProbeFailure, type ProbeResult } from '../../../host/probe-result.js';
+import type { NewerData } from '../../evidence/cluster/evidence.js';
 
 interface DataSurvey {
   /** Undefined if the member has no readable database. */

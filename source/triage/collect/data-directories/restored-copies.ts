@@ -10,10 +10,10 @@ import { type ByteString, fromBytes, toBytes } from '../../../base/bytes/byte-st
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { chooseSide } from '../../../etcd/identity/choose-side.js';
 import { samplePut } from '../../../etcd/identity/history-sample.js';
+import type { OlderData } from '../../../etcd/snapshots/older-data.js';
 import { tryRead } from '../../../host/failed-reads.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { withFile } from '../../../host/read-file.js';
-import type { OlderData } from '../../evidence/cluster/evidence.js';
 
 /** Keys with the checksums of their values. */
 type Checksums = ReadonlyMap<ByteString, number | undefined>;

@@ -6,11 +6,11 @@ import { readFreeSpace } from '../../../base/files/free-space.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { tryRead } from '../../../host/failed-reads.js';
 import type { HostFiles } from '../../../host/host-files.js';
+import { observe } from '../../../host/observe.js';
+import type { ProbeResult } from '../../../host/probe-result.js';
 import { withFile } from '../../../host/read-file.js';
 import type { DiskEvidence } from '../../evidence/cluster/evidence.js';
 import { isAlmostFull } from '../../evidence/disk/disk-space.js';
-import type { ProbeResult } from '../../evidence/probe-result.js';
-import { observe } from '../observe.js';
 
 type MemberFiles = Pick<HostEtcd, 'dataDirectory' | 'walDirectory'> & Partial<Pick<HostEtcd, 'user'>>;
 

@@ -9,11 +9,11 @@ import { hangMs } from '../../../host/disk-probe.js';
 import { type HostFiles, hungDiskCode } from '../../../host/host-files.js';
 import { readKernelFile } from '../../../host/kernel-files.js';
 import { readThreads } from '../../../host/load/resources.js';
+import { observe } from '../../../host/observe.js';
+import { findValue } from '../../../host/probe-result.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import { findValue } from '../../evidence/probe-result.js';
 import type { Correction } from '../../evidence/start/cause.js';
 import { findMemberProcess } from '../load/host-load.js';
-import { observe } from '../observe.js';
 import { listFreezers } from '../services/frozen-processes.js';
 
 /** @param isSilent true if the member does not serve. Its threads are then watched too */

@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import { errorCode } from '../../../../node-core/shared/disk-error.js';
 import { type HostFiles, statFile } from '../../../host/host-files.js';
+import { observe } from '../../../host/observe.js';
+import type { ProbeResult } from '../../../host/probe-result.js';
 import type { SqliteFiles } from '../../evidence/cluster/evidence.js';
-import type { ProbeResult } from '../../evidence/probe-result.js';
-import { observe } from '../observe.js';
 import { readDisks } from './data-disk.js';
 
 /** Reads the sizes of a SQLite database and its WAL, and the free space next to them. Opens neither. Never rejects. */

@@ -2,22 +2,23 @@
 
 import { findRescuedRevision } from '../../../../node-core/formats/membership/rescued-cluster.js';
 import { parseVersion } from '../../../../node-core/shared/etcd-version.js';
+import { plainUrl } from '../../../etcd/connect/members/member-urls.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
+import { readClusterBeforeRescue } from '../../../etcd/files/kept-data.js';
 import { findAbsentMounts } from '../../../host/absent-mounts.js';
 import { readClock } from '../../../host/clock/read-clock.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { findSecondWal } from '../../../host/member-data/second-wal.js';
+import { observe, observeOrDefault } from '../../../host/observe.js';
+import { buildProbeFailure } from '../../../host/probe-result.js';
 import { readLoadedState } from '../../../host/systemd/loaded-state.js';
 import type { ClusterEvidence, HostEvidence } from '../../evidence/cluster/evidence.js';
 import { isRunning, isUnstarted } from '../../evidence/cluster/responding-members.js';
 import { listUnreachedEndpoints } from '../../evidence/host/missed-listener.js';
-import { findMemberOnHost, plainUrl } from '../../evidence/host/own-member.js';
-import { buildProbeFailure } from '../../evidence/probe-result.js';
-import { readClusterBeforeRescue } from '../data-directories/kept-data.js';
+import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import { explainFullDisks, readDisks } from '../disk/data-disk.js';
 import { findHungDisk } from '../disk/hung-disk.js';
-import { observe, observeOrDefault } from '../observe.js';
 import { needsDataExamination } from './host-report.js';
 
 export interface ExaminationPorts {
@@ -156,7 +157,7 @@ async function identifyLoopbackMember(
     ({ endpoint = '', status }) =>
       status.known && etcd.clientUrls.map(toAddress).includes(toAddress(endpoint)),
   );
-  const ids = member && (await (await import('../membership/stored-ids.js')).readIds(host, etcd));
+  const ids = member && (await (await import('../../../host/member-data/stored-ids.js')).readIds(host, etcd));
   return ids?.clusterId === evidence.clusterId && ids?.memberId === member?.id ? member?.id : undefined;
 }
 
@@ -198,7 +199,7 @@ async function examineData(
   // The files are then a mix of the old data and the new, and must not be taken for either.
   const stored = (await observeOrDefault(gap, ports.isSwapInterrupted(host, etcd), false))
     ? buildProbeFailure('failed', message)
-    : await (await import('../membership/known-members.js')).readHostData(host, etcd);
+    : await (await import('../../../etcd/connect/members/read-members.js')).readHostData(host, etcd);
   const survey = await (await import('../data-directories/newer-data.js')).surveyData(host, etcd);
   return {
     stored,

@@ -1,5 +1,7 @@
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { settle } from '../../../host/observe.js';
 import { noteGap } from '../../../host/probe-budget.js';
+import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, HostChecks, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import {
   findHostEtcd,
@@ -7,8 +9,6 @@ import {
   isSilentAtAdvertisedUrl,
   listOutdatedPeerUrls,
 } from '../../evidence/host/own-member.js';
-import { findValue } from '../../evidence/probe-result.js';
-import { settle } from '../observe.js';
 import { type HostProbes, type ReadHost, settleHost } from './host-report.js';
 
 /** Checks this host's services, the setup of its member, and the paths to the peers, in parallel. Never rejects. */

@@ -3,6 +3,8 @@ import { kineCapabilities } from '../../../etcd/client/capabilities.js';
 import type { DiscoveredHost } from '../../../etcd/connect/resolve-connection.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { HostFiles } from '../../../host/host-files.js';
+import { settle } from '../../../host/observe.js';
+import { findValue, type ProbeResult } from '../../../host/probe-result.js';
 import type { ClusterEvidence, DiskEvidence, HostEvidence } from '../../evidence/cluster/evidence.js';
 import { isSilent } from '../../evidence/cluster/responding-members.js';
 import type { Services, SetupUrls } from '../../evidence/host/evidence.js';
@@ -12,10 +14,8 @@ import type { PeerTraffic } from '../../evidence/load/stalls.js';
 import type { LogEvidence } from '../../evidence/logs/evidence.js';
 import type { RunRecord } from '../../evidence/logs/runs.js';
 import type { BrokenPath, PeerPaths } from '../../evidence/peers/evidence.js';
-import { findValue, type ProbeResult } from '../../evidence/probe-result.js';
 import type { SplitEvidence } from '../../evidence/split-brain/evidence.js';
 import type { Examination, StartEvidence } from '../../evidence/start/cause.js';
-import { settle } from '../observe.js';
 import { addOwnFailure } from '../peers/peer-contact.js';
 
 /** The facts in this host's files, and the probes that find out more. */

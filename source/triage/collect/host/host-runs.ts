@@ -1,7 +1,7 @@
+import { settle } from '../../../host/observe.js';
+import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findHostEtcd, findServingOnHost } from '../../evidence/host/own-member.js';
-import { findValue } from '../../evidence/probe-result.js';
-import { settle } from '../observe.js';
 import type { HostProbes } from './host-report.js';
 
 const unsettledAgeMaxMs = 10_000;

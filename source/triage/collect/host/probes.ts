@@ -4,10 +4,10 @@ import { findSqlStore } from '../../../etcd/connect/discovery/discover.js';
 import type { ConnectOptions } from '../../../etcd/connect/options.js';
 import type { HostSqlStore } from '../../../etcd/distributions/sql-store.js';
 import type { HostFiles } from '../../../host/host-files.js';
+import { observe, observeOrDefault } from '../../../host/observe.js';
 import type { HostSqlStoreEvidence } from '../../evidence/cluster/evidence.js';
 import type { StartCause } from '../../evidence/start/cause.js';
 import { readDisks } from '../disk/data-disk.js';
-import { observe, observeOrDefault } from '../observe.js';
 import { type ExaminationPorts, examineHost } from './examine-host.js';
 import type { HostProbes } from './host-report.js';
 

@@ -1,6 +1,8 @@
 import { sumOf } from '../../../base/collections.js';
 import type { HostFiles } from '../../../host/host-files.js';
+import { observe } from '../../../host/observe.js';
 import { noteGap } from '../../../host/probe-budget.js';
+import { findValue } from '../../../host/probe-result.js';
 import { openShiftKubernetesRoot } from '../../../kubernetes/codec/resources.js';
 import { textAt } from '../../../kubernetes/codec/tree.js';
 import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
@@ -36,11 +38,9 @@ import {
   readWebhooks,
   webhookFields,
 } from '../../evidence/kubernetes/object-evidence.js';
-import { findValue } from '../../evidence/probe-result.js';
 import { isEtcdOut } from '../../rules/kubernetes/etcd.js';
 import { findKubeletFault } from '../../rules/kubernetes/host-services.js';
 import { awaitUntil } from '../await-until.js';
-import { observe } from '../observe.js';
 import { examineServices } from '../start/supervisor/kubelet.js';
 import { readBackends } from './backends.js';
 import { readEssentials } from './essentials.js';

@@ -1,8 +1,8 @@
+import type { Environment } from '../../../host/credentials/caller-kubeconfig.js';
 import { connectPort } from '../../../host/network/connect-port.js';
 import { scaleTimeout } from '../../../host/probe-budget.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { probeReadiness } from './host/api-server/readiness.js';
-import type { Environment } from './host/caller.js';
 import { observeHost } from './host/observe-host.js';
 import type { HostProbeOptions } from './host/probe-options.js';
 

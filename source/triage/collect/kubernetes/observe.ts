@@ -2,10 +2,10 @@ import { explainError } from '../../../base/errors/explain-error.js';
 import { duration } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { noteGap } from '../../../host/probe-budget.js';
+import { buildProbeFailure, type ProbeResult } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { isSilent } from '../../evidence/cluster/responding-members.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { buildProbeFailure, type ProbeResult } from '../../evidence/probe-result.js';
 import { nameStore } from '../../evidence/sql-store/store.js';
 import { awaitUntil } from '../await-until.js';
 import {

@@ -6,9 +6,9 @@ import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { findProcessOwner } from '../../../host/load/process-owner.js';
 import { type FlagUrl, isSameSocket, parseUrls } from '../../../host/network/flag-urls.js';
+import { observe } from '../../../host/observe.js';
+import { findValue } from '../../../host/probe-result.js';
 import { type ClientTraffic, compareClients } from '../../evidence/load/evidence.js';
-import { findValue } from '../../evidence/probe-result.js';
-import { observe } from '../observe.js';
 import { formatEnds, parseSockets, runSs, type Socket } from './socket-counters.js';
 
 /** One connection. Its bytes are counted at etcd's end, since it was opened. */

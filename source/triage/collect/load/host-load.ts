@@ -7,9 +7,9 @@ import type { HostFiles } from '../../../host/host-files.js';
 import { rankCompetitors, sampleProcesses } from '../../../host/load/competitors.js';
 import { findProcessOwner } from '../../../host/load/process-owner.js';
 import { measureResources, type Resource, sampleResources } from '../../../host/load/resources.js';
+import { observe } from '../../../host/observe.js';
+import { buildProbeFailure, findValue, type ProbeResult } from '../../../host/probe-result.js';
 import type { HostLoad, HostLoadEvidence } from '../../evidence/load/evidence.js';
-import { buildProbeFailure, findValue, type ProbeResult } from '../../evidence/probe-result.js';
-import { observe } from '../observe.js';
 import { measureClients, readConnections } from './connections.js';
 import { findLimitOrigin } from './limit-origin.js';
 

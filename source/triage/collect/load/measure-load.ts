@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import type { MemberMetrics } from '../../../etcd/metrics/member-metrics.js';
 import { summarizeReadings } from '../../../etcd/metrics/summarize-readings.js';
+import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
@@ -9,7 +10,6 @@ import type { LoadEvidence } from '../../evidence/load/evidence.js';
 import { listUnresponsive } from '../../evidence/load/failing-members.js';
 import { growthSteps } from '../../evidence/load/growth.js';
 import { planMeasurement } from '../../evidence/load/plan-measurement.js';
-import { findValue } from '../../evidence/probe-result.js';
 import type { MetricsReader } from '../cluster/metrics-reader.js';
 import { requestMetrics } from '../requests.js';
 import type { WritePorts } from '../writes/recent-writes.js';

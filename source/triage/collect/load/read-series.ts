@@ -1,3 +1,5 @@
+import { captureResult, responseTimeoutMs } from '../../../etcd/client/capture-result.js';
+import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, LatencyRound } from '../../evidence/cluster/evidence.js';
 import { findVoters, listStatuses } from '../../evidence/cluster/responding-members.js';
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
@@ -10,9 +12,7 @@ import {
   suggestsLoss,
 } from '../../evidence/load/read-stalls.js';
 import type { ReadSeries, TimedRead, TimedRequest } from '../../evidence/load/stalls.js';
-import { findValue } from '../../evidence/probe-result.js';
 import { readWithQuorum } from '../cluster/read-status.js';
-import { captureResult, responseTimeoutMs } from '../requests.js';
 import type { WritePorts } from '../writes/recent-writes.js';
 import { readMetrics } from './measure-load.js';
 import { probeLatency, roundIntervalMs } from './probe-latency.js';

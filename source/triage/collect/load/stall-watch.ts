@@ -1,10 +1,11 @@
 import type { EtcdClient } from '../../../etcd/client/api.js';
+import { captureResult } from '../../../etcd/client/capture-result.js';
+import type { ProbeFailureReason, ProbeResult } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
 import { type Stall, stallMinMs } from '../../evidence/load/stalls.js';
-import type { ProbeFailureReason, ProbeResult } from '../../evidence/probe-result.js';
 import { healthKey } from '../cluster/read-status.js';
-import { captureResult, type ProbePorts } from '../requests.js';
+import type { ProbePorts } from '../requests.js';
 
 interface StallPorts extends ProbePorts<Pick<EtcdClient, 'kv' | 'maintenance' | 'endpoints'>> {
   /** Ends the watch. */

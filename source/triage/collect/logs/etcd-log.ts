@@ -3,7 +3,7 @@ import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { type HostFiles, oncePerHost } from '../../../host/host-files.js';
 import type { Log } from '../../../host/logs/log.js';
 import { readLogSource } from '../../../host/logs/log-source.js';
-import { observeOrDefault } from '../observe.js';
+import { observeOrDefault } from '../../../host/observe.js';
 
 /** Longer than `journalctl` may take. */
 const timeoutMs = 3_000;

@@ -8,6 +8,7 @@ import { ignoreFailedReads } from '../../../host/failed-reads.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { findRuns, isServing, type Run } from '../../../host/logs/runs.js';
 import { ignoreGaps } from '../../../host/probe-budget.js';
+import { buildProbeFailure, type ProbeResult } from '../../../host/probe-result.js';
 import { readLoadedState } from '../../../host/systemd/loaded-state.js';
 import {
   findContainerEnd,
@@ -16,7 +17,6 @@ import {
   type RecordedUnit,
   type RunRecord,
 } from '../../evidence/logs/runs.js';
-import { buildProbeFailure, type ProbeResult } from '../../evidence/probe-result.js';
 import { readEtcdLog } from './etcd-log.js';
 import { findOomKill } from './kernel-log.js';
 import { readLeaderLines } from './leader-lines.js';

@@ -4,6 +4,7 @@ import { distributionOf } from '../../../etcd/distributions/registry.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { describeRunEnd, unitLimits } from '../../../host/logs/run-end.js';
 import { findRuns, isServing, type Run } from '../../../host/logs/runs.js';
+import { buildProbeFailure, type ProbeResult } from '../../../host/probe-result.js';
 import { readUnitActivity } from '../../../host/units.js';
 import {
   type FailedRun,
@@ -12,7 +13,6 @@ import {
   slowWindowMs,
   stallWindowMs,
 } from '../../evidence/logs/evidence.js';
-import { buildProbeFailure, type ProbeResult } from '../../evidence/probe-result.js';
 import { describeCgroupConflict } from '../services/kubelet-files.js';
 import { listClockDrifts } from './clock-drift.js';
 import { explainFailure } from './etcd-causes.js';

@@ -2,15 +2,15 @@
 
 import { join } from 'node:path';
 import { dayMs } from '../../../base/text/quantities.js';
+import { createMember } from '../../../etcd/connect/members/merge-members.js';
+import type { MemberSearch } from '../../../etcd/connect/members/read-members.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import type { Rescue } from '../../../etcd/identity/compare-clusters.js';
 import { readRescues, recordRescue } from '../../../etcd/identity/rescue-record.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { readDatabase } from '../../../host/member-data/membership.js';
+import { observeOrDefault } from '../../../host/observe.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { observeOrDefault } from '../observe.js';
-import type { MemberSearch } from './known-members.js';
-import { createMember } from './merge-members.js';
 
 type Environment = MemberSearch['environment'];
 

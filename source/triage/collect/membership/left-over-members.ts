@@ -7,10 +7,10 @@ import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { compareMembers, findDataPaths, readMemberData } from '../../../host/member-data/member-data.js';
 import { type RaftSnapshot, readRaftSnapshot } from '../../../host/member-data/membership.js';
+import { observe } from '../../../host/observe.js';
 import { scaleTimeout } from '../../../host/probe-budget.js';
+import type { ProbeResult } from '../../../host/probe-result.js';
 import type { LeftOverMembers } from '../../evidence/cluster/evidence.js';
-import type { ProbeResult } from '../../evidence/probe-result.js';
-import { observe } from '../observe.js';
 
 const timeoutMs = 10_000;
 

@@ -1,13 +1,13 @@
 import { X509Certificate } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { isIP } from 'node:net';
+import type { PeerFailure, PeerOptions } from '../../../etcd/client/peer-port.js';
 import { type HostAndPort, parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
 import { canonicalHost, isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { connectPort } from '../../../host/network/connect-port.js';
 import { hasAddress } from '../../../host/network/local-address.js';
 import type { Settings } from '../../../host/settings.js';
 import type { OwnCalls } from '../../evidence/peers/evidence.js';
-import type { PeerFailure, PeerOptions } from './peer-port.js';
 
 /** The result of a request to a voter's peer URL. It has no `outcome` if the voter has responded. */
 type PeerResult = Partial<PeerFailure> & { readonly url: string };

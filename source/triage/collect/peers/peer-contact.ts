@@ -5,10 +5,10 @@
  */
 
 import type { MetricsReading } from '../../../etcd/metrics/reading.js';
+import { buildProbeFailure, findValue, type ProbeResult } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { advertisesLoopback, isUnpublished, isUnstarted } from '../../evidence/cluster/responding-members.js';
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
-import { buildProbeFailure, findValue, type ProbeResult } from '../../evidence/probe-result.js';
 import type { EndpointResult, ProbeContext } from '../cluster/probe-context.js';
 import { requestMetrics } from '../requests.js';
 import { findSilentPeers, type SilentPeers } from './silent-peers.js';

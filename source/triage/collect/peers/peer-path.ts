@@ -11,26 +11,18 @@ import { isRepeatedProbe, noteFailure, noteGap } from '../../../host/probe-budge
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { isUnstarted } from '../../evidence/cluster/responding-members.js';
 import { findDownMember, isListComplete } from '../../evidence/host/down-member.js';
-import { findMemberOnHost, sharesUrl } from '../../evidence/host/own-member.js';
+import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import type { BrokenPath, PathFault, PeerPaths, UnreachedMember } from '../../evidence/peers/evidence.js';
-import { findValue } from '../../evidence/probe-result.js';
+import { findValue } from '../../../host/probe-result.js';
 import { listWorkingVoters } from '../../evidence/start/join-obstacle.js';
 import { listListeners, type Member, readMember } from '../configuration/member.js';
-import { listConfigured } from '../membership/merge-members.js';
+import { listConfigured } from '../../../etcd/connect/members/merge-members.js';
 import { findDialErrors, findRejectedCallers, isProxyError } from './dial-errors.js';
 import { findInboundFault } from './inbound-path.js';
 import { readMemberAccess } from './member-access.js';
 import { probeOutboundPath } from './outbound-path.js';
-import {
-  isCertificateFailure,
-  type PeerCluster,
-  type PeerFailure,
-  type PeerOptions,
-  readPeerCluster,
-  readPeerTls,
-  requestPeerCluster,
-  tryHandshake,
-} from './peer-port.js';
+import { isCertificateFailure, type PeerCluster, type PeerFailure, type PeerOptions, readPeerCluster, readPeerTls, requestPeerCluster, tryHandshake } from '../../../etcd/client/peer-port.js';
 import { findOtherScheme } from './peer-scheme.js';
 import { findPeerProxy } from './proxy-variables.js';
 

@@ -1,12 +1,12 @@
-import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
-import type { PathFault } from '../../evidence/peers/evidence.js';
 import {
   isCertificateFailure,
   type PeerFailure,
   type PeerOptions,
   requestPeerCluster,
   tryHandshake,
-} from './peer-port.js';
+} from '../../../etcd/client/peer-port.js';
+import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
+import type { PathFault } from '../../evidence/peers/evidence.js';
 
 /** Finds out whether a request has failed because the peer port serves the other scheme. */
 export async function findOtherScheme(

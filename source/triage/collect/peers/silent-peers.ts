@@ -5,8 +5,8 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MetricsReading } from '../../../etcd/metrics/reading.js';
+import { findValue } from '../../../host/probe-result.js';
 import type { MemberStatus } from '../../evidence/cluster/evidence.js';
-import { findValue } from '../../evidence/probe-result.js';
 import type { ProbeContext } from '../cluster/probe-context.js';
 import { requestMetrics } from '../requests.js';
 

@@ -1,9 +1,9 @@
+import { probePort, readPeerCluster, readPeerTls } from '../../../etcd/client/peer-port.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { noteGap } from '../../../host/probe-budget.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { findHostEtcd } from '../../evidence/host/own-member.js';
-import { probePort, readPeerCluster, readPeerTls } from './peer-port.js';
 
 const timeoutMs = 1_000;
 

@@ -1,13 +1,14 @@
 import { stateDirectory } from '../../../base/files/state-directory.js';
 import { userHome } from '../../../base/files/user-home.js';
+import { KnownClusters } from '../../../etcd/connect/members/known-clusters.js';
+import { plainUrl } from '../../../etcd/connect/members/member-urls.js';
+import type { MemberSearch } from '../../../etcd/connect/members/read-members.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { readStoredCluster } from '../../../host/member-data/stored-cluster.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { ageOfDataMaxMs } from '../../evidence/data-directories/earlier-data.js';
-import { findMemberOnHost, plainUrl } from '../../evidence/host/own-member.js';
-import { KnownClusters } from '../membership/known-clusters.js';
-import type { MemberSearch } from '../membership/known-members.js';
+import { findMemberOnHost } from '../../evidence/host/own-member.js';
 
 /** The cluster that this host's member was last known to be in. Usually it is still the present cluster. */
 export interface EarlierCluster {
@@ -27,7 +28,7 @@ export async function findEarlierCluster(
   if (remembered !== undefined || removedDataPlace === undefined) {
     return remembered;
   }
-  const { readDataDirectories } = await import('../data-directories/older-data.js');
+  const { readDataDirectories } = await import('../../../etcd/snapshots/older-data.js');
   const [last] = (await readDataDirectories(host, [removedDataPlace]))
     .filter(({ writtenAtMs }) => evidence.probedAtMs - writtenAtMs < ageOfDataMaxMs)
     .toSorted((a, b) => b.writtenAtMs - a.writtenAtMs);

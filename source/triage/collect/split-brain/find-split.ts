@@ -1,23 +1,25 @@
 /** Looks for other clusters that present or former members run. */
 
 import type { EtcdClient } from '../../../etcd/client/api.js';
+import { captureResult } from '../../../etcd/client/capture-result.js';
 import { createEtcdClient } from '../../../etcd/client/client.js';
 import { systemEnvironment } from '../../../etcd/client/environment.js';
+import { readPeerTls } from '../../../etcd/client/peer-port.js';
 import { findProbeKey } from '../../../etcd/client/probe-key.js';
+import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
+import { readHostData } from '../../../etcd/connect/members/read-members.js';
 import { type ConnectOptions, usesVerifiedTls } from '../../../etcd/connect/options.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
+import { readClusterBeforeRescue } from '../../../etcd/files/kept-data.js';
 import { readRescues } from '../../../etcd/identity/rescue-record.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
+import { buildProbeFailure, findValue, type ProbeResult } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
-import { findHostEtcd, findMemberOnHost, sharesUrl } from '../../evidence/host/own-member.js';
-import { buildProbeFailure, findValue, type ProbeResult } from '../../evidence/probe-result.js';
+import { findHostEtcd, findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { SplitEvidence } from '../../evidence/split-brain/evidence.js';
 import { isClusterResponding, listSplitCandidates } from '../../evidence/split-brain/sides.js';
-import { readClusterBeforeRescue } from '../data-directories/kept-data.js';
-import { readHostData } from '../membership/known-members.js';
-import { readPeerTls } from '../peers/peer-port.js';
-import { captureResult, createTimeoutSignal } from '../requests.js';
+import { createTimeoutSignal } from '../requests.js';
 import { findFormerMembers } from './former-members.js';
 import {
   collectResponses,

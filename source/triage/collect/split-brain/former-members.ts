@@ -9,6 +9,14 @@ import { join } from 'node:path';
 import { findRaftSnapshots } from '../../../../node-core/formats/raft-snapshot.js';
 import { findSegments } from '../../../../node-core/formats/wal/segment-name.js';
 import { formatEndpointUrl, parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
+import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
+import {
+  addClientUrls,
+  addMember,
+  createMember,
+  listConfigured,
+} from '../../../etcd/connect/members/merge-members.js';
+import type { MemberSearch } from '../../../etcd/connect/members/read-members.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import type { Rescue } from '../../../etcd/identity/compare-clusters.js';
@@ -18,11 +26,8 @@ import { readDatabase, readRaftSnapshot } from '../../../host/member-data/member
 import { listAddedMembers, readWalChanges } from '../../../host/member-data/wal.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { listHostsAtPort } from '../../../host/network/sockets.js';
+import { observeOrDefault } from '../../../host/observe.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { sharesUrl } from '../../evidence/host/own-member.js';
-import type { MemberSearch } from '../membership/known-members.js';
-import { addClientUrls, addMember, createMember, listConfigured } from '../membership/merge-members.js';
-import { observeOrDefault } from '../observe.js';
 import { type EarlierCluster, findEarlierCluster } from './earlier-cluster.js';
 
 interface Sources extends Omit<MemberSearch, 'canGuess'> {

@@ -1,14 +1,20 @@
 import type { EtcdClient } from '../../../etcd/client/api.js';
+import { captureResult } from '../../../etcd/client/capture-result.js';
+import {
+  type PeerCluster,
+  type PeerTls,
+  probePort,
+  requestPeerCluster,
+} from '../../../etcd/client/peer-port.js';
+import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
+import { listReachableUrls } from '../../../etcd/connect/members/merge-members.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { noteGap } from '../../../host/probe-budget.js';
+import { buildProbeFailure, type ProbeResult } from '../../../host/probe-result.js';
 import type { MemberStatus } from '../../evidence/cluster/evidence.js';
-import { sharesUrl } from '../../evidence/host/own-member.js';
-import { buildProbeFailure, type ProbeResult } from '../../evidence/probe-result.js';
 import { toListedMember } from '../cluster/member-list.js';
-import { listReachableUrls } from '../membership/merge-members.js';
-import { type PeerCluster, type PeerTls, probePort, requestPeerCluster } from '../peers/peer-port.js';
-import { captureResult, requestStatus } from '../requests.js';
+import { requestStatus } from '../requests.js';
 
 export interface ProbePorts {
   /** Undefined to leave the peer port alone, as on a host without a member. */

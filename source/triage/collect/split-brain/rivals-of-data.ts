@@ -3,11 +3,11 @@
  * port names its cluster without a login.
  */
 
+import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import type { StoredCluster } from '../../../host/member-data/stored-cluster.js';
+import { buildProbeFailure } from '../../../host/probe-result.js';
 import { isOnlyVoter } from '../../evidence/data-directories/own-data.js';
-import { sharesUrl } from '../../evidence/host/own-member.js';
-import { buildProbeFailure } from '../../evidence/probe-result.js';
 import type { SplitEvidence } from '../../evidence/split-brain/evidence.js';
 import { groupResponses } from './compare-sides.js';
 import { collectResponses, type MemberResponse, type ProbePorts, probeFormerMember } from './probe-member.js';

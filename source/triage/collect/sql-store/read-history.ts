@@ -1,8 +1,10 @@
 /** Probes a store without Raft, such as kine. */
 
 import { allKeys } from '../../../base/bytes/byte-string.js';
+import { captureResult } from '../../../etcd/client/capture-result.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
 import { findOldestReadableRevision } from '../../../etcd/client/history-edge.js';
+import { buildProbeFailure, type ProbeResult } from '../../../host/probe-result.js';
 import { findLeaseClock, readLeaseTick } from '../../../keyspace/history/moment-clocks.js';
 import { likelyRoots } from '../../../kubernetes/codec/resources.js';
 import type {
@@ -13,11 +15,10 @@ import type {
   SqlStoreEvidence,
 } from '../../evidence/cluster/evidence.js';
 import { extendHistory } from '../../evidence/cluster/history.js';
-import { buildProbeFailure, type ProbeResult } from '../../evidence/probe-result.js';
 import { backlogRevisions, describeNoMembers } from '../../evidence/sql-store/store.js';
 import { toEndpointMember } from '../cluster/member-list.js';
 import { callOptions, type ProbeContext } from '../cluster/probe-context.js';
-import { captureResult, requestStatus } from '../requests.js';
+import { requestStatus } from '../requests.js';
 
 const historyAgeMaxMs = 60_000;
 /**

@@ -7,12 +7,12 @@ import { locateWal } from '../../../../node-core/shared/wal-location.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { type HostFiles, statFile } from '../../../host/host-files.js';
+import { observeOrDefault } from '../../../host/observe.js';
 import type { DiskEvidence } from '../../evidence/cluster/evidence.js';
 import { isAlmostFull, usableBytes } from '../../evidence/disk/disk-space.js';
 import type { Examination, StartCause } from '../../evidence/start/cause.js';
 import { describeShortage } from '../../rules/disk/disk-space.js';
 import { explainFullDisks, readDisks } from '../disk/data-disk.js';
-import { observeOrDefault } from '../observe.js';
 
 /** A write that fails leaves less than this. One request may have 1.5 MiB. */
 const commitBytes = 2_000_000;

@@ -2,10 +2,10 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { findRuns } from '../../../host/logs/runs.js';
+import { observeOrDefault } from '../../../host/observe.js';
 import type { Examination, LastRun } from '../../evidence/start/cause.js';
 import { describeLastRun, findEtcdCauses } from '../logs/etcd-causes.js';
 import { readEtcdLog } from '../logs/etcd-log.js';
-import { observeOrDefault } from '../observe.js';
 import { dropUnreadCauses } from './drop-unread-causes.js';
 import { examineSupervisor } from './supervisor/examine-supervisor.js';
 

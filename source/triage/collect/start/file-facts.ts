@@ -8,13 +8,13 @@ import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { collectFailedReads } from '../../../host/failed-reads.js';
 import { readFileTimes } from '../../../host/file-times.js';
 import type { HostFiles } from '../../../host/host-files.js';
+import { observeOrDefault } from '../../../host/observe.js';
 import { variableName } from '../../../host/setting-sources.js';
 import { parseCommandLine } from '../../evidence/configuration/command-line.js';
 import { isOfCertificate, type StartCause } from '../../evidence/start/cause.js';
 import type { FactChecks, FileFact, Objection, Witness } from '../../evidence/start/witness.js';
 import { checkRole } from '../configuration/certificates/check-certificates.js';
 import { type Member, readMember } from '../configuration/member.js';
-import { observeOrDefault } from '../observe.js';
 
 export interface FileFacts {
   readonly checks: FactChecks<FileFact, StartCause>;

@@ -7,13 +7,13 @@ import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { type HostFiles, machineHostFiles } from '../../../host/host-files.js';
 import { findDataPaths, readMemberData } from '../../../host/member-data/member-data.js';
 import type { WalOptions } from '../../../host/member-data/wal.js';
+import { observe } from '../../../host/observe.js';
+import { buildProbeFailure, findValue, type ProbeResult } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
 import { findHostEtcd } from '../../evidence/host/own-member.js';
-import { buildProbeFailure, findValue, type ProbeResult } from '../../evidence/probe-result.js';
 import type { Target, UpgradeData, UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
 import { readMember } from '../configuration/member.js';
-import { observe } from '../observe.js';
 
 export interface UpgradeInputs {
   readonly host: HostFiles;

@@ -1,8 +1,9 @@
+import { captureResult, responseTimeoutMs } from '../../../etcd/client/capture-result.js';
 import { chooseListTimeout, countLeases } from '../../../keyspace/leases/survey.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
 import { measureUsedBytes } from '../../evidence/writes/lease-space.js';
-import { captureResult, type ProbePorts, responseTimeoutMs } from '../requests.js';
+import type { ProbePorts } from '../requests.js';
 
 /** Counts the leases on the fastest voter. Undefined when the cluster serves no reads, or is no etcd. */
 export async function probeLeases(

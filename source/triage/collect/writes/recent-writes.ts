@@ -1,6 +1,8 @@
 import { type Event, Event_EventType, type KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { type ByteString, toBytes } from '../../../base/bytes/byte-string.js';
 import { secondMs } from '../../../base/text/quantities.js';
+import { captureResult } from '../../../etcd/client/capture-result.js';
+import { findValue, type ProbeResult } from '../../../host/probe-result.js';
 import { planReplay } from '../../../keyspace/history/replay/plan-replay.js';
 import { toPrefixRanges } from '../../../keyspace/history/replay-revisions.js';
 import { sizeOf, tallyChanges } from '../../../keyspace/history/tally-changes.js';
@@ -15,7 +17,6 @@ import {
   type RespondingMember,
 } from '../../evidence/cluster/responding-members.js';
 import { measureQuotaUse } from '../../evidence/cluster/storage.js';
-import { findValue, type ProbeResult } from '../../evidence/probe-result.js';
 import {
   type BusyKey,
   type DatabaseSize,
@@ -26,7 +27,7 @@ import {
 } from '../../evidence/writes/evidence.js';
 import { fastFillMs, mayFillFast, measureRecentGrowth } from '../../evidence/writes/forecast.js';
 import type { LatencyPorts } from '../load/probe-latency.js';
-import { captureResult, createTimeoutSignal, requestStatus } from '../requests.js';
+import { createTimeoutSignal, requestStatus } from '../requests.js';
 import { examineBusyKey, type KeyPuts, nameObject, nameWrittenKey } from './busy-key.js';
 
 export interface WritePorts extends LatencyPorts {

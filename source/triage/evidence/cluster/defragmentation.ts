@@ -1,7 +1,7 @@
 import { duration, secondMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { findValue } from '../../../host/probe-result.js';
 import { findMemberOnHost } from '../host/own-member.js';
-import { findValue } from '../probe-result.js';
 import { isFrozenOrBlocked } from '../start/cause.js';
 import type { ClusterEvidence } from './evidence.js';
 

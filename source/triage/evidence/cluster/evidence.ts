@@ -6,11 +6,13 @@ import type { HostSqlStore } from '../../../etcd/distributions/sql-store.js';
 import type { ForeignCluster } from '../../../etcd/identity/foreign-cluster.js';
 import type { LoadSample } from '../../../etcd/metrics/load-history.js';
 import type { MemberMetrics } from '../../../etcd/metrics/member-metrics.js';
+import type { OlderData } from '../../../etcd/snapshots/older-data.js';
 import type { ClockEvidence } from '../../../host/clock/judge-clock.js';
 import type { Validity } from '../../../host/credentials/validity.js';
 import type { OldWal } from '../../../host/member-data/old-wal.js';
 import type { StoredCluster } from '../../../host/member-data/stored-cluster.js';
 import type { PlannedMount } from '../../../host/mount-tables.js';
+import type { ProbeResult } from '../../../host/probe-result.js';
 import type { LeaseCount } from '../../../keyspace/leases/pile.js';
 import type { StoreEvidence } from '../backups/stores.js';
 import type { MissedListener, RepairJournal, Services } from '../host/evidence.js';
@@ -19,7 +21,6 @@ import type { ReadSeries, Stall } from '../load/stalls.js';
 import type { LogEvidence } from '../logs/evidence.js';
 import type { RunRecord } from '../logs/runs.js';
 import type { PeerPaths } from '../peers/evidence.js';
-import type { ProbeResult } from '../probe-result.js';
 import type { SplitEvidence } from '../split-brain/evidence.js';
 import type { Correction, Examination, StartEvidence } from '../start/cause.js';
 import type { DatabaseSize, RecentWrites } from '../writes/evidence.js';
@@ -203,15 +204,6 @@ export interface SalvageTrial {
   readonly writtenAtMs?: number | undefined;
   /** The backup that had to be named for this outcome. */
   readonly base?: string | undefined;
-}
-
-/** A data directory on this host from before the cluster was re-initialized or rolled back. */
-export interface OlderData {
-  /** The data directory. */
-  readonly path: string;
-  readonly revision: number;
-  /** Wall time in milliseconds. */
-  readonly writtenAtMs: number;
 }
 
 /** A data directory next to the member's own that may be meant to replace it. */

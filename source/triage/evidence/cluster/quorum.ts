@@ -1,8 +1,8 @@
 import { dropPeriod } from '../../../base/text/sentence.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
+import { findFailure } from '../../../host/probe-result.js';
 import { type DownMember, findDownMember, isDamaged, isListComplete } from '../host/down-member.js';
 import { findHostEtcd, findMemberOnHost, findPeerPaths } from '../host/own-member.js';
-import { findFailure } from '../probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { countUnseenVoters, measureMargin } from './margin.js';
 import {

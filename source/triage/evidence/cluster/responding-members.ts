@@ -5,7 +5,7 @@ import { formatList } from '../../../base/text/format-list.js';
 import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
-import { findFailure, findValue, type ProbeFailure } from '../probe-result.js';
+import { findFailure, findValue, type ProbeFailure } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence, MemberStatus } from './evidence.js';
 
 /** A member that returned its status. */

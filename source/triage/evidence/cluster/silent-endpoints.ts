@@ -1,10 +1,11 @@
 /** Judges given endpoints at which nothing responds. On a node, the advice for hosts would act on another etcd. */
 
 import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
+import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
-import { findHostEtcd, findStatefulSet, listListenedUrls, sharesUrl } from '../host/own-member.js';
-import { findValue } from '../probe-result.js';
+import { findValue } from '../../../host/probe-result.js';
+import { findHostEtcd, findStatefulSet, listListenedUrls } from '../host/own-member.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { namesOf } from './responding-members.js';
 

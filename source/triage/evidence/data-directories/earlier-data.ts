@@ -7,11 +7,12 @@ import { locateInStore, noMarkerMessage } from '../../../etcd/distributions/mana
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { chooseSide, isFarBelow } from '../../../etcd/identity/choose-side.js';
 import { compareClusters, type Rescue } from '../../../etcd/identity/compare-clusters.js';
+import type { OlderData } from '../../../etcd/snapshots/older-data.js';
+import { findValue } from '../../../host/probe-result.js';
 import type { UploadedBackup } from '../backups/stores.js';
-import type { ClusterEvidence, OlderData, SeenCluster } from '../cluster/evidence.js';
+import type { ClusterEvidence, SeenCluster } from '../cluster/evidence.js';
 import { isFromSnapshot, newestRevision } from '../cluster/responding-members.js';
 import { findHostEtcd } from '../host/own-member.js';
-import { findValue } from '../probe-result.js';
 
 /** A cluster that has run without its earlier data for a week was rebuilt on purpose. */
 export const ageOfDataMaxMs = 7 * 86_400_000;

@@ -4,9 +4,9 @@ import { findRescuedRevision } from '../../../../node-core/formats/membership/re
 import { formatNumber } from '../../../base/text/quantities.js';
 import { chooseSide, hasNoKeys, type Side, type SideChoice } from '../../../etcd/identity/choose-side.js';
 import type { StoredCluster } from '../../../host/member-data/stored-cluster.js';
+import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { newestRevision } from '../cluster/responding-members.js';
-import { findValue } from '../probe-result.js';
 
 /** True if a member on this data is a quorum by itself. */
 export function isOnlyVoter({ members, memberId }: StoredCluster): boolean {

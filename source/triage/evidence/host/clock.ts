@@ -1,8 +1,8 @@
 import { type ClockProblem, judgeClock } from '../../../host/clock/judge-clock.js';
+import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { findApiServerTime } from '../kubernetes/cluster-time.js';
 import type { KubernetesEvidence } from '../kubernetes/evidence.js';
-import { findValue } from '../probe-result.js';
 
 export type ObservedClockProblem = ClockProblem & { readonly nowMs: number };
 

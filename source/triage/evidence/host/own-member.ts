@@ -5,6 +5,7 @@
 
 import { cacheLast } from '../../../base/cache-last.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { plainUrl, sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import type { Distribution } from '../../../etcd/distributions/distribution.js';
 import type { HostEtcd, StatefulSet } from '../../../etcd/distributions/installation.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
@@ -12,11 +13,18 @@ import { findCommonSet } from '../../../etcd/distributions/pod-names.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import type { Supervisor } from '../../../etcd/distributions/supervisors/supervisor.js';
 import { findUrlHost, isLoopbackUrl, isWildcard } from '../../../host/network/address-syntax.js';
-import type { Text } from '../../../messages/message.js';
-import { isCommand, joinTexts, listParts, mapProse, message, setting } from '../../../messages/message.js';
+import { findValue } from '../../../host/probe-result.js';
+import {
+  isCommand,
+  joinTexts,
+  listParts,
+  mapProse,
+  message,
+  setting,
+  type Text,
+} from '../../../messages/message.js';
 import type { ClusterEvidence, MemberEvidence, QuotaEvidence } from '../cluster/evidence.js';
 import type { PeerPaths } from '../peers/evidence.js';
-import { findValue } from '../probe-result.js';
 
 /**
  * The member of this cluster that runs on this host. Undefined when there is none, or when this host's files
@@ -85,18 +93,6 @@ export const listOwnPeerUrls = ({ peerUrls, settings }: HostEtcd): readonly stri
     (url) => url !== '' && !isLoopbackUrl(url) && !isWildcard(findUrlHost(url)),
   );
 
-/** The peer URLs of `--initial-cluster` by name. The flag repeats a name for each of its URLs. */
-export function parseInitialCluster({ settings }: HostEtcd): ReadonlyMap<string, readonly string[]> {
-  const urlsByName = new Map<string, readonly string[]>();
-  for (const pair of (settings?.get('initial-cluster') ?? '').split(',')) {
-    const [, member, url] = /^\s*([^=]+)=(\S+)\s*$/u.exec(pair) ?? [];
-    if (member !== undefined && url !== undefined) {
-      urlsByName.set(member, [...(urlsByName.get(member) ?? []), url]);
-    }
-  }
-  return urlsByName;
-}
-
 /** True if a distribution manages this cluster's members. `rescue`, `rejoin` and `repair` then refuse. */
 export const isManagedCluster = (evidence: ClusterEvidence): boolean =>
   distributionOf(findHostEtcd(evidence)?.installation).isManaged;
@@ -162,20 +158,6 @@ export function addHostQuota(evidence: ClusterEvidence): ClusterEvidence {
   });
   return { ...evidence, members };
 }
-
-/**
- * Drops what does not matter when URLs are compared: `http://10.0.0.1:2380/` and `HTTPS://10.0.0.1:2380` are
- * the same place.
- */
-export function plainUrl(url: string): string {
-  return url
-    .toLowerCase()
-    .replace(/^https?:\/\//u, '')
-    .replace(/\/+$/u, '');
-}
-
-export const sharesUrl = (urls: readonly string[], others: readonly string[]): boolean =>
-  urls.some((url) => others.map(plainUrl).includes(plainUrl(url)));
 
 /** Lists the members from before a rescue that have not joined again. Empty once others have taken their places. */
 export function listAbsentMembers(evidence: ClusterEvidence): readonly KnownMember[] {

@@ -1,10 +1,10 @@
 /** Facts about this host's components that several rules need. */
 
 import { formatCount } from '../../../base/text/quantities.js';
+import { findValue } from '../../../host/probe-result.js';
 import { type Fact, quoteOwnLog } from '../facts.js';
 import { findMemberOnHost } from '../host/own-member.js';
 import type { RepeatedError } from '../logs/evidence.js';
-import { findValue } from '../probe-result.js';
 import {
   type ApiServerLog,
   type ComponentUnit,

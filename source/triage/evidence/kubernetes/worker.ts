@@ -1,5 +1,5 @@
 import type { Gap } from '../../../host/probe-budget.js';
-import type { ProbeResult } from '../probe-result.js';
+import type { ProbeResult } from '../../../host/probe-result.js';
 import type { DiskShortage, KubernetesEvidence } from './evidence.js';
 
 export interface WorkerEvidence {

@@ -3,6 +3,7 @@
 import { cacheLast } from '../../../base/cache-last.js';
 import { formatAge, formatCount, minuteMs, shortDuration } from '../../../base/text/quantities.js';
 import type { MemberMetrics, Timing } from '../../../etcd/metrics/member-metrics.js';
+import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
 import {
   areSlow,
@@ -16,7 +17,6 @@ import {
 import { memberLabel } from '../cluster/responding-members.js';
 import { findMemberOnHost } from '../host/own-member.js';
 import { stallWindowMs } from '../logs/evidence.js';
-import { findValue } from '../probe-result.js';
 import { isFailing } from './failing-members.js';
 
 /** The p99 that etcd's documentation asks of a disk. */

@@ -2,10 +2,10 @@
  * Decides whether the load must be measured for longer, and for how long. A healthy cluster needs no such measurement.
  */
 
+import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
 import { findMeasuredMembers } from '../cluster/measured-members.js';
 import { findMemberOnHost } from '../host/own-member.js';
-import { findValue } from '../probe-result.js';
 import { findBusyMembers } from './busy-members.js';
 import { diskWarningMs, diskWrites, findDiskDelays, hasEverStalled } from './disk-delay.js';
 import { listUnresponsive } from './failing-members.js';

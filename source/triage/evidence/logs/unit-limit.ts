@@ -1,9 +1,9 @@
 import { hourMs, secondMs } from '../../../base/text/quantities.js';
 import type { UnitLimit } from '../../../host/logs/run-end.js';
+import { findValue } from '../../../host/probe-result.js';
 import { parseSeconds } from '../../../host/systemd/time-span.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { findServingOnHost } from '../host/own-member.js';
-import { findValue } from '../probe-result.js';
 import type { RecordedRun, RunRecord } from './runs.js';
 
 /** etcd notifies systemd as soon as it serves, and systemd acts on a limit at once. A busy host delays both. */

@@ -1,5 +1,5 @@
+import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
-import { findValue } from '../probe-result.js';
 
 export function listLeftOverMembers({ host, members }: ClusterEvidence): readonly MemberEvidence[] {
   return members.filter(

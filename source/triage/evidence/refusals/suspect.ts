@@ -1,9 +1,9 @@
 /** Decides whether a command waits to see if refusals last. It has seen about a second, and a client may retry less often. */
 
 import { measureLoad } from '../../../etcd/metrics/load.js';
+import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { findMeasuredMembers } from '../cluster/measured-members.js';
-import { findValue } from '../probe-result.js';
 import {
   type CallSample,
   countRefusals,

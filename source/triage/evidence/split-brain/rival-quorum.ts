@@ -1,8 +1,8 @@
+import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { hasQuorum } from '../cluster/quorum.js';
 import { isOnlyVoter } from '../data-directories/own-data.js';
 import { findDownMember } from '../host/down-member.js';
-import { findValue } from '../probe-result.js';
 
 /** True if a quorum works that this host's data does not belong to. */
 export function hasRivalQuorum(evidence: ClusterEvidence): boolean {

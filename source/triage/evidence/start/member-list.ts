@@ -2,12 +2,13 @@
 
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { parseInitialCluster, sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { findValue } from '../../../host/probe-result.js';
 import { message, setting } from '../../../messages/message.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
-import { findHostEtcd, isManagedCluster, parseInitialCluster, sharesUrl } from '../host/own-member.js';
-import { findValue } from '../probe-result.js';
+import { findHostEtcd, isManagedCluster } from '../host/own-member.js';
 import type { Correction, StartCause } from './cause.js';
 import {
   type Addition,

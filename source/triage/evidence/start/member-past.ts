@@ -1,12 +1,13 @@
 /** Decides whether this host's member has ever run. On its own host, a new member looks like a member that was wiped. */
 
+import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
+import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { quorumSize } from '../cluster/responding-members.js';
 import { hasNoWrites } from '../data-directories/own-data.js';
-import { findHostEtcd, findMemberOnHost, sharesUrl } from '../host/own-member.js';
+import { findHostEtcd, findMemberOnHost } from '../host/own-member.js';
 import type { PeerList } from '../peers/evidence.js';
-import { findValue } from '../probe-result.js';
 import type { CauseId } from './cause-ids.js';
 
 /**

@@ -1,9 +1,9 @@
+import { findValue } from '../../../host/probe-result.js';
 import { findRejection } from '../../rules/steps/join-obstacle.js';
 import { createMountCause } from '../../rules/steps/mounts.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { chainFacts } from '../facts.js';
 import { findMemberOnHost } from '../host/own-member.js';
-import { findValue } from '../probe-result.js';
 import { isMisdirected, isPending, needsReplacementData, type StartCause } from './cause.js';
 import { checkAgainstCluster } from './cluster-facts.js';
 import { describeJoinObstacle } from './join-obstacle.js';

@@ -3,12 +3,13 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatAge, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import type { OlderData } from '../../../etcd/snapshots/older-data.js';
 import type { PlannedMount } from '../../../host/mount-tables.js';
-import type { ClusterEvidence, NewerData, OlderData } from '../cluster/evidence.js';
+import { findFailure, findValue } from '../../../host/probe-result.js';
+import type { ClusterEvidence, NewerData } from '../cluster/evidence.js';
 import { describeAbsentMounts, describeObsoleteMounts, isOfContainer } from '../disk/mounts.js';
 import { formatFacts } from '../facts.js';
 import type { DownMember } from '../host/down-member.js';
-import { findFailure, findValue } from '../probe-result.js';
 import { isMisdirected } from './cause.js';
 
 export const describeDirectory = ({ path, revision, writtenAtMs }: OlderData, nowMs: number): string =>

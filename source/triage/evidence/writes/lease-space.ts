@@ -1,3 +1,4 @@
+import { findValue } from '../../../host/probe-result.js';
 import {
   describeLeaseSpace,
   fillsDatabase,
@@ -6,7 +7,6 @@ import {
 } from '../../../keyspace/leases/pile.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { listStatuses } from '../cluster/responding-members.js';
-import { findValue } from '../probe-result.js';
 
 export const measureUsedBytes = (evidence: ClusterEvidence): number =>
   Math.max(0, ...listStatuses(evidence).map(({ dbSize, dbSizeInUse = dbSize }) => dbSizeInUse));

@@ -1,11 +1,11 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import type { Validity } from '../../../host/credentials/validity.js';
+import { findFailure, findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { isUnstarted, memberLabel } from '../../evidence/cluster/responding-members.js';
 import { formatValidity } from '../../evidence/configuration/validity.js';
 import { commandsOf, findMemberOnHost } from '../../evidence/host/own-member.js';
-import { findFailure, findValue } from '../../evidence/probe-result.js';
 import type { Verdict } from '../../result/finding.js';
 import { validityTraits } from '../../result/traits.js';
 import {

@@ -2,14 +2,14 @@ import { toMinorVersion } from '../../../../node-core/shared/etcd-version.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { formatAge, formatCount, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { findFailure } from '../../../host/probe-result.js';
 import { onExamined, type TypedCommand } from '../../../messages/typed-command.js';
+import { nameSnapshot } from '../../evidence/cluster/default-arguments.js';
 import type { ClusterEvidence, DataCheck, HashedMember } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers, labelOf } from '../../evidence/cluster/responding-members.js';
-import { findFailure } from '../../evidence/probe-result.js';
 import type { Verdict } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, reportOk, reportUnknown } from '../rule.js';
-import { nameSnapshot } from '../steps/advised-commands.js';
 
 /** Members with the same data. `mark` is the revision or the hash that they share, as a text. */
 export interface DataGroup {

@@ -1,5 +1,6 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatCount } from '../../../base/text/quantities.js';
+import { findFailure } from '../../../host/probe-result.js';
 import { message } from '../../../messages/message.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import {
@@ -9,7 +10,6 @@ import {
   memberLabel,
 } from '../../evidence/cluster/responding-members.js';
 import { commandsOf, describeRepeatedError, findMemberOnHost } from '../../evidence/host/own-member.js';
-import { findFailure } from '../../evidence/probe-result.js';
 import type { Verdict } from '../../result/finding.js';
 import { buildSubject, defineRule, reportOk } from '../rule.js';
 

@@ -3,6 +3,7 @@ import { formatCount, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
+import type { ProbeFailure } from '../../../host/probe-result.js';
 import { message, setting, type Text } from '../../../messages/message.js';
 import { onOtherHost } from '../../../messages/typed-command.js';
 import type {
@@ -24,7 +25,6 @@ import {
 import { findSilentEndpoints, reopenTunnel } from '../../evidence/cluster/silent-endpoints.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { commandsOf, describeFirstChecks, findHostEtcd } from '../../evidence/host/own-member.js';
-import type { ProbeFailure } from '../../evidence/probe-result.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';
 import { joinSteps, type Verdict } from '../../result/finding.js';
 import { explainMissedListener } from '../host/missed-listener.js';

@@ -1,10 +1,10 @@
 import { formatList } from '../../../base/text/format-list.js';
+import { findFailure } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findMeasuredMembers } from '../../evidence/cluster/measured-members.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { chainFacts } from '../../evidence/facts.js';
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
-import { findFailure } from '../../evidence/probe-result.js';
 import type { Verdict } from '../../result/finding.js';
 import { buildSubject, defineRule, reportOk, reportUnknown } from '../rule.js';
 

@@ -2,6 +2,7 @@ import { formatList } from '../../../base/text/format-list.js';
 import { formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
+import { findFailure } from '../../../host/probe-result.js';
 import { joinTexts, message, setting } from '../../../messages/message.js';
 import { onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
@@ -31,7 +32,6 @@ import {
   isManagedCluster,
 } from '../../evidence/host/own-member.js';
 import { learnerProgress } from '../../evidence/membership/learner-progress.js';
-import { findFailure } from '../../evidence/probe-result.js';
 import type { Advice, Verdict } from '../../result/finding.js';
 import { defineRule, reportNeutral, reportOk, reportUnknown } from '../rule.js';
 import { suggestWithoutQuorum } from '../start/down-member.js';

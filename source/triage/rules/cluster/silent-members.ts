@@ -4,6 +4,7 @@ import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import { findValidityState } from '../../../host/credentials/validity.js';
+import { findFailure, findValue, type ProbeFailureReason } from '../../../host/probe-result.js';
 import { message, setting, type Text } from '../../../messages/message.js';
 import { onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
@@ -34,7 +35,6 @@ import {
   findHostEtcd,
   findPeerPaths,
 } from '../../evidence/host/own-member.js';
-import { findFailure, findValue, type ProbeFailureReason } from '../../evidence/probe-result.js';
 import { type Advice, joinSteps, type Verdict } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { buildSubject, reportUnknown } from '../rule.js';

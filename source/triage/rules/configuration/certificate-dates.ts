@@ -4,6 +4,7 @@ import { dayMs, formatAge, formatDay } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { Renewal } from '../../../etcd/distributions/distribution.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
+import { replaceWithRepair } from '../../../etcd/distributions/steps/certificate-commands.js';
 import { findValidityState, isRenewalDue, type Validity } from '../../../host/credentials/validity.js';
 import { joinTexts, mapProse } from '../../../messages/message.js';
 import { shellCommand } from '../../../messages/typed-command.js';
@@ -11,7 +12,6 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findHostEtcd } from '../../evidence/host/own-member.js';
 import type { Advice, Verdict } from '../../result/finding.js';
 import { reportOk } from '../rule.js';
-import { replaceWithRepair } from '../steps/certificate-commands.js';
 
 const criticalMs = 7 * dayMs;
 

@@ -4,6 +4,7 @@ import { hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
+import { findValue } from '../../../host/probe-result.js';
 import { message, setting } from '../../../messages/message.js';
 import { hostCommand, onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
@@ -17,7 +18,6 @@ import {
   listAbsentMembers,
   listListenedUrls,
 } from '../../evidence/host/own-member.js';
-import { findValue } from '../../evidence/probe-result.js';
 import { findSplitBrain } from '../../evidence/split-brain/sides.js';
 import { type Verdict, wholeCluster } from '../../result/finding.js';
 import { findMountFault } from '../disk/mount-fault.js';

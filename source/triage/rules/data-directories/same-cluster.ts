@@ -6,14 +6,10 @@ import { controlPlaneOf, supervisorOf } from '../../../etcd/distributions/regist
 import { toCommand } from '../../../etcd/distributions/steps/remedy-step.js';
 import { stopUnits } from '../../../etcd/distributions/steps/units.js';
 import { describeForeignCluster, type ForeignCluster } from '../../../etcd/identity/foreign-cluster.js';
+import type { OlderData } from '../../../etcd/snapshots/older-data.js';
 import { message, type Text } from '../../../messages/message.js';
 import { onExamined, onOtherHost, withoutCluster } from '../../../messages/typed-command.js';
-import type {
-  ClusterEvidence,
-  HistoryBreak,
-  OlderData,
-  SeenCluster,
-} from '../../evidence/cluster/evidence.js';
+import type { ClusterEvidence, HistoryBreak, SeenCluster } from '../../evidence/cluster/evidence.js';
 import { newestRevision } from '../../evidence/cluster/responding-members.js';
 import {
   describeEarlierBackup,

@@ -1,11 +1,11 @@
 /** Decides whether a volume that is not mounted explains the state of this host's member. */
 
+import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findReplacement } from '../../evidence/data-directories/earlier-data.js';
 import { isOfContainer } from '../../evidence/disk/mounts.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findServingOnHost } from '../../evidence/host/own-member.js';
-import { findValue } from '../../evidence/probe-result.js';
 import type { Correction } from '../../evidence/start/cause.js';
 import type { Finding } from '../../result/finding.js';
 import type { RuleId } from '../../result/rule-id.js';

@@ -1,10 +1,10 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatAge } from '../../../base/text/quantities.js';
+import { findValue } from '../../../host/probe-result.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers, memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findClockProblem, isClockWrong } from '../../evidence/host/clock.js';
-import { findValue } from '../../evidence/probe-result.js';
 import type { Verdict } from '../../result/finding.js';
 import { defineRule } from '../rule.js';
 import { reportClock } from './clock-problem.js';

@@ -7,11 +7,11 @@ import { distributionOf, supervisorOf } from '../../../etcd/distributions/regist
 import { reloadUnits } from '../../../etcd/distributions/supervisors/unit.js';
 import { isLoopback, isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { formatAddress } from '../../../host/network/flag-urls.js';
+import { findValue } from '../../../host/probe-result.js';
 import { joinTexts, message, setting } from '../../../messages/message.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import type { MissedListener } from '../../evidence/host/evidence.js';
-import { findValue } from '../../evidence/probe-result.js';
 import type { Advice, Verdict } from '../../result/finding.js';
 import { buildStep, joinAdvice, placeAdvice } from '../advice.js';
 

@@ -2,11 +2,11 @@
 
 import { formatAge, minuteMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { findValue } from '../../../host/probe-result.js';
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { findOwnNodeName } from '../../evidence/kubernetes/host-state.js';
 import { thisHost } from '../../evidence/kubernetes/names.js';
-import { findValue } from '../../evidence/probe-result.js';
 import type { Verdict } from '../../result/finding.js';
 import { showKubelet, showProgram } from '../steps/host-commands.js';
 import { isControllerDown } from './controllers.js';

@@ -2,9 +2,10 @@
 
 import { safeText } from '../../../base/text/safe-text.js';
 import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
+import { plainUrl } from '../../../etcd/connect/members/member-urls.js';
 import { isLoopback } from '../../../host/network/address-syntax.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
-import { findHostEtcd, listListenedUrls, mayLeadTo, plainUrl } from '../../evidence/host/own-member.js';
+import { findHostEtcd, listListenedUrls, mayLeadTo } from '../../evidence/host/own-member.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
 import type { Verdict } from '../../result/finding.js';

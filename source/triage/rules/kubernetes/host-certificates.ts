@@ -2,6 +2,7 @@ import { calendarDay, formatCount } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { Renewal } from '../../../etcd/distributions/distribution.js';
 import { controlPlaneOf, distributionOf } from '../../../etcd/distributions/registry.js';
+import { replaceWithRepair } from '../../../etcd/distributions/steps/certificate-commands.js';
 import type {
   HostCertificate,
   HostEvidence,
@@ -20,7 +21,6 @@ import {
   suggestRenewal,
 } from '../configuration/certificate-dates.js';
 import { defineRule, reportOk, reportUnknown } from '../rule.js';
-import { replaceWithRepair } from '../steps/certificate-commands.js';
 import { renewAuthorities, renewKubelet } from '../steps/kubeadm-commands.js';
 
 const codes = [

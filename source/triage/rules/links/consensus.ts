@@ -1,6 +1,6 @@
+import { findFailure } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
-import { findFailure } from '../../evidence/probe-result.js';
 import type { Proof } from '../../result/chain.js';
 import { essentialRules } from '../../result/severity.js';
 import { alarmsRule } from '../cluster/alarms.js';

@@ -1,9 +1,9 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
+import { findFailure, findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findHostEtcd, findServingOnHost } from '../../evidence/host/own-member.js';
-import { findFailure, findValue } from '../../evidence/probe-result.js';
 import type { Proof } from '../../result/chain.js';
 import { clockRule } from '../host/clock.js';
 import { repairRule } from '../host/repair.js';

@@ -1,7 +1,7 @@
 import { formatCount } from '../../../base/text/quantities.js';
+import { findFailure } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findHostEtcd, findServingOnHost } from '../../evidence/host/own-member.js';
-import { findFailure } from '../../evidence/probe-result.js';
 import type { Proof } from '../../result/chain.js';
 import { sameClusterRule } from '../data-directories/same-cluster.js';
 import { proven, unchecked } from '../link.js';

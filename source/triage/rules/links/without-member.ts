@@ -1,6 +1,6 @@
+import { findFailure, findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findSilentEndpoints } from '../../evidence/cluster/silent-endpoints.js';
-import { findFailure, findValue } from '../../evidence/probe-result.js';
 import type { Proof } from '../../result/chain.js';
 import { nothingToCheck, unchecked } from '../link.js';
 

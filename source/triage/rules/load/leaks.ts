@@ -1,5 +1,6 @@
 import { formatAge, formatCount, formatNumber, percent } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { findValue } from '../../../host/probe-result.js';
 import { type LeaseCount, leaseBytes, revokeUnusedCommand } from '../../../keyspace/leases/pile.js';
 import { message } from '../../../messages/message.js';
 import { onExamined, onOtherHost } from '../../../messages/typed-command.js';
@@ -8,7 +9,6 @@ import { findMeasuredMembers, type MeasuredMember } from '../../evidence/cluster
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
 import { measureQuotaUse, quotaWarning } from '../../evidence/cluster/storage.js';
 import { findGrowth, type Growth, manyWatchers, readCount } from '../../evidence/load/growth.js';
-import { findValue } from '../../evidence/probe-result.js';
 import { describeFillingLeases, measureUsedBytes } from '../../evidence/writes/lease-space.js';
 import type { Verdict } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';

@@ -1,4 +1,5 @@
 import { duration, minuteMs, secondMs } from '../../../base/text/quantities.js';
+import { findValue } from '../../../host/probe-result.js';
 import { message } from '../../../messages/message.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import { listDefragmentationSigns, waitForDefragmentation } from '../../evidence/cluster/defragmentation.js';
@@ -7,7 +8,6 @@ import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { commandsOf, findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { Stall } from '../../evidence/load/stalls.js';
-import { findValue } from '../../evidence/probe-result.js';
 import type { Verdict } from '../../result/finding.js';
 import { adviseOnDefragmentations, defragmentationImpact } from '../logs/slow-requests.js';
 import { defineRule } from '../rule.js';

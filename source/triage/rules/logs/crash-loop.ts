@@ -1,4 +1,5 @@
 import { formatAge, hourMs, minuteMs } from '../../../base/text/quantities.js';
+import { findValue } from '../../../host/probe-result.js';
 import { message, type Text } from '../../../messages/message.js';
 import { hostCommand, shellCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
@@ -7,7 +8,6 @@ import { chainFacts, type Facts } from '../../evidence/facts.js';
 import { commandsOf, findServingOnHost } from '../../evidence/host/own-member.js';
 import { type FailedRun, failureWindowMs, type LogEvidence } from '../../evidence/logs/evidence.js';
 import { findEndingLimit } from '../../evidence/logs/unit-limit.js';
-import { findValue } from '../../evidence/probe-result.js';
 import { kernelMessages } from '../../evidence/start/messages/host.js';
 import type { Verdict } from '../../result/finding.js';
 import { defineRule } from '../rule.js';

@@ -8,6 +8,7 @@ import {
   percent,
   secondMs,
 } from '../../../base/text/quantities.js';
+import { findValue } from '../../../host/probe-result.js';
 import { message, type Text } from '../../../messages/message.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
@@ -22,7 +23,6 @@ import {
   type SlowRequests,
   slowWindowMs,
 } from '../../evidence/logs/evidence.js';
-import { findValue } from '../../evidence/probe-result.js';
 import type { Verdict } from '../../result/finding.js';
 import { describeUnmeasuredHosts } from '../load/culprits.js';
 import { defineRule } from '../rule.js';

@@ -1,6 +1,6 @@
+import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { isUnstarted, memberLabel } from '../../evidence/cluster/responding-members.js';
-import { findValue } from '../../evidence/probe-result.js';
 import { type Finding, isAbout } from '../../result/finding.js';
 
 /** The members that were added within the last minute, as far as this host's log shows. */

@@ -1,4 +1,5 @@
 import { formatAge, formatCount, formatNumber, percent } from '../../../base/text/quantities.js';
+import { findFailure } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { raftLagWarning } from '../../evidence/cluster/raft-lag.js';
@@ -10,7 +11,6 @@ import {
 } from '../../evidence/cluster/responding-members.js';
 import { findDownMember, needsClusterData } from '../../evidence/host/down-member.js';
 import { dataGapAdvice, learnerProgress } from '../../evidence/membership/learner-progress.js';
-import { findFailure } from '../../evidence/probe-result.js';
 import type { Verdict } from '../../result/finding.js';
 import { defineRule, reportOk, reportUnknown } from '../rule.js';
 import { promotionCommand, removalCommand } from '../steps/advised-commands.js';

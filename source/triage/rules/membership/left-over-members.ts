@@ -3,12 +3,12 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, hexId } from '../../../base/text/quantities.js';
 import { listStartCommands } from '../../../etcd/distributions/printed-steps.js';
+import { findValue } from '../../../host/probe-result.js';
 import { message, setting } from '../../../messages/message.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import { isReadyForRemoval, listLeftOverMembers } from '../../evidence/membership/left-over-members.js';
-import { findValue } from '../../evidence/probe-result.js';
 import type { Advice, Verdict } from '../../result/finding.js';
 import { defineRule } from '../rule.js';
 import { removalCommand } from '../steps/advised-commands.js';

@@ -1,6 +1,7 @@
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
+import { plainUrl } from '../../../etcd/connect/members/member-urls.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { message, setting } from '../../../messages/message.js';
 import { hostCommand, onExamined, onOtherHost } from '../../../messages/typed-command.js';
@@ -13,7 +14,6 @@ import {
   findMemberOnHost,
   findPeerPaths,
   isManagedCluster,
-  plainUrl,
 } from '../../evidence/host/own-member.js';
 import type { BrokenPath, PathFault } from '../../evidence/peers/evidence.js';
 import { waitingMessages } from '../../evidence/start/messages/etcd.js';

@@ -1,6 +1,7 @@
 /** Joins all sources into the last hour that triage and the panes show. */
 
 import { hexId } from '../../../base/text/quantities.js';
+import { findValue } from '../../../host/probe-result.js';
 import { narrowBounds } from '../../../keyspace/history/timeline/time-bounds.js';
 import type { TimeBounds, Timeline } from '../../../keyspace/history/timeline/timeline.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
@@ -13,7 +14,6 @@ import {
   listStatuses,
   memberLabel,
 } from '../../evidence/cluster/responding-members.js';
-import { findValue } from '../../evidence/probe-result.js';
 import {
   firstTerm,
   isStart,

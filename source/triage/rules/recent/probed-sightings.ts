@@ -1,6 +1,7 @@
 /** Sightings from the members' status and metrics. The inspector keeps them from one probe to the next. */
 
 import type { MemberMetrics } from '../../../etcd/metrics/member-metrics.js';
+import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import {
   findLeader,
@@ -9,7 +10,6 @@ import {
   listStatuses,
   quorumSize,
 } from '../../evidence/cluster/responding-members.js';
-import { findValue } from '../../evidence/probe-result.js';
 import { firstTerm, recentMs } from '../../result/recent/recent-past.js';
 import {
   joinSightings,

@@ -1,13 +1,13 @@
 /** Sightings of runs and terms from the supervisors, etcd's log and the WAL. */
 
 import type { PodRun } from '../../../host/containers/pod-runs.js';
+import { findValue } from '../../../host/probe-result.js';
 import { toMemberBits } from '../../../keyspace/history/timeline/narrow-by-starts.js';
 import type { Timeline } from '../../../keyspace/history/timeline/timeline.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { listStatuses, memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import { describeRecordedEnd, findContainerEnd, type LoggedLeader } from '../../evidence/logs/runs.js';
-import { findValue } from '../../evidence/probe-result.js';
 import { findClockAheadMs } from './probed-sightings.js';
 import { keyOf, type SeenRun, type SeenTerm, type Sightings } from './sightings.js';
 

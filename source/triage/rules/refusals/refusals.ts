@@ -1,12 +1,12 @@
 import { formatAge, formatNumber, percent } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { findValue } from '../../../host/probe-result.js';
 import { message, setting, type Text } from '../../../messages/message.js';
 import { renderPlain } from '../../../messages/render.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
-import { findValue } from '../../evidence/probe-result.js';
 import { isHarmful, type Refusal } from '../../evidence/refusals/count.js';
 import { findLastingRefusals, hasOutage } from '../../evidence/refusals/lasting.js';
 import type { Verdict } from '../../result/finding.js';

@@ -2,10 +2,10 @@
 
 import { formatNumber, perSecond } from '../../../base/text/quantities.js';
 import { measureLoad } from '../../../etcd/metrics/load.js';
+import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findMeasuredMembers, type MeasuredMember } from '../../evidence/cluster/measured-members.js';
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
-import { findValue } from '../../evidence/probe-result.js';
 import type { Verdict } from '../../result/finding.js';
 
 const requestsMin = { count: 4, perSecond: 2 };

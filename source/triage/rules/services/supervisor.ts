@@ -1,7 +1,7 @@
 import { formatList } from '../../../base/text/format-list.js';
+import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
-import { findValue } from '../../evidence/probe-result.js';
 import type { Verdict } from '../../result/finding.js';
 import { defineRule, reportOk } from '../rule.js';
 

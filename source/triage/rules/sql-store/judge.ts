@@ -3,12 +3,12 @@
 import { byteSize, formatAge, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { showJournal, showService } from '../../../etcd/distributions/supervisors/unit.js';
+import { findFailure } from '../../../host/probe-result.js';
 import { hostCommand, onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
 import { lacksInodes, usableBytes } from '../../evidence/disk/disk-space.js';
 import { formatFacts } from '../../evidence/facts.js';
-import { findFailure } from '../../evidence/probe-result.js';
 import { describeSqlSize } from '../../evidence/sql-store/size.js';
 import { backlogRevisions, nameStore } from '../../evidence/sql-store/store.js';
 import type { Verdict } from '../../result/finding.js';

@@ -9,6 +9,7 @@ import { formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import { isFarBelow } from '../../../etcd/identity/choose-side.js';
+import { findFailure, findValue } from '../../../host/probe-result.js';
 import { message, type Text } from '../../../messages/message.js';
 import { onExamined, onThisHost } from '../../../messages/typed-command.js';
 import { isDefragmenting, waitForDefragmentation } from '../../evidence/cluster/defragmentation.js';
@@ -40,7 +41,6 @@ import {
   isManagedCluster,
   listOwnPeerUrls,
 } from '../../evidence/host/own-member.js';
-import { findFailure, findValue } from '../../evidence/probe-result.js';
 import { isPending } from '../../evidence/start/cause.js';
 import { awaitsFirstStart } from '../../evidence/start/first-start.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';

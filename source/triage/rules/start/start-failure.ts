@@ -6,6 +6,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { listStartCommands, listStopCommands } from '../../../etcd/distributions/printed-steps.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import { reloadUnits } from '../../../etcd/distributions/supervisors/unit.js';
+import { findValue } from '../../../host/probe-result.js';
 import { message, type Text } from '../../../messages/message.js';
 import { hostCommand, isRepairCommand, onExamined, onThisHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
@@ -32,7 +33,6 @@ import {
   findServingOnHost,
   isManagedCluster,
 } from '../../evidence/host/own-member.js';
-import { findValue } from '../../evidence/probe-result.js';
 import {
   causeTraits,
   hasCauseTrait,

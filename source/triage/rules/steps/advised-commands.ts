@@ -1,8 +1,9 @@
 /** Commands that several findings recommend. They have no placeholders, so the operator can run them unchanged. */
 
-import { calendarDay, clockTime, hexId, shortDuration } from '../../../base/text/quantities.js';
+import { hexId, shortDuration } from '../../../base/text/quantities.js';
 import { message, type Text } from '../../../messages/message.js';
 import { type EtcdscopeCommand, onExamined, type TypedCommand } from '../../../messages/typed-command.js';
+import { nameSnapshot } from '../../evidence/cluster/default-arguments.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { mayRun } from '../../evidence/cluster/margin.js';
 import {
@@ -12,17 +13,9 @@ import {
   isRunning,
   mayBeHealthy,
   namesOf,
-  newestRevision,
 } from '../../evidence/cluster/responding-members.js';
 import type { Advice } from '../../result/finding.js';
 import { showLargestKeys, showUsage } from './view-commands.js';
-
-/** The file name has the time of the first probe, so that no earlier snapshot is overwritten. */
-export function nameSnapshot({ history }: ClusterEvidence): string {
-  const day = calendarDay(history.sinceMs).replaceAll('-', '');
-  const time = clockTime(history.sinceMs).replaceAll(':', '');
-  return `etcd-${day}-${time}.db`;
-}
 
 export const saveSnapshotCommand = (evidence: ClusterEvidence): TypedCommand =>
   onExamined('snapshot', 'save', nameSnapshot(evidence));
@@ -53,17 +46,6 @@ export function adviseMissingVoters(evidence: ClusterEvidence): readonly string[
       ? []
       : (describeRefusal(hidden) ?? `continue on a host that can reach ${namesOf(hidden)}`),
   ].flat();
-}
-
-const keptMax = 10_000;
-const keptPart = 0.1;
-
-/**
- * Keeps enough revisions for clients that list and then watch. Of a short history it keeps a tenth, so that
- * there is something to remove.
- */
-export function revisionsToKeep(evidence: ClusterEvidence): number {
-  return Math.min(keptMax, Math.floor(newestRevision(evidence) * keptPart));
 }
 
 /**

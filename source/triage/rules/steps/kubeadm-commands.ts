@@ -6,6 +6,7 @@
 import { shellWord } from '../../../../node-core/shared/shell-word.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
+import { signAuthorityAgain } from '../../../etcd/distributions/steps/certificate-commands.js';
 import { restartKubeletCommand } from '../../../etcd/distributions/steps/pods.js';
 import {
   defaultCertificateDirectory,
@@ -18,7 +19,6 @@ import { hostCommand, shellCommand } from '../../../messages/typed-command.js';
 import type { KubeadmNode } from '../../evidence/kubernetes/evidence.js';
 import type { Advice } from '../../result/finding.js';
 import { addNote, buildStep, joinAdvice } from '../advice.js';
-import { signAuthorityAgain } from './certificate-commands.js';
 import { showObjects } from './view-commands.js';
 
 const toWord = (text: string): string => shellWord(safeText(text));

@@ -15,6 +15,7 @@ import {
   type TypedCommand,
   worksOnHost,
 } from '../../../messages/typed-command.js';
+import { nameSnapshot } from '../../evidence/cluster/default-arguments.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { mayRun } from '../../evidence/cluster/margin.js';
 import {
@@ -29,7 +30,7 @@ import { findStatefulSet } from '../../evidence/host/own-member.js';
 import { type Finding, isAbout, joinSteps, listSteps } from '../../result/finding.js';
 import { hasTrait } from '../../result/traits.js';
 import { joinAdvice } from '../advice.js';
-import { nameSnapshot, removalCommand, replacementCommand } from './advised-commands.js';
+import { removalCommand, replacementCommand } from './advised-commands.js';
 import { planPortForwards } from './port-forwards.js';
 
 export interface PodStep {

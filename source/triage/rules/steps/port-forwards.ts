@@ -1,13 +1,13 @@
 /** A replacement must reach every pod, and a port forward leads to only one. */
 
 import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
+import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import { findPod } from '../../../etcd/distributions/pod-names.js';
 import { kubectlFor } from '../../../etcd/distributions/supervisors/stateful-set.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { renderPlain } from '../../../messages/render.js';
 import { shellCommand, type TypedCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
-import { sharesUrl } from '../../evidence/host/own-member.js';
 
 export interface PortForwards {
   /** Background commands for the other pods that have no forward yet. */

@@ -1,11 +1,11 @@
 import { parseVersion } from '../../../../node-core/shared/etcd-version.js';
 import { formatList } from '../../../base/text/format-list.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import { findValue } from '../../../host/probe-result.js';
 import { message } from '../../../messages/message.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import { findDefects, findFixedVersion } from '../../evidence/cluster/defects.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
-import { findValue } from '../../evidence/probe-result.js';
 import { listResponding, type UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
 import type { Verdict } from '../../result/finding.js';
 import { patchBeforeUpgrade } from '../cluster/versions.js';

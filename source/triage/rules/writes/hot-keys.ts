@@ -8,11 +8,11 @@ import {
   perSecond,
   secondMs,
 } from '../../../base/text/quantities.js';
+import type { ProbeFailureReason } from '../../../host/probe-result.js';
 import type { FlippedField, FlipSide } from '../../../keyspace/history/flipped-field.js';
 import { createKeysCommand, type TypedCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
-import type { ProbeFailureReason } from '../../evidence/probe-result.js';
 import {
   type BusyKey,
   findWriteCount,

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
+import { observe } from '../../../../source/host/observe.js';
 import type { Services } from '../../../../source/inspector/effects/services.js';
 import { runMembersEffect } from '../../../../source/inspector/members/effects/run.js';
 import type { MembersEvent } from '../../../../source/inspector/members/reduce.js';
 import type { HostReport } from '../../../../source/triage/collect/host/host-report.js';
-import { observe } from '../../../../source/triage/collect/observe.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';

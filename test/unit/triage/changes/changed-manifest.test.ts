@@ -1,8 +1,8 @@
 /** Which changed manifest triage names, and whether as a cause or as a correlation. */
 
 import assert from 'node:assert/strict';
+import { findValue } from '../../../../source/host/probe-result.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
-import { findValue } from '../../../../source/triage/evidence/probe-result.js';
 import {
   addFlags,
   asUnready,

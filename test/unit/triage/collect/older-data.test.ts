@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { test } from 'node:test';
+import { findOlderData } from '../../../../source/etcd/snapshots/older-data.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
-import { findOlderData } from '../../../../source/triage/collect/data-directories/older-data.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
 import { writeDatabase } from '../../../support/hosts/mirror-pods.js';
 

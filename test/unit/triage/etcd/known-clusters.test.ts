@@ -2,10 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import {
-  type KnownCluster,
-  KnownClusters,
-} from '../../../../source/triage/collect/membership/known-clusters.js';
+import { type KnownCluster, KnownClusters } from '../../../../source/etcd/connect/members/known-clusters.js';
 import { findReplacement } from '../../../../source/triage/evidence/data-directories/earlier-data.js';
 import { temporaryDirectory } from '../../../support/node-core/temporary-backend.js';
 import { clusterId, clusterOf, membersOf, withStatus } from '../../../support/triage/cluster-evidence.js';

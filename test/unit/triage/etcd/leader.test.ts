@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ProbeFailureReason } from '../../../../source/triage/evidence/probe-result.js';
+import type { ProbeFailureReason } from '../../../../source/host/probe-result.js';
 import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { clusterOf, memberOf, notRead, silentMember } from '../../../support/triage/cluster-evidence.js';
 

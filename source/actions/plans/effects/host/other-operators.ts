@@ -1,6 +1,6 @@
 import { listOperatorProcesses } from '../../../../host/operator-processes.js';
+import { findValue } from '../../../../host/probe-result.js';
 import { surveyData } from '../../../../triage/collect/data-directories/newer-data.js';
-import { findValue } from '../../../../triage/evidence/probe-result.js';
 import { explainUnreadData } from '../../../../triage/evidence/start/start-doubt.js';
 import type { PlanCheck } from '../../plan.js';
 import { doubtCheck, unreadCheck } from '../../plan-checks.js';

@@ -1,13 +1,13 @@
 import { ExpectedError } from '../../../../../node-core/shared/expected-error.js';
 import { extendPath } from '../../../../base/sudo/program-path.js';
 import { safeText } from '../../../../base/text/safe-text.js';
+import { loadConfiguration } from '../../../../etcd/distributions/steps/certificate-commands.js';
 import { isInstalled, isThisMachine, readKubeadmVersion } from '../../../../host/programs.js';
 import {
   formatMinor,
   parseImageVersion,
   parseVersion,
 } from '../../../../triage/evidence/kubernetes/upgrade/versions.js';
-import { loadConfiguration } from '../../../../triage/rules/steps/certificate-commands.js';
 import type { PlanCheck } from '../../plan.js';
 import { cautionCheck, doubtCheck, failCheck, passCheck } from '../../plan-checks.js';
 import { runProgram } from '../../run-program.js';

@@ -3,17 +3,17 @@
 import { lstat, realpath } from 'node:fs/promises';
 import { filterAsync } from '../../../../base/collections.js';
 import { safeText } from '../../../../base/text/safe-text.js';
-import { findCertificateDirectory } from '../../../../host/credentials/directory.js';
-import { findKeyPath } from '../../../../host/credentials/kubeadm.js';
-import { findKubeletPair } from '../../../../host/kubelet/settings.js';
-import { isThisMachine } from '../../../../host/programs.js';
 import {
   configureKubeadm,
   type KubeadmSettings,
   moveAway,
   renewCertificate,
   runPhase,
-} from '../../../../triage/rules/steps/certificate-commands.js';
+} from '../../../../etcd/distributions/steps/certificate-commands.js';
+import { findCertificateDirectory } from '../../../../host/credentials/directory.js';
+import { findKeyPath } from '../../../../host/credentials/kubeadm.js';
+import { findKubeletPair } from '../../../../host/kubelet/settings.js';
+import { isThisMachine } from '../../../../host/programs.js';
 import type { RemedyContext, RemedyStep } from '../../remedy.js';
 import type { Credential } from './credentials.js';
 import { formatProfile, limitProfile, readKubeadmMinor, readProfiles } from './profiles.js';

@@ -2,6 +2,7 @@
 
 import { hostname } from 'node:os';
 import { parseEndpointUrl } from '../../../../etcd/connect/endpoint.js';
+import { type KubeadmSettings, runPhase } from '../../../../etcd/distributions/steps/certificate-commands.js';
 import { runsPrograms } from '../../../../etcd/distributions/steps/host-effect.js';
 import { waitWithKubelet } from '../../../../etcd/distributions/steps/pods.js';
 import { kubeconfigPath } from '../../../../host/credentials/kubeadm.js';
@@ -14,7 +15,6 @@ import {
   readKubernetesHost,
 } from '../../../../triage/collect/kubernetes/host/read-host.js';
 import { findHostEtcd } from '../../../../triage/evidence/host/own-member.js';
-import { type KubeadmSettings, runPhase } from '../../../../triage/rules/steps/certificate-commands.js';
 import { type Refusal, type Remedy, type RemedyContext, type RemedyStep, refuse } from '../../remedy.js';
 import { refuseExpiredAuthorities, refuseSigning } from './authorities.js';
 import { planCallerCopy } from './caller-kubeconfig.js';

@@ -4,7 +4,9 @@ import { filterAsync } from '../../../../base/collections.js';
 import { formatList } from '../../../../base/text/format-list.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
+import { kubeadmConfiguration } from '../../../../etcd/distributions/steps/certificate-commands.js';
 import { controlPlane } from '../../../../etcd/distributions/steps/pods.js';
+import { findCallerKubeconfig } from '../../../../host/credentials/caller-kubeconfig.js';
 import { readKubeletSettings } from '../../../../host/kubelet/settings.js';
 import { findManifestDirectory, findParkingPath } from '../../../../host/manifests/directory.js';
 import { includesFile } from '../../../../host/resolve-links.js';
@@ -14,8 +16,6 @@ import {
   findMentions,
   listEtcdFiles,
 } from '../../../../triage/collect/configuration/network/address-mentions.js';
-import { findCallerKubeconfig } from '../../../../triage/collect/kubernetes/host/caller.js';
-import { kubeadmConfiguration } from '../../../../triage/rules/steps/certificate-commands.js';
 import { type Refusal, type Remedy, type RemedyContext, type RemedyStep, refuse } from '../../remedy.js';
 import { endPod, findDependentPods } from '../kubeadm/dependent-pods.js';
 import { type Replacement, replaceCredentials } from '../kubeadm/replace-credentials.js';

@@ -10,11 +10,11 @@ import { formatUrl, parseUrls } from '../../../../host/network/flag-urls.js';
 import { hostCommand, onExamined } from '../../../../messages/typed-command.js';
 import type { Member } from '../../../../triage/collect/configuration/member.js';
 import { listLostAddresses } from '../../../../triage/collect/configuration/network/lost-addresses.js';
-import { listConfigured } from '../../../../triage/collect/membership/merge-members.js';
+import { listConfigured } from '../../../../etcd/connect/members/merge-members.js';
 import { findMove } from '../../../../triage/collect/network/judge-move.js';
-import { readPeerCluster, readPeerTls } from '../../../../triage/collect/peers/peer-port.js';
+import { readPeerCluster, readPeerTls } from '../../../../etcd/client/peer-port.js';
 import { findHostEtcd } from '../../../../triage/evidence/host/own-member.js';
-import { findValue } from '../../../../triage/evidence/probe-result.js';
+import { findValue } from '../../../../host/probe-result.js';
 import { adviseOnMove } from '../../../../triage/rules/steps/move-obstacle.js';
 import { type Refusal, type RemedyContext, refuse } from '../../remedy.js';
 

@@ -4,6 +4,11 @@ import { parse } from 'node:path';
 import { formatList } from '../../../../base/text/format-list.js';
 import { dayMs } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
+import {
+  installVerified,
+  joinCommands,
+  keyPlaceholder,
+} from '../../../../etcd/distributions/steps/certificate-commands.js';
 import { directoryOf } from '../../../../host/shell-words.js';
 import { hostCommand, onExamined, type TypedCommand } from '../../../../messages/typed-command.js';
 import { memberLabel } from '../../../../triage/evidence/cluster/responding-members.js';
@@ -11,11 +16,6 @@ import { isListComplete } from '../../../../triage/evidence/host/down-member.js'
 import { findHostEtcd, findMemberOnHost } from '../../../../triage/evidence/host/own-member.js';
 import { type Finding, isAbout } from '../../../../triage/result/finding.js';
 import { hasTrait } from '../../../../triage/result/traits.js';
-import {
-  installVerified,
-  joinCommands,
-  keyPlaceholder,
-} from '../../../../triage/rules/steps/certificate-commands.js';
 import type { Refusal, RemedyContext } from '../../remedy.js';
 import { listMisnamed, listReissues, type Reissue } from './reissues.js';
 

@@ -7,10 +7,10 @@ import { cutRow, joinSpans, rowWidth, span } from '../../../../base/text/rows.js
 import { severitySign } from '../../../../base/text/severity-sign.js';
 import { describeFailures } from '../../../../etcd/metrics/failure-codes.js';
 import type { LoadEvent, LoadFigures } from '../../../../etcd/metrics/load-history.js';
+import { findFailure } from '../../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../triage/evidence/cluster/evidence.js';
 import { isMeasurable } from '../../../../triage/evidence/cluster/measured-members.js';
 import { memberLabel } from '../../../../triage/evidence/cluster/responding-members.js';
-import { findFailure } from '../../../../triage/evidence/probe-result.js';
 import type { PaneSize } from '../../../components/pane-model.js';
 import { divideIntoColumns, drawTimeAxis, measureColumn, type TimeColumn } from './columns.js';
 import { chooseGraphs, failuresGraph, type Graph, type SizedGraph } from './graphs.js';

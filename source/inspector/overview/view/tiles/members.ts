@@ -4,6 +4,7 @@ import type { Row } from '../../../../base/text/row.js';
 import { span } from '../../../../base/text/rows.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { severitySign } from '../../../../base/text/severity-sign.js';
+import { findFailure } from '../../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../triage/evidence/cluster/evidence.js';
 import {
   describeResponding,
@@ -17,7 +18,6 @@ import {
   newestRevision,
   quorumSize,
 } from '../../../../triage/evidence/cluster/responding-members.js';
-import { findFailure } from '../../../../triage/evidence/probe-result.js';
 import { memberSeverity } from '../../../../triage/result/member-severity.js';
 import { isProblem, severityOrder } from '../../../../triage/result/severity.js';
 import type { ScreenRoom } from '../../../components/screen-room.js';

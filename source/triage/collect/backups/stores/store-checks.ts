@@ -1,13 +1,13 @@
 import { explainError } from '../../../../base/errors/explain-error.js';
 import { duration, hexId, minuteMs } from '../../../../base/text/quantities.js';
 import { formatS3Url, type S3Location } from '../../../../etcd/s3/location.js';
+import { observe } from '../../../../host/observe.js';
 import { collectGaps } from '../../../../host/probe-budget.js';
+import { findValue } from '../../../../host/probe-result.js';
 import type { StoreEvidence } from '../../../evidence/backups/stores.js';
 import type { ClusterEvidence } from '../../../evidence/cluster/evidence.js';
 import { findRespondingMembers } from '../../../evidence/cluster/responding-members.js';
 import { findHostEtcd } from '../../../evidence/host/own-member.js';
-import { findValue } from '../../../evidence/probe-result.js';
-import { observe } from '../../observe.js';
 import type { LocalEvidence } from '../local-evidence.js';
 import { type KnownStore, listKnownStores, nameStore } from './known-stores.js';
 import type { StorePorts, StoreRequest } from './read-store.js';

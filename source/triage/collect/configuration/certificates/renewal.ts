@@ -1,5 +1,12 @@
 import type { X509Certificate } from 'node:crypto';
 import { distributionOf } from '../../../../etcd/distributions/registry.js';
+import {
+  installVerified,
+  keyPlaceholder,
+  replaceWithRepair,
+  signAuthority,
+  signAuthorityAgain,
+} from '../../../../etcd/distributions/steps/certificate-commands.js';
 import { isExpired } from '../../../../host/credentials/certificates.js';
 import { findCertificateDirectory } from '../../../../host/credentials/directory.js';
 import { canSignAgain } from '../../../../host/credentials/keys.js';
@@ -9,13 +16,6 @@ import { includesFile } from '../../../../host/resolve-links.js';
 import { hostCommand } from '../../../../messages/typed-command.js';
 import type { Correction } from '../../../evidence/start/cause.js';
 import { buildStep, joinAdvice } from '../../../rules/advice.js';
-import {
-  installVerified,
-  keyPlaceholder,
-  replaceWithRepair,
-  signAuthority,
-  signAuthorityAgain,
-} from '../../../rules/steps/certificate-commands.js';
 import type { Member } from '../member.js';
 
 export type Renewal = Pick<Correction, 'next' | 'commands'>;

@@ -3,13 +3,13 @@
 import { posix } from 'node:path';
 import { locateWal } from '../../../../../node-core/shared/wal-location.js';
 import { listAncestors } from '../../../../base/files/real-path.js';
+import { isKeptData } from '../../../../etcd/files/kept-data.js';
 import { listNames } from '../../../../host/host-files.js';
 import { isWithin } from '../../../../host/resolve-links.js';
 import { message } from '../../../../messages/message.js';
 import { hostCommand } from '../../../../messages/typed-command.js';
 import type { Correction } from '../../../evidence/start/cause.js';
 import { correctBy } from '../../../evidence/start/cause.js';
-import { isKeptData } from '../../data-directories/kept-data.js';
 import type { Member } from '../member.js';
 import { hostCause, type Results } from '../result.js';
 import {

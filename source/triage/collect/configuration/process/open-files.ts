@@ -6,6 +6,11 @@
 import { stat } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
+import {
+  identifyFile,
+  listPlacesNextTo,
+  readDataDirectories,
+} from '../../../../etcd/snapshots/older-data.js';
 import { tryRead } from '../../../../host/failed-reads.js';
 import { findFlagPath } from '../../../../host/host-path.js';
 import { readKernelFile } from '../../../../host/kernel-files.js';
@@ -16,7 +21,6 @@ import { listDescriptors } from '../../../../host/network/sockets.js';
 import { onExamined, withoutCluster } from '../../../../messages/typed-command.js';
 import type { Correction } from '../../../evidence/start/cause.js';
 import { buildStep, joinAdvice } from '../../../rules/advice.js';
-import { identifyFile, listPlacesNextTo, readDataDirectories } from '../../data-directories/older-data.js';
 import { findVolume } from '../files/volumes.js';
 import type { Member } from '../member.js';
 import { hostCause, type Result } from '../result.js';

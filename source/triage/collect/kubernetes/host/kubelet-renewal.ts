@@ -1,8 +1,8 @@
+import { replaceWithRepair } from '../../../../etcd/distributions/steps/certificate-commands.js';
 import type { HostFiles } from '../../../../host/host-files.js';
+import { observeOrDefault } from '../../../../host/observe.js';
 import type { StartCause } from '../../../evidence/start/cause.js';
-import { replaceWithRepair } from '../../../rules/steps/certificate-commands.js';
 import { renewKubelet } from '../../../rules/steps/kubeadm-commands.js';
-import { observeOrDefault } from '../../observe.js';
 import { readKubernetesHost } from './read-host.js';
 
 /**

@@ -1,4 +1,4 @@
-import type { Environment } from './caller.js';
+import type { Environment } from '../../../../host/credentials/caller-kubeconfig.js';
 
 export interface HostProbeOptions {
   /** The time after which a component counts as not responding. */

@@ -5,6 +5,7 @@
 
 import { unsupportedChain } from '../../../../../node-core/shared/trust/chain.js';
 import { formatDay } from '../../../../base/text/quantities.js';
+import { findCallerKubeconfig } from '../../../../host/credentials/caller-kubeconfig.js';
 import { findCommonName, isExpired, validityOf } from '../../../../host/credentials/certificates.js';
 import { hasKey } from '../../../../host/credentials/keys.js';
 import { kubeconfigPath } from '../../../../host/credentials/kubeadm.js';
@@ -20,7 +21,6 @@ import type {
 } from '../../../evidence/kubernetes/evidence.js';
 import { findKubeletFailure } from './api-server/kubelets.js';
 import { tryList } from './api-server/throttling.js';
-import { findCallerKubeconfig } from './caller.js';
 import { findFingerprints } from './certificates.js';
 import { openKubeconfig } from './kubeconfig-client.js';
 import type { HostProbeOptions } from './probe-options.js';

@@ -1,8 +1,8 @@
+import type { Environment } from '../../../../host/credentials/caller-kubeconfig.js';
 import type { HostFiles } from '../../../../host/host-files.js';
 import type { ClusterEvidence } from '../../../evidence/cluster/evidence.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
 import { findUpgrade } from '../../../evidence/kubernetes/upgrade/state.js';
-import type { Environment } from '../host/caller.js';
 import { readKubernetesHost } from '../host/read-host.js';
 import { omitObjects } from '../observe.js';
 import { readHostUpgrade } from './read-host.js';

@@ -1,9 +1,9 @@
+import type { Environment } from '../../../../host/credentials/caller-kubeconfig.js';
 import type { HostFiles } from '../../../../host/host-files.js';
+import { observe } from '../../../../host/observe.js';
 import { collectGaps } from '../../../../host/probe-budget.js';
 import type { WorkerEvidence } from '../../../evidence/kubernetes/worker.js';
-import { observe } from '../../observe.js';
 import { probeKubernetesHost, runFollowUpProbes } from '../collect.js';
-import type { Environment } from '../host/caller.js';
 import { createLivePorts } from '../live-ports.js';
 import { omitObjects } from '../observe.js';
 import { listDiskShortages, readNetworkConfiguration } from './resources.js';

@@ -1,8 +1,8 @@
 import type { ReadAt } from '../../../../../node-core/formats/bbolt/read-at.js';
 import { ExpectedError } from '../../../../../node-core/shared/expected-error.js';
 import type { MemberFile } from '../../../../host/member-data/member-files.js';
+import { observe } from '../../../../host/observe.js';
 import { withFile } from '../../../../host/read-file.js';
-import { observe } from '../../observe.js';
 
 export interface ReadOptions {
   /** False to read only as much as takes a fraction of a second. */

@@ -16,6 +16,7 @@ import type {
 } from '../../../../../source/actions/plans/plan.js';
 import { listEffects } from '../../../../../source/actions/plans/step-kinds.js';
 import { EtcdError, type EtcdErrorKind } from '../../../../../source/etcd/client/errors.js';
+import type { ProbeFailureReason } from '../../../../../source/host/probe-result.js';
 import type { HostReport } from '../../../../../source/triage/collect/host/host-report.js';
 import type {
   ClusterEvidence,
@@ -23,7 +24,6 @@ import type {
   MemberEvidence,
   MemberStatus,
 } from '../../../../../source/triage/evidence/cluster/evidence.js';
-import type { ProbeFailureReason } from '../../../../../source/triage/evidence/probe-result.js';
 import {
   clusterId,
   clusterOf,

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { HostEtcd } from '../../../../../source/etcd/distributions/installation.js';
-import { KnownClusters } from '../../../../../source/triage/collect/membership/known-clusters.js';
+import { KnownClusters } from '../../../../../source/etcd/connect/members/known-clusters.js';
 import {
   type MemberSources,
   mergeMembers,
-} from '../../../../../source/triage/collect/membership/merge-members.js';
+} from '../../../../../source/etcd/connect/members/merge-members.js';
+import type { HostEtcd } from '../../../../../source/etcd/distributions/installation.js';
 import { temporaryDirectory } from '../../../../support/node-core/temporary-backend.js';
 
 const peer = (n: number): string => `https://192.0.2.${n}:2380`;

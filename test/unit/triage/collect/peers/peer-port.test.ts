@@ -4,10 +4,7 @@ import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
-import {
-  readPeerRevision,
-  requestPeerCluster,
-} from '../../../../../source/triage/collect/peers/peer-port.js';
+import { readPeerRevision, requestPeerCluster } from '../../../../../source/etcd/client/peer-port.js';
 import { test } from '../../../../support/untimed-test.js';
 
 const options = { tls: { ca: undefined, cert: undefined, key: undefined }, timeoutMs: 1_000 };

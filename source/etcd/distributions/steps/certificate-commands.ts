@@ -2,11 +2,11 @@
 
 import { shellWord } from '../../../../node-core/shared/shell-word.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { runsPrograms } from '../../../etcd/distributions/steps/host-effect.js';
-import type { RemedyStep } from '../../../etcd/distributions/steps/remedy-step.js';
 import { findKeyPath } from '../../../host/credentials/kubeadm.js';
 import type { HostCommand, TypedCommand } from '../../../messages/typed-command.js';
 import { hostCommand, repairCommand, shellCommand } from '../../../messages/typed-command.js';
+import { runsPrograms } from './host-effect.js';
+import type { RemedyStep } from './remedy-step.js';
 
 /** The advice for certificates of this host that `repair` replaces. */
 export const replaceWithRepair = (certificates: string) => ({

@@ -1,7 +1,7 @@
-import { errorCode } from '../../../node-core/shared/disk-error.js';
-import { errorMessage } from '../../../node-core/shared/error-message.js';
-import { type Gap, noteFailure, noteGap, scaleTimeout } from '../../host/probe-budget.js';
-import type { ProbeResult } from '../evidence/probe-result.js';
+import { errorCode } from '../../node-core/shared/disk-error.js';
+import { errorMessage } from '../../node-core/shared/error-message.js';
+import { type Gap, noteFailure, noteGap, scaleTimeout } from './probe-budget.js';
+import type { ProbeResult } from './probe-result.js';
 
 /** The gap to record if the read fails. A string only names the read, for a read that cannot hide a broken link. */
 type Subject = Gap | string;

@@ -1,4 +1,4 @@
-import { safeText } from '../../base/text/safe-text.js';
+import { safeText } from '../base/text/safe-text.js';
 
 /** Returns the value, or undefined if it was not read. So undefined does not prove that there is no fault. */
 export const findValue = <T>(result: ProbeResult<T> | undefined): T | undefined =>

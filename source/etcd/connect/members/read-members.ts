@@ -3,18 +3,18 @@
 import { errorMessage } from '../../../../node-core/shared/error-message.js';
 import { stateDirectory } from '../../../base/files/state-directory.js';
 import { userHome } from '../../../base/files/user-home.js';
-import { findApiServer } from '../../../etcd/connect/discovery/api-server.js';
-import { splitUrls } from '../../../etcd/connect/discovery/etcd-server.js';
-import { ignoreUnreadable } from '../../../etcd/connect/discovery/optional-files.js';
-import type { HostEtcd } from '../../../etcd/distributions/installation.js';
-import type { KnownMembers } from '../../../etcd/distributions/known-members.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { readStoredCluster, type StoredCluster } from '../../../host/member-data/stored-cluster.js';
+import { observeOrDefault } from '../../../host/observe.js';
 import { scaleTimeout } from '../../../host/probe-budget.js';
-import { plainUrl } from '../../evidence/host/own-member.js';
-import { buildProbeFailure, findValue, type ProbeResult } from '../../evidence/probe-result.js';
-import { observeOrDefault } from '../observe.js';
+import { buildProbeFailure, findValue, type ProbeResult } from '../../../host/probe-result.js';
+import type { HostEtcd } from '../../distributions/installation.js';
+import type { KnownMembers } from '../../distributions/known-members.js';
+import { findApiServer } from '../discovery/api-server.js';
+import { splitUrls } from '../discovery/etcd-server.js';
+import { ignoreUnreadable } from '../discovery/optional-files.js';
 import { KnownClusters } from './known-clusters.js';
+import { plainUrl } from './member-urls.js';
 import { mergeMembers } from './merge-members.js';
 
 export interface MemberSearch {

@@ -1,9 +1,9 @@
 /** Reads the old data that `rescue` and `rejoin` keep in the data directory. */
 
-import type { HostEtcd } from '../../../etcd/distributions/installation.js';
-import { type HostFiles, listNames } from '../../../host/host-files.js';
-import type { StoredCluster } from '../../../host/member-data/stored-cluster.js';
-import { baseName } from '../../../host/shell-words.js';
+import { type HostFiles, listNames } from '../../host/host-files.js';
+import type { StoredCluster } from '../../host/member-data/stored-cluster.js';
+import { baseName } from '../../host/shell-words.js';
+import type { HostEtcd } from '../distributions/installation.js';
 
 export interface KeptData {
   readonly action: 'rescue' | 'rejoin';
@@ -45,7 +45,7 @@ export async function readClusterBeforeRescue(
   const kept = (await listKeptData(host, etcd.dataDirectory)).findLast(({ action }) => action === 'rescue');
   const stored =
     kept &&
-    (await (await import('../membership/known-members.js')).readHostData(host, locateKept(etcd, kept)));
+    (await (await import('../connect/members/read-members.js')).readHostData(host, locateKept(etcd, kept)));
   return stored?.known === true ? stored.value : undefined;
 }
 
@@ -56,6 +56,7 @@ export async function readLeftCluster(
 ): Promise<(KeptData & { readonly clusterId: bigint }) | undefined> {
   const kept = (await listKeptData(host, etcd.dataDirectory)).at(-1);
   const ids =
-    kept && (await (await import('../membership/stored-ids.js')).readIds(host, locateKept(etcd, kept)));
+    kept &&
+    (await (await import('../../host/member-data/stored-ids.js')).readIds(host, locateKept(etcd, kept)));
   return kept && ids && { ...kept, clusterId: ids.clusterId };
 }

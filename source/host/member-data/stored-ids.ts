@@ -1,13 +1,13 @@
-import { readSegmentOwner } from '../../../../node-core/formats/wal/outline.js';
-import { findSegments } from '../../../../node-core/formats/wal/segment-name.js';
-import { errorCode } from '../../../../node-core/shared/disk-error.js';
-import { locateWal } from '../../../../node-core/shared/wal-location.js';
-import type { MemberDirectories } from '../../../host/absent-mounts.js';
-import type { HostFiles } from '../../../host/host-files.js';
-import type { WalChanges } from '../../../host/member-data/wal.js';
-import { withFile } from '../../../host/read-file.js';
-import { findValue, type ProbeResult } from '../../evidence/probe-result.js';
+import { readSegmentOwner } from '../../../node-core/formats/wal/outline.js';
+import { findSegments } from '../../../node-core/formats/wal/segment-name.js';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
+import { locateWal } from '../../../node-core/shared/wal-location.js';
+import type { MemberDirectories } from '../absent-mounts.js';
+import type { HostFiles } from '../host-files.js';
 import { observe } from '../observe.js';
+import { findValue, type ProbeResult } from '../probe-result.js';
+import { withFile } from '../read-file.js';
+import type { WalChanges } from './wal.js';
 
 type Ids = Pick<WalChanges, 'clusterId' | 'memberId'>;
 

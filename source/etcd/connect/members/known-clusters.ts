@@ -5,8 +5,8 @@ import { readBoundedFile, smallFileBytesMax } from '../../../../node-core/shared
 import { makeDirectory } from '../../../../node-core/shared/make-directory.js';
 import { writeFileAtomically } from '../../../base/files/write-atomically.js';
 import { hexId } from '../../../base/text/quantities.js';
-import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import { parseObject } from '../../../host/logs/log.js';
+import type { KnownMember } from '../../distributions/known-members.js';
 
 /** A cluster that this user has connected to. */
 export interface KnownCluster {

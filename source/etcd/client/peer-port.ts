@@ -4,20 +4,20 @@
  */
 
 import { isIP } from 'node:net';
-import { decodeMemberJson } from '../../../../node-core/formats/membership/member-json.js';
-import { errorCode } from '../../../../node-core/shared/disk-error.js';
-import { connectVerified, type VerifiedOptions } from '../../../../node-core/shared/trust/handshake.js';
-import { debugLog, msSince } from '../../../base/debug/debug-log.js';
-import { type HostAndPort, parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
-import type { HostEtcd } from '../../../etcd/distributions/installation.js';
-import type { KnownMember } from '../../../etcd/distributions/known-members.js';
-import { distributionOf } from '../../../etcd/distributions/registry.js';
-import type { HostFiles } from '../../../host/host-files.js';
-import { connectPort } from '../../../host/network/connect-port.js';
-import { sendGet } from '../../../host/network/http-get.js';
-import { hasAddress } from '../../../host/network/local-address.js';
-import { scaleTimeout } from '../../../host/probe-budget.js';
-import { directoryOf } from '../../../host/shell-words.js';
+import { decodeMemberJson } from '../../../node-core/formats/membership/member-json.js';
+import { errorCode } from '../../../node-core/shared/disk-error.js';
+import { connectVerified, type VerifiedOptions } from '../../../node-core/shared/trust/handshake.js';
+import { debugLog, msSince } from '../../base/debug/debug-log.js';
+import type { HostFiles } from '../../host/host-files.js';
+import { connectPort } from '../../host/network/connect-port.js';
+import { sendGet } from '../../host/network/http-get.js';
+import { hasAddress } from '../../host/network/local-address.js';
+import { scaleTimeout } from '../../host/probe-budget.js';
+import { directoryOf } from '../../host/shell-words.js';
+import { type HostAndPort, parseEndpointUrl } from '../connect/endpoint.js';
+import type { HostEtcd } from '../distributions/installation.js';
+import type { KnownMember } from '../distributions/known-members.js';
+import { distributionOf } from '../distributions/registry.js';
 
 /** `closed`: the host is up, and nothing listens. `unreachable`: nothing is known about the host. */
 export type PortState = 'open' | 'closed' | 'unreachable';

@@ -6,16 +6,14 @@
 import type { BigIntStats } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { posix } from 'node:path';
-import { readFlags } from '../../../../node-core/shared/bounded-read.js';
-import { readSnapshotFacts, type SnapshotFacts } from '../../../etcd/snapshots/snapshot-facts.js';
-import { openSnapshotFile } from '../../../etcd/snapshots/snapshot-file.js';
-import { expandPlace } from '../../../host/expand-place.js';
-import { tryRead } from '../../../host/failed-reads.js';
-import type { HostFiles } from '../../../host/host-files.js';
-import { listNames } from '../../../host/host-files.js';
-import { findLastWrite } from '../../../host/last-write.js';
-import { findWal } from '../../../host/member-data/find-wal.js';
-import type { OlderData } from '../../evidence/cluster/evidence.js';
+import { readFlags } from '../../../node-core/shared/bounded-read.js';
+import { expandPlace } from '../../host/expand-place.js';
+import { tryRead } from '../../host/failed-reads.js';
+import { type HostFiles, listNames } from '../../host/host-files.js';
+import { findLastWrite } from '../../host/last-write.js';
+import { findWal } from '../../host/member-data/find-wal.js';
+import { readSnapshotFacts, type SnapshotFacts } from './snapshot-facts.js';
+import { openSnapshotFile } from './snapshot-file.js';
 
 /** Places of data directories that are left when a cluster is re-initialized. `*` stands for any end of a name. */
 const usualPlaces: readonly string[] = [
@@ -135,4 +133,13 @@ export async function readDataDirectory(host: HostFiles, path: string): Promise<
   const file = await openSnapshotFile(database);
   const facts = await readSnapshotFacts(file).finally(() => file.close());
   return { ...facts, ...times, path, fileId: identifyFile(stats) };
+}
+
+/** A data directory on this host from before the cluster was re-initialized or rolled back. */
+export interface OlderData {
+  /** The data directory. */
+  readonly path: string;
+  readonly revision: number;
+  /** Wall time in milliseconds. */
+  readonly writtenAtMs: number;
 }

@@ -1,19 +1,19 @@
 /** Makes one list of members from the sources on this host, and recognizes their cluster in a response. */
 
-import { formatEndpointUrl, parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
-import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import type { StoredCluster } from '../../../host/member-data/stored-cluster.js';
+import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
+import type { HostEtcd } from '../../distributions/installation.js';
 import type {
   KnownMember,
   KnownMembers,
   MemberSource,
   Recognition,
   RespondingCluster,
-} from '../../../etcd/distributions/known-members.js';
-import { isFarBelow } from '../../../etcd/identity/choose-side.js';
-import type { StoredCluster } from '../../../host/member-data/stored-cluster.js';
-import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
-import { parseInitialCluster, sharesUrl } from '../../evidence/host/own-member.js';
+} from '../../distributions/known-members.js';
+import { isFarBelow } from '../../identity/choose-side.js';
+import { formatEndpointUrl, parseEndpointUrl } from '../endpoint.js';
 import type { KnownCluster } from './known-clusters.js';
+import { parseInitialCluster, sharesUrl } from './member-urls.js';
 
 export interface MemberSources {
   readonly etcd: HostEtcd;

@@ -1,5 +1,5 @@
-import { needsSudo } from '../../../../base/sudo/needs-sudo.js';
-import { type HostFiles, readText } from '../../../../host/host-files.js';
+import { needsSudo } from '../../base/sudo/needs-sudo.js';
+import { type HostFiles, readText } from '../host-files.js';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
