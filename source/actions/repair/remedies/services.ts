@@ -8,30 +8,21 @@ import { isUnitDisabled } from '../../../host/units.js';
 import { onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { hasQuorum } from '../../../triage/evidence/cluster/quorum.js';
-import {
-  findVoters,
-  isUnstarted,
-  namesOf,
-  quorumSize,
-} from '../../../triage/evidence/cluster/responding-members.js';
-import {
-  type DownMember,
-  findDownMember,
-  hasCompetingCluster,
-  listBrokenVoterPaths,
-  nameOf,
-} from '../../../triage/evidence/host/down-member.js';
+import { findVoters, isUnstarted, namesOf, quorumSize } from '../../../triage/evidence/cluster/responding-members.js';
+import { type DownMember, findDownMember, hasCompetingCluster, listBrokenVoterPaths, nameOf } from '../../../triage/evidence/host/down-member.js';
 import { findHostEtcd } from '../../../triage/evidence/host/own-member.js';
 import { isFrozenOrBlocked, type StartCause } from '../../../triage/evidence/start/cause.js';
 import type { CauseId } from '../../../triage/evidence/start/cause-ids.js';
 import { canJoinByStart } from '../../../triage/evidence/start/first-start.js';
 import type { Finding } from '../../../triage/result/finding.js';
 import { listBalancerSteps } from '../../../triage/rules/kubernetes/endpoint.js';
+import { adviseOnCause } from '../../../triage/rules/start/correction.js';
 import { hasChoice } from '../choices.js';
 import type { Condition, FindRemedy, Remedy, RemedyContext, RemedyStep } from '../remedy.js';
 import { listServiceCauses } from '../wait-obstacle.js';
 import { createDirectoryOf, restoreManifests } from './manifests.js';
 import { startStoppedUnits } from './units.js';
+import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 
 /** `repair` runs the steps of these causes, in this order. */
 const correctableCauses: readonly CauseId[] = [
@@ -44,9 +35,8 @@ const correctableCauses: readonly CauseId[] = [
 
 const isOfService = ({ id }: StartCause): boolean => id === 'runtime-down' || id === 'kubelet-down';
 
-const listSteps = (cause: StartCause): readonly RemedyStep[] => ('steps' in cause && cause.steps) || [];
-
-const isCorrectable = (cause: StartCause): boolean => listSteps(cause).length > 0;
+const isCorrectable = (cause: StartCause, etcd?: HostEtcd): boolean =>
+  (adviseOnCause(cause, etcd).steps ?? []).length > 0;
 
 /** True for a cause that the next start of etcd removes. */
 const isTransient = ({ id, concerns }: StartCause): boolean =>
@@ -68,7 +58,7 @@ export const findServiceRemedy: FindRemedy = async (finding, context) => {
     (canStart(evidence, down) || canStartAdded(evidence)) &&
     !hasChoice(context.choices)
   ) {
-    return planStart(context, down, listCorrectionSteps(causes));
+    return planStart(context, down, listCorrectionSteps(causes, down.etcd));
   }
   const steps = finding.link === 'host' ? listCorrectionSteps(causes.filter(isOfService)) : [];
   if (steps.length === 0) {
@@ -118,7 +108,7 @@ export function canStart(
   return (
     data === 'intact' &&
     etcd.forceNewClusterIn === undefined &&
-    causes.every((cause) => isCorrectable(cause) || isTransient(cause)) &&
+    causes.every((cause) => isCorrectable(cause, etcd) || isTransient(cause)) &&
     // A member that runs may be starting, defragmenting or waiting for a quorum.
     (!isRunning || causes.some(isFrozenOrBlocked)) &&
     // A new member also needs its promotion.
@@ -135,7 +125,7 @@ export function canStartAdded(evidence: ClusterEvidence): boolean {
     canJoinByStart(down) &&
     !hasQuorum(evidence) &&
     down.causes.every(
-      (cause) => cause.id === 'empty-directory' || isCorrectable(cause) || isTransient(cause),
+      (cause) => cause.id === 'empty-directory' || isCorrectable(cause, down.etcd) || isTransient(cause),
     ) &&
     isOnlyCluster(evidence)
   );
@@ -146,11 +136,11 @@ const isOnlyCluster = (evidence: ClusterEvidence): boolean =>
   (evidence.split?.rivals ?? []).length === 0 &&
   (hasQuorum(evidence) || listBrokenVoterPaths(evidence).length === 0);
 
-function listCorrectionSteps(causes: readonly StartCause[]): readonly RemedyStep[] {
+function listCorrectionSteps(causes: readonly StartCause[], etcd?: HostEtcd): readonly RemedyStep[] {
   return correctableCauses
-    .flatMap((id) => causes.find((cause) => cause.id === id && isCorrectable(cause)) ?? [])
+    .flatMap((id) => causes.find((cause) => cause.id === id && isCorrectable(cause, etcd)) ?? [])
     .flatMap((cause) =>
-      listSteps(cause).map((step) =>
+      (adviseOnCause(cause, etcd).steps ?? []).map((step) =>
         isOfService(cause) ? { ...step, effects: [{ kind: 'starts-kubelet' }] } : step,
       ),
     );

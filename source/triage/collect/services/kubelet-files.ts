@@ -14,7 +14,7 @@ import { HostReader } from '../../../host/host-reader.js';
 import { flagsFile } from '../../../host/kubelet/kubeadm-paths.js';
 import { findKubeletKubeconfig, parseBoolean, readKubeletSettings } from '../../../host/kubelet/settings.js';
 import { readContainerdFiles } from '../../../host/runtime-files.js';
-import { buildCause, type StartCause } from '../../evidence/start/cause.js';
+import { buildCause, hasCorrection, type StartCause } from '../../evidence/start/cause.js';
 import { kubeletMessages } from '../../evidence/start/messages/host.js';
 import { addNote } from '../../rules/advice.js';
 
@@ -63,8 +63,8 @@ export async function nameKubeletFiles(host: HostFiles, cause: StartCause): Prom
     'kubelet-cgroup-v1': files,
   };
   const paths = byCause[cause.id] ?? [];
-  return 'next' in cause && paths.length > 0
-    ? { ...cause, next: addNote(cause.next, `the kubelet reads ${safeText(formatList(paths))}`) }
+  return hasCorrection(cause) && paths.length > 0
+    ? { ...cause, next: addNote(cause.next ?? '', `the kubelet reads ${safeText(formatList(paths))}`) }
     : cause;
 }
 

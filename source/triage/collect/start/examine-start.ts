@@ -7,14 +7,7 @@ import { reloadUnits } from '../../../etcd/distributions/supervisors/unit.js';
 import { type HostFiles, machineHostFiles } from '../../../host/host-files.js';
 import { findSecondWal } from '../../../host/member-data/second-wal.js';
 import { chainFacts, mapObservations } from '../../evidence/facts.js';
-import {
-  correctBy,
-  type Examination,
-  isOfCertificate,
-  needsNoRestart,
-  needsReplacementData,
-  type StartCause,
-} from '../../evidence/start/cause.js';
+import { correctBy, type Examination, hasCorrection, isOfCertificate, needsNoRestart, needsReplacementData, type StartCause } from '../../evidence/start/cause.js';
 import { createUnknownCause } from '../../evidence/start/last-lines.js';
 import { checkWitnesses, type Dismissal, describeDismissal } from '../../evidence/start/witness.js';
 import { prefixSteps } from '../../rules/advice.js';
@@ -213,11 +206,11 @@ const lastingCauses = [
  * cause.
  */
 function noteUnconfirmed(line: StartCause): StartCause {
-  return 'next' in line && lastingCauses.includes(line.id)
+  return hasCorrection(line) && lastingCauses.includes(line.id)
     ? {
         ...line,
         evidence: chainFacts(line.evidence, '. Only the log shows it, so it may have been corrected since'),
-        next: prefixSteps('unless it is corrected already, ', line.next),
+        next: prefixSteps('unless it is corrected already, ', line.next ?? ''),
       }
     : line;
 }

@@ -2,12 +2,13 @@ import type { RemedyStep } from '../../../etcd/distributions/steps/remedy-step.j
 import type { ManifestProof } from '../../../host/last-run/last-run.js';
 import type { Entry } from '../../../host/logs/entry.js';
 import { quoteLine } from '../../../host/logs/quote.js';
-import { isRepairCommand, type TypedCommand } from '../../../messages/typed-command.js';
+import type { TypedCommand } from '../../../messages/typed-command.js';
 import type { FindingCode, Steps } from '../../result/finding.js';
 import { type Trait, type TraitTable, validityTraits } from '../../result/traits.js';
 import { citeLine, type Facts } from '../facts.js';
 import type { PeerPaths } from '../peers/evidence.js';
 import type { CauseId } from './cause-ids.js';
+import type { CauseDetails } from './details.js';
 import { type Catalogue, type KnownMessage, matchesMessage } from './messages/message.js';
 import type { Dismissal, RequiredFact, Witness } from './witness.js';
 
@@ -86,6 +87,8 @@ export type StartCause = {
   readonly isNoFailure?: true;
   /** Set if only a log line shows it. */
   readonly witness?: Witness;
+  /** Missing if the advice follows from the id. */
+  readonly details?: CauseDetails;
 } & (
   | {
       /**
@@ -94,7 +97,7 @@ export type StartCause = {
        */
       readonly concerns: 'configuration' | 'host' | 'unknown';
       /** The correction in words, without the start that follows it. */
-      readonly next: Steps;
+      readonly next?: Steps;
       /** The correction as commands, if one is certainly right. The start that follows is not among them. */
       readonly commands?: readonly TypedCommand[];
       /** Set by `correctBy` if `repair` may run the commands. */
@@ -127,7 +130,10 @@ export type StartCause = {
 );
 
 /** A cause that comes with its correction, and needs no replacement of the member's data. */
-export type Correction = Extract<StartCause, { readonly next: unknown }>;
+export type Correction = Extract<StartCause, { readonly concerns: 'configuration' | 'host' | 'unknown' }>;
+
+export const hasCorrection = (cause: StartCause): cause is Correction =>
+  cause.concerns === 'configuration' || cause.concerns === 'host' || cause.concerns === 'unknown';
 
 /** Returns the fields of a correction that `repair` can run. The advice then prints the same commands. */
 export const correctBy = (steps: readonly RemedyStep[]) => ({
@@ -223,10 +229,6 @@ export function buildCause(key: string, known: KnownMessage, evidence: Facts): S
     ? { id, title, evidence, concerns: known.concerns, next: known.next }
     : { id, title, evidence, concerns: known.concerns };
 }
-
-/** True if the correction also starts the member, as `repair` does. */
-export const includesStart = (cause: StartCause): boolean =>
-  'next' in cause && (cause.isLastStep ?? cause.commands?.some(isRepairCommand)) === true;
 
 /** True if a mistake in the settings sends etcd to another directory, which says nothing about the member's data. */
 export const isMisdirected = ({ id }: StartCause): boolean => id === 'ignored-directory';

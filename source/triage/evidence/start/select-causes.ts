@@ -4,7 +4,7 @@ import { createMountCause } from '../../rules/steps/mounts.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { chainFacts } from '../facts.js';
 import { findMemberOnHost } from '../host/own-member.js';
-import { isMisdirected, isPending, needsReplacementData, type StartCause } from './cause.js';
+import { isMisdirected, isPending, needsReplacementData, type StartCause, hasCorrection } from './cause.js';
 import { checkAgainstCluster } from './cluster-facts.js';
 import { describeJoinObstacle } from './join-obstacle.js';
 import { createUnknownCause } from './last-lines.js';
@@ -73,7 +73,7 @@ export function selectCauses(
     ? [...causes.filter(({ id }) => !rejectionSymptoms.includes(id)), rejection]
     : causes;
   const corrections = found.filter(
-    (cause) => 'next' in cause && cause.concerns !== 'unknown' && (!isPending(cause) || mayStart),
+    (cause) => hasCorrection(cause) && cause.concerns !== 'unknown' && (!isPending(cause) || mayStart),
   );
   // Without its volume, the directory says nothing about the member's real data.
   if (corrections.some(({ id }) => id === 'unmounted-directory')) {

@@ -10,18 +10,12 @@ import { hostCommand, onExamined, onOtherHost } from '../../../messages/typed-co
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { describeAbsentMounts, describeObsoleteMounts, isOfContainer } from '../../evidence/disk/mounts.js';
-import {
-  findHostEtcd,
-  findMemberOnHost,
-  findServingOnHost,
-  isManagedCluster,
-  listAbsentMembers,
-  listListenedUrls,
-} from '../../evidence/host/own-member.js';
+import { findHostEtcd, findMemberOnHost, findServingOnHost, isManagedCluster, listAbsentMembers, listListenedUrls } from '../../evidence/host/own-member.js';
 import { findSplitBrain } from '../../evidence/split-brain/sides.js';
 import { type Verdict, wholeCluster } from '../../result/finding.js';
 import { findMountFault } from '../disk/mount-fault.js';
 import { defineRule, reportOk } from '../rule.js';
+import { adviseOnCause } from '../start/correction.js';
 
 const codes = [
   'clear-text-client-url',
@@ -56,7 +50,7 @@ function judgeHostConfiguration(evidence: ClusterEvidence): readonly Verdict<Cod
 
 const namedKeysMax = 5;
 
-function judgeIgnoredKeys({ start, hostChecks }: ClusterEvidence): Verdict<Code> | undefined {
+function judgeIgnoredKeys({ start, hostChecks, host }: ClusterEvidence): Verdict<Code> | undefined {
   const keys = (start ?? hostChecks?.setup)?.remarks ?? [];
   const [first] = keys;
   const names = keys.flatMap(({ remark }) => remark?.key ?? []).slice(0, namedKeysMax);
@@ -70,7 +64,7 @@ function judgeIgnoredKeys({ start, hostChecks }: ClusterEvidence): Verdict<Code>
       link: 'none',
       why: 'an ignored key has no effect, and etcd logs nothing about it',
       evidence: keys.flatMap(({ evidence }) => evidence),
-      next: keys.flatMap(({ next }) => next),
+      next: keys.flatMap((key) => adviseOnCause(key, host?.etcd).next),
     }
   );
 }

@@ -5,15 +5,11 @@ import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { message, setting } from '../../../messages/message.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
-import {
-  findHostEtcd,
-  findServingOnHost,
-  isSilentAtAdvertisedUrl,
-  listOutdatedPeerUrls,
-} from '../../evidence/host/own-member.js';
+import { findHostEtcd, findServingOnHost, isSilentAtAdvertisedUrl, listOutdatedPeerUrls } from '../../evidence/host/own-member.js';
 import { isOfCertificate, isOutOfConnections, type StartCause } from '../../evidence/start/cause.js';
 import type { Verdict } from '../../result/finding.js';
 import { defineRule, reportOk, reportUnknown } from '../rule.js';
+import { describeCorrection } from '../start/correction.js';
 
 const consequences = {
   'member-address-unusable': 'etcd runs, but whatever uses that address cannot reach it',
@@ -48,7 +44,7 @@ function judgeMemberSetup(evidence: ClusterEvidence): readonly Verdict<Code>[] {
   if (setup.causes.length > 0) {
     return setup.causes
       .filter((cause) => !isReported(evidence, cause))
-      .map((cause) => reportCause(name, cause, listOutdatedPeerUrls(evidence).length > 0));
+      .map((cause) => reportCause(evidence, name, cause));
   }
   if (setup.unchecked.length > 0) {
     return [reportUnknown(`the setup of ${name}`, setup.unchecked, '', name)];
@@ -77,8 +73,9 @@ function isReported({ start, certificateFiles }: ClusterEvidence, cause: StartCa
   );
 }
 
-/** @param isEdited true if the flags already have a new address, so that etcd can restart without the old address */
-function reportCause(name: string, cause: StartCause, isEdited: boolean): Verdict<Code> {
+function reportCause(evidence: ClusterEvidence, name: string, cause: StartCause): Verdict<Code> {
+  // If the flags already have a new address, etcd can restart without the old address.
+  const isEdited = listOutdatedPeerUrls(evidence).length > 0;
   const ofNetwork = isOfCertificate(cause) ? 'member-certificate-unusable' : 'member-address-unusable';
   const code = dataCodes[cause.id] ?? ofNetwork;
   return {
@@ -90,7 +87,7 @@ function reportCause(name: string, cause: StartCause, isEdited: boolean): Verdic
     title: `${name}: ${cause.title}`,
     why: consequences[code],
     evidence: cause.evidence,
-    ...('next' in cause ? { next: cause.next, commands: cause.commands ?? [] } : { next: '' }),
+    ...describeCorrection(cause, evidence.host?.etcd),
   };
 }
 

@@ -6,19 +6,18 @@ import { findReplacement } from '../../evidence/data-directories/earlier-data.js
 import { isOfContainer } from '../../evidence/disk/mounts.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findServingOnHost } from '../../evidence/host/own-member.js';
-import type { Correction } from '../../evidence/start/cause.js';
 import type { Finding } from '../../result/finding.js';
 import type { RuleId } from '../../result/rule-id.js';
 import { createMountCause } from '../steps/mounts.js';
+import type { StartCause } from '../../evidence/start/cause.js';
 
 /**
  * Undefined if nothing suggests that the member has the wrong data, because the entry in fstab may then be obsolete.
  */
-export function findMountFault(evidence: ClusterEvidence): Correction | undefined {
+export function findMountFault(evidence: ClusterEvidence): StartCause | undefined {
   const absent = findValue(evidence.host?.absentMounts) ?? [];
   if (findServingOnHost(evidence) === undefined) {
-    const cause = findDownMember(evidence)?.causes.find(({ id }) => id === 'unmounted-directory');
-    return cause && 'next' in cause ? cause : undefined;
+    return findDownMember(evidence)?.causes.find(({ id }) => id === 'unmounted-directory');
   }
   const sign = absent.every(isOfContainer) ? undefined : describeOtherData(evidence);
   return sign === undefined ? undefined : createMountCause(absent, sign);

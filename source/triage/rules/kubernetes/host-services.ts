@@ -5,23 +5,15 @@ import { listFacts } from '../../evidence/facts.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findOldLeases } from '../../evidence/kubernetes/cluster-time.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import {
-  componentStates,
-  describeRepeatedError,
-  describeRestarts,
-  findComponent,
-  findOwnNodeName,
-  hasJustStarted,
-  isHostApiServerDown,
-  leaseTakeoverMs,
-} from '../../evidence/kubernetes/host-state.js';
+import { componentStates, describeRepeatedError, describeRestarts, findComponent, findOwnNodeName, hasJustStarted, isHostApiServerDown, leaseTakeoverMs } from '../../evidence/kubernetes/host-state.js';
 import { thisHost } from '../../evidence/kubernetes/names.js';
 import { hasBeenReady } from '../../evidence/kubernetes/node-lifecycle.js';
-import { hasCauseTrait } from '../../evidence/start/cause.js';
+import { hasCauseTrait, type StartCause } from '../../evidence/start/cause.js';
 import type { Advice, Verdict } from '../../result/finding.js';
 import { hasTrait } from '../../result/traits.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, reportOk } from '../rule.js';
+import { adviseOnCause } from '../start/correction.js';
 import { showKubelet } from '../steps/host-commands.js';
 import { renewKubelet } from '../steps/kubeadm-commands.js';
 import { describeWaiting, explainSandboxes, listUnstartedPods } from './controller-work.js';
@@ -56,10 +48,13 @@ function judgeHostServices(evidence: KubernetesEvidence): readonly Verdict<Code>
       title: `on this host, ${cause.title}`,
       why: `no pod starts on this host, and no container is restarted${host?.isMaster === false ? '' : ', including the control plane'}; running containers continue`,
       evidence: cause.evidence,
-      next: 'next' in cause ? cause.next : '',
-      commands:
-        ('commands' in cause && cause.commands) || (cause.id === 'runtime-down' ? [] : showKubelet(host)),
+      ...adviseOnService(cause, host),
     }));
+}
+
+function adviseOnService(cause: StartCause, host: KubernetesEvidence['host']): Advice {
+  const { next, commands } = adviseOnCause(cause, undefined);
+  return { next, commands: commands ?? (cause.id === 'runtime-down' ? [] : showKubelet(host)) };
 }
 
 function judgeKubelet(evidence: KubernetesEvidence): readonly Verdict<Code>[] {

@@ -10,6 +10,7 @@ import { reservedFiles } from '../../evidence/load/shortage.js';
 import { isOutOfConnections } from '../../evidence/start/cause.js';
 import type { Verdict } from '../../result/finding.js';
 import { buildSubject, defineRule, reportOk } from '../rule.js';
+import { adviseOnCause } from '../start/correction.js';
 
 const filesWarning = 0.8;
 const filesCritical = 0.95;
@@ -35,7 +36,7 @@ function judgeOpenFiles(evidence: ClusterEvidence): readonly Verdict<'open-files
       title: `${memberLabel(own)}: ${cause.title}`,
       why: 'existing connections continue, but new clients at that address get no response',
       evidence: cause.evidence,
-      next: cause.next,
+      next: adviseOnCause(cause, evidence.host?.etcd).next,
     },
     ...judgeFileMetrics(measured.filter(({ member }) => member !== own)).filter(
       ({ severity }) => severity !== 'ok',

@@ -4,6 +4,7 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import type { Verdict } from '../../result/finding.js';
 import { defineRule, reportOk } from '../rule.js';
+import { describeCorrection } from '../start/correction.js';
 
 const subject = 'this host';
 
@@ -28,6 +29,6 @@ function judgeSupervisor(evidence: ClusterEvidence): readonly Verdict<'superviso
       title: cause.title,
       why: 'nothing restarts etcd on this host if it stops, and no pod starts here',
       evidence: cause.evidence,
-      ...('next' in cause ? { next: cause.next, commands: cause.commands ?? [] } : { next: '' }),
+      ...describeCorrection(cause, evidence.host?.etcd),
     }));
 }

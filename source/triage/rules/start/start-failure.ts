@@ -13,40 +13,9 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum, listRequiredUnstartedVoters } from '../../evidence/cluster/quorum.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { chainFacts, type Facts, listFacts } from '../../evidence/facts.js';
-import {
-  type DownMember,
-  findDownMember,
-  hasCompetingCluster,
-  isAlone,
-  isDamaged,
-  isListComplete,
-  listBrokenVoterPaths,
-  listSafeStartCommands,
-  listWalMoveCommands,
-  nameOf,
-} from '../../evidence/host/down-member.js';
-import {
-  commandsOf,
-  describeRepeatedError,
-  findHostEtcd,
-  findMemberOnHost,
-  findServingOnHost,
-  isManagedCluster,
-} from '../../evidence/host/own-member.js';
-import {
-  causeTraits,
-  hasCauseTrait,
-  includesStart,
-  isFrozenOrBlocked,
-  isMisdirected,
-  isOfCertificate,
-  isOutOfConnections,
-  isPending,
-  needsNoRestart,
-  needsReplacementData,
-  type StartCause,
-  type StartEvidence,
-} from '../../evidence/start/cause.js';
+import { type DownMember, findDownMember, hasCompetingCluster, isAlone, isDamaged, isListComplete, listBrokenVoterPaths, listSafeStartCommands, listWalMoveCommands, nameOf } from '../../evidence/host/down-member.js';
+import { commandsOf, describeRepeatedError, findHostEtcd, findMemberOnHost, findServingOnHost, isManagedCluster } from '../../evidence/host/own-member.js';
+import { causeTraits, hasCauseTrait, hasCorrection, isFrozenOrBlocked, isMisdirected, isOfCertificate, isOutOfConnections, isPending, needsNoRestart, needsReplacementData, type StartCause, type StartEvidence } from '../../evidence/start/cause.js';
 import { type CauseId, causeIds } from '../../evidence/start/cause-ids.js';
 import { checkAgainstCluster } from '../../evidence/start/cluster-facts.js';
 import { canJoinByStart } from '../../evidence/start/first-start.js';
@@ -63,13 +32,8 @@ import { defineRule, reportOk, reportUnknown } from '../rule.js';
 import { suggestRecover } from '../steps/advised-commands.js';
 import { afterStop, findMemberToStop } from '../steps/stop-first.js';
 import { findCauseLink } from './cause-link.js';
-import {
-  describeImpact,
-  describeStart,
-  repairPathFirst,
-  suggestRejoin,
-  suggestWithoutQuorum,
-} from './down-member.js';
+import { adviseOnCause, describeCorrection, includesStart } from './correction.js';
+import { describeImpact, describeStart, repairPathFirst, suggestRejoin, suggestWithoutQuorum } from './down-member.js';
 import { describeConditionalStart } from './first-start.js';
 
 export const startFailureRule = defineRule(
@@ -112,12 +76,12 @@ function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>
     return [reportObservations(evidence, down, start)];
   }
   // `stopMemberFirst` puts the stop before these steps.
-  const toStop = causes.some((cause) => 'next' in cause) ? findMemberToStop(evidence) : undefined;
+  const toStop = causes.some(hasCorrection) ? findMemberToStop(evidence) : undefined;
   const corrected = toStop === undefined ? down : afterStop(toStop);
   return causes.map((cause, index): Verdict<CauseId> => {
     const isLast = index === causes.length - 1;
     const doubts = index === 0 && !causes.some(isUnmounted) ? listStartDoubts(evidence, corrected) : [];
-    const own = 'next' in cause ? cause : undefined;
+    const own = adviseOnCause(cause, down.etcd);
     const correction = toStop && startsSupervisor(cause, down) ? describeStart(evidence, corrected) : own;
     const remedy = isLast ? suggestRemedy(evidence, corrected) : undefined;
     const { next, commands } = joinAdvice(doubts, correction, remedy);
@@ -169,7 +133,9 @@ const describeCause = (id: CauseId, subject: string) =>
 
 /** RKE2's unit runs both the kubelet and etcd, so the start of that unit is the start of the member. */
 const startsSupervisor = (cause: StartCause, { etcd }: DownMember): boolean =>
-  cause.id === 'kubelet-down' && 'steps' in cause && supervisorOf(etcd).stopsApiServer === true;
+  cause.id === 'kubelet-down' &&
+  'steps' in adviseOnCause(cause, etcd) &&
+  supervisorOf(etcd).stopsApiServer === true;
 
 const isUnmounted = ({ id }: StartCause): boolean => id === 'unmounted-directory';
 
@@ -187,8 +153,7 @@ function judgeHungDisk(evidence: ClusterEvidence): Verdict<CauseId> | undefined 
     title: `the disk of ${name} does not respond`,
     why: down === undefined ? 'the member can store no write' : describeImpact(evidence, down, true),
     evidence: cause.evidence,
-    next: cause.next,
-    commands: cause.commands ?? [],
+    ...describeCorrection(cause, etcd),
   };
 }
 
@@ -207,7 +172,7 @@ function judgeServingWithoutDisk(evidence: ClusterEvidence): Verdict<CauseId> | 
     evidence: cause.evidence,
     ...joinAdvice(
       buildStep('stop etcd', ...listStopCommands(etcd)),
-      cause,
+      adviseOnCause(cause, etcd),
       buildStep('run triage again, which shows how to start the member', onExamined('triage')),
     ),
   };
@@ -243,14 +208,17 @@ function judgeConfiguration(evidence: ClusterEvidence): readonly Verdict<CauseId
   const member = findMemberOnHost(evidence);
   const report = (failure: string, found: readonly StartCause[], then: Text): readonly Verdict<CauseId>[] =>
     found
-      .flatMap((cause) => (cause.concerns === 'configuration' ? [cause] : []))
-      .map(({ id, title, evidence, next, commands = [] }) => ({
-        ...describeCause(id, member === undefined ? wholeCluster : memberLabel(member)),
-        title: `${failure}: ${title}`,
-        why: 'the member serves no writes and no linearizable reads',
-        evidence,
-        ...(commands.some(isRepairCommand) ? { next, commands } : joinAdvice({ next, commands }, then)),
-      }));
+      .filter(({ concerns }) => concerns === 'configuration')
+      .map((cause) => {
+        const correction = describeCorrection(cause, evidence.host?.etcd);
+        return {
+          ...describeCause(cause.id, member === undefined ? wholeCluster : memberLabel(member)),
+          title: `${failure}: ${cause.title}`,
+          why: 'the member serves no writes and no linearizable reads',
+          evidence: cause.evidence,
+          ...(correction.commands.some(isRepairCommand) ? correction : joinAdvice(correction, then)),
+        };
+      });
   if (evidence.host?.etcd === undefined) {
     return report('etcd does not start', causes, message`run ${onExamined('triage')} again`);
   }
@@ -384,7 +352,10 @@ function suggestRemedy(
   if (isOfKubelet && isStartedByKubelet && findMemberToStop(evidence) === undefined) {
     return { next: `restart the kubelet, which starts ${nameOf(down)}` };
   }
-  if (down.etcd.parkedManifest === undefined && down.causes.every(includesStart)) {
+  if (
+    down.etcd.parkedManifest === undefined &&
+    down.causes.every((cause) => includesStart(cause, down.etcd))
+  ) {
     return undefined;
   }
   return suggestStart(evidence, down);
@@ -393,7 +364,9 @@ function suggestRemedy(
 function suggestFirstStart(evidence: ClusterEvidence, down: DownMember): Advice | undefined {
   if (
     hasQuorum(evidence) ||
-    down.causes.some((cause) => hasCauseTrait(cause.id, 'about-other-data') || includesStart(cause))
+    down.causes.some(
+      (cause) => hasCauseTrait(cause.id, 'about-other-data') || includesStart(cause, down.etcd),
+    )
   ) {
     return undefined;
   }
@@ -442,13 +415,14 @@ function suggestStart(evidence: ClusterEvidence, down: DownMember): Advice {
 
 /** The operator may correct a setting in the unit. A correction that reloads the units itself needs no second reload. */
 function needsReloadBeforeStart({ etcd, causes }: DownMember): boolean {
-  const corrections = causes.flatMap((cause) => ('next' in cause ? [cause] : []));
-  const mayEditUnit = (cause: (typeof corrections)[number]): boolean =>
+  const corrections = causes.filter(hasCorrection);
+  const mayEditUnit = (cause: StartCause): boolean =>
     cause.concerns === 'configuration' ? !isOfCertificate(cause) : unitSettingCauses.includes(cause.id);
   const hasReload = corrections
-    .at(-1)
-    ?.commands?.some(({ words }) => words.join() === reloadUnits.command.words.join());
-  return hasReload !== true && (etcd.needsReload === true || corrections.some(mayEditUnit));
+    .slice(-1)
+    .flatMap((last) => describeCorrection(last, etcd).commands)
+    .some(({ words }) => words.join() === reloadUnits.command.words.join());
+  return !hasReload && (etcd.needsReload === true || corrections.some(mayEditUnit));
 }
 
 const unitSettingCauses: readonly CauseId[] = ['open-files', 'out-of-memory', 'oom-killed', 'cannot-execute'];
@@ -484,8 +458,7 @@ function suggestRescue(evidence: ClusterEvidence, down: DownMember): Advice {
   }
   // The kubelet keeps restarting etcd. If etcd starts during the rescue, the rescue cannot replace the data, so etcd is
   // stopped first.
-  const isRetried =
-    supervisorOf(down.etcd).manifest !== undefined && !down.causes.some((cause) => 'next' in cause);
+  const isRetried = supervisorOf(down.etcd).manifest !== undefined && !down.causes.some(hasCorrection);
   return isAlone(evidence, down) && !distributionOf(down.etcd.installation).isManaged
     ? {
         next: 'do not delete any file. Rescue the data: the rescue command shows what can be recovered, asks for confirmation, and keeps the damaged files',

@@ -14,14 +14,8 @@ import { renderPlain } from '../../../messages/render.js';
 import { onExamined, type TypedCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
-import {
-  type DownMember,
-  findDownMember,
-  hasCompetingCluster,
-  isDamaged,
-  nameOf,
-} from '../../evidence/host/down-member.js';
-import { isFrozenOrBlocked, isMisdirected, type StartCause } from '../../evidence/start/cause.js';
+import { type DownMember, findDownMember, hasCompetingCluster, isDamaged, nameOf } from '../../evidence/host/down-member.js';
+import { hasCorrection, isFrozenOrBlocked, isMisdirected } from '../../evidence/start/cause.js';
 import { canJoinByStart } from '../../evidence/start/first-start.js';
 import { listStartDoubts } from '../../evidence/start/start-doubt.js';
 import { type Advice, type Finding, listSteps } from '../../result/finding.js';
@@ -29,6 +23,7 @@ import type { RuleId } from '../../result/rule-id.js';
 import { isProblem } from '../../result/severity.js';
 import { hasTrait } from '../../result/traits.js';
 import { buildStep, joinAdvice } from '../advice.js';
+import { adviseOnCause } from '../start/correction.js';
 
 /** True if the member may start only after a check or a choice of the operator, or not at all. */
 function isStartWithheld(evidence: ClusterEvidence, down: DownMember): boolean {
@@ -57,8 +52,6 @@ function isAlive({ start }: ClusterEvidence, down: DownMember): boolean {
     down.causes.some(({ id }) => id === 'port-in-use');
   return down.causes.some(isFrozenOrBlocked) || (down.isRunning && !fails);
 }
-
-const hasCorrection = (cause: StartCause): boolean => 'next' in cause;
 
 /** Returns this host's member if it must not start by itself, although a step of the advice could make it start. */
 export function findMemberToStop(evidence: ClusterEvidence): DownMember | undefined {
@@ -157,7 +150,7 @@ const triageAgain = buildStep('run triage again, which shows how to start the me
 
 /** The kubelet would run a copy of the manifest in place of the parked file. */
 const listStop = ({ causes, etcd }: DownMember): readonly TypedCommand[] => [
-  ...causes.flatMap((cause) => ('copyMoves' in cause && cause.copyMoves) || []),
+  ...causes.flatMap((cause) => adviseOnCause(cause, etcd).copyMoves ?? []),
   ...listStopCommands(etcd),
 ];
 

@@ -1,7 +1,7 @@
 import { replaceWithRepair } from '../../../../etcd/distributions/steps/certificate-commands.js';
 import type { HostFiles } from '../../../../host/host-files.js';
 import { observeOrDefault } from '../../../../host/observe.js';
-import type { StartCause } from '../../../evidence/start/cause.js';
+import { type StartCause, hasCorrection } from '../../../evidence/start/cause.js';
 import { renewKubelet } from '../../../rules/steps/kubeadm-commands.js';
 import { readKubernetesHost } from './read-host.js';
 
@@ -15,5 +15,5 @@ export async function addKubeletRenewal(host: HostFiles, cause: StartCause): Pro
   const { next, commands } = node?.hasAuthorityKey
     ? replaceWithRepair('the certificate')
     : renewKubelet(node);
-  return 'next' in cause && commands !== undefined ? { ...cause, next, commands } : cause;
+  return hasCorrection(cause) && commands !== undefined ? { ...cause, next, commands } : cause;
 }

@@ -1,0 +1,13 @@
+import type { RemedyStep } from '../../../etcd/distributions/steps/remedy-step.js';
+import type { TypedCommand } from '../../../messages/typed-command.js';
+import type { Advice } from '../../result/finding.js';
+
+/** The correction of a start cause, without the start that follows it. It has commands only if they are certainly right. */
+export interface CauseAdvice extends Advice {
+  /** Set by `correctBy` if `repair` may run the commands. */
+  readonly steps?: readonly RemedyStep[];
+  /** Set if the correction also starts the member. */
+  readonly isLastStep?: true;
+  /** Moves the other manifests of etcd's pod out of the kubelet's directory. */
+  readonly copyMoves?: readonly TypedCommand[];
+}
