@@ -14,13 +14,41 @@ import { isDefragmenting } from '../../triage/evidence/cluster/defragmentation.j
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { mayRun, measureMargin } from '../../triage/evidence/cluster/margin.js';
 import { describeTunnelView, isLoginImpossible, isQuorumLost } from '../../triage/evidence/cluster/quorum.js';
-import { findCutOffVoters, findRespondingMembers, findVoters, isOutOfReach, isRunning, isUnpublished, isUnstarted, mayBeHealthy, memberLabel, namesOf, type RespondingMember } from '../../triage/evidence/cluster/responding-members.js';
+import {
+  findCutOffVoters,
+  findRespondingMembers,
+  findVoters,
+  isOutOfReach,
+  isRunning,
+  isUnpublished,
+  isUnstarted,
+  mayBeHealthy,
+  memberLabel,
+  namesOf,
+  type RespondingMember,
+} from '../../triage/evidence/cluster/responding-members.js';
 import { findSilentEndpoints } from '../../triage/evidence/cluster/silent-endpoints.js';
-import { describeWrongClusterRisk, hasNoWrites, keepOwnDataSteps } from '../../triage/evidence/data-directories/own-data.js';
+import { hasNoWrites } from '../../triage/evidence/data-directories/own-data.js';
 import { formatFacts } from '../../triage/evidence/facts.js';
-import { findDownMember, isDamaged, isListComplete, listBrokenVoterPaths } from '../../triage/evidence/host/down-member.js';
-import { commandsOf, findHostEtcd, findMemberOnHost, findStatefulSet, isManagedCluster } from '../../triage/evidence/host/own-member.js';
-import { describeRunning, describeSide, findRivalOfData, findSplitBrain } from '../../triage/evidence/split-brain/sides.js';
+import {
+  findDownMember,
+  isDamaged,
+  isListComplete,
+  listBrokenVoterPaths,
+} from '../../triage/evidence/host/down-member.js';
+import {
+  commandsOf,
+  findHostEtcd,
+  findMemberOnHost,
+  findStatefulSet,
+  isManagedCluster,
+} from '../../triage/evidence/host/own-member.js';
+import {
+  describeRunning,
+  describeSide,
+  findRivalOfData,
+  findSplitBrain,
+} from '../../triage/evidence/split-brain/sides.js';
 import { hasCorrection, isMisdirected, isPending } from '../../triage/evidence/start/cause.js';
 import { describeDataElsewhere } from '../../triage/evidence/start/start-doubt.js';
 import { joinSteps, type Verdict } from '../../triage/result/finding.js';
@@ -28,6 +56,7 @@ import type { RepairAdvice } from '../../triage/result/repair-advice.js';
 import { findMountFault } from '../../triage/rules/disk/mount-fault.js';
 import { judgePeerPaths } from '../../triage/rules/peers/peer-paths.js';
 import { describeCorrection } from '../../triage/rules/start/correction.js';
+import { describeWrongClusterRisk, keepOwnDataSteps } from '../../triage/rules/steps/keep-own-data.js';
 import { explainAbsentMounts } from '../../triage/rules/steps/mounts.js';
 import { describeDataDoubt, describeDifferentData, type KeyCounts } from './different-data.js';
 import { hasForeignMember, protectForeignMember } from './foreign-member.js';
@@ -35,7 +64,12 @@ import { describeLeftCluster, describeManagedRejoin } from './left-cluster.js';
 import type { RecoveryGuide, RecoveryProcedure } from './outline.js';
 import { adaptToPods } from './pods.js';
 import { offersChoice, preferRepair } from './prefer-repair.js';
-import { describeDistributionRestore, describeRejoinProcedure, listLostQuorumProcedures, listProceduresAfterRescue } from './procedures.js';
+import {
+  describeDistributionRestore,
+  describeRejoinProcedure,
+  listLostQuorumProcedures,
+  listProceduresAfterRescue,
+} from './procedures.js';
 import { describeReplacedCluster } from './replaced-cluster.js';
 import { describeKnownData } from './restore-source.js';
 import { describeForeignSilence, describeTunnelDoubt } from './silent-endpoints.js';

@@ -15,10 +15,9 @@ import {
   describeSides,
   listNames,
   nameSide,
-  nameSnapshot,
   type SplitBrain,
-  saveSideCommand,
 } from '../../triage/evidence/split-brain/sides.js';
+import { nameSnapshot, saveSideCommand } from '../../triage/rules/steps/save-side.js';
 
 export const beforeChoice = [
   'Stop the clients, such as API servers, on all hosts until one side is left.',

@@ -9,7 +9,7 @@ import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { hasQuorum } from '../../../triage/evidence/cluster/quorum.js';
 import { findRespondingMembers, namesOf } from '../../../triage/evidence/cluster/responding-members.js';
-import { describeWrongClusterRisk, hasNoWrites } from '../../../triage/evidence/data-directories/own-data.js';
+import { hasNoWrites } from '../../../triage/evidence/data-directories/own-data.js';
 import {
   describeData,
   findDownMember,
@@ -26,6 +26,7 @@ import {
   nameSide,
 } from '../../../triage/evidence/split-brain/sides.js';
 import { describeJoinObstacle, listWorkingVoters } from '../../../triage/evidence/start/join-obstacle.js';
+import { describeWrongClusterRisk } from '../../../triage/rules/steps/keep-own-data.js';
 import { type FindRemedy, type Refusal, type Remedy, type RemedyContext, refuse } from '../remedy.js';
 import {
   buildJoinCommand,

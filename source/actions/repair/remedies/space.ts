@@ -7,7 +7,8 @@ import { placeSettings } from '../../../messages/render.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import { findRespondingMembers } from '../../../triage/evidence/cluster/responding-members.js';
 import { measureKnownUse } from '../../../triage/evidence/cluster/storage.js';
-import { describeFillingLeases, revokeUnusedAdvice } from '../../../triage/evidence/writes/lease-space.js';
+import { describeFillingLeases } from '../../../triage/evidence/writes/lease-space.js';
+import { revokeUnusedAdvice } from '../../../triage/rules/steps/advised-commands.js';
 import { hasChoice } from '../choices.js';
 import type { FindRemedy, Remedy, RemedyContext } from '../remedy.js';
 

@@ -18,7 +18,8 @@ import {
   type StaticPod,
   staticPods,
 } from '../../evidence/changes/evidence.js';
-import { findLastRenewal, isReady, type Observed } from '../../evidence/changes/parts.js';
+import type { Observed } from '../../evidence/changes/parts.js';
+import { findLastRenewal, isReady } from '../../evidence/changes/parts.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
 import { readKubernetesHost } from '../kubernetes/host/read-host.js';
 import { findChangedFile } from './changed-file.js';

@@ -1,7 +1,5 @@
 /** Weighs the data directory of this host against a cluster that runs without it, for triage, `repair` and `recover`. */
 
-import { findRescuedRevision } from '../../../../node-core/formats/membership/rescued-cluster.js';
-import { formatNumber } from '../../../base/text/quantities.js';
 import { chooseSide, hasNoKeys, type Side, type SideChoice } from '../../../etcd/identity/choose-side.js';
 import type { StoredCluster } from '../../../host/member-data/stored-cluster.js';
 import { findValue } from '../../../host/probe-result.js';
@@ -14,7 +12,7 @@ export function isOnlyVoter({ members, memberId }: StoredCluster): boolean {
   return voters.length === 1 && voters[0]?.id === memberId;
 }
 
-function describeOwnSide({ host, start }: ClusterEvidence): Side {
+export function describeOwnSide({ host, start }: ClusterEvidence): Side {
   const stored = findValue(host?.stored);
   return {
     clusterId: stored?.clusterId,
@@ -37,21 +35,4 @@ export function weighOwnData(evidence: ClusterEvidence): SideChoice | undefined 
   const own = describeOwnSide(evidence);
   const cluster = { clusterId, revision: newestRevision(evidence) || undefined, isServing: quorumRead.known };
   return (own.clusterId ?? clusterId) === clusterId ? undefined : chooseSide(own, cluster);
-}
-
-export const keepOwnDataSteps =
-  'save a snapshot of that cluster, stop it, start the member of this host, and rejoin the others';
-
-/** Says why the cluster that responds may be the wrong cluster, in sentences. Undefined if nothing suggests that. */
-export function describeWrongClusterRisk(evidence: ClusterEvidence): string | undefined {
-  const keep = weighOwnData(evidence)?.keep;
-  if (keep !== 'own') {
-    return keep === 'undecided'
-      ? `Each side may have writes that the other lacks, and either may have been bootstrapped by accident. Only if that cluster lacks your data, ${keepOwnDataSteps}.`
-      : undefined;
-  }
-  const rescued = findRescuedRevision(describeOwnSide(evidence).clusterId);
-  return rescued === undefined
-    ? 'That cluster has no keys. If nobody has rebuilt it on purpose, it was bootstrapped by accident: stop it, and start the member of this host.'
-    : `This host’s member was rescued at revision ${formatNumber(rescued)}, and that cluster lacks the writes that were made here since the rescue. To keep them, ${keepOwnDataSteps}.`;
 }

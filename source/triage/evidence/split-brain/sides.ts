@@ -4,7 +4,6 @@ import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { dropPeriod } from '../../../base/text/sentence.js';
-import { onExamined, type TypedCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
 import { findRespondingMembers, findVoters, quorumSize } from '../cluster/responding-members.js';
 import type { ClusterSide, Fork, KeySummary, Rival, SideWrites } from './evidence.js';
@@ -141,16 +140,6 @@ function describeWrites({ written, deleted }: SideWrites, { isComplete, revision
   const nothing = isComplete ? 'changed no key' : 'changed none of these keys';
   return `${revision === undefined ? '' : 'then '}${changes || nothing}`;
 }
-
-/** The name has the revision, so that a later run does not collide with the file of an earlier run. */
-export const nameSnapshot = ({ running, revision }: ClusterSide): string =>
-  `split-${(running[0]?.name ?? '').replaceAll(/[^\w.-]/gu, '_')}${revision === undefined ? '' : `-rev${revision}`}.db`;
-
-/** Undefined when this host knows no client URL of the side. */
-export const saveSideCommand = (side: ClusterSide): TypedCommand | undefined =>
-  side.endpoint === undefined
-    ? undefined
-    : { ...onExamined('snapshot', 'save', nameSnapshot(side)), endpoints: [side.endpoint] };
 
 /** Returns the evidence without names of keys, which a support report must not have. */
 export function omitKeyNames(evidence: ClusterEvidence): ClusterEvidence {

@@ -1,10 +1,5 @@
 import { findValue } from '../../../host/probe-result.js';
-import {
-  describeLeaseSpace,
-  fillsDatabase,
-  isMostlyUnused,
-  revokeUnusedCommand,
-} from '../../../keyspace/leases/pile.js';
+import { describeLeaseSpace, fillsDatabase, isMostlyUnused } from '../../../keyspace/leases/pile.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { listStatuses } from '../cluster/responding-members.js';
 
@@ -18,8 +13,3 @@ export function describeFillingLeases(evidence: ClusterEvidence, share?: number)
     ? describeLeaseSpace(leases, usedBytes)
     : undefined;
 }
-
-export const revokeUnusedAdvice = {
-  next: 'stop the client that leaks leases, and revoke the leases without keys',
-  commands: [revokeUnusedCommand],
-};

@@ -3,13 +3,14 @@
 import { safeText } from '../../../base/text/safe-text.js';
 import { findFailure, findValue, type ProbeResult } from '../../../host/probe-result.js';
 import { type Change, type Changes, isStaticPod } from '../../evidence/changes/evidence.js';
-import { listPartsToCompare, type Observed } from '../../evidence/changes/parts.js';
+import type { Observed } from '../../evidence/changes/parts.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { listFacts, quoteLog } from '../../evidence/facts.js';
 import { listConsequences } from '../../result/consequences.js';
 import { type Diagnosis, type Judgement, replaceFindings } from '../../result/diagnosis.js';
 import type { Finding } from '../../result/finding.js';
 import { hasTrait } from '../../result/traits.js';
+import { listPartsToCompare } from './failing-parts.js';
 import { addChange } from './finding-text.js';
 
 /**

@@ -11,11 +11,16 @@ import {
 } from '../../evidence/cluster/responding-members.js';
 import { fullRatio, measureKnownUse } from '../../evidence/cluster/storage.js';
 import type { Facts } from '../../evidence/facts.js';
-import { describeFillingLeases, revokeUnusedAdvice } from '../../evidence/writes/lease-space.js';
+import { describeFillingLeases } from '../../evidence/writes/lease-space.js';
 import { type Verdict, wholeCluster } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { buildSubject, defineRule, reportOk, reportUnknown } from '../rule.js';
-import { adviseMissingVoters, freeSpaceCommands, saveSnapshotCommand } from '../steps/advised-commands.js';
+import {
+  adviseMissingVoters,
+  freeSpaceCommands,
+  revokeUnusedAdvice,
+  saveSnapshotCommand,
+} from '../steps/advised-commands.js';
 
 const codes = ['nospace-alarm', 'stale-nospace-alarm', 'corrupt-alarm', 'other-alarm'] as const;
 type Code = (typeof codes)[number];

@@ -11,12 +11,12 @@ import {
   listNames,
   nameSide,
   type SplitBrain,
-  saveSideCommand,
 } from '../../evidence/split-brain/sides.js';
 import type { Verdict } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { buildSubject, defineRule } from '../rule.js';
 import { suggestRecover } from '../steps/advised-commands.js';
+import { saveSideCommand } from '../steps/save-side.js';
 
 const codes = ['second-cluster', 'second-cluster-without-data', 'members-in-other-cluster'] as const;
 type Code = (typeof codes)[number];

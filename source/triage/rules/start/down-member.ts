@@ -22,7 +22,7 @@ import {
   newestRevision,
   quorumSize,
 } from '../../evidence/cluster/responding-members.js';
-import { describeWrongClusterRisk, weighOwnData } from '../../evidence/data-directories/own-data.js';
+import { weighOwnData } from '../../evidence/data-directories/own-data.js';
 import {
   type DownMember,
   describeData,
@@ -49,6 +49,7 @@ import { describeDataElsewhere, listStartDoubts } from '../../evidence/start/sta
 import { type Advice, joinSteps, listSteps, type Verdict } from '../../result/finding.js';
 import { addNote } from '../advice.js';
 import { describeReplacement, replacementCommand, suggestRecover } from '../steps/advised-commands.js';
+import { describeWrongClusterRisk } from '../steps/keep-own-data.js';
 import { describeConditionalStart } from './first-start.js';
 
 const directoryOf = ({ etcd }: DownMember): string => safeText(etcd.dataDirectory ?? '');

@@ -1,6 +1,7 @@
 /** Commands that several findings recommend. They have no placeholders, so the operator can run them unchanged. */
 
 import { hexId, shortDuration } from '../../../base/text/quantities.js';
+import { revokeUnusedCommand } from '../../../keyspace/leases/pile.js';
 import { message, type Text } from '../../../messages/message.js';
 import { type EtcdscopeCommand, onExamined, type TypedCommand } from '../../../messages/typed-command.js';
 import { nameSnapshot } from '../../evidence/cluster/default-arguments.js';
@@ -76,3 +77,8 @@ export const describeReplacement = (host: string): string =>
 
 /** Advice that ends with `recover`, which shows the facts for a choice. */
 export const suggestRecover = (next: Text): Advice => ({ next, commands: [onExamined('recover')] });
+
+export const revokeUnusedAdvice = {
+  next: 'stop the client that leaks leases, and revoke the leases without keys',
+  commands: [revokeUnusedCommand],
+};

@@ -8,7 +8,6 @@ import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
 import { hostCommand, repairCommand } from '../../../../source/messages/typed-command.js';
-import { listPartsToCompare } from '../../../../source/triage/evidence/changes/parts.js';
 import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { findReplacement } from '../../../../source/triage/evidence/data-directories/earlier-data.js';
 import type { KubernetesEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
@@ -16,6 +15,7 @@ import type { StartCause } from '../../../../source/triage/evidence/start/cause.
 import type { CauseId } from '../../../../source/triage/evidence/start/cause-ids.js';
 import { nextText } from '../../../../source/triage/result/finding.js';
 import { triageExitCode } from '../../../../source/triage/result/outcome.js';
+import { listPartsToCompare } from '../../../../source/triage/rules/changes/failing-parts.js';
 import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { printGuide } from '../../../support/printed-plans.js';
