@@ -2,7 +2,6 @@
 
 import { minuteMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { restartKubeletCommand } from '../../../etcd/distributions/steps/pods.js';
 import { readFileTimes } from '../../../host/file-times.js';
 import { type HostFiles, listNames, readText } from '../../../host/host-files.js';
 import { instanceFile } from '../../../host/kubelet/kubeadm-paths.js';
@@ -27,12 +26,8 @@ import {
   type YamlValue,
 } from '../../../host/yaml/yaml-value.js';
 import { findLineEdits } from '../../../keyspace/history/line-edits.js';
-import { message } from '../../../messages/message.js';
-import { hostCommand } from '../../../messages/typed-command.js';
 import { listDiffLines, listSedArguments } from '../../evidence/changes/diff-lines.js';
-import type { FileChange } from '../../evidence/changes/evidence.js';
-import type { Advice } from '../../result/finding.js';
-import { buildStep, joinAdvice } from '../../rules/advice.js';
+import type { FileChange, FileFault } from '../../evidence/changes/evidence.js';
 import { type Comparison, isShortlyBefore, kubeletConfigKey, nodeKey } from './context.js';
 import { type Errors, isNamed, readErrors } from './log-errors.js';
 
@@ -120,7 +115,7 @@ function undoSyntaxError(change: FileChange, text: string, stored: string): File
         ...change,
         lines: listDiffLines(restored, text),
         detail: differs,
-        advice: adviseEdit(change.path, text, restored, 'kubelet'),
+        fault: blameLines(text, restored, 'kubelet'),
       };
 }
 
@@ -164,8 +159,7 @@ function undoFaults(
     !keys.some((key) => key.every((name, depth) => name === (names[depth] ?? name)));
   const restored = restoreText(text, wanted, { ...kubeletSchema, isIgnored }) ?? text;
   const lines = listDiffLines(restored, text);
-  // No command is offered for a setting that the ConfigMap lacks, because its earlier value is unknown, and the node
-  // may need it.
+  // A setting that the ConfigMap lacks cannot be undone, because its earlier value is unknown, and the node may need it.
   const canUndo = faults.every(
     (each) =>
       each.wantedKey !== undefined ||
@@ -178,21 +172,15 @@ function undoFaults(
         lines,
         isCause: true,
         detail: differs,
-        advice: canUndo ? adviseEdit(change.path, text, restored, 'kubelet') : undefined,
+        fault: canUndo ? blameLines(text, restored, 'kubelet') : undefined,
       };
 }
 
-function adviseEdit(path: string, text: string, restored: string, unit: string): Advice {
-  const edits = listSedArguments(text, restored);
-  const restart = unit === 'kubelet' ? restartKubeletCommand : hostCommand('systemctl', 'restart', unit);
-  return joinAdvice(
-    buildStep(
-      `undo these edits in ${safeText(path)}`,
-      ...(edits === undefined ? [] : [hostCommand('sed', '-i.bak', ...edits, path)]),
-    ),
-    buildStep(`restart ${unit === 'kubelet' ? 'the kubelet' : unit}`, restart),
-  );
-}
+const blameLines = (text: string, restored: string, unit: 'kubelet' | 'containerd'): FileFault => ({
+  kind: 'wrong-settings',
+  unit,
+  reverseDiff: listSedArguments(text, restored),
+});
 
 /** Compares the installed kubelet with the version in the Node, which is the last version that reported. */
 export async function compareKubeletVersion(
@@ -267,15 +255,6 @@ export async function findMissingSandbox(
       ...has,
       ...listUnread(unread),
     ],
-    advice:
-      lines.length > 0
-        ? adviseEdit(path, text, restored, 'containerd')
-        : joinAdvice(
-            buildStep(
-              message`import ${image} with "${hostCommand('ctr', '-n', 'k8s.io', 'images', 'import')}", or name a pause image of this host as the sandbox image in ${safeText(path)}`,
-              hostCommand('ctr', '-n', 'k8s.io', 'images', 'list', '-q'),
-            ),
-            'restart containerd',
-          ),
+    fault: lines.length > 0 ? blameLines(text, restored, 'containerd') : { kind: 'missing-image', image },
   };
 }

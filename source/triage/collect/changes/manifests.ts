@@ -31,7 +31,7 @@ import { listFacts, mapObservations } from '../../evidence/facts.js';
 import { findHostEtcd } from '../../evidence/host/own-member.js';
 import { findComponent, leaseTakeoverMs } from '../../evidence/kubernetes/host-state.js';
 import { type Comparison, isShortlyBefore, type PodFile } from './context.js';
-import { findCorrection } from './correction.js';
+import { findEditFault } from './edit-fault.js';
 import type { KubeletError } from './kubelet-error.js';
 import { findLastWorking } from './last-working.js';
 import { type Edit, findEdit, findOtherCause } from './operator-edit.js';
@@ -111,11 +111,7 @@ export async function compareManifest(
     state,
     text: manifest.text,
     hasForcedCluster: listMissingArguments(edit.earlier, omitForcedCluster(edit.earlier)).length > 0,
-    correction: await findCorrection(comparison, file, {
-      ...written,
-      error,
-      hasOtherData: Boolean(otherData),
-    }),
+    editFault: await findEditFault(comparison, file, { ...written, error, hasOtherData: Boolean(otherData) }),
     doubt: doubts.length === 0 ? undefined : mapObservations(doubts, safeText),
     isOutranked: otherCause !== undefined,
     isUpgraded:

@@ -1,4 +1,3 @@
-import type { Advice, Correction } from '../../result/finding.js';
 import type { Facts } from '../facts.js';
 import type { DiffLine } from './diff-lines.js';
 
@@ -58,13 +57,42 @@ export interface ManifestChange extends ChangedFile {
    * suggested.
    */
   readonly isUpgraded?: boolean;
-  readonly correction?: Correction | undefined;
+  readonly editFault?: EditFault | undefined;
   /** The reasons why a revert can do harm. */
   readonly risks: readonly string[];
   /** For etcd: its data directory before the change, and now if that is another directory. */
   readonly data?: { readonly earlier: string; readonly present?: string | undefined } | undefined;
   /** Set if the change has pointed etcd at restored data, but has left out the volume: the manifest with that volume. */
   readonly finished?: FinishedChange | undefined;
+}
+
+/** The part of an edit that makes a manifest fail. The rest of the edit may work. */
+export type EditFault =
+  /** The error is about this line. `earlier` is the line that worked in its place. */
+  | {
+      readonly kind: 'wrong-line';
+      readonly number: number;
+      readonly content: string;
+      readonly earlier: string | undefined;
+    }
+  /** The error is about the file that this line names. */
+  | { readonly kind: 'wrong-file'; readonly number: number; readonly path: string }
+  /** The pod does not mount these paths. `missing` is empty if its lines would be unsafe to paste. */
+  | {
+      readonly kind: 'unmounted';
+      readonly paths: readonly string[];
+      readonly missing: readonly MissingLines[];
+    }
+  /** An upgrade has dropped these flags and mounts. `missing` is empty if its lines would be unsafe to paste. */
+  | { readonly kind: 'dropped'; readonly names: readonly string[]; readonly missing: readonly MissingLines[] }
+  /** The API server was pointed at another etcd. */
+  | { readonly kind: 'other-etcd'; readonly urls: readonly string[] };
+
+/** Lines that a manifest lacks below the line `number`, which has the text `below`. They have their indentation there. */
+export interface MissingLines {
+  readonly number: number;
+  readonly below: string;
+  readonly lines: readonly string[];
 }
 
 /**
@@ -95,9 +123,21 @@ export interface FileChange extends ChangedFile {
   readonly isUncompared?: boolean;
   /** Further facts about the edit. */
   readonly detail?: Facts | undefined;
-  /** The steps that undo it, if they are known. */
-  readonly advice?: Advice | undefined;
+  readonly fault?: FileFault | undefined;
 }
+
+export type FileFault =
+  /**
+   * `lines` also has the settings that are known to work. `reverseDiff` leads back to them, in the syntax of sed. It is
+   * undefined if it would be long, or show a secret.
+   */
+  | {
+      readonly kind: 'wrong-settings';
+      readonly unit: 'kubelet' | 'containerd';
+      readonly reverseDiff: readonly string[] | undefined;
+    }
+  /** containerd lacks its sandbox image, and no line is known that would name another image. */
+  | { readonly kind: 'missing-image'; readonly image: string };
 
 /** A file is newer than the process that has loaded it. */
 export interface UnloadedFile extends ChangedFile {

@@ -37,6 +37,7 @@ import { addNote, joinAdvice } from '../advice.js';
 import { findWrongEtcdServers } from '../kubernetes/etcd-servers.js';
 import { isKubectlDown } from '../kubernetes/host-api-server.js';
 import { needsStop, restoreStop } from '../steps/stop-first.js';
+import { adviseOnFile, findCorrection } from './corrections.js';
 
 type Context = Changes & Observed & { readonly part: Part };
 
@@ -59,12 +60,7 @@ const locate = (change: Change): string => formatFact(cite(change));
 export function addChange(finding: Finding, change: Change, context: Context): Finding {
   switch (change.kind) {
     case 'manifest':
-      // A correction in place would let etcd start. A revert is safe, because `repair` checks the data first.
-      return explainByManifest(
-        finding,
-        needsStop(finding, context.etcd) ? { ...change, correction: undefined } : change,
-        context,
-      );
+      return explainByManifest(finding, change, context);
     case 'file':
       return restoreStop(explainByFile(finding, change, context), context.etcd);
     case 'unloaded':
@@ -148,7 +144,9 @@ function correlate(finding: Finding, change: Change, context: Context, detail?: 
   };
 }
 
-function explainByManifest(finding: Finding, change: ManifestChange, context: Context): Finding {
+function explainByManifest(finding: Finding, found: ManifestChange, context: Context): Finding {
+  // A correction in place would let etcd start. A revert is safe, because `repair` checks the data first.
+  const change = needsStop(finding, context.etcd) ? { ...found, editFault: undefined } : found;
   const { state, changedAtMs, doubt } = change;
   // `isKnown`: the rule itself has found a fault of the changed part that waiting does not fix.
   const { kubernetes, part } = context;
@@ -172,7 +170,7 @@ function explainByManifest(finding: Finding, change: ManifestChange, context: Co
       : undefined;
   const blamed = blame(finding, change, context, detail);
   // The evidence is shortened to leave screen rows for the lines to paste. The title of this rule has all its facts.
-  const isBrief = finding.rule === 'static-pods' && Boolean(change.correction?.pastes.length);
+  const isBrief = finding.rule === 'static-pods' && Boolean(findCorrection(change)?.pastes.length);
   return (
     putCorrectionFirst(
       isBrief ? { ...blamed, evidence: finding.title } : blamed,
@@ -220,12 +218,13 @@ function describeRevert({ changedAtMs, lines }: ManifestChange): string {
 /** The operator wanted the edit, so the revert is the second choice. Undefined if no correction is known. */
 function putCorrectionFirst(
   finding: Finding,
-  { correction, data }: ManifestChange,
+  change: ManifestChange,
   second: Text,
   commands: readonly TypedCommand[],
 ): Finding | undefined {
+  const correction = findCorrection(change);
   // A corrected line would start etcd on other data, which needs a choice.
-  return correction === undefined || finding.change === undefined || data?.present !== undefined
+  return correction === undefined || finding.change === undefined || change.data?.present !== undefined
     ? undefined
     : { ...finding, change: { ...finding.change, correction }, next: [correction.text, second], commands };
 }
@@ -267,7 +266,8 @@ const mayLackPeers = ({ etcd }: Observed): boolean =>
   (findServingOnHost(etcd) !== undefined || findDownMember(etcd)?.isRunning === true);
 
 function explainByFile(finding: Finding, change: FileChange, context: Context): Finding {
-  const { isCause, detail, advice } = change;
+  const { isCause, detail, path, fault } = change;
+  const advice = fault && adviseOnFile(path, fault);
   if (isCause) {
     return { ...blame(finding, change, context, detail), ...(advice ?? adviseCorrection(finding, change)) };
   }

@@ -248,11 +248,16 @@ test('the advice about an edited file keeps the stop, and offers no correction i
     isRebuilt: false,
     state: 'failed',
     risks: [],
-    correction: { text: 'correct line 3', pastes: [] },
+    editFault: { kind: 'wrong-line', number: 3, content: '--nmae=m1', earlier: undefined },
   } as const;
   const print = (change: Change) => printSteps(addChange(finding, change, context));
   assert.match(
-    print({ ...common, kind: 'file', isCause: true, advice: { next: 'undo it' } })[0] ?? '',
+    print({
+      ...common,
+      kind: 'file',
+      isCause: true,
+      fault: { kind: 'wrong-settings', unit: 'kubelet', reverseDiff: undefined },
+    })[0] ?? '',
     /\nmv /u,
   );
   assert.match(print({ ...edit, doubt: 'it may be old' })[0] ?? '', /\nmv /u);

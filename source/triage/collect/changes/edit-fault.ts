@@ -1,8 +1,5 @@
-/** Finds a correction that fixes a failed manifest and keeps the operator's edit, as an alternative to a revert. */
+/** Finds the faulty part of an edit, so that the operator can keep the rest instead of reverting the manifest. */
 
-import { posix } from 'node:path';
-import { formatList } from '../../../base/text/format-list.js';
-import { safeText } from '../../../base/text/safe-text.js';
 import { plainUrl } from '../../../etcd/connect/members/member-urls.js';
 import { type HostFiles, statFile } from '../../../host/host-files.js';
 import { podSchema } from '../../../host/last-run/mirror-pod.js';
@@ -14,8 +11,8 @@ import { parseYaml, YamlError } from '../../../host/yaml/read-yaml.js';
 import { formatYaml } from '../../../host/yaml/restore-text.js';
 import { findYamlValue, itemsOf, textOf, type YamlValue } from '../../../host/yaml/yaml-value.js';
 import { type DiffLine, listDiffLines } from '../../evidence/changes/diff-lines.js';
+import type { EditFault } from '../../evidence/changes/evidence.js';
 import { isReady } from '../../evidence/changes/parts.js';
-import type { Correction } from '../../result/finding.js';
 import { describeProgram, type ManifestProgram } from '../kubernetes/host/manifest-program.js';
 import type { Comparison, PodFile } from './context.js';
 import { locateLine } from './log-errors.js';
@@ -31,11 +28,11 @@ interface FailedEdit {
 }
 
 /** Undefined if nothing shows how to keep the edit, or if the wrong line is the whole edit. */
-export async function findCorrection(
+export async function findEditFault(
   comparison: Comparison,
   file: PodFile,
   edit: FailedEdit,
-): Promise<Correction | undefined> {
+): Promise<EditFault | undefined> {
   if (isReady(file.program, comparison)) {
     return undefined;
   }
@@ -44,7 +41,7 @@ export async function findCorrection(
   const named = listNamedLines(file.manifest, added, edit.error);
   const servers = edit.hasOtherData ? added.find(({ text }) => text.includes('--etcd-servers=')) : undefined;
   const [line] = named.length === 1 && named[0] !== servers ? named : [];
-  const mount = await adviseMounts(comparison.host, file, present, added);
+  const mount = await findUnmounted(comparison.host, file, present, added);
   const isAboutMount =
     line === undefined ||
     file.manifest.rejection !== undefined ||
@@ -53,20 +50,13 @@ export async function findCorrection(
     return mount;
   }
   if (line !== undefined && edit.lines.some(({ number }) => number !== line.number)) {
-    return adviseLine(comparison.host, file, present, line, edit);
+    return examineLine(comparison.host, file, present, line, edit);
   }
   if (present !== undefined && named.length === 0 && !edit.hasOtherData) {
-    return adviseLostLines(file, present, edit.restored);
+    return findDropped(file, present, edit.restored);
   }
   const urls = servers && present?.settings.get('etcd-servers')?.split(',');
-  return (
-    urls && {
-      text: safeText(
-        `bring the etcd at ${formatList(urls.map(plainUrl))} back, and check that the API server can connect to it`,
-      ),
-      pastes: [],
-    }
-  );
+  return urls && { kind: 'other-etcd', urls: urls.map(plainUrl) };
 }
 
 function listNamedLines({ path, text, problem }: Manifest, added: readonly DiffLine[], error: string) {
@@ -79,19 +69,19 @@ function listNamedLines({ path, text, problem }: Manifest, added: readonly DiffL
   return added.filter(({ number }) => locateLine(path, lines[number - 1] ?? '', [words]) !== undefined);
 }
 
-async function adviseLine(
+async function examineLine(
   host: HostFiles,
   file: PodFile,
   present: ManifestProgram | undefined,
   line: DiffLine,
   { lines, restored, error }: FailedEdit,
-): Promise<Correction> {
-  const place = `line ${line.number} of ${safeText(file.manifest.path)}`;
+): Promise<EditFault> {
+  const { number } = line;
   const content = stripDash(line.text);
   const read = present?.neededFiles.find(({ namedBy }) => content.startsWith(`${namedBy}=`));
   const isAboutFile = read !== undefined && error.includes(content.slice(read.namedBy.length + 1));
   if (isAboutFile && (await host.exists(read.path))) {
-    return { text: `correct ${safeText(read.path)}, which ${place} names`, pastes: [] };
+    return { kind: 'wrong-file', number, path: read.path };
   }
   // A line with a masked secret is not offered for pasting: it does not occur in `restored`.
   const [earlier, ...others] = lines.filter(
@@ -101,11 +91,8 @@ async function adviseLine(
   const isReplaced =
     earlier !== undefined &&
     others.length === 0 &&
-    reread(file, all.with(line.number - 1, earlier.text)) !== undefined;
-  return {
-    text: `correct ${place}: the error is about ${content}`,
-    pastes: isReplaced ? [{ place: 'This line worked in its place', lines: [earlier.text] }] : [],
-  };
+    reread(file, all.with(number - 1, earlier.text)) !== undefined;
+  return { kind: 'wrong-line', number, content, earlier: isReplaced ? earlier.text : undefined };
 }
 
 const stripDash = (line: string): string => line.replace(/^\s*(?:- +)?/u, '');
@@ -183,12 +170,12 @@ function listMissingMounts(
   return [...new Map([...ofFlags, ...ofMounts].map((each) => [each.path, each])).values()];
 }
 
-async function adviseMounts(
+async function findUnmounted(
   host: HostFiles,
   file: PodFile,
   present: ManifestProgram | undefined,
   added: readonly DiffLine[],
-): Promise<Correction | undefined> {
+): Promise<EditFault | undefined> {
   const { manifest } = file;
   const missing = present === undefined ? [] : listMissingMounts(manifest, present, added);
   const stats = await Promise.all(missing.map(({ path }) => statFile(host, path).catch(() => undefined)));
@@ -210,7 +197,7 @@ async function adviseMounts(
       ...(stats[index]?.isFile() ? ['  readOnly: true'] : []),
     ],
   };
-  const { pastes, pasted } = placeLines(
+  const { placed, pasted } = placeLines(
     manifest,
     (['volumes', 'volumeMounts'] as const).map((key) => ({
       below: `${key}:`,
@@ -224,13 +211,7 @@ async function adviseMounts(
     ({ name, path }) =>
       /^[a-z][a-z\d-]{0,62}$/u.test(name) && /^\/[\w./@+-]+$/u.test(path) && after?.isMounted(path),
   );
-  const names = formatList(missing.map(({ path }) => posix.basename(path)));
-  return {
-    text: safeText(
-      `mount ${names} in ${manifest.path}${isValid ? '' : ', with a hostPath volume and a volumeMount'}`,
-    ),
-    pastes: isValid ? pastes : [],
-  };
+  return { kind: 'unmounted', paths: missing.map(({ path }) => path), missing: isValid ? placed : [] };
 }
 
 /** Indents list items for their places in the file. `pasted` is the file with all of them. */
@@ -246,20 +227,15 @@ function placeLines(
       const at = all.findIndex((line) => new RegExp(`^[ -]*${below} *(?:#.*)?$`, 'u').test(line));
       const first = all.slice(at + 1).find((line) => !/^\s*(?:#|$)/u.test(line));
       const indent = /^ */u.exec(first ?? '')?.[0];
-      return { at, below, lines: lines.map((line) => indent + line) };
+      return { number: at + 1, below, lines: lines.map((line) => indent + line) };
     })
-    .toSorted((one, other) => other.at - one.at);
-  return {
-    pastes: placed.map(({ at, below, lines }) => ({
-      place: `Below line ${at + 1} (${below}), paste`,
-      lines,
-    })),
-    pasted: placed.reduce((whole, { at, lines }) => whole.toSpliced(at + 1, 0, ...lines), all),
-  };
+    .toSorted((one, other) => other.number - one.number);
+  const pasted = placed.reduce((whole, { number, lines }) => whole.toSpliced(number, 0, ...lines), all);
+  return { placed, pasted };
 }
 
 /** `kubeadm upgrade` writes a new manifest, without the flags, mounts and volumes that were added by hand. */
-function adviseLostLines(file: PodFile, present: ManifestProgram, restored: string): Correction | undefined {
+function findDropped(file: PodFile, present: ManifestProgram, restored: string): EditFault | undefined {
   const { manifest, program } = file;
   const earlier = reread(file, restored.split('\n'));
   const { image = '' } = present.launch;
@@ -282,7 +258,7 @@ function adviseLostLines(file: PodFile, present: ManifestProgram, restored: stri
   if (names.length === 0) {
     return undefined;
   }
-  const { pastes, pasted } = placeLines(
+  const { placed, pasted } = placeLines(
     manifest,
     [program, 'volumeMounts:', 'volumes:'].map((below, index) => ({
       below,
@@ -294,11 +270,5 @@ function adviseLostLines(file: PodFile, present: ManifestProgram, restored: stri
   const isValid =
     [...earlier.settings.keys()].every((flag) => after?.settings.has(flag)) &&
     listDiffLines(manifest.text, pasted.join('\n')).every(({ text }) => pasted.includes(text));
-  const named = formatList(names.map((name) => (name.startsWith('--') ? name : `the mount of ${name}`)));
-  return {
-    text: safeText(
-      `keep the new image, and put ${named} back into ${manifest.path}. kubeadm rewrites the manifest at each upgrade, so such lines also belong in extraArgs and extraVolumes of the ClusterConfiguration`,
-    ),
-    pastes: isValid ? pastes : [],
-  };
+  return { kind: 'dropped', names, missing: isValid ? placed : [] };
 }
