@@ -9,13 +9,11 @@ import { EtcdObjects } from '../../kubernetes/objects/etcd-objects.js';
 import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
 import type { ObjectPorts } from '../../triage/collect/kubernetes/collect.js';
 import { createStorageProbe } from '../../triage/collect/kubernetes/probe-storage.js';
+import type { Depth } from '../../triage/examine.js';
 import { searchRoot } from '../kube/open-objects.js';
 import type { Invocation } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 import { ProgressLine } from '../shared/progress.js';
-
-/** `brief` reads fewer pods and workloads, and surveys the stored values only if the API server fails. */
-export type Depth = 'brief' | 'full';
 
 const podsMax = 10_000;
 const briefWorkMax = 3_000;

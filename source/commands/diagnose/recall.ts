@@ -6,16 +6,10 @@ import { StoreChecks } from '../../triage/collect/backups/stores/store-checks.js
 import { StoreMemory } from '../../triage/collect/backups/stores/store-memory.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { isSilent } from '../../triage/evidence/cluster/responding-members.js';
+import type { Recall } from '../../triage/examine.js';
 import type { Invocation } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 import { write } from '../shared/output/write.js';
-
-interface Recall {
-  /** Begins to ask the stores, next to the remaining probes. */
-  readonly start: (first: ClusterEvidence) => void;
-  /** @throws the errors of the file system if a flag cannot be remembered */
-  add(probed: ClusterEvidence): Promise<ClusterEvidence>;
-}
 
 /**
  * The time of a store from the first probe on, as multiples of `--command-timeout`. The usual 1.5 s end up to a second
@@ -23,7 +17,6 @@ interface Recall {
  */
 const budgets = { usual: 0.3, asked: 1 } as const;
 
-/** Adds what this user and this host know: the cluster that was there before, and backups here and in stores. */
 export function prepareRecall(
   client: EtcdClient,
   target: ConnectionTarget,

@@ -17,15 +17,14 @@ import type { WritePorts } from './writes/recent-writes.js';
 export interface RepeatPorts extends WritePorts {
   /** The opened host, if other checks share it. */
   readonly host?: HostFiles;
-  /** True to stop after the first probe, and to measure no rates, unless `needsMoreProbes` is true. */
-  readonly mayProbeOnce?: boolean;
   /** True for the check of a monitor, which may have only 10 s. Refusals are then counted for a shorter time. */
   readonly isBrief?: boolean;
-  /**
-   * Receives the result of the first probe, so that the caller can start other checks in parallel with the remaining
-   * probes.
-   */
-  onFirstProbe?(evidence: ClusterEvidence, isOnlyProbe: boolean): void;
+}
+
+interface FirstProbe {
+  readonly evidence: ClusterEvidence;
+  /** Returns what the probe has read from this host. */
+  readonly readHost: RepeatPorts['readHost'];
 }
 
 const probeCount = 3;
@@ -46,26 +45,35 @@ const choosePause = (passedMs: number): number =>
 const probeOnce = (ports: RepeatPorts, previous?: ClusterEvidence): Promise<ClusterEvidence> =>
   probeCluster(ports, previous, { start: 'thorough', onProgress: ports.report });
 
+export const collectEvidenceRepeatedly = async (ports: RepeatPorts): Promise<ClusterEvidence> =>
+  probeFurther(ports, await probeFirst(ports));
+
+export async function probeFirst(ports: RepeatPorts): Promise<FirstProbe> {
+  // Each call of `readHost` searches this host's files again, so the first probe and the list share one result.
+  const report = ports.readHost?.(ports.host);
+  report?.catch(() => undefined);
+  const readHost = report && (() => report);
+  return { evidence: await probeOnce({ ...ports, readHost }), readHost };
+}
+
 /**
- * Collects the evidence for a command. It probes the cluster up to three times, and runs the list in `probe-list.ts`
+ * Completes the evidence for a command. It probes the cluster up to twice more, and runs the list in `probe-list.ts`
  * once, in parallel. Metrics are read before and after, because totals since the start of a member hide what happens
  * now.
+ * @param isOnlyProbe true to run only the list, and to measure no rates
  */
-export async function collectEvidenceRepeatedly(ports: RepeatPorts): Promise<ClusterEvidence> {
-  // Each call of `readHost` searches this host's files again, so the first probe and the list share one result.
-  const firstReport = ports.readHost?.(ports.host);
-  firstReport?.catch(() => undefined);
-  const shared = { ...ports, readHost: firstReport && (() => firstReport) };
-  const first = await probeOnce(shared);
-  const isOnlyProbe = ports.mayProbeOnce === true && !needsMoreProbes(first);
-  ports.onFirstProbe?.(first, isOnlyProbe);
+export async function probeFurther(
+  ports: RepeatPorts,
+  { evidence: first, readHost }: FirstProbe,
+  isOnlyProbe = false,
+): Promise<ClusterEvidence> {
   if (first.sqlStore !== undefined) {
     return first;
   }
   const metrics = new MetricsReader(ports);
   const measuring = metrics.addMetrics(first);
   const start = async ({ read }: Probe, later: ProbeSession['later'] = async () => first) =>
-    read(first, { ...shared, once: { metrics, measuring }, later });
+    read(first, { ...ports, readHost, once: { metrics, measuring }, later });
   if (isOnlyProbe) {
     const reading = probes.filter(({ windowMs = 0 }) => windowMs === 0).map((probe) => start(probe));
     return addResults(...(await Promise.all([measuring, Promise.all(reading)])));
