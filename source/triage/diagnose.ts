@@ -1,43 +1,59 @@
-import { findValue } from '../host/probe-result.js';
-import type { Observations } from './evidence/observations.js';
-import type { Examined, Judgement } from './result/diagnosis.js';
+/** The entrance for a command or a pane that has observations of Kubernetes, too. It does no I/O. */
+
+import type { KubernetesEvidence } from './evidence/kubernetes/evidence.js';
+import { findKubernetes, type Observations } from './evidence/observations.js';
+import { type AdjustFindings, buildEtcdJudgement, concludeDiagnosis } from './judge.js';
+import type { Diagnosis, Examined, Judgement } from './result/diagnosis.js';
 import { ignoreWarnings } from './result/finding.js';
-import { judgeUnread } from './result/kubernetes-check.js';
-import { explainDiagnosis } from './rules/changes/explain.js';
+import { sortWorstFirst } from './result/severity.js';
 import { joinJudgements } from './rules/join-judgements.js';
-import { buildEtcdChain, judgeCluster } from './rules/judge-etcd.js';
 import { buildKubernetesChain, judgeKubernetes } from './rules/kubernetes/judge.js';
-import { explainUpgrade } from './rules/kubernetes/upgrade/explain.js';
+import { reportUnknown, toFinding } from './rules/rule.js';
+
+export { kubernetesExitCode } from './rules/kubernetes/judge.js';
 
 /** @param ignored the codes and rule ids whose warnings the operator has accepted */
 export function diagnose(observations: Observations, ignored: readonly string[]): Examined {
-  const { etcd, kubernetes, gaps } = observations;
-  const findings = ignoreWarnings(judgeCluster(etcd), ignored);
-  const { ofEtcd, ofKubernetes } = explainUpgrade(
-    {
-      ofEtcd: { findings, chain: buildEtcdChain(etcd, findings) },
-      ofKubernetes: judgeKubernetesResult(kubernetes, ignored),
-    },
-    findValue(kubernetes) ?? observations.upgradingHost,
-  );
-  return explainDiagnosis({
-    ...joinJudgements(ofEtcd, ofKubernetes, gaps),
+  const kubernetes = findKubernetes(observations);
+  return concludeDiagnosis(
     observations,
-    ofEtcd,
-    ofKubernetes,
-  });
+    buildEtcdJudgement(observations.etcd, ignored),
+    kubernetes && buildKubernetesJudgement(kubernetes, ignored),
+  );
 }
 
-export function judgeKubernetesResult(
-  observed: Observations['kubernetes'],
+export function buildKubernetesJudgement(
+  evidence: KubernetesEvidence,
   ignored: readonly string[],
-): Judgement | undefined {
-  if (!observed.known) {
-    return observed.why.reason === 'not-asked' ? undefined : judgeUnread(observed.why.message);
-  }
-  if (observed.value === undefined) {
-    return undefined;
-  }
-  const findings = ignoreWarnings(judgeKubernetes(observed.value), ignored);
-  return { findings, chain: buildKubernetesChain(observed.value, findings) };
+  adjust: AdjustFindings = (all) => all,
+): Judgement & { readonly evidence: KubernetesEvidence } {
+  const findings = adjust(ignoreWarnings(judgeKubernetes(evidence), ignored));
+  return { findings, chain: buildKubernetesChain(evidence, findings), evidence };
+}
+
+/**
+ * Diagnoses the objects of a file or of a past moment, without etcd.
+ * @param missing describes the gaps of the WAL. The rules assume that an object which the WAL lacks did not exist
+ */
+export function diagnoseObjects(
+  evidence: KubernetesEvidence,
+  ignored: readonly string[],
+  missing: string | undefined,
+): { readonly diagnosis: Diagnosis; readonly ofKubernetes: Judgement } {
+  const title = 'The WAL lacks objects of that time, so a finding about a missing object may be wrong';
+  const doubts = missing === undefined ? [] : [toFinding({ id: 'reading' }, reportUnknown(title, missing))];
+  const ofKubernetes = buildKubernetesJudgement(evidence, ignored, (all) =>
+    sortWorstFirst([...all, ...doubts]),
+  );
+  return { diagnosis: joinJudgements(undefined, ofKubernetes), ofKubernetes };
+}
+
+/** Returns the diagnosis of `triage` without the minor risks and the passed checks of etcd. */
+export function focusOnKubernetes({ ofEtcd, ofKubernetes, observations }: Examined): Diagnosis {
+  const { etcd, gaps } = observations;
+  const findings = ofEtcd.findings.filter(
+    ({ link, severity }) => link !== undefined || severity === 'critical',
+  );
+  const chain = ofEtcd.chain.filter(({ state }) => etcd.host?.isSource === true || state !== 'unchecked');
+  return joinJudgements({ findings, chain }, ofKubernetes, gaps);
 }

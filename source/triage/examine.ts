@@ -5,6 +5,7 @@ import type { EtcdClient } from '../etcd/client/api.js';
 import { closeGaps } from '../host/close-gaps.js';
 import { openHost } from '../host/host-files.js';
 import { collectGaps, type Gap, noteGap } from '../host/probe-budget.js';
+import { buildProbeFailure } from '../host/probe-result.js';
 import { awaitUntil } from './collect/await-until.js';
 import type { ChangePorts } from './collect/changes/observe.js';
 import {
@@ -24,7 +25,6 @@ import { noteSlowMembers } from './collect/peers/slow-members.js';
 import { diagnose } from './diagnose.js';
 import type { ClusterEvidence } from './evidence/cluster/evidence.js';
 import type { Observations } from './evidence/observations.js';
-import { buildProbeFailure } from '../host/probe-result.js';
 import type { Examined } from './result/diagnosis.js';
 import { listUnexplainedGaps } from './result/gaps.js';
 import { needsRepairAdvice } from './result/repair-advice.js';

@@ -1,3 +1,5 @@
+/** The entrance for the second round of probes, which only a host with a problem needs. */
+
 import { collectFailedReads } from '../host/failed-reads.js';
 import { observe } from '../host/observe.js';
 import { describeGaps } from '../host/probe-budget.js';
@@ -5,7 +7,6 @@ import { buildProbeFailure } from '../host/probe-result.js';
 import { type ChangePorts, observeChanges, searchMaxMs } from './collect/changes/observe.js';
 import { findKubernetes } from './evidence/observations.js';
 import type { Examined } from './result/diagnosis.js';
-import type { Finding } from './result/finding.js';
 import { explainDiagnosis, listExplainable } from './rules/changes/explain.js';
 import { joinJudgements } from './rules/join-judgements.js';
 
@@ -38,14 +39,3 @@ export async function addChanges(examined: Examined, ports: ChangePorts): Promis
     observations: { ...observations, gaps, changes: buildProbeFailure('failed', describeGaps(failed)) },
   };
 }
-
-/** Returns a function that applies the changes to a later diagnosis, and lists the findings that they explain. */
-export const createExplainer =
-  (changes: Examined['observations']['changes']) =>
-  (examined: Examined): readonly Finding[] =>
-    changes === undefined
-      ? []
-      : explainDiagnosis({
-          ...examined,
-          observations: { ...examined.observations, changes },
-        }).findings.filter((each) => !examined.findings.includes(each));

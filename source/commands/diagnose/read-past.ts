@@ -10,8 +10,8 @@ import type { Timeline } from '../../keyspace/history/timeline/timeline.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findServingOnHost } from '../../triage/evidence/host/own-member.js';
 import { findKubernetes, type Observations } from '../../triage/evidence/observations.js';
+import { judge } from '../../triage/judge.js';
 import type { RecentPast } from '../../triage/result/recent/recent-past.js';
-import { judgePast } from '../../triage/rules/recent/judge-past.js';
 import type { Invocation } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 import type { DiagnosisView } from './diagnosis-text.js';
@@ -39,7 +39,7 @@ export const mayServeOnHost = (evidence: ClusterEvidence): boolean =>
   );
 
 export const judgeRecent = (observations: Observations, timeline?: Timeline): RecentPast =>
-  judgePast({
+  judge.judgePast({
     evidence: observations.etcd,
     timeline,
     mirrorPods: findKubernetes(observations)?.controlPlanePods,

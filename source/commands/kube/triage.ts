@@ -4,26 +4,18 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { isOnWorker } from '../../etcd/connect/connection-error.js';
 import { openHost } from '../../host/host-files.js';
 import { findFailure } from '../../host/probe-result.js';
-import type { GapTally } from '../../keyspace/history/log/gap-tally.js';
 import { readNewestMoment } from '../../keyspace/history/newest-moment.js';
 import { collectKubernetesEvidence } from '../../triage/collect/kubernetes/collect.js';
-import { diagnose } from '../../triage/diagnose.js';
+import { diagnose, diagnoseObjects, focusOnKubernetes, kubernetesExitCode } from '../../triage/diagnose.js';
 import { isSilent } from '../../triage/evidence/cluster/responding-members.js';
 import type { KubernetesEvidence } from '../../triage/evidence/kubernetes/evidence.js';
 import { findKubernetes } from '../../triage/evidence/observations.js';
 import { nameStore } from '../../triage/evidence/sql-store/store.js';
-import type { Diagnosis, Examined } from '../../triage/result/diagnosis.js';
-import { type Finding, ignoreWarnings } from '../../triage/result/finding.js';
+import type { Diagnosis } from '../../triage/result/diagnosis.js';
+import type { Finding } from '../../triage/result/finding.js';
 import { isKubernetesLink } from '../../triage/result/links.js';
 import { triageExitCode } from '../../triage/result/outcome.js';
 import { worseSeverity, worstKubernetesSeverity } from '../../triage/result/severity.js';
-import { joinJudgements } from '../../triage/rules/join-judgements.js';
-import {
-  buildKubernetesChain,
-  judgeKubernetes,
-  kubernetesExitCode,
-} from '../../triage/rules/kubernetes/judge.js';
-import { reportUnknown, toFinding } from '../../triage/rules/rule.js';
 import { examineCluster } from '../diagnose/examine.js';
 import { createObjectPorts } from '../diagnose/open-registry.js';
 import { askRepair, printDiagnosis } from '../diagnose/print-diagnosis.js';
@@ -153,16 +145,6 @@ const createView = ({ target, ignored }: Run, diagnosis: Diagnosis, evidence: Ku
   kubernetes: evidence,
 });
 
-/** Returns the diagnosis of `triage` without the minor risks and the passed checks of etcd. */
-export function focusOnKubernetes({ ofEtcd, ofKubernetes, observations }: Examined): Diagnosis {
-  const { etcd, gaps } = observations;
-  const findings = ofEtcd.findings.filter(
-    ({ link, severity }) => link !== undefined || severity === 'critical',
-  );
-  const chain = ofEtcd.chain.filter(({ state }) => etcd.host?.isSource === true || state !== 'unchecked');
-  return joinJudgements({ findings, chain }, ofKubernetes, gaps);
-}
-
 /** The fault of a single member is not Kubernetes' while the other members serve it. */
 const stopsKubernetes = ({ link, severity }: Finding): boolean =>
   severity === 'critical' && (link === 'membership' || link === 'consensus');
@@ -186,15 +168,11 @@ async function showPast(objects: OpenObjects, run: Run, atMs: number | undefined
     signal: io.signal,
   });
   const evidence = { ...collected, writers: await checkWriters(run) };
-  const findings = ignoreWarnings([...judgeKubernetes(evidence), ...reportGaps(objects.past.gaps)], ignored);
-  const diagnosis = joinJudgements(undefined, { findings, chain: buildKubernetesChain(evidence, findings) });
+  const { gaps } = objects.past;
+  const missing = gaps.isEmpty ? undefined : gaps.describe(3).join(' ');
+  const { diagnosis, ofKubernetes } = diagnoseObjects(evidence, ignored, missing);
+  const { findings } = ofKubernetes;
   const scope = { ...diagnosis, verdict: worstKubernetesSeverity(findings) };
   await printDiagnosis(createView(run, diagnosis, evidence), scope, invocation, run.printer);
   return kubernetesExitCode(evidence, findings);
-}
-
-/** The rules assume that an object which the WAL lacks did not exist. */
-function reportGaps(gaps: GapTally): readonly Finding[] {
-  const title = 'The WAL lacks objects of that time, so a finding about a missing object may be wrong';
-  return gaps.isEmpty ? [] : [toFinding({ id: 'reading' }, reportUnknown(title, gaps.describe(3).join(' ')))];
 }

@@ -44,7 +44,6 @@ import {
   type OverviewEvent,
   type OverviewState,
 } from '../overview/state.js';
-import { findStaleness } from '../state/find-staleness.js';
 import { type Intent, paneIds } from '../state/intent.js';
 import type { SessionEvent } from '../state/session.js';
 import { allCurrent, type Staleness } from '../state/staleness.js';
@@ -71,6 +70,7 @@ import { reduceValue } from '../value/reduce.js';
 import { initialValue, type ValueEffect, type ValueEvent, type ValueState } from '../value/state.js';
 import { reduceWatch } from '../watch/reduce.js';
 import { initialWatch, type WatchEffect, type WatchEvent, type WatchState } from '../watch/state.js';
+import { findStaleness } from './find-staleness.js';
 
 /** The state of each domain. Panes have their id as the name. */
 export interface DomainStates {

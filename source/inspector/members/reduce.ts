@@ -18,10 +18,10 @@ import {
   labelOf,
 } from '../../triage/evidence/cluster/responding-members.js';
 import { nameStore } from '../../triage/evidence/sql-store/store.js';
-import { type Finding, ignoreWarnings } from '../../triage/result/finding.js';
+import type { Judge } from '../../triage/judge.js';
+import type { Finding } from '../../triage/result/finding.js';
 import type { RecentPast } from '../../triage/result/recent/recent-past.js';
 import { countFindings, worstSeverity } from '../../triage/result/severity.js';
-import type { etcdJudge } from '../../triage/rules/judge-etcd.js';
 import { followRow, moveInList } from '../components/list-cursor.js';
 import type { Intent, MemberAction } from '../state/intent.js';
 import type { SessionEvent, SessionFacts, ShownFile } from '../state/session.js';
@@ -41,7 +41,7 @@ export interface MembersState {
   /** The latest evidence and the previous evidence, to mark what changed. */
   readonly evidence: ClusterEvidence | undefined;
   readonly previous: ClusterEvidence | undefined;
-  readonly judge: typeof etcdJudge | undefined;
+  readonly judge: Judge | undefined;
   readonly findings: readonly Finding[];
   readonly gaps: readonly Gap[];
   readonly ignoredFindings: readonly string[];
@@ -87,7 +87,7 @@ export type MembersEvent =
     >
   | {
       readonly type: 'probed';
-      readonly judge: typeof etcdJudge;
+      readonly judge: Judge;
       readonly evidence: ClusterEvidence;
       readonly gaps: readonly Gap[];
       readonly nowMs: number;
@@ -317,17 +317,11 @@ function judgeEvidence(
 ): Extract<Intent, { type: 'cluster-judged' }> {
   const replacedBy = findReplacingCluster({ foreign, evidence: probed });
   const evidence = replacedBy === undefined ? probed : { ...probed, replacedBy };
-  if (judge === undefined || file !== undefined) {
-    return { type: 'cluster-judged', evidence, findings: [], chain: [], gaps };
-  }
-  const findings = adviseOwnMembers(ignoreWarnings(judge.judgeCluster(evidence), ignoredFindings), own);
-  return {
-    type: 'cluster-judged',
-    evidence,
-    findings,
-    chain: judge.buildEtcdChain(evidence, findings),
-    gaps,
-  };
+  const judgement =
+    judge === undefined || file !== undefined
+      ? { findings: [], chain: [] }
+      : judge.buildEtcdJudgement(evidence, ignoredFindings, (findings) => adviseOwnMembers(findings, own));
+  return { type: 'cluster-judged', judge, evidence, ...judgement, gaps };
 }
 
 function applyProbe(state: MembersState, evidence: ClusterEvidence, nowMs: number): MembersStep {

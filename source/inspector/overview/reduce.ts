@@ -39,6 +39,7 @@ export const reduceOverview: Reduce<OverviewState, OverviewEvent, OverviewEffect
       return measureIfDue(
         dropOutdatedUsage({
           ...state,
+          judge: event.judge,
           evidence: event.evidence,
           findings: event.findings,
           chain: event.chain,

@@ -6,6 +6,7 @@ import type { WatchLogView } from '../../keyspace/watch/watch-log.js';
 import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { mayBeHealthy } from '../../triage/evidence/cluster/responding-members.js';
+import type { Judge } from '../../triage/judge.js';
 import type { Chain } from '../../triage/result/chain.js';
 import type { Finding } from '../../triage/result/finding.js';
 import type { KubernetesCheck } from '../../triage/result/kubernetes-check.js';
@@ -82,6 +83,7 @@ interface ChosenItem {
 export interface OverviewState {
   /** Undefined until the first probe has ended. */
   readonly evidence: ClusterEvidence | undefined;
+  readonly judge?: Judge | undefined;
   /** Worst first. */
   readonly findings: readonly Finding[];
   readonly chain: Chain;

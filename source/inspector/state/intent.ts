@@ -6,6 +6,7 @@ import type { Gap } from '../../host/probe-budget.js';
 import type { Moment } from '../../keyspace/history/moment.js';
 import type { IncidentMark, Timeline } from '../../keyspace/history/timeline/timeline.js';
 import type { ClusterEvidence, DataCheck } from '../../triage/evidence/cluster/evidence.js';
+import type { Judge } from '../../triage/judge.js';
 import type { Chain } from '../../triage/result/chain.js';
 import type { Finding } from '../../triage/result/finding.js';
 import type { KubernetesCheck } from '../../triage/result/kubernetes-check.js';
@@ -136,6 +137,7 @@ export type Intent =
   /** Triage examined the cluster. The worst findings come first. */
   | {
       readonly type: 'cluster-judged';
+      readonly judge: Judge | undefined;
       readonly evidence: ClusterEvidence;
       readonly findings: readonly Finding[];
       readonly chain: Chain;

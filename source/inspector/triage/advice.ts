@@ -1,6 +1,7 @@
 /** Decides when `repair` is asked for its steps, and for how long its response applies. */
 
 import type { TypedCommand } from '../../messages/typed-command.js';
+import type { Observations } from '../../triage/evidence/observations.js';
 import type { Examined } from '../../triage/result/diagnosis.js';
 import { type Finding, identifyFault } from '../../triage/result/finding.js';
 import { listAdviceItems } from '../../triage/result/finding-details.js';
@@ -16,10 +17,8 @@ export interface AdviceState {
   readonly respondedAtMs: number | undefined;
   /** The last response. It stays while the next request runs. */
   readonly found: RepairAdvice | undefined;
-  /** Returns the findings that the last response has found a change for, with that change. It does no I/O. */
-  readonly explain?: ((examined: Examined) => readonly Finding[]) | undefined;
-  /** The result of `explain` for the latest check, so that its ages advance. */
-  readonly explained?: readonly Finding[] | undefined;
+  /** The changes that the last response has found. Each diagnosis applies them, so that their ages advance. */
+  readonly changes?: Observations['changes'];
 }
 
 type Advised = Judgements &
@@ -41,16 +40,12 @@ export function renewAdvice(
   state: Advised,
   nowMs?: number,
 ): { readonly advice: AdviceState | undefined; readonly request?: Examined } {
-  const examined = selectDiagnosis(state.advice?.explained?.length ? { ...state, advice: undefined } : state);
+  const examined = selectDiagnosis(state.advice?.changes ? { ...state, advice: undefined } : state);
   const { headline } = examined;
   if (headline === undefined || examined.observations === undefined || !needsRepairAdvice(examined)) {
     return { advice: undefined };
   }
-  const kept = state.advice?.headline === identifyFault(headline) ? state.advice : undefined;
-  const advice =
-    kept?.explain !== undefined && nowMs === undefined
-      ? { ...kept, explained: kept.explain(examined) }
-      : kept;
+  const advice = state.advice?.headline === identifyFault(headline) ? state.advice : undefined;
   const isOld = nowMs !== undefined && nowMs - (advice?.respondedAtMs ?? nowMs) >= ageMaxMs;
   if ((advice !== undefined && !isOld) || awaitsHost(state.kubernetes)) {
     return { advice };

@@ -1,19 +1,22 @@
 /** The diagnosis that the Triage pane shows, which is the diagnosis of the commands. */
 
 import type { Gap } from '../../host/probe-budget.js';
+import { buildProbeFailure } from '../../host/probe-result.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import type { Observations } from '../../triage/evidence/observations.js';
+import type { Judge } from '../../triage/judge.js';
 import type { Chain } from '../../triage/result/chain.js';
-import { type Examined, replaceFindings } from '../../triage/result/diagnosis.js';
-import { type Finding, findExplained, joinUnknown } from '../../triage/result/finding.js';
-import { judgeUnread, type KubernetesCheck } from '../../triage/result/kubernetes-check.js';
+import { type Examined, noDiagnosis } from '../../triage/result/diagnosis.js';
+import { type Finding, joinUnknown } from '../../triage/result/finding.js';
+import type { KubernetesCheck } from '../../triage/result/kubernetes-check.js';
 import { isPassed } from '../../triage/result/passed-checks.js';
 import { isProblem } from '../../triage/result/severity.js';
-import { joinJudgements } from '../../triage/rules/join-judgements.js';
 import { selectKubernetes } from '../components/select-kubernetes.js';
 
 export interface Judgements {
   /** Undefined until the first evidence came. */
   readonly evidence: ClusterEvidence | undefined;
+  readonly judge?: Judge | undefined;
   /** The findings about etcd, worst first. */
   readonly findings: readonly Finding[];
   readonly chain: Chain;
@@ -24,8 +27,8 @@ export interface Judgements {
   readonly isFile: boolean;
   /** The findings about a file that is damaged. */
   readonly salvage: readonly Finding[];
-  /** `explained` are findings with the change that has caused them. They are renewed with the advice. */
-  readonly advice?: { readonly explained?: readonly Finding[] | undefined } | undefined;
+  /** The changes of this host are renewed with the advice. */
+  readonly advice?: { readonly changes?: Observations['changes'] } | undefined;
 }
 
 /** It has no observations until the first evidence came. */
@@ -40,27 +43,25 @@ export function selectDiagnosis(state: Judgements): PaneDiagnosis {
   return diagnosis;
 }
 
-/** Does not call `diagnose`, because each side has run its rules already, at its own pace. */
+/** The rules about etcd and about Kubernetes have run already, each when its evidence came. */
 function buildDiagnosis(state: Judgements): PaneDiagnosis {
-  const { evidence, findings, chain } = state;
-  const kubernetes = selectKubernetes(state);
-  const unread =
-    kubernetes.kind === 'failed' && kubernetes.isFound ? judgeUnread(kubernetes.message) : undefined;
-  const judged = kubernetes.kind === 'judged' ? kubernetes : undefined;
-  const plain = { ofEtcd: { findings, chain }, ofKubernetes: judged ?? unread };
-  const { ofEtcd, ofKubernetes } = judged?.explainUpgrade?.(plain, judged.evidence) ?? plain;
-  const gaps = [...state.gaps, ...(judged?.gaps ?? [])];
-  const explain = (finding: Finding): Finding => findExplained(finding, state.advice?.explained);
-  const diagnosis = {
-    ...replaceFindings(joinJudgements(ofEtcd, ofKubernetes, gaps), explain),
-    ofEtcd,
-    ofKubernetes,
-  };
-  if (evidence === undefined) {
-    return { ...diagnosis, observations: undefined };
+  const { judge, evidence: etcd, findings, chain } = state;
+  if (judge === undefined || etcd === undefined) {
+    return { ...noDiagnosis, ofEtcd: noDiagnosis, ofKubernetes: undefined, observations: undefined };
   }
-  const value = judged && { ...judged.evidence, etcd: evidence };
-  return { ...diagnosis, observations: { etcd: evidence, kubernetes: { known: true, value }, gaps } };
+  const check = selectKubernetes(state);
+  const judged = check.kind === 'judged' ? check : undefined;
+  const kubernetes: Observations['kubernetes'] =
+    check.kind === 'failed' && check.isFound
+      ? buildProbeFailure('failed', check.message)
+      : { known: true, value: judged && { ...judged.evidence, etcd } };
+  const gaps = [...state.gaps, ...(judged?.gaps ?? [])];
+  const changes = state.advice?.changes;
+  return judge.concludeDiagnosis(
+    { etcd, kubernetes, gaps, ...(changes && { changes }) },
+    { findings, chain },
+    judged,
+  );
 }
 
 export const listFindings = (state: Judgements): readonly Finding[] => [

@@ -5,14 +5,13 @@ import type { Timeline } from '../../keyspace/history/timeline/timeline.js';
 import { type CommandFlags, noCommandFlags } from '../../messages/command-flags.js';
 import type { ClusterEvidence, DataCheck } from '../../triage/evidence/cluster/evidence.js';
 import { formatFacts } from '../../triage/evidence/facts.js';
+import type { ProbedSightings } from '../../triage/judge.js';
 import type { Examined } from '../../triage/result/diagnosis.js';
 import type { Finding } from '../../triage/result/finding.js';
 import type { KubernetesCheck } from '../../triage/result/kubernetes-check.js';
 import type { RecentPast } from '../../triage/result/recent/recent-past.js';
 import type { RepairAdvice } from '../../triage/result/repair-advice.js';
 import { isProblem, worseSeverity, worstSeverity } from '../../triage/result/severity.js';
-import { judgeFilePast, judgePast } from '../../triage/rules/recent/judge-past.js';
-import { addProbe, type ProbedSightings } from '../../triage/rules/recent/probed-sightings.js';
 import { chooseRepair, listAdvisedCommands } from '../components/finding-shortcuts.js';
 import { followRow, isChoosingMove, moveInList } from '../components/list-cursor.js';
 import type { Intent } from '../state/intent.js';
@@ -34,7 +33,7 @@ export interface TriageState extends Judgements {
   /** The last hour, and its sources other than the evidence. */
   readonly recent?: RecentPast | undefined;
   readonly timeline?: Timeline | undefined;
-  readonly probed?: ProbedSightings;
+  readonly probed?: ProbedSightings | undefined;
   /** If false, the cursor follows the headline, whichever that is. */
   readonly isCursorMoved: boolean;
   /** Lines by which a finding that is longer than the pane is scrolled. */
@@ -64,7 +63,7 @@ export type TriageEvent =
   | {
       readonly type: 'advice-found';
       readonly found: RepairAdvice | undefined;
-      readonly explain?: AdviceState['explain'];
+      readonly changes?: AdviceState['changes'];
       readonly nowMs: number;
     }
   | { readonly type: 'store-check-toggled' }
@@ -111,10 +110,10 @@ export const initialTriage: TriageState = {
 export const reduceTriage: Reduce<TriageState, TriageEvent, TriageEffect> = (state, event) => {
   switch (event.type) {
     case 'cluster-judged': {
-      const { evidence, findings, chain, gaps } = event;
-      const probed = addProbe(state.probed, evidence);
+      const { judge, evidence, findings, chain, gaps } = event;
+      const probed = judge?.addProbe(state.probed, evidence);
       const next = askRepair(
-        keepView(state, renewPast({ ...state, evidence, findings, chain, gaps, probed })),
+        keepView(state, renewPast({ ...state, judge, evidence, findings, chain, gaps, probed })),
       );
       return step(
         next.state,
@@ -154,7 +153,7 @@ export const reduceTriage: Reduce<TriageState, TriageEvent, TriageEffect> = (sta
       const advice = state.advice && {
         ...state.advice,
         found: event.found,
-        explain: event.explain,
+        changes: event.changes,
         respondedAtMs: event.nowMs,
       };
       const next = askRepair({ ...state, advice });
@@ -247,15 +246,18 @@ function askRepair(state: TriageState, nowMs?: number): TriageStep {
 const shareAdvice = (before: TriageState, next: TriageState): readonly Intent[] =>
   (before.advice ?? next.advice) === undefined
     ? []
-    : [{ type: 'repair-advised', advice: selectAdvice(next), explained: next.advice?.explained }];
+    : [{ type: 'repair-advised', advice: selectAdvice(next), explained: selectDiagnosis(next).explained }];
 
 function renewPast(state: TriageState): TriageState {
-  const { evidence, timeline, probed, kubernetes, isFile } = state;
-  if (evidence === undefined || isFile) {
-    return { ...state, recent: evidence && timeline && judgeFilePast(timeline, evidence.probedAtMs) };
+  const { judge, evidence, timeline, probed, kubernetes, isFile } = state;
+  if (judge === undefined || evidence === undefined) {
+    return state;
+  }
+  if (isFile) {
+    return { ...state, recent: timeline && judge.judgeFilePast(timeline, evidence.probedAtMs) };
   }
   const mirrorPods = kubernetes.kind === 'judged' ? kubernetes.evidence.controlPlanePods : undefined;
-  return { ...state, recent: judgePast({ evidence, probed, timeline, mirrorPods }) };
+  return { ...state, recent: judge.judgePast({ evidence, probed, timeline, mirrorPods }) };
 }
 
 const sharePast = ({ recent }: TriageState): readonly Intent[] =>

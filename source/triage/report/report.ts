@@ -15,10 +15,10 @@ import { findMemberOnHost } from '../evidence/host/own-member.js';
 import type { LogEvidence } from '../evidence/logs/evidence.js';
 import { omitKeyNames } from '../evidence/split-brain/sides.js';
 import { omitWrittenKeys } from '../evidence/writes/evidence.js';
+import { buildEtcdJudgement } from '../judge.js';
 import { type Finding, ignoreWarnings } from '../result/finding.js';
 import type { Verdicts } from '../result/outcome.js';
 import { isProblem, sortWorstFirst } from '../result/severity.js';
-import { judgeCluster } from '../rules/judge-etcd.js';
 import { listSeenChanges, type Notice, readAuditNotices, readEventNotices } from './notices.js';
 
 /**
@@ -121,8 +121,9 @@ export async function collectReport(subject: ReportSubject, ports: ReportPorts):
 /** Judges the cluster again without the names of keys, and replaces the findings of each rule that has used them. */
 function omitNames({ evidence, findings }: ReportSubject): readonly Finding[] {
   const { recentWrites, hostLog } = evidence;
-  const named = judgeCluster(evidence);
-  const nameless = judgeCluster({
+  const findAll = (of: ClusterEvidence) => buildEtcdJudgement(of, []).findings;
+  const named = findAll(evidence);
+  const nameless = findAll({
     ...omitKeyNames(evidence),
     ...(recentWrites?.known && {
       recentWrites: { ...recentWrites, value: omitWrittenKeys(recentWrites.value) },

@@ -14,6 +14,8 @@ export interface Diagnosis extends Judgement {
   readonly consequences: readonly Finding[];
 }
 
+export const noDiagnosis: Diagnosis = { findings: [], chain: [], headline: undefined, consequences: [] };
+
 /** Replaces findings by more detailed findings with the same code, severity and link. */
 export function replaceFindings<T extends Judgement & Partial<Diagnosis>>(
   judgement: T,
@@ -38,4 +40,6 @@ export interface Examined extends Diagnosis {
   readonly ofEtcd: Judgement;
   /** Undefined if there is no Kubernetes, or nobody has asked for it. */
   readonly ofKubernetes: Judgement | undefined;
+  /** The findings to which `observations.changes` has added something. */
+  readonly explained?: readonly Finding[];
 }

@@ -1,8 +1,6 @@
 import type { Gap } from '../../host/probe-budget.js';
 import type { Census, UnhealthyNode, UnhealthyPod, UnreadyWorkload } from '../evidence/kubernetes/census.js';
 import type { KubernetesEvidence } from '../evidence/kubernetes/evidence.js';
-import type { Judgements } from '../rules/kubernetes/upgrade/explain.js';
-import { reportUnknown, toFinding } from '../rules/rule.js';
 import type { Judgement } from './diagnosis.js';
 
 /** The known state of the Kubernetes whose API server keeps its objects in this etcd. */
@@ -17,20 +15,12 @@ export type KubernetesCheck =
   | { readonly kind: 'failed'; readonly message: string; readonly isFound: boolean }
   | JudgedKubernetes;
 
-/** @param reason why nothing is known about Kubernetes */
-export const judgeUnread = (reason: string): Judgement => ({
-  findings: [toFinding({ id: 'reading' }, reportUnknown('Kubernetes', reason))],
-  chain: [],
-});
-
 export interface JudgedKubernetes extends Judgement {
   readonly kind: 'judged';
   /** The root of the registry, as a ByteString. Undefined if only this host was examined. */
   readonly root: string | undefined;
   readonly evidence: KubernetesEvidence;
   readonly gaps: readonly Gap[];
-  /** The function is passed with the result, so that the inspector does not load its code before the first frame. */
-  readonly explainUpgrade?: (judgements: Judgements, evidence: KubernetesEvidence) => Judgements;
   /** The verdict does not wait for nodes and pods: each is undefined until it is counted. */
   readonly nodes: Census<UnhealthyNode> | undefined;
   readonly pods: Census<UnhealthyPod> | undefined;

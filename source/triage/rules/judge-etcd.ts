@@ -161,9 +161,6 @@ export const buildEtcdChain = (evidence: ClusterEvidence, findings: readonly Fin
     ? links.map((link) => judgeLink(link, evidence, findings))
     : [];
 
-/** The inspector gets this with its first evidence, so that its first frame loads no rule. */
-export const etcdJudge = { judgeCluster, buildEtcdChain };
-
 /**
  * If no member responds, one finding gives the reason. The checks that could not run get a short text instead of
  * repeating it.

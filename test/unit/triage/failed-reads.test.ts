@@ -8,7 +8,6 @@ import { noChoices } from '../../../source/actions/repair/choices.js';
 import { checkGaps, refuseGaps } from '../../../source/actions/repair/gaps.js';
 import { findJournal, readJournal } from '../../../source/actions/repair/journal.js';
 import { listFilesToKeep } from '../../../source/actions/repair/kept-files.js';
-import { focusOnKubernetes } from '../../../source/commands/kube/triage.js';
 import { discover } from '../../../source/etcd/connect/discovery/discover.js';
 import { readDataDirectories } from '../../../source/etcd/snapshots/older-data.js';
 import { dropIfUnread, ignoreFailedReads, tryRead } from '../../../source/host/failed-reads.js';
@@ -27,7 +26,7 @@ import { tryKubeconfigs } from '../../../source/triage/collect/kubernetes/host/t
 import { createLivePorts } from '../../../source/triage/collect/kubernetes/live-ports.js';
 import { examineStart } from '../../../source/triage/collect/start/examine-start.js';
 import { examineServices } from '../../../source/triage/collect/start/supervisor/kubelet.js';
-import { diagnose } from '../../../source/triage/diagnose.js';
+import { diagnose, focusOnKubernetes } from '../../../source/triage/diagnose.js';
 import { findKubernetes } from '../../../source/triage/evidence/observations.js';
 import { listGaps } from '../../../source/triage/result/gaps.js';
 import { isProblem } from '../../../source/triage/result/severity.js';

@@ -15,6 +15,7 @@ import { triagePane } from '../../../source/inspector/triage/view/pane.js';
 import { onExamined } from '../../../source/messages/typed-command.js';
 import { omitObjects } from '../../../source/triage/collect/kubernetes/observe.js';
 import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
+import { judge } from '../../../source/triage/judge.js';
 import type { Finding, FindingCode } from '../../../source/triage/result/finding.js';
 import type { KubernetesCheck } from '../../../source/triage/result/kubernetes-check.js';
 import type { RuleId } from '../../../source/triage/result/rule-id.js';
@@ -44,6 +45,7 @@ const problem = (code: string, severity: 'critical' | 'warning', link?: Finding[
 
 const judgeEtcd = (findings: readonly Finding[], evidence = remote): TriageEvent => ({
   type: 'cluster-judged',
+  judge,
   evidence,
   findings,
   chain: buildEtcdChain(evidence, findings),

@@ -13,7 +13,6 @@ import { listChanged } from '../../../source/actions/repair/kept-files.js';
 import { planRepair } from '../../../source/actions/repair/repair-plan.js';
 import type { RepairPorts } from '../../../source/actions/repair/run-step.js';
 import { rowText } from '../../../source/base/text/rows.js';
-import { focusOnKubernetes } from '../../../source/commands/kube/triage.js';
 import { machineHostFiles } from '../../../source/host/host-files.js';
 import { collectGaps, type Gap, scaleTimeout } from '../../../source/host/probe-budget.js';
 import { selectTabs } from '../../../source/inspector/app/layout/tabs.js';
@@ -37,11 +36,11 @@ import { triagePane } from '../../../source/inspector/triage/view/pane.js';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { commandText } from '../../../source/messages/command-text.js';
 import { renderPlain } from '../../../source/messages/render.js';
-import { diagnose } from '../../../source/triage/diagnose.js';
+import { buildKubernetesJudgement, diagnose, focusOnKubernetes } from '../../../source/triage/diagnose.js';
 import { formatFacts } from '../../../source/triage/evidence/facts.js';
 import type { KubernetesEvidence } from '../../../source/triage/evidence/kubernetes/evidence.js';
 import { findKubernetes } from '../../../source/triage/evidence/observations.js';
-import { createExplainer } from '../../../source/triage/explain-changes.js';
+import { judge } from '../../../source/triage/judge.js';
 import { adviceJson, findingJson } from '../../../source/triage/report/finding-json.js';
 import type { Examined } from '../../../source/triage/result/diagnosis.js';
 import { formatChain } from '../../../source/triage/result/format-chain.js';
@@ -49,7 +48,6 @@ import { isKubernetesLink, type LinkId } from '../../../source/triage/result/lin
 import { listRepairItems } from '../../../source/triage/result/repair-advice.js';
 import { isProblem, worstSeverity } from '../../../source/triage/result/severity.js';
 import { explainDiagnosis } from '../../../source/triage/rules/changes/explain.js';
-import { etcdJudge } from '../../../source/triage/rules/judge-etcd.js';
 import { createHostTree } from '../../support/hosts/host-tree.js';
 import { assertPlanFits } from '../../support/inspector/plan-dialog.js';
 import { printGuide } from '../../support/printed-plans.js';
@@ -106,12 +104,12 @@ const size = { columns: 2_000, rows: 200 };
 const drawText = ({ lines }: PaneContent) => lines.map(({ row }) => rowText(row)).join('\n');
 
 /** Gives the observations to the inspector's reducer, as its effects do. */
-function inspect({ observations, ofKubernetes }: Examined) {
+function inspect({ observations }: Examined) {
   const { etcd, gaps } = observations;
   const evidence = findKubernetes(observations) ?? assert.fail();
-  const judgement = ofKubernetes ?? assert.fail();
+  const judgement = buildKubernetesJudgement(evidence, machineRules);
   const uncounted = { root: undefined, nodes: undefined, pods: undefined, isReading: false };
-  const check = { kind: 'judged', ...judgement, ...uncounted, evidence, gaps: [] } as const;
+  const check = { kind: 'judged', ...judgement, ...uncounted, gaps: [] } as const;
   const facts = {
     contextName: '',
     source: '',
@@ -123,7 +121,7 @@ function inspect({ observations, ofKubernetes }: Examined) {
     { to: 'all', event: { type: 'session-started', facts, nowMs: 0 } },
     {
       to: 'members',
-      event: { type: 'probed', judge: etcdJudge, evidence: etcd, gaps, nowMs: etcd.probedAtMs },
+      event: { type: 'probed', judge, evidence: etcd, gaps, nowMs: etcd.probedAtMs },
     },
     { to: 'triage', event: { type: 'kubernetes-checked', check } },
   ];
@@ -225,7 +223,7 @@ for (const [name, recording] of recordings) {
       const found = changed && (await planOnFiles(t, changed, recording)).advice;
       const { state } = reduceApp(asked.state, {
         to: 'triage',
-        event: { type: 'advice-found', found, explain: createExplainer(observations.changes), nowMs: 0 },
+        event: { type: 'advice-found', found, changes: observations.changes, nowMs: 0 },
       });
       const pane = drawText(triagePane.view(state.triage, size, { nowMs: 0 }));
       const overview = drawText(overviewContent(state.overview, size));
@@ -271,17 +269,16 @@ for (const [name, { observations }] of recordings) {
 
 test('the age of a change advances with each probe, without another look at the host', () => {
   const { observations } = recordings.get('api-unknown-flag') ?? assert.fail();
-  const explain = createExplainer(observations.changes);
   const { state } = reduceApp(inspect(diagnose(observations, machineRules)).state, {
     to: 'triage',
-    event: { type: 'advice-found', found: undefined, explain, nowMs: 0 },
+    event: { type: 'advice-found', found: undefined, changes: observations.changes, nowMs: 0 },
   });
   const { changedAtMs = 0 } = findSelected(state.triage)?.change ?? assert.fail();
   const [nowMs, gaps] = [changedAtMs + 278_000, observations.gaps];
   const evidence = { ...observations.etcd, probedAtMs: nowMs };
   const later = reduceApp(state, {
     to: 'members',
-    event: { type: 'probed', judge: etcdJudge, evidence, gaps, nowMs },
+    event: { type: 'probed', judge, evidence, gaps, nowMs },
   }).state;
   assert.match(drawText(overviewContent(later.overview, size)), /was changed, 4m38s ago/u);
 });

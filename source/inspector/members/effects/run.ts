@@ -10,7 +10,7 @@ import { addResults, type Probe, probes } from '../../../triage/collect/probe-li
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { isMeasurable } from '../../../triage/evidence/cluster/measured-members.js';
 import { showsRefusals } from '../../../triage/evidence/refusals/lasting.js';
-import { etcdJudge } from '../../../triage/rules/judge-etcd.js';
+import { judge } from '../../../triage/judge.js';
 import { perSession } from '../../effects/per-session.js';
 import { runProbe } from '../../effects/probe-timeouts.js';
 import type { Services } from '../../effects/services.js';
@@ -103,7 +103,7 @@ async function refresh(effect: ProbeEffect, services: Services, dispatch: Dispat
     : [...open.gaps, ...gaps.filter((gap) => !open.gaps.some(({ probe }) => probe === gap.probe))];
   open.retryAtMs = isRetry ? services.nowMs() + retryMs : open.retryAtMs;
   if (effect.previous === undefined) {
-    dispatch({ type: 'probed', judge: etcdJudge, evidence: all, gaps, nowMs: services.nowMs() });
+    dispatch({ type: 'probed', judge, evidence: all, gaps, nowMs: services.nowMs() });
     // Opening the connections takes CPU time, which the frame with the verdict gets first.
     await nextTurn();
     dispatch({ type: 'metrics-read', of: all.members, members: (await metrics.addMetrics(all)).members });
@@ -115,7 +115,7 @@ async function refresh(effect: ProbeEffect, services: Services, dispatch: Dispat
   const allGaps = [open, ...runs].flatMap((each) => each.gaps);
   dispatch({
     type: 'probed',
-    judge: etcdJudge,
+    judge,
     evidence: addResults(all, results),
     gaps: allGaps,
     nowMs: services.nowMs(),

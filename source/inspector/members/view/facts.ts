@@ -9,7 +9,7 @@ import { measureMargin } from '../../../triage/evidence/cluster/margin.js';
 import { isMeasurable } from '../../../triage/evidence/cluster/measured-members.js';
 import { describeResponding, isInconclusive } from '../../../triage/evidence/cluster/responding-members.js';
 import { type Finding, findSign } from '../../../triage/result/finding.js';
-import type { EtcdRule } from '../../../triage/rules/judge-etcd.js';
+import type { RuleId } from '../../../triage/result/rule-id.js';
 import { eventRow, isOfMembers } from '../../components/event-row.js';
 import type { PaneSize } from '../../components/pane-model.js';
 import { findSelectedMember, type MembersState } from '../reduce.js';
@@ -71,7 +71,7 @@ function silenceRows({ members, membership, isProxied }: ClusterEvidence, width:
   return [...reasons].flatMap((reason) => wrap(reason, width).map((text) => [span(text, 'warning')]));
 }
 
-const shownRules: readonly EtcdRule[] = ['split-brain', 'same-cluster', 'quorum', 'alarms', 'certificates'];
+const shownRules: readonly RuleId[] = ['split-brain', 'same-cluster', 'quorum', 'alarms', 'certificates'];
 
 interface FindingRow {
   readonly severity: Finding['severity'];

@@ -2,7 +2,7 @@ import { formatList } from '../../../base/text/format-list.js';
 import { clockTime, formatCount, formatNumber, formatProgress } from '../../../base/text/quantities.js';
 import { describeSnapshotAge } from '../../../triage/evidence/backups/backups.js';
 import { nameStore } from '../../../triage/evidence/sql-store/store.js';
-import type { Diagnosis } from '../../../triage/result/diagnosis.js';
+import { type Diagnosis, noDiagnosis } from '../../../triage/result/diagnosis.js';
 import { type Finding, findExplained } from '../../../triage/result/finding.js';
 import { describeUnchecked } from '../../../triage/result/format-chain.js';
 import { isKubernetesLink } from '../../../triage/result/links.js';
@@ -18,7 +18,6 @@ import {
   summarizeUnproven,
 } from '../../../triage/result/subject-verdict.js';
 import { describeVerdict, findNewFault, isUnreadObjects } from '../../../triage/result/verdict.js';
-import { joinJudgements } from '../../../triage/rules/join-judgements.js';
 import { selectKubernetes } from '../../components/select-kubernetes.js';
 import { markStaleVerdict } from '../../components/stale.js';
 import type { ShownFile } from '../../state/session.js';
@@ -41,11 +40,20 @@ export interface Judged extends Required<Statement> {
   readonly isFaultless?: boolean;
 }
 
+/** Leaves out the evidence of an upgrade, because `listJudged` needs the findings as the rules have made them. */
 export function diagnoseOverview(state: OverviewState): Diagnosis {
-  const { findings, chain, gaps } = state;
+  const { judge, evidence, findings, chain } = state;
+  if (judge === undefined || evidence === undefined) {
+    return noDiagnosis;
+  }
   const kubernetes = selectKubernetes(state);
   const judged = kubernetes.kind === 'judged' ? kubernetes : undefined;
-  return joinJudgements({ findings, chain }, judged, [...gaps, ...(judged?.gaps ?? [])]);
+  const gaps = [...state.gaps, ...(judged?.gaps ?? [])];
+  return judge.concludeDiagnosis(
+    { etcd: evidence, kubernetes: { known: true, value: judged?.evidence }, gaps },
+    { findings, chain },
+    judged && { findings: judged.findings, chain: judged.chain },
+  );
 }
 
 export function listJudged(state: OverviewState, diagnosis: Diagnosis): readonly Judged[] {

@@ -17,17 +17,16 @@ import {
 } from '../../../triage/collect/kubernetes/collect.js';
 import { readAllPods, readPodsSoFar } from '../../../triage/collect/kubernetes/not-ready-pods.js';
 import { ObjectReader } from '../../../triage/collect/kubernetes/read-objects.js';
+import { buildKubernetesJudgement } from '../../../triage/diagnose.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { formatFacts } from '../../../triage/evidence/facts.js';
 import { isHostOfCluster } from '../../../triage/evidence/host/repairable-host.js';
 import { findClusterTime } from '../../../triage/evidence/kubernetes/cluster-time.js';
 import type { KubernetesEvidence } from '../../../triage/evidence/kubernetes/evidence.js';
 import { isHostApiServerDown } from '../../../triage/evidence/kubernetes/host-state.js';
-import { ignoreWarnings } from '../../../triage/result/finding.js';
+import type { Finding } from '../../../triage/result/finding.js';
 import type { JudgedKubernetes } from '../../../triage/result/kubernetes-check.js';
 import { isProblem } from '../../../triage/result/severity.js';
-import { buildKubernetesChain, judgeKubernetes } from '../../../triage/rules/kubernetes/judge.js';
-import { explainUpgrade } from '../../../triage/rules/kubernetes/upgrade/explain.js';
 import { getDecryptingClient } from '../../effects/decrypting-client.js';
 import { runProbe } from '../../effects/probe-timeouts.js';
 import type { Services } from '../../effects/services.js';
@@ -224,23 +223,19 @@ export class FollowedKubernetes {
     if (run > this.#reportedRun) {
       [this.#reportedRun, this.#evidence, this.#judgedMs] = [run, evidence, services.nowMs()];
       // Leaves out what a probe that still runs will answer. Nothing is healthy before this host's API server has responded.
-      const findings = ignoreWarnings(judgeKubernetes(evidence), this.#owner.ignored).filter(
-        ({ rule, severity }) =>
-          (stage === 'following' || rule !== 'coverage') &&
-          (hostObservations !== undefined || isProblem(severity)) &&
-          // Only this host shows whether an old lease belongs to a controller that has just started.
-          !(evidence.isHostPending && rule === 'controllers'),
-      );
-      this.#isCritical = findings.some(({ severity }) => severity === 'critical');
-      getStorageSurveys(services).noteFindings(findings);
+      const isKnown = ({ rule, severity }: Finding): boolean =>
+        (stage === 'following' || rule !== 'coverage') &&
+        (hostObservations !== undefined || isProblem(severity)) &&
+        // Only this host shows whether an old lease belongs to a controller that has just started.
+        !(evidence.isHostPending && rule === 'controllers');
+      const judgement = buildKubernetesJudgement(evidence, this.#owner.ignored, (all) => all.filter(isKnown));
+      this.#isCritical = judgement.findings.some(({ severity }) => severity === 'critical');
+      getStorageSurveys(services).noteFindings(judgement.findings);
       this.#report({
         kind: 'judged',
         root: this.#reader.root,
-        findings,
-        chain: buildKubernetesChain(evidence, findings),
+        ...judgement,
         ...counts,
-        evidence,
-        explainUpgrade,
         gaps,
         isReading: stage !== 'following' || pods?.reading.isUnfinished === true,
       });

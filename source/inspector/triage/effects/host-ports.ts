@@ -2,7 +2,7 @@ import { openHost } from '../../../host/host-files.js';
 import type { HostProbePorts } from '../../../triage/collect/kubernetes/collect.js';
 import { createLivePorts } from '../../../triage/collect/kubernetes/live-ports.js';
 import { type KubernetesPorts, observeKubernetes } from '../../../triage/collect/kubernetes/observe.js';
-import { judgeKubernetesResult } from '../../../triage/diagnose.js';
+import { buildKubernetesJudgement } from '../../../triage/diagnose.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import type { KubernetesCheck } from '../../../triage/result/kubernetes-check.js';
 import { runProbe } from '../../effects/probe-timeouts.js';
@@ -34,21 +34,19 @@ export async function checkWithoutObjects(
   const { value: observed, gaps } = await runProbe(services, () =>
     observeKubernetes(etcd, { ...createHostPorts(services, etcd), ...ports, objectsTimeoutMs: undefined }),
   );
-  const judgement = judgeKubernetesResult(observed, ignored);
   if (!observed.known) {
-    return { kind: 'failed', message: observed.why.message, isFound: judgement !== undefined };
+    return { kind: 'failed', message: observed.why.message, isFound: observed.why.reason !== 'not-asked' };
   }
   const { value: evidence } = observed;
-  if (evidence === undefined || judgement === undefined) {
+  if (evidence === undefined) {
     return { kind: 'absent' };
   }
   const none = { total: 0, read: 0, unhealthy: 0, worst: [], problem: evidence.unread };
   return {
     kind: 'judged',
     root: undefined,
-    evidence,
+    ...buildKubernetesJudgement(evidence, ignored),
     gaps,
-    ...judgement,
     nodes: none,
     pods: none,
     isReading: false,

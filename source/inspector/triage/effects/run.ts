@@ -52,17 +52,12 @@ async function findAdvice(
 ): Promise<void> {
   const { environment, signal } = services;
   const { adviseCaller } = await import('../../../actions/repair/advice.js');
-  const { addChanges, createExplainer } = await import('../../../triage/explain-changes.js');
+  const { addChanges } = await import('../../../triage/explain-changes.js');
   const host = openHost(environment);
   const changed = await addChanges(examined, { ...services, host, nowMs: () => services.nowMs() });
   const found = await adviseCaller(changed, { host, environment }, services.nowMs());
   if (!signal.aborted) {
-    dispatch({
-      type: 'advice-found',
-      found,
-      explain: createExplainer(changed.observations.changes),
-      nowMs: services.nowMs(),
-    });
+    dispatch({ type: 'advice-found', found, changes: changed.observations.changes, nowMs: services.nowMs() });
   }
 }
 

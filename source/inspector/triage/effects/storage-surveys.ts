@@ -11,7 +11,8 @@ import type { HostObservations } from '../../../triage/collect/kubernetes/collec
 import { createStorageProbe } from '../../../triage/collect/kubernetes/probe-storage.js';
 import type { ObjectReader } from '../../../triage/collect/kubernetes/read-objects.js';
 import type { StorageEvidence } from '../../../triage/evidence/kubernetes/evidence.js';
-import type { KubernetesFinding, KubernetesRule } from '../../../triage/rules/kubernetes/judge.js';
+import type { Finding } from '../../../triage/result/finding.js';
+import type { RuleId } from '../../../triage/result/rule-id.js';
 import { getBackgroundReads } from '../../effects/background-reads.js';
 import { perSession } from '../../effects/per-session.js';
 import type { Services } from '../../effects/services.js';
@@ -26,7 +27,7 @@ export const surveyBudget: SurveyBudget = { values: smallRegistryMax, bytes: 32_
 /** The pause between two surveys grows with the share of the budget that the last survey has used. */
 const pauseMs = { least: minuteMs, ofWholeBudget: 10 * minuteMs } as const;
 
-const outageRules: readonly KubernetesRule[] = ['encryption', 'stored-versions', 'values'];
+const outageRules: readonly RuleId[] = ['encryption', 'stored-versions', 'values'];
 
 /** These change all the time, and have nothing that a survey finds. */
 const heartbeatDirectories = ['leases/', 'masterleases/'];
@@ -76,7 +77,7 @@ class StorageSurveys {
   }
 
   /** A survey that found an outage is not reused, so that its repair shows. */
-  noteFindings(findings: readonly KubernetesFinding[]): void {
+  noteFindings(findings: readonly Finding[]): void {
     this.#hasOutage = findings.some(
       ({ rule, severity }) =>
         severity === 'critical' && (rule === 'api-server' || outageRules.includes(rule)),

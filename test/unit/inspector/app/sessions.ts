@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { handleKey } from '../../../../source/inspector/app/input/keyboard.js';
 import { type AppEffect, type AppState, reduceApp } from '../../../../source/inspector/app/reduce.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { judge } from '../../../../source/triage/judge.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { Screen, type ScreenOptions } from '../../../support/inspector/harness.js';
@@ -35,7 +36,14 @@ export function showHost(
 ): void {
   const { evidence, findings, chain, gaps } = runtime.getState().triage;
   assert.ok(evidence !== undefined);
-  const judged = { type: 'cluster-judged', evidence: { ...evidence, host }, findings, chain, gaps } as const;
+  const judged = {
+    type: 'cluster-judged',
+    judge,
+    evidence: { ...evidence, host },
+    findings,
+    chain,
+    gaps,
+  } as const;
   runtime.dispatch({ to: 'ui', event: { type: 'intents-sent', intents: [judged] } });
 }
 

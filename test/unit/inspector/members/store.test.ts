@@ -11,7 +11,7 @@ import {
 import { revisionRates } from '../../../../source/inspector/state/summary.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { extendHistory } from '../../../../source/triage/evidence/cluster/history.js';
-import { etcdJudge } from '../../../../source/triage/rules/judge-etcd.js';
+import { judge } from '../../../../source/triage/judge.js';
 import {
   clusterOf,
   memberOf,
@@ -49,7 +49,7 @@ const started: MembersEvent = { type: 'session-started', facts, nowMs: 0 };
 const second = (nowMs: number): MembersEvent => ({ type: 'second-passed', nowMs });
 const looked = (evidence: ClusterEvidence, nowMs: number): MembersEvent => ({
   type: 'probed',
-  judge: etcdJudge,
+  judge,
   gaps: [],
   evidence,
   nowMs,

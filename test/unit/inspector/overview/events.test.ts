@@ -15,6 +15,7 @@ import { initialUndelete, reduceUndelete } from '../../../../source/inspector/un
 import type { LoggedChange } from '../../../../source/keyspace/watch/log-entry.js';
 import { WatchLog } from '../../../../source/keyspace/watch/watch-log.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { judge as triageJudge } from '../../../../source/triage/judge.js';
 import type { RecentEvent } from '../../../../source/triage/result/recent/recent-past.js';
 import { buildEtcdChain, judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { clusterOf, memberId, membersOf, silentMember } from '../../../support/triage/cluster-evidence.js';
@@ -28,7 +29,14 @@ function open(evidence: ClusterEvidence = clusterOf(membersOf(3))): OverviewStat
   return reduceAll(
     initialOverview,
     { type: 'overview-resized', room: { columns: 76, rows: 19, screenRows: 24 } },
-    { type: 'cluster-judged', evidence, findings, chain: buildEtcdChain(evidence, findings), gaps: [] },
+    {
+      type: 'cluster-judged',
+      judge: triageJudge,
+      evidence,
+      findings,
+      chain: buildEtcdChain(evidence, findings),
+      gaps: [],
+    },
   );
 }
 

@@ -16,6 +16,7 @@ import { WatchLog } from '../../../../source/keyspace/watch/watch-log.js';
 import { omitObjects } from '../../../../source/triage/collect/kubernetes/observe.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { citeFile } from '../../../../source/triage/evidence/facts.js';
+import { judge as triageJudge } from '../../../../source/triage/judge.js';
 import type { JudgedKubernetes } from '../../../../source/triage/result/kubernetes-check.js';
 import { buildEtcdChain, judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
@@ -28,6 +29,7 @@ const reduceAll = (state: OverviewState, ...events: readonly OverviewEvent[]): O
 
 const judge = (evidence: ClusterEvidence): OverviewEvent => ({
   type: 'cluster-judged',
+  judge: triageJudge,
   evidence,
   findings: judgeCluster(evidence),
   chain: buildEtcdChain(evidence, judgeCluster(evidence)),

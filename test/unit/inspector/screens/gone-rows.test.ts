@@ -130,7 +130,7 @@ test('the cursor follows a member, a finding, a lease and a user, and keeps them
       );
       return send(state, {
         to: 'triage',
-        event: { type: 'cluster-judged', evidence, findings, chain: [], gaps: [] },
+        event: { type: 'cluster-judged', judge, evidence, findings, chain: [], gaps: [] },
       });
     };
     const solved = find(pressKeys(find(start, 'one', 'two', 'zero'), '5', 'up').state, 'two', 'zero');

@@ -3,8 +3,9 @@
 import assert from 'node:assert/strict';
 import type { FileChange, Part } from '../../../../source/triage/evidence/changes/evidence.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
-import { createExplainer } from '../../../../source/triage/explain-changes.js';
+import { concludeDiagnosis } from '../../../../source/triage/judge.js';
 import type { Finding } from '../../../../source/triage/result/finding.js';
+import { explainDiagnosis } from '../../../../source/triage/rules/changes/explain.js';
 import {
   addFlags,
   controllerDown,
@@ -41,8 +42,13 @@ function listBlamed(
       isCause: true,
     }),
   );
-  const explain = createExplainer({ known: true, value: { changes, failedAtMs: 0, complaints: {} } });
-  const blamed = explain(diagnoseMaster(master)).flatMap(({ change }) => change?.program ?? []);
+  const plain = diagnoseMaster(master);
+  const found = { known: true, value: { changes, failedAtMs: 0, complaints: {} } } as const;
+  const { findings } = explainDiagnosis({
+    ...plain,
+    observations: { ...plain.observations, changes: found },
+  });
+  const blamed = findings.flatMap(({ change }) => change?.program ?? []);
   const part = left.find((each) => each === blamed[0]);
   return part === undefined
     ? []
@@ -164,8 +170,12 @@ test('a healthy host is not compared', async () => {
 test('a later diagnosis gets only the findings that the changes explain', async () => {
   const master = { outage: 'api-unknown-flag', edits: [addFlags(api, ['--v=2'], 10 * minute)] };
   const { examined, finding } = await examine(master);
-  assert.deepEqual(createExplainer(examined.observations.changes)(diagnoseMaster(master)), [finding]);
-  assert.deepEqual(createExplainer(undefined)(diagnoseMaster(master)), []);
+  const { observations, ofEtcd, ofKubernetes } = diagnoseMaster(master);
+  const changes = examined.observations.changes ?? assert.fail();
+  assert.deepEqual(concludeDiagnosis({ ...observations, changes }, ofEtcd, ofKubernetes).explained, [
+    finding,
+  ]);
+  assert.deepEqual(concludeDiagnosis(observations, ofEtcd, ofKubernetes).explained, []);
 });
 
 const rejected = (...programs: readonly string[]) => ({

@@ -13,8 +13,9 @@ import {
   triageHealth,
 } from '../../../../source/inspector/triage/reduce.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { judge } from '../../../../source/triage/judge.js';
 import { isPassed } from '../../../../source/triage/result/passed-checks.js';
-import { buildEtcdChain, etcdJudge, judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
+import { buildEtcdChain, judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import {
   clusterOf,
   memberId,
@@ -32,6 +33,7 @@ function after(events: readonly TriageEvent[], from: TriageState = initialTriage
 
 const judged = (evidence: ClusterEvidence): TriageEvent => ({
   type: 'cluster-judged',
+  judge,
   evidence,
   findings: judgeCluster(evidence),
   chain: buildEtcdChain(evidence, judgeCluster(evidence)),
@@ -81,6 +83,7 @@ test('findings of one rule about one subject are selected and closed one by one'
   assert.ok(problem);
   const look = (): TriageEvent => ({
     type: 'cluster-judged',
+    judge,
     evidence: degraded,
     chain: [],
     gaps: [],
@@ -165,7 +168,7 @@ test('comparing data: the cost is offered first, then it runs, and its result is
   const ended = reduceTriage(running.state, { type: 'comparison-ended', dataCheck });
   assert.deepEqual(ended.intents, [{ type: 'data-compared', dataCheck }]);
 
-  const looked = { type: 'probed', judge: etcdJudge, evidence, gaps: [], nowMs: 0 } as const;
+  const looked = { type: 'probed', judge, evidence, gaps: [], nowMs: 0 } as const;
   const first = reduceMembers(initialMembers, looked).state;
   const compared = reduceMembers(first, { type: 'data-compared', dataCheck }).state;
   const later = reduceMembers(compared, looked).state;

@@ -1,8 +1,8 @@
 import type { KeysState } from '../keys/reduce.js';
 import { findOverdueProbe, type MembersState } from '../members/reduce.js';
 import { isCutOff, type OverviewState } from '../overview/state.js';
+import { allCurrent, type Staleness } from '../state/staleness.js';
 import type { UiState } from '../ui/reduce.js';
-import { allCurrent, type Staleness } from './staleness.js';
 
 interface Observed {
   readonly ui: UiState;
