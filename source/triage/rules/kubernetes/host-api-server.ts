@@ -6,22 +6,8 @@ import { isPlain, isReadWhole } from '../../../keyspace/storage/kind-storage.js'
 import { hostCommand, onExamined, type TypedCommand } from '../../../messages/typed-command.js';
 import { type Fact, quoteOwnLog } from '../../evidence/facts.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
-import type {
-  ComponentUnit,
-  HostApiServer,
-  KubernetesEvidence,
-  LogCause,
-  LoggedFault,
-  Readiness,
-} from '../../evidence/kubernetes/evidence.js';
-import {
-  describeRepeatedError,
-  describeRestarts,
-  findUnit,
-  isHostApiServerDown,
-  isUnitDown,
-  needsOnlyStart,
-} from '../../evidence/kubernetes/host-state.js';
+import type { ComponentUnit, HostApiServer, KubernetesEvidence, LogCause, LoggedFault, Readiness } from '../../evidence/kubernetes/evidence.js';
+import { describeRepeatedError, describeRestarts, findUnit, isHostApiServerDown, isUnitDown, needsOnlyStart } from '../../evidence/kubernetes/host-state.js';
 import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
 import { listLiveKinds } from '../../evidence/kubernetes/storage.js';
 import { type Advice, joinSteps } from '../../result/finding.js';
@@ -39,6 +25,7 @@ import { judgeEncryption } from './storage/encryption.js';
 import { judgeStoredVersions } from './storage/versions.js';
 import { addRestart, adviseOnEnd, describeUnit } from './units.js';
 import { isConversionReported } from './webhooks.js';
+import { findCause, isKubectlDown, findFault, findCauseInChecks } from './api-server-fault.js';
 
 const program = 'kube-apiserver';
 
@@ -159,29 +146,6 @@ export function isHostApiServerWaitingForLists(evidence: KubernetesEvidence): bo
   const isWaiting =
     readiness.kind === 'silent' || (readiness.kind === 'not-ready' && !readiness.checks.includes('shutdown'));
   return isWaiting && (findCause(server, evidence) ?? 'list') === 'list';
-}
-
-/** An API server that dials a wrong port logs a failed handshake, a timeout, or nothing at all. */
-function findCause(server: HostApiServer, evidence: KubernetesEvidence): LogCause | undefined {
-  const logged = findFault(server)?.cause ?? findCauseInChecks(server.readiness);
-  const wrong = findWrongEtcdServers(evidence);
-  const isExplained = logged === undefined ? wrong?.isPeerPort : wrong !== undefined && logged === 'etcd-tls';
-  return isExplained ? 'etcd-unreachable' : logged;
-}
-
-/** True if the API server of this host serves no requests, and the administrator's request has not succeeded elsewhere. */
-export function isKubectlDown(evidence: KubernetesEvidence): boolean {
-  const { hostApiServer: server, kubeconfigs = [] } = evidence;
-  if (server === undefined || !isHostApiServerDown(evidence)) {
-    return false;
-  }
-  const fault = findFault(server);
-  // An API server that is not ready for another reason still serves most requests.
-  const isDead =
-    server.readiness.kind !== 'not-ready' ||
-    (fault !== undefined && fault === server.log?.fatal) ||
-    findCause(server, evidence) === 'etcd-unreachable';
-  return isDead && !kubeconfigs.some(({ user, outcome }) => user === 'admin' && outcome === 'works');
 }
 
 export function judgeHostApiServer(evidence: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {
@@ -373,37 +337,6 @@ const states: Readonly<Record<Readiness['kind'], string>> = {
   silent: 'does not respond',
   untrusted: 'has a certificate that clients reject',
 };
-
-/** Finds the log line that explains the present state. Earlier errors do not explain why a stopped server is down. */
-function findFault({ readiness, log }: HostApiServer): LoggedFault | undefined {
-  switch (readiness.kind) {
-    case 'not-ready':
-      return readiness.checks.includes('shutdown')
-        ? undefined
-        : [log?.complaint, log?.fatal].find(
-            (fault) => fault !== undefined && fitsChecks(fault, readiness.checks),
-          );
-    case 'silent':
-      return log?.fatal ?? log?.complaint;
-    default:
-      return log?.fatal;
-  }
-}
-
-/**
- * A logged error counts only if it fits the failed checks. Lists fail while etcd is down, and errors about etcd stay in
- * the log after etcd is back.
- */
-const fitsChecks = ({ cause }: LoggedFault, checks: readonly string[]): boolean =>
-  (cause?.startsWith('etcd') === true) === checks.some((name) => name.startsWith('etcd'));
-
-function findCauseInChecks(readiness: Readiness): LogCause | undefined {
-  const checks = readiness.kind === 'not-ready' ? readiness.checks : [];
-  if (checks.some((name) => name.startsWith('etcd'))) {
-    return 'etcd-unreachable';
-  }
-  return checks.some((name) => name.startsWith('kms-provider')) ? 'kms' : undefined;
-}
 
 function describeReadiness(readiness: Readiness): readonly string[] {
   switch (readiness.kind) {
