@@ -11,14 +11,14 @@ import { build } from 'esbuild';
 /** The dynamic imports between `cli.ts` and the inspector's first frame. */
 const firstFrameEntries = ['source/commands/inspect.ts', 'source/inspector/app/run.tsx'];
 
-/** The dynamic imports between that frame and the verdict about etcd. */
+/** The dynamic imports between that frame and the verdict about etcd. See `narrow-entrances.mjs` for a name with `?`. */
 const firstProbeEntries = [
   'source/inspector/members/effects/run.ts',
   'source/etcd/client/client.ts',
   'source/actions/repair/unfinished.ts',
   'source/triage/collect/backups/backup-directories.ts',
   'source/triage/collect/backups/saved-snapshots.ts',
-  'source/triage/collect/host/probes.ts',
+  'source/triage/probe.ts?dynamic-import=source/commands/shared/host-knowledge.ts',
   'source/etcd/connect/discovery/endpoint-member.ts',
   'source/host/disk-probe.ts',
   'source/host/kubelet/settings.ts',

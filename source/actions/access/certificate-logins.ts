@@ -2,9 +2,9 @@ import { isTrue } from '../../../node-core/shared/go-boolean.js';
 import { readEnvironment } from '../../base/current-run.js';
 import { readApiServerName } from '../../etcd/connect/discovery/api-server-name.js';
 import { openHost } from '../../host/host-files.js';
-import { addHostReport, type ReadHost } from '../../triage/collect/host/host-report.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
+import { addHostReport, type ReadHost } from '../../triage/probe.js';
 
 /** The facts about logins by certificate. No RPC reports them. */
 export interface CertificateLogins {

@@ -1,8 +1,8 @@
 import { safeText } from '../../base/text/safe-text.js';
 import { EtcdError } from '../../etcd/client/errors.js';
 import { isDenied } from '../../etcd/client/read-failure.js';
-import type { ObservePorts } from '../../triage/collect/probe-cluster.js';
 import { describeMissingMembers } from '../../triage/evidence/cluster/responding-members.js';
+import type { ObservePorts } from '../../triage/probe.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import { describeOtherCluster, formatIfCluster } from '../plans/if-cluster.js';
 import { type PlanResult, refusePlan } from '../plans/plan.js';

@@ -6,7 +6,7 @@ import { mayChange } from '../../etcd/client/granted-keys.js';
 import { RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
 import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
-import type { ObservePorts } from '../../triage/collect/probe-cluster.js';
+import type { ObservePorts } from '../../triage/probe.js';
 import { CheckFailure } from '../plans/effects/batch-checks.js';
 import { type PlanResult, refusePlan } from '../plans/plan.js';
 import { collectHostEvidence } from '../prepare/prepare-plan.js';

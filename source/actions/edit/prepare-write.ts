@@ -6,7 +6,7 @@ import { findStoredForm } from '../../kubernetes/codec/decryption-record.js';
 import { isStoredObject } from '../../kubernetes/codec/registry-key.js';
 import { defaultRoot } from '../../kubernetes/codec/resources.js';
 import { type ProbeOptions, RegistryProbe } from '../../kubernetes/objects/registry-probe.js';
-import type { ObservePorts } from '../../triage/collect/probe-cluster.js';
+import type { ObservePorts } from '../../triage/probe.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { findWriteLimit } from './write-limit.js';
 import { planWrite, refuseWrite, type WritePlanResult, type WriteRequest } from './write-plan.js';

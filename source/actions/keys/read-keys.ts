@@ -2,7 +2,7 @@ import { type ByteString, rangeEnd, rangeStart } from '../../base/bytes/byte-str
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { KeyScan, type ScannedKey, type ScanStart } from '../../keyspace/search/key-scan.js';
 import type { ListingPorts } from '../../keyspace/tree/listing.js';
-import type { ObservePorts } from '../../triage/collect/probe-cluster.js';
+import type { ObservePorts } from '../../triage/probe.js';
 import { findSharedPrefix, type KeySet, listParts } from '../edit/selection.js';
 
 /** The I/O of an action on many keys. The client delivers stored bytes. */

@@ -1,6 +1,7 @@
 import { formatAge, formatCount, formatNumber } from '../../base/text/quantities.js';
 import { safeText } from '../../base/text/safe-text.js';
 import type { ProbeResult } from '../../host/probe-result.js';
+import { saveCommand } from '../../triage/advise.js';
 import { describeBackupAge, findNewestBackup } from '../../triage/evidence/backups/backups.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import {
@@ -10,7 +11,6 @@ import {
   listStatuses,
   memberLabel,
 } from '../../triage/evidence/cluster/responding-members.js';
-import { saveCommand } from '../../triage/rules/backups/backups.js';
 import { type DatedTarget, resolveTarget } from './compact-target.js';
 import { confirmationFor } from './confirmation.js';
 import { checkDiskSpace } from './disk-checks.js';

@@ -6,6 +6,7 @@ import { isLoopbackUrl } from '../../host/network/address-syntax.js';
 import { findFailure } from '../../host/probe-result.js';
 import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
+import { promotionCommand } from '../../triage/advise.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { mayRun } from '../../triage/evidence/cluster/margin.js';
 import { findMembersInContact } from '../../triage/evidence/cluster/measured-members.js';
@@ -32,7 +33,6 @@ import {
   listLeftOverMembers,
   omitLeftOverMembers,
 } from '../../triage/evidence/membership/left-over-members.js';
-import { promotionCommand } from '../../triage/rules/steps/advised-commands.js';
 import { findNewMember } from './new-member.js';
 import type { NewMember, PlanCheck, PlanMember, PlanStep } from './plan.js';
 import {

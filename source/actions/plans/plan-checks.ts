@@ -19,8 +19,7 @@ import {
   memberLabel,
 } from '../../triage/evidence/cluster/responding-members.js';
 import { reclaimableBytes } from '../../triage/evidence/cluster/storage.js';
-import { judgeData } from '../../triage/rules/cluster/data.js';
-import { judgeApplyLag, judgeRaftLag } from '../../triage/rules/cluster/lag.js';
+import { judgeApplyLag, judgeData, judgeRaftLag } from '../../triage/single-rules.js';
 import type { PlanCheck } from './plan.js';
 
 export const passCheck = (text: Text): PlanCheck => ({ result: 'passed', text });

@@ -5,10 +5,9 @@ import { showPodLog } from '../../etcd/distributions/supervisors/stateful-set.js
 import { message } from '../../messages/message.js';
 import { comment, type Script, userShell } from '../../messages/script.js';
 import { onExamined } from '../../messages/typed-command.js';
+import { planPortForwards, replacePodCommand } from '../../triage/advise.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { isOutOfReach } from '../../triage/evidence/cluster/responding-members.js';
-import { replacePodCommand } from '../../triage/rules/steps/pods.js';
-import { planPortForwards } from '../../triage/rules/steps/port-forwards.js';
 import type { NewMember } from './plan.js';
 
 /** A member that has started must keep its volume, because the leader remembers which entries it has. */

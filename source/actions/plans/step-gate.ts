@@ -1,9 +1,9 @@
 import { InvariantError } from '../../base/errors/invariant-error.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
 import type { Text } from '../../messages/message.js';
-import { MetricsReader } from '../../triage/collect/cluster/metrics-reader.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { describeMissingMembers } from '../../triage/evidence/cluster/responding-members.js';
+import { MetricsReader } from '../../triage/probe.js';
 import { BatchChecks } from './effects/batch-checks.js';
 import { addNeededMetrics, type CheckPorts, deriveChecks, needsCluster } from './effects/derive-checks.js';
 import type { CheckBatch } from './effects/effect.js';

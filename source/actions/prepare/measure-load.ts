@@ -1,8 +1,7 @@
 import { placeSettings } from '../../messages/render.js';
-import { MetricsReader } from '../../triage/collect/cluster/metrics-reader.js';
-import type { ObservePorts } from '../../triage/collect/probe-cluster.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
+import { MetricsReader, type ObservePorts } from '../../triage/probe.js';
 import { findLimit, type LoadLimit, type MemberSpeed } from '../plans/load/find-limit.js';
 import { judgeFigures, type LoadFigures } from '../plans/load/load-figures.js';
 import { measureSpeeds, measureWritePath } from '../plans/load/member-speeds.js';

@@ -2,7 +2,7 @@ import { fromBytes, prefixEnd, rangeEnd, rangeStart } from '../../base/bytes/byt
 import { safeText } from '../../base/text/safe-text.js';
 import { dropPeriod } from '../../base/text/sentence.js';
 import { captureResult } from '../../etcd/client/capture-result.js';
-import type { ObservePorts } from '../../triage/collect/probe-cluster.js';
+import type { ObservePorts } from '../../triage/probe.js';
 import type { LoadOptions } from '../plans/load/load-options.js';
 import { type ExistingKeys, planLoad } from '../plans/load/load-plan.js';
 import { type PlanResult, refusePlan } from '../plans/plan.js';

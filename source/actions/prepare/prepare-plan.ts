@@ -12,8 +12,6 @@ import { describeLeaseSpace, isMostlyUnused, type LeaseCount } from '../../keysp
 import { readFillingLeases } from '../../keyspace/leases/survey.js';
 import { message, type Text } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
-import { MetricsReader } from '../../triage/collect/cluster/metrics-reader.js';
-import { type ObservePorts, probeCluster } from '../../triage/collect/probe-cluster.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import {
   describeMissingMembers,
@@ -21,6 +19,7 @@ import {
   findVoters,
 } from '../../triage/evidence/cluster/responding-members.js';
 import { measureUsedBytes } from '../../triage/evidence/writes/lease-space.js';
+import { MetricsReader, type ObservePorts, probeCluster } from '../../triage/probe.js';
 import { type CompactFacts, planCompact } from '../plans/compact-plan.js';
 import type { CompactTarget, DatedTarget } from '../plans/compact-target.js';
 import { type ChosenMembers, planDefragment } from '../plans/defragment-plan.js';

@@ -1,8 +1,13 @@
-import type { ObservePorts } from '../../triage/collect/probe-cluster.js';
 import { describeMissingMembers } from '../../triage/evidence/cluster/responding-members.js';
+import type { ObservePorts } from '../../triage/probe.js';
 import { confirmationFor } from '../plans/confirmation.js';
-import type { RequestStep } from '../plans/plan.js';
-import { type MaintenancePlan, type PlanCheck, type PlanResult, refusePlan } from '../plans/plan.js';
+import {
+  type MaintenancePlan,
+  type PlanCheck,
+  type PlanResult,
+  type RequestStep,
+  refusePlan,
+} from '../plans/plan.js';
 import { collectHostEvidence } from './prepare-plan.js';
 
 /** A change of one step. */

@@ -1,7 +1,7 @@
 import { safeText } from '../../base/text/safe-text.js';
 import { onExamined } from '../../messages/typed-command.js';
-import type { ObservePorts } from '../../triage/collect/probe-cluster.js';
 import { describeMissingMembers } from '../../triage/evidence/cluster/responding-members.js';
+import type { ObservePorts } from '../../triage/probe.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import { type PlanResult, refuseFile, refusePlan } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';

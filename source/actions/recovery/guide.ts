@@ -10,6 +10,12 @@ import { findFailure, findValue } from '../../host/probe-result.js';
 import { editProse, message, setting, type Text } from '../../messages/message.js';
 import { placeSettings } from '../../messages/render.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
+import {
+  describeCorrection,
+  describeWrongClusterRisk,
+  explainAbsentMounts,
+  keepOwnDataSteps,
+} from '../../triage/advise.js';
 import { isDefragmenting } from '../../triage/evidence/cluster/defragmentation.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { mayRun, measureMargin } from '../../triage/evidence/cluster/margin.js';
@@ -53,11 +59,7 @@ import { hasCorrection, isMisdirected, isPending } from '../../triage/evidence/s
 import { describeDataElsewhere } from '../../triage/evidence/start/start-doubt.js';
 import { joinSteps, type Verdict } from '../../triage/result/finding.js';
 import type { RepairAdvice } from '../../triage/result/repair-advice.js';
-import { findMountFault } from '../../triage/rules/disk/mount-fault.js';
-import { judgePeerPaths } from '../../triage/rules/peers/peer-paths.js';
-import { describeCorrection } from '../../triage/rules/start/correction.js';
-import { describeWrongClusterRisk, keepOwnDataSteps } from '../../triage/rules/steps/keep-own-data.js';
-import { explainAbsentMounts } from '../../triage/rules/steps/mounts.js';
+import { findMountFault, judgePeerPaths } from '../../triage/single-rules.js';
 import { describeDataDoubt, describeDifferentData, type KeyCounts } from './different-data.js';
 import { hasForeignMember, protectForeignMember } from './foreign-member.js';
 import { describeLeftCluster, describeManagedRejoin } from './left-cluster.js';

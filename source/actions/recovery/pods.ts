@@ -2,18 +2,18 @@
 
 import type { StatefulSet } from '../../etcd/distributions/installation.js';
 import { listParts } from '../../messages/message.js';
-import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { namesOf } from '../../triage/evidence/cluster/responding-members.js';
-import { startSentence } from '../../triage/result/finding.js';
 import {
   isForHost,
   keepVolumes,
   listAbsentPodSteps,
-  listAbsentPods,
   listStepsWithoutQuorum,
   notCovered,
   type PodStep,
-} from '../../triage/rules/steps/pods.js';
+} from '../../triage/advise.js';
+import { listAbsentPods } from '../../triage/evidence/cluster/absent-pods.js';
+import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { namesOf } from '../../triage/evidence/cluster/responding-members.js';
+import { startSentence } from '../../triage/result/finding.js';
 import type { RecoveryGuide, RecoveryProcedure } from './outline.js';
 
 const toProcedure = (title: string, steps: readonly PodStep[]): RecoveryProcedure => ({

@@ -16,7 +16,7 @@ import {
 } from '../../triage/evidence/data-directories/earlier-data.js';
 import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
 import { describeDirectory } from '../../triage/evidence/start/start-doubt.js';
-import { judgeSameCluster } from '../../triage/rules/data-directories/same-cluster.js';
+import { judgeSameCluster } from '../../triage/single-rules.js';
 import { describeJoin } from './left-cluster.js';
 import type { RecoveryGuide, RecoveryProcedure } from './outline.js';
 import { describeDistributionRestore } from './procedures.js';

@@ -8,6 +8,7 @@ import type { ProcedureStep } from '../../etcd/distributions/procedures/script.j
 import { distributionOf } from '../../etcd/distributions/registry.js';
 import { comment } from '../../messages/script.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
+import { nameSnapshot, saveSideCommand } from '../../triage/advise.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findHostEtcd, isManagedCluster } from '../../triage/evidence/host/own-member.js';
 import type { ClusterSide } from '../../triage/evidence/split-brain/evidence.js';
@@ -17,7 +18,6 @@ import {
   nameSide,
   type SplitBrain,
 } from '../../triage/evidence/split-brain/sides.js';
-import { nameSnapshot, saveSideCommand } from '../../triage/rules/steps/save-side.js';
 
 export const beforeChoice = [
   'Stop the clients, such as API servers, on all hosts until one side is left.',

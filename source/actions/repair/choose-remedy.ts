@@ -1,5 +1,6 @@
 import { distributionOf, supervisorOf } from '../../etcd/distributions/registry.js';
 import { findValue } from '../../host/probe-result.js';
+import { needsStop, offersRevert } from '../../triage/advise.js';
 import { isDefragmenting } from '../../triage/evidence/cluster/defragmentation.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
@@ -8,8 +9,6 @@ import type { Examined } from '../../triage/result/diagnosis.js';
 import type { Finding } from '../../triage/result/finding.js';
 import { linkIds } from '../../triage/result/links.js';
 import { isProblem, sortWorstFirst } from '../../triage/result/severity.js';
-import { offersRevert } from '../../triage/rules/changes/finding-text.js';
-import { needsStop } from '../../triage/rules/steps/stop-first.js';
 import { formatChoices, hasChoice } from './choices.js';
 import { remedyFinders } from './find-remedy.js';
 import { adviseOnContainer } from './remedies/container.js';

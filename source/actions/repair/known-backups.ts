@@ -10,9 +10,9 @@ import { inspectFile, isBackup, type ListedSnapshot } from '../../etcd/snapshots
 import { openHost } from '../../host/host-files.js';
 import { observe } from '../../host/observe.js';
 import { findValue } from '../../host/probe-result.js';
-import { LocalEvidence, type LocalEvidenceOptions } from '../../triage/collect/backups/local-evidence.js';
 import { findNewestStored } from '../../triage/evidence/backups/stores.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { LocalEvidence, type LocalEvidenceOptions } from '../../triage/probe-backups.js';
 
 export interface KnownBackups {
   /** Newest first. They may belong to another cluster. */

@@ -7,13 +7,13 @@ import { findLoginRefusal, hasQuorum } from '../../triage/evidence/cluster/quoru
 import { memberLabel } from '../../triage/evidence/cluster/responding-members.js';
 import { findDownMember } from '../../triage/evidence/host/down-member.js';
 import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
+import { isEndpointOfOthers } from '../../triage/evidence/kubernetes/endpoint-outage.js';
 import { findOwnNodeName } from '../../triage/evidence/kubernetes/host-state.js';
 import { findSilentNodes } from '../../triage/evidence/kubernetes/node-lifecycle.js';
 import { hasCauseTrait } from '../../triage/evidence/start/cause.js';
 import { type Finding, isAbout } from '../../triage/result/finding.js';
 import { isKubernetesLink } from '../../triage/result/links.js';
 import { hasTrait } from '../../triage/result/traits.js';
-import { isEndpointOfOthers } from '../../triage/rules/kubernetes/endpoint.js';
 import { listBreaks } from './choose-remedy.js';
 import type { Journal } from './journal.js';
 import type { RemedyContext, RepairContext } from './remedy.js';

@@ -1,12 +1,12 @@
 /** Decides whether a cause that triage finds during a wait keeps the wait from ending. */
 
 import { findValue } from '../../host/probe-result.js';
-import type { ExaminedStart } from '../../triage/collect/host/host-report.js';
 import { formatFacts } from '../../triage/evidence/facts.js';
 import type { ApiServerLog } from '../../triage/evidence/kubernetes/evidence.js';
 import type { StartCause } from '../../triage/evidence/start/cause.js';
 import type { CauseId } from '../../triage/evidence/start/cause-ids.js';
 import { kubeletMessages } from '../../triage/evidence/start/messages/host.js';
+import type { ExaminedStart } from '../../triage/probe.js';
 import type { RemedyContext } from './remedy.js';
 
 export interface WaitObstacle {

@@ -22,9 +22,9 @@ import { findValue } from '../../host/probe-result.js';
 import {
   findScheduledDirectory,
   listKubesprayDirectories,
-} from '../../triage/collect/backups/backup-directories.js';
-import { listSavedSnapshots } from '../../triage/collect/backups/saved-snapshots.js';
-import { listOtherStores } from '../../triage/collect/backups/stores/known-stores.js';
+  listOtherStores,
+  listSavedSnapshots,
+} from '../../triage/probe-backups.js';
 import { RescueError } from './errors.js';
 import type { LocalMember } from './local-member.js';
 import { recallCluster } from './remember-cluster.js';

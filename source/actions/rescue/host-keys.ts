@@ -2,7 +2,7 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import type { KeyCheck } from '../../etcd/distributions/steps/key-check.js';
 import { openHost } from '../../host/host-files.js';
 import { openKeyring } from '../../kubernetes/encryption/open-keyring.js';
-import { checkKeys } from '../../triage/collect/kubernetes/backup-keys.js';
+import { checkKeys } from '../../triage/probe-backups.js';
 import type { RescuePorts } from './situation.js';
 
 /** The cluster may be down, so the check is short. It reads some values of every kind in any case. */

@@ -22,7 +22,7 @@ import { serveData, withServedData } from '../../local/served-data.js';
 import { findLackOfSpace } from '../../local/trial-restore.js';
 import { joinTexts, message, type Text } from '../../messages/message.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
-import { explainAbsentMounts } from '../../triage/rules/steps/mounts.js';
+import { explainAbsentMounts } from '../../triage/advise.js';
 import {
   addPlanAgain,
   type DataStep,

@@ -18,8 +18,8 @@ import { sharesUrl } from '../../etcd/connect/members/member-urls.js';
 import { createMember } from '../../etcd/connect/members/merge-members.js';
 import type { KnownMember } from '../../etcd/distributions/known-members.js';
 import { isLoopbackUrl } from '../../host/network/address-syntax.js';
-import { findResponsivePort } from '../../triage/collect/peers/peer-path.js';
-import { requestStatus } from '../../triage/collect/requests.js';
+import { requestStatus } from '../../triage/probe.js';
+import { findResponsivePort } from '../../triage/probe-host.js';
 import { readClaim } from './cluster-claim.js';
 
 export interface CandidateMember extends KnownMember {

@@ -7,7 +7,7 @@ import { findVolumeDevice, locateOnDevice } from '../../host/containers/volume-d
 import { machineHostFiles } from '../../host/host-files.js';
 import { resolveLinks } from '../../host/resolve-links.js';
 import { message } from '../../messages/message.js';
-import { adviseUnmount, explainAbsentMounts } from '../../triage/rules/steps/mounts.js';
+import { adviseUnmount, explainAbsentMounts } from '../../triage/advise.js';
 import type { PlanCheck } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
 import { RescueError } from './errors.js';

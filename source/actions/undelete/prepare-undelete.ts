@@ -4,7 +4,7 @@ import { mayChange } from '../../etcd/client/granted-keys.js';
 import { isEncrypted } from '../../kubernetes/codec/envelope.js';
 import { isRegistryKey } from '../../kubernetes/codec/registry-key.js';
 import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
-import type { ObservePorts } from '../../triage/collect/probe-cluster.js';
+import type { ObservePorts } from '../../triage/probe.js';
 import { chooseByLease, type DroppedLeases } from '../keys/former-leases.js';
 import { type PlanResult, refusePlan } from '../plans/plan.js';
 import { planUndelete, type UndeleteFacts } from '../plans/undelete-plan.js';

@@ -4,7 +4,7 @@ import { explainAmbiguousAge } from '../../base/text/parse-age.js';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { createPacedReads } from '../../keyspace/paced-reads.js';
 import { likelyRoots } from '../../kubernetes/codec/resources.js';
-import { LocalEvidence } from '../../triage/collect/backups/local-evidence.js';
+import { LocalEvidence } from '../../triage/probe-backups.js';
 import { type CommandIo, type FlagValues, UsageError } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 

@@ -34,8 +34,7 @@ import { commandText } from '../../messages/command-text.js';
 import type { Text } from '../../messages/message.js';
 import { renderText } from '../../messages/render.js';
 import { renderScript, type Script } from '../../messages/script.js';
-import type { ReadHost } from '../../triage/collect/host/host-report.js';
-import { probeCluster } from '../../triage/collect/probe-cluster.js';
+import { probeCluster, type ReadHost } from '../../triage/probe.js';
 import type { CommandIo, FlagSpec, Invocation } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 import { formatFlag } from '../shared/output/format.js';
@@ -298,11 +297,7 @@ function createPorts(client: EtcdClient, io: CommandIo, readHost: ReadHost | und
     audit: openAuditLog(auditPath(io.env, userHome()), machineFiles),
     actor: machineActor(io.env),
     rememberSnapshot: async (clusterId: bigint, path: string) =>
-      (await import('../../triage/collect/backups/saved-snapshots.js')).rememberSnapshot(
-        io.env,
-        clusterId,
-        path,
-      ),
+      (await import('../../triage/probe-backups.js')).rememberSnapshot(io.env, clusterId, path),
     nowMs: io.now,
     pause: (ms: number) => pause(ms),
   };

@@ -11,7 +11,7 @@ import {
   readValueType,
   type TypeFault,
 } from '../../kubernetes/objects/versions/readable-types.js';
-import { adviseOnType } from '../../triage/rules/kubernetes/storage/versions.js';
+import { adviseOnType } from '../../triage/advise.js';
 import { readApiServerImage } from '../shared/api-server-image.js';
 import type { CommandIo } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';

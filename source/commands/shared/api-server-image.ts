@@ -10,6 +10,6 @@ export async function readApiServerImage(
   if (target.file !== undefined || (await target.readHost?.())?.certificateFiles === undefined) {
     return undefined;
   }
-  const { readKubernetesHost } = await import('../../triage/collect/kubernetes/host/read-host.js');
+  const { readKubernetesHost } = await import('../../triage/probe-kubernetes.js');
   return (await readKubernetesHost(openHost(io.env)))?.evidence.apiServerImage;
 }

@@ -24,7 +24,7 @@ import type { OwnMembers } from '../../local/cluster/own-members.js';
 import { findMissingSudo, findSudo, formatOwnProgram } from '../../local/find-sudo.js';
 import { setResolvedFlags } from '../../messages/caller.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
-import type { ReadHost } from '../../triage/collect/host/host-report.js';
+import type { ReadHost } from '../../triage/probe.js';
 import { createPasswordPrompt } from './ask-password.js';
 import { clusterName } from './cluster-name.js';
 import { type Invocation, UsageError } from './command.js';

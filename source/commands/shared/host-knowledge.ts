@@ -7,8 +7,8 @@ import type { KnownMembers } from '../../etcd/distributions/known-members.js';
 import { type HostFiles, openHost } from '../../host/host-files.js';
 import { observe } from '../../host/observe.js';
 import { collectGaps, describeGaps } from '../../host/probe-budget.js';
-import type { ReadHost } from '../../triage/collect/host/host-report.js';
 import { isOfCertificate, type StartCause } from '../../triage/evidence/start/cause.js';
+import type { ReadHost } from '../../triage/probe.js';
 import type { CommandIo } from './command.js';
 import { writeHint } from './output/hint.js';
 import { withProgress } from './progress.js';
@@ -27,7 +27,7 @@ export function addHostKnowledge(
   return {
     options: { ...options, readKnownMembers: findMember && createMemberReader(findMember, options, io) },
     async readHost(host = openHost(io.env)) {
-      const { createHostProbes, readSqlStore } = await import('../../triage/collect/host/probes.js');
+      const { createHostProbes, readSqlStore } = await import('../../triage/probe.js');
       const { readUnfinishedRepair } = await import('../../actions/repair/unfinished.js');
       const ports = { acceptsConnections, isSwapInterrupted, addRenewal };
       return {
@@ -45,7 +45,7 @@ const isSwapInterrupted = async (host: HostFiles, etcd: HostEtcd): Promise<boole
 
 const addRenewal = async (host: HostFiles, cause: StartCause): Promise<StartCause> =>
   cause.id === 'kubelet-certificate'
-    ? (await import('../../triage/collect/kubernetes/host/kubelet-renewal.js')).addKubeletRenewal(host, cause)
+    ? (await import('../../triage/probe-kubernetes.js')).addKubeletRenewal(host, cause)
     : cause;
 
 /**
@@ -57,9 +57,7 @@ export async function hasStartFault(
   isListening: boolean,
   io: CommandIo,
 ): Promise<boolean> {
-  const { examineConfiguration } = await import(
-    '../../triage/collect/configuration/examine-configuration.js'
-  );
+  const { examineConfiguration } = await import('../../triage/probe-host.js');
   const { closeGaps } = await import('../../host/close-gaps.js');
   const check = async (): Promise<boolean> => {
     const { causes } = await examineConfiguration(openHost(io.env), etcd, { nowMs: io.now() });

@@ -10,11 +10,9 @@ async function describeUnknownNames(names: readonly string[]): Promise<readonly 
   if (names.length === 0) {
     return [];
   }
-  const known = [
-    ...(await import('../../triage/rules/judge-etcd.js')).etcdRules,
-    ...(await import('../../triage/rules/kubernetes/judge.js')).kubernetesRules,
-    ...(await import('../../triage/rules/upgrade/judge.js')).upgradeRules,
-  ].flatMap(({ id, codes }) => [...codes, id, `${id}-ok`, `${id}-unknown`]);
+  const { etcdRules, kubernetesRules, upgradeRules } = await import('../../triage/single-rules.js');
+  const rules = [...etcdRules, ...kubernetesRules, ...upgradeRules];
+  const known = rules.flatMap(({ id, codes }) => [...codes, id, `${id}-ok`, `${id}-unknown`]);
   return names
     .filter((name) => !known.includes(name))
     .map((name) => {

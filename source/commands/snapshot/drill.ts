@@ -9,7 +9,7 @@ import type { SnapshotFile } from '../../etcd/snapshots/snapshot-file.js';
 import { type Digest, isSameDigest, readDigest, withServedData } from '../../local/served-data.js';
 import { ServerFailureError } from '../../local/server-failure.js';
 import { findEtcdProgram, findLackOfSpace, type Trial, tryRestore } from '../../local/trial-restore.js';
-import { checkKeys } from '../../triage/collect/kubernetes/backup-keys.js';
+import { checkKeys } from '../../triage/probe-backups.js';
 import { fetcherOf } from '../shared/backup-fetcher.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
 import { createKeyringOpener, readKeyringFlags } from '../shared/keyring.js';

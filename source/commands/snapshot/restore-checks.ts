@@ -22,7 +22,7 @@ import { findAbsentMounts } from '../../host/absent-mounts.js';
 import { openHost } from '../../host/host-files.js';
 import { renderForCaller } from '../../messages/caller.js';
 import { onThisHost } from '../../messages/typed-command.js';
-import { explainAbsentMounts } from '../../triage/rules/steps/mounts.js';
+import { explainAbsentMounts } from '../../triage/advise.js';
 import { createRescuePorts, withMemberClient } from '../change/stopped-member.js';
 import type { Invocation } from '../shared/command.js';
 import { otherClusterFlag } from '../shared/other-cluster-flag.js';

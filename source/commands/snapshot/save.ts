@@ -11,7 +11,7 @@ import { ArchiveError } from '../../etcd/snapshots/errors.js';
 import { inspectFile } from '../../etcd/snapshots/listed-file.js';
 import { type SnapshotChunk, saveSnapshot } from '../../etcd/snapshots/save-snapshot.js';
 import { reasonOf } from '../../etcd/snapshots/snapshot-file.js';
-import { rememberSnapshot } from '../../triage/collect/backups/saved-snapshots.js';
+import { rememberSnapshot } from '../../triage/probe-backups.js';
 import type { Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { parseMomentFlags } from '../shared/moment-flags.js';

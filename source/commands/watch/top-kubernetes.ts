@@ -4,7 +4,6 @@ import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { Json } from '../../base/text/json-output.js';
 import { perSecond, secondMs } from '../../base/text/quantities.js';
 import { openHost } from '../../host/host-files.js';
-import { openApiServer, type ReadPage } from '../../triage/collect/kubernetes/host/api-server/read-pages.js';
 import {
   type ApiCounters,
   type ApiLoad,
@@ -15,6 +14,7 @@ import {
   parseRequestDump,
   readApiCounters,
 } from '../../triage/evidence/kubernetes/api-load.js';
+import { openApiServer, type ReadPage } from '../../triage/probe-kubernetes.js';
 import type { CommandIo } from '../shared/command.js';
 import { linesText } from '../shared/output/write.js';
 import { formatLoadTable, roundRate, sleep } from './top-options.js';

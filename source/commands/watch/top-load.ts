@@ -6,13 +6,13 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
 import type { Json } from '../../base/text/json-output.js';
 import { clockTime, secondMs } from '../../base/text/quantities.js';
-import type { LoadSampler } from '../../triage/collect/load/load-sampler.js';
 import {
   averageSteps,
   type ClusterLoad,
   type LoadFigures,
   type LoadStep,
 } from '../../triage/evidence/load/cluster-load.js';
+import type { LoadSampler } from '../../triage/probe.js';
 import {
   describeClientScope,
   explainMissingLoad,

@@ -18,8 +18,8 @@ import {
   unnamed,
 } from '../../keyspace/watch/rates.js';
 import { WriterBudget } from '../../keyspace/watch/writer-budget.js';
-import { LoadSampler } from '../../triage/collect/load/load-sampler.js';
 import { averageSteps } from '../../triage/evidence/load/cluster-load.js';
+import { LoadSampler } from '../../triage/probe.js';
 import {
   isLoadDimension,
   type LoadDimension,

@@ -1,7 +1,6 @@
 import { placeSettings } from '../../../messages/render.js';
-import { MetricsReader } from '../../../triage/collect/cluster/metrics-reader.js';
-import { addHostReport } from '../../../triage/collect/host/host-report.js';
 import { findHostEtcd } from '../../../triage/evidence/host/own-member.js';
+import { addHostReport, MetricsReader } from '../../../triage/probe.js';
 import { canRun, failedChecks, type PlanCheck, type PlanDraft } from '../plan.js';
 import { listEffects, type StepEffect } from '../step-kinds.js';
 import { addNeededMetrics, type CheckPorts, deriveChecks, deriveHostChecks } from './derive-checks.js';

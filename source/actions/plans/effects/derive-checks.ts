@@ -5,13 +5,13 @@ import { safeText } from '../../../base/text/safe-text.js';
 import type { EtcdClient } from '../../../etcd/client/api.js';
 import { EtcdError } from '../../../etcd/client/errors.js';
 import { checkFileWrite } from '../../../etcd/files/write-guard.js';
-import type { MetricsReader } from '../../../triage/collect/cluster/metrics-reader.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import {
   findRespondingLeader,
   findRespondingMembers,
   findVoters,
 } from '../../../triage/evidence/cluster/responding-members.js';
+import type { MetricsReader } from '../../../triage/probe.js';
 import { checkDisarm } from '../disarm-plan.js';
 import { checkDiskSpace } from '../disk-checks.js';
 import { checkLeaderMove, checkMembership, findOtherLeader } from '../membership-checks.js';

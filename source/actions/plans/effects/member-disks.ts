@@ -4,10 +4,10 @@ import { machineHostFiles } from '../../../host/host-files.js';
 import { readIds } from '../../../host/member-data/stored-ids.js';
 import { observe } from '../../../host/observe.js';
 import { findValue } from '../../../host/probe-result.js';
-import { readDisks } from '../../../triage/collect/disk/data-disk.js';
-import type { ReadHost } from '../../../triage/collect/host/host-report.js';
 import type { ClusterEvidence, DiskEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { findMemberOnHost } from '../../../triage/evidence/host/own-member.js';
+import type { ReadHost } from '../../../triage/probe.js';
+import { readDisks } from '../../../triage/probe-host.js';
 
 /** The disks that this host can read, by the id of their member. */
 export type MemberDisks = ReadonlyMap<bigint | undefined, readonly DiskEvidence[]>;

@@ -2,9 +2,9 @@ import { formatList } from '../../../base/text/format-list.js';
 import { formatCount, percent, shortDuration } from '../../../base/text/quantities.js';
 import { message, setting, type Text } from '../../../messages/message.js';
 import { shellCommand } from '../../../messages/typed-command.js';
+import { adviseNearerLeader } from '../../../triage/advise.js';
 import { diskGuidanceMs } from '../../../triage/evidence/load/disk-delay.js';
 import { listSteps } from '../../../triage/result/finding.js';
-import { adviseNearerLeader } from '../../../triage/rules/steps/advised-commands.js';
 import type { LoadFigures } from './load-figures.js';
 
 /**

@@ -19,7 +19,6 @@ import { HostReader } from '../../../host/host-reader.js';
 import { findValue } from '../../../host/probe-result.js';
 import { isThisMachine } from '../../../host/programs.js';
 import { hostCommand, onExamined, onOtherHost } from '../../../messages/typed-command.js';
-import { readMember } from '../../../triage/collect/configuration/member.js';
 import { hasQuorum } from '../../../triage/evidence/cluster/quorum.js';
 import { findDownMember, isListComplete } from '../../../triage/evidence/host/down-member.js';
 import {
@@ -28,6 +27,7 @@ import {
   listOutdatedPeerUrls,
 } from '../../../triage/evidence/host/own-member.js';
 import { needsReplacementData } from '../../../triage/evidence/start/cause.js';
+import { readMember } from '../../../triage/probe-host.js';
 import { hasChoice } from '../choices.js';
 import type { FindRemedy, Refusal, Remedy, RemedyContext, RemedyStep } from '../remedy.js';
 import { restartWithControlPlane } from './data-steps.js';

@@ -17,7 +17,7 @@ import { findHostEtcd, findMemberOnHost } from '../../../triage/evidence/host/ow
 import type { StartCause } from '../../../triage/evidence/start/cause.js';
 import type { CauseId } from '../../../triage/evidence/start/cause-ids.js';
 import type { Finding } from '../../../triage/result/finding.js';
-import { findMountFault } from '../../../triage/rules/disk/mount-fault.js';
+import { findMountFault } from '../../../triage/single-rules.js';
 import { type Condition, type Refusal, type RemedyContext, type RemedyStep, refuse } from '../remedy.js';
 
 /** Undefined unless this host has a member whose data directory is known, and that `repair` can stop and start. */

@@ -9,13 +9,13 @@ import { restartPods } from '../../../etcd/distributions/steps/pods.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { manifestDirectory } from '../../../host/manifests/directory.js';
 import { hostCommand } from '../../../messages/typed-command.js';
-import { chooseMovedManifest } from '../../../triage/collect/start/prove-manifest.js';
+import { listCopyMoves } from '../../../triage/advise.js';
 import { findDownMember } from '../../../triage/evidence/host/down-member.js';
 import { findHostEtcd } from '../../../triage/evidence/host/own-member.js';
 import type { StaticPodEvidence } from '../../../triage/evidence/kubernetes/evidence.js';
 import { hasUsualName } from '../../../triage/evidence/kubernetes/host/manifest-files.js';
+import { chooseMovedManifest } from '../../../triage/probe-host.js';
 import { hasTrait } from '../../../triage/result/traits.js';
-import { listCopyMoves } from '../../../triage/rules/kubernetes/manifest-copies.js';
 import type { FindRemedy, Refusal, Remedy, RemedyContext, RemedyStep } from '../remedy.js';
 
 export const findManifestRemedy: FindRemedy = async (finding, context) => {

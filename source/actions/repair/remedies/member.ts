@@ -6,6 +6,7 @@ import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { onExamined } from '../../../messages/typed-command.js';
+import { describeWrongClusterRisk } from '../../../triage/advise.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { hasQuorum } from '../../../triage/evidence/cluster/quorum.js';
 import { findRespondingMembers, namesOf } from '../../../triage/evidence/cluster/responding-members.js';
@@ -26,7 +27,6 @@ import {
   nameSide,
 } from '../../../triage/evidence/split-brain/sides.js';
 import { describeJoinObstacle, listWorkingVoters } from '../../../triage/evidence/start/join-obstacle.js';
-import { describeWrongClusterRisk } from '../../../triage/rules/steps/keep-own-data.js';
 import { type FindRemedy, type Refusal, type Remedy, type RemedyContext, refuse } from '../remedy.js';
 import {
   buildJoinCommand,

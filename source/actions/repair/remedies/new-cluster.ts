@@ -8,6 +8,7 @@ import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { editProse, message } from '../../../messages/message.js';
 import { placeSettings } from '../../../messages/render.js';
 import { onExamined, onOtherHost, onThisHost } from '../../../messages/typed-command.js';
+import { describeConditionalStart, describeFirstStart, removalCommand } from '../../../triage/advise.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import {
   findLoginRefusal,
@@ -30,9 +31,6 @@ import { findMemberOnHost, findServingOnHost } from '../../../triage/evidence/ho
 import { needsReplacementData } from '../../../triage/evidence/start/cause.js';
 import { awaitsFirstStart } from '../../../triage/evidence/start/first-start.js';
 import { describeDataElsewhere } from '../../../triage/evidence/start/start-doubt.js';
-import { describeFirstStart } from '../../../triage/rules/cluster/silent-members.js';
-import { describeConditionalStart } from '../../../triage/rules/start/first-start.js';
-import { removalCommand } from '../../../triage/rules/steps/advised-commands.js';
 import { readJournal } from '../journal.js';
 import {
   type FindRemedy,

@@ -2,27 +2,37 @@
 
 import { formatList } from '../../../base/text/format-list.js';
 import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
+import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { enableUnit } from '../../../etcd/distributions/supervisors/unit.js';
 import { isUnitDisabled } from '../../../host/units.js';
 import { onOtherHost } from '../../../messages/typed-command.js';
+import { adviseOnCause, listBalancerSteps } from '../../../triage/advise.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { hasQuorum } from '../../../triage/evidence/cluster/quorum.js';
-import { findVoters, isUnstarted, namesOf, quorumSize } from '../../../triage/evidence/cluster/responding-members.js';
-import { type DownMember, findDownMember, hasCompetingCluster, listBrokenVoterPaths, nameOf } from '../../../triage/evidence/host/down-member.js';
+import {
+  findVoters,
+  isUnstarted,
+  namesOf,
+  quorumSize,
+} from '../../../triage/evidence/cluster/responding-members.js';
+import {
+  type DownMember,
+  findDownMember,
+  hasCompetingCluster,
+  listBrokenVoterPaths,
+  nameOf,
+} from '../../../triage/evidence/host/down-member.js';
 import { findHostEtcd } from '../../../triage/evidence/host/own-member.js';
 import { isFrozenOrBlocked, type StartCause } from '../../../triage/evidence/start/cause.js';
 import type { CauseId } from '../../../triage/evidence/start/cause-ids.js';
 import { canJoinByStart } from '../../../triage/evidence/start/first-start.js';
 import type { Finding } from '../../../triage/result/finding.js';
-import { listBalancerSteps } from '../../../triage/rules/kubernetes/endpoint.js';
-import { adviseOnCause } from '../../../triage/rules/start/correction.js';
 import { hasChoice } from '../choices.js';
 import type { Condition, FindRemedy, Remedy, RemedyContext, RemedyStep } from '../remedy.js';
 import { listServiceCauses } from '../wait-obstacle.js';
 import { createDirectoryOf, restoreManifests } from './manifests.js';
 import { startStoppedUnits } from './units.js';
-import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 
 /** `repair` runs the steps of these causes, in this order. */
 const correctableCauses: readonly CauseId[] = [

@@ -5,10 +5,10 @@ import { leaseBytes } from '../../../keyspace/leases/pile.js';
 import { message, setting } from '../../../messages/message.js';
 import { placeSettings } from '../../../messages/render.js';
 import { onExamined } from '../../../messages/typed-command.js';
+import { revokeUnusedAdvice } from '../../../triage/advise.js';
 import { findRespondingMembers } from '../../../triage/evidence/cluster/responding-members.js';
 import { measureKnownUse } from '../../../triage/evidence/cluster/storage.js';
 import { describeFillingLeases } from '../../../triage/evidence/writes/lease-space.js';
-import { revokeUnusedAdvice } from '../../../triage/rules/steps/advised-commands.js';
 import { hasChoice } from '../choices.js';
 import type { FindRemedy, Remedy, RemedyContext } from '../remedy.js';
 

@@ -6,8 +6,7 @@ import type { ComponentUnit } from '../../../triage/evidence/kubernetes/evidence
 import { needsOnlyStart } from '../../../triage/evidence/kubernetes/host-state.js';
 import type { Finding } from '../../../triage/result/finding.js';
 import { hasTrait } from '../../../triage/result/traits.js';
-import { isEtcdOut } from '../../../triage/rules/kubernetes/etcd.js';
-import { findWrongEtcdServers } from '../../../triage/rules/kubernetes/etcd-servers.js';
+import { findWrongEtcdServers, isEtcdOut } from '../../../triage/single-rules.js';
 import type { FindRemedy, RemedyContext, RemedyStep } from '../remedy.js';
 
 export const findUnitRemedy: FindRemedy = (finding, context) => {

@@ -10,12 +10,14 @@ import { findMember } from '../../../etcd/connect/discovery/discover.js';
 import { type HostFiles, openHost } from '../../../host/host-files.js';
 import { HostReader } from '../../../host/host-reader.js';
 import { readIds } from '../../../host/member-data/stored-ids.js';
-import { readWithQuorum } from '../../../triage/collect/cluster/read-status.js';
-import { readApiAccess } from '../../../triage/collect/kubernetes/host/api-server/access.js';
-import { probeReadiness } from '../../../triage/collect/kubernetes/host/api-server/readiness.js';
-import { readKubernetesHost } from '../../../triage/collect/kubernetes/host/read-host.js';
-import { tryKubeconfigs } from '../../../triage/collect/kubernetes/host/try-kubeconfigs.js';
 import { findUnit } from '../../../triage/evidence/kubernetes/host-state.js';
+import { readWithQuorum } from '../../../triage/probe.js';
+import {
+  probeReadiness,
+  readApiAccess,
+  readKubernetesHost,
+  tryKubeconfigs,
+} from '../../../triage/probe-kubernetes.js';
 import { type ConnectionRequest, findCluster, openClient } from '../../shared/connection.js';
 import { acceptsConnections } from '../../shared/reachability.js';
 

@@ -21,8 +21,8 @@ import {
 import { formatList } from '../../../base/text/format-list.js';
 import { openHost } from '../../../host/host-files.js';
 import { listProcesses } from '../../../host/process-start.js';
-import { recordAwaitedMembers } from '../../../triage/collect/membership/awaited-members.js';
 import { leaseTakeoverMs, retryBackOffMaxMs } from '../../../triage/evidence/kubernetes/host-state.js';
+import { recordAwaitedMembers } from '../../../triage/probe-host.js';
 import { isKubernetesLink } from '../../../triage/result/links.js';
 import { hasTrait } from '../../../triage/result/traits.js';
 import type { CommandIo } from '../../shared/command.js';

@@ -17,6 +17,7 @@ import { renderForCaller } from '../../../messages/caller.js';
 import { commandText } from '../../../messages/command-text.js';
 import { describeKubectlTarget } from '../../../messages/kubectl.js';
 import { onExamined } from '../../../messages/typed-command.js';
+import { saveBefore } from '../../../triage/advise.js';
 import { formatNames } from '../../../triage/evidence/kubernetes/names.js';
 import {
   describeObstacles,
@@ -25,7 +26,6 @@ import {
   formatResource,
   listLiveKinds,
 } from '../../../triage/evidence/kubernetes/storage.js';
-import { saveBefore } from '../../../triage/rules/kubernetes/storage/versions.js';
 import { countPlain, isMeantEncrypted, type StorageReport } from './report.js';
 
 /** Paragraphs, and commands that must not be wrapped. */

@@ -1,6 +1,5 @@
 import { drawsAsciiOnly } from '../../../base/text/ascii-text.js';
-import { bypassRule } from '../../../triage/rules/kubernetes/bypass.js';
-import { runRule } from '../../../triage/rules/rule.js';
+import { bypassRule, runRule } from '../../../triage/single-rules.js';
 import type { Command } from '../../shared/command.js';
 import { withClient } from '../../shared/connection.js';
 import { withConsistency } from '../../shared/consistency.js';

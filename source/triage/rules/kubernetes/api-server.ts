@@ -4,6 +4,7 @@ import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import { listFacts } from '../../evidence/facts.js';
 import { findClusterTime, findOldLeases } from '../../evidence/kubernetes/cluster-time.js';
+import { findOutage } from '../../evidence/kubernetes/endpoint-outage.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import {
   findHostname,
@@ -17,7 +18,7 @@ import type { Verdict } from '../../result/finding.js';
 import { defineRule, reportOk, reportUnknown } from '../rule.js';
 import { describeLastLogLine, showProgram } from '../steps/host-commands.js';
 import { judgeRestarts } from './api-server-restarts.js';
-import { findOutage, judgeEndpoint } from './endpoint.js';
+import { judgeEndpoint } from './endpoint.js';
 import { isEtcdOut } from './etcd.js';
 import { compareEtcdServers, judgeOtherEtcds } from './etcd-servers.js';
 import type { KubernetesVerdict } from './finding.js';

@@ -7,12 +7,14 @@ import { kubeconfigPath } from '../../../host/credentials/kubeadm.js';
 import { message, type Text } from '../../../messages/message.js';
 import { hostCommand, onOtherHost } from '../../../messages/typed-command.js';
 import { type Fact, quoteLog } from '../../evidence/facts.js';
-import type {
-  Balancer,
-  EndpointEvidence,
-  EndpointOutage,
-} from '../../evidence/kubernetes/endpoint/evidence.js';
+import type { Balancer } from '../../evidence/kubernetes/endpoint/evidence.js';
 import { listKubeconfigsFor } from '../../evidence/kubernetes/endpoint/select.js';
+import {
+  findOutage,
+  isEndpointOfOthers,
+  isWrongServer,
+  type Outage,
+} from '../../evidence/kubernetes/endpoint-outage.js';
 import type { KubeconfigEvidence, KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { findOwnNodeName } from '../../evidence/kubernetes/host-state.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
@@ -23,12 +25,7 @@ import { adviseFirewall } from '../steps/firewall-advice.js';
 import { showProgram } from '../steps/host-commands.js';
 import type { KubernetesVerdict } from './finding.js';
 
-type Outage = EndpointOutage & Pick<EndpointEvidence, 'server' | 'detail'>;
 type Cause = Advice & { readonly title: string };
-
-export function findOutage({ endpoint }: KubernetesEvidence): Outage | undefined {
-  return endpoint?.outage?.ready.length ? { ...endpoint, ...endpoint.outage } : undefined;
-}
 
 /** The kubeconfigs of this host that name the broken endpoint. */
 export function listCutOff(evidence: KubernetesEvidence): readonly KubeconfigEvidence[] {
@@ -40,15 +37,6 @@ export const isUnresolved = (code: string): boolean => code === 'ENOTFOUND' || c
 
 /** No host has responded at the address. */
 const isSilent = ({ detail }: Outage): boolean => /^E(?:TIMEDOUT|(?:HOST|NET)UNREACH)$/u.test(detail);
-
-/** The request has passed the load balancer, and the server behind it is at fault. */
-const isWrongServer = ({ detail }: Outage): boolean => /^HTTP |CERT|SIGNATURE/u.test(detail);
-
-/** True if only a repair of another master can end the outage. */
-export function isEndpointOfOthers(evidence: KubernetesEvidence): boolean {
-  const outage = findOutage(evidence);
-  return outage !== undefined && (outage.master !== undefined || isWrongServer(outage));
-}
 
 export function judgeEndpoint(
   evidence: KubernetesEvidence,

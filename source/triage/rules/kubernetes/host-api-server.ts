@@ -15,7 +15,7 @@ import type { Trait } from '../../result/traits.js';
 import { adviseFirewall } from '../steps/firewall-advice.js';
 import { showKubelet, showProgram } from '../steps/host-commands.js';
 import { showDamaged, showMembers } from '../steps/view-commands.js';
-import { findOutage } from './endpoint.js';
+import { findOutage } from '../../evidence/kubernetes/endpoint-outage.js';
 import { isEtcdOut } from './etcd.js';
 import { findOtherEtcd, findWrongEtcdServers } from './etcd-servers.js';
 import type { KubernetesVerdict } from './finding.js';

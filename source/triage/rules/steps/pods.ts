@@ -15,13 +15,12 @@ import {
   type TypedCommand,
   worksOnHost,
 } from '../../../messages/typed-command.js';
+import { isDown, listAbsentPods } from '../../evidence/cluster/absent-pods.js';
 import { nameSnapshot } from '../../evidence/cluster/default-arguments.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
-import { mayRun } from '../../evidence/cluster/margin.js';
 import {
   findRespondingMembers,
   findVoters,
-  isRunning,
   isUnpublished,
   isUnstarted,
   memberLabel,
@@ -85,20 +84,6 @@ export function listAbsentPodSteps(
     ...(evidence.quorumRead.known ? unneeded : []),
   ];
 }
-
-const isDown = ({ status }: MemberEvidence): boolean =>
-  !status.known && ['unreachable', 'timeout'].includes(status.why.reason);
-
-/** Lists the voters that are down or may never have started, and the learners that have never started. */
-export const listAbsentPods = (evidence: ClusterEvidence): readonly MemberEvidence[] =>
-  evidence.members.filter(
-    (member) =>
-      isUnstarted(member) ||
-      (!member.isLearner &&
-        (isDown(member) || isUnpublished(member)) &&
-        !isRunning(member) &&
-        !mayRun(evidence, member)),
-  );
 
 function listReplacementSteps(evidence: ClusterEvidence, lost: MemberEvidence): readonly PodStep[] {
   if (findVoters(evidence).length % 2 === 0 && !isUnstarted(lost)) {

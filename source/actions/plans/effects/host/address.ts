@@ -1,6 +1,6 @@
 import { connectPort } from '../../../../host/network/connect-port.js';
-import { judgeMove } from '../../../../triage/collect/network/judge-move.js';
-import { adviseOnMove } from '../../../../triage/rules/steps/move-obstacle.js';
+import { adviseOnMove } from '../../../../triage/advise.js';
+import { judgeMove } from '../../../../triage/probe-host.js';
 import type { PlanCheck } from '../../plan.js';
 import { doubtCheck, failCheck, passCheck } from '../../plan-checks.js';
 import type { HostContext, HostEffectOf } from './context.js';

@@ -13,9 +13,9 @@ import { searchMovedManifests } from '../../../../host/manifests/moved-copies.js
 import { findProgram } from '../../../../host/manifests/pod.js';
 import { describeGaps } from '../../../../host/probe-budget.js';
 import { directoryOf } from '../../../../host/shell-words.js';
-import { type ProofTask, proveManifest } from '../../../../triage/collect/start/prove-manifest.js';
 import { findRestartCost } from '../../../../triage/evidence/cluster/restart-cost.js';
 import { describeManifestDoubt } from '../../../../triage/evidence/start/manifest-doubt.js';
+import { type ProofTask, proveManifest } from '../../../../triage/probe-host.js';
 import type { PlanCheck } from '../../plan.js';
 import { cautionCheck, doubtCheck, failCheck, passCheck, unreadCheck } from '../../plan-checks.js';
 import type { HostContext, HostEffectOf } from './context.js';

@@ -2,9 +2,9 @@ import type { KeyCheck } from '../../../../etcd/distributions/steps/key-check.js
 import { findAbsentMounts } from '../../../../host/absent-mounts.js';
 import { message } from '../../../../messages/message.js';
 import { onExamined } from '../../../../messages/typed-command.js';
-import { examineDirectories } from '../../../../triage/collect/configuration/examine-configuration.js';
+import { explainAbsentMounts } from '../../../../triage/advise.js';
 import { formatFacts } from '../../../../triage/evidence/facts.js';
-import { explainAbsentMounts } from '../../../../triage/rules/steps/mounts.js';
+import { examineDirectories } from '../../../../triage/probe-host.js';
 import type { PlanCheck } from '../../plan.js';
 import { cautionCheck, doubtCheck, failCheck, passCheck } from '../../plan-checks.js';
 import type { HostContext, HostEffectOf } from './context.js';

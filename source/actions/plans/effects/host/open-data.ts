@@ -1,7 +1,7 @@
 import { message } from '../../../../messages/message.js';
 import { onExamined } from '../../../../messages/typed-command.js';
-import { examineOpenFiles } from '../../../../triage/collect/configuration/examine-configuration.js';
 import { formatFacts } from '../../../../triage/evidence/facts.js';
+import { examineOpenFiles } from '../../../../triage/probe-host.js';
 import type { PlanCheck } from '../../plan.js';
 import { failCheck } from '../../plan-checks.js';
 import type { HostContext } from './context.js';

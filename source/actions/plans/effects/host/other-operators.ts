@@ -1,7 +1,7 @@
 import { listOperatorProcesses } from '../../../../host/operator-processes.js';
 import { findValue } from '../../../../host/probe-result.js';
-import { surveyData } from '../../../../triage/collect/data-directories/newer-data.js';
 import { explainUnreadData } from '../../../../triage/evidence/start/start-doubt.js';
+import { surveyData } from '../../../../triage/probe-host.js';
 import type { PlanCheck } from '../../plan.js';
 import { doubtCheck, unreadCheck } from '../../plan-checks.js';
 import type { HostContext } from './context.js';

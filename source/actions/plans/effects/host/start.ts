@@ -2,7 +2,6 @@ import { safeText } from '../../../../base/text/safe-text.js';
 import { findAbsentMounts } from '../../../../host/absent-mounts.js';
 import { message } from '../../../../messages/message.js';
 import { onExamined } from '../../../../messages/typed-command.js';
-import { surveyData } from '../../../../triage/collect/data-directories/newer-data.js';
 import type { NewerData } from '../../../../triage/evidence/cluster/evidence.js';
 import { startsSecondCluster } from '../../../../triage/evidence/split-brain/rival-quorum.js';
 import {
@@ -11,6 +10,7 @@ import {
   explainNewerData,
   explainUnreadData,
 } from '../../../../triage/evidence/start/start-doubt.js';
+import { surveyData } from '../../../../triage/probe-host.js';
 import type { PlanCheck } from '../../plan.js';
 import { cautionCheck, doubtCheck, failCheck, passCheck, unreadCheck } from '../../plan-checks.js';
 import type { HostContext, HostEffectOf } from './context.js';

@@ -6,8 +6,8 @@ import { isExpired } from '../../../../host/credentials/certificates.js';
 import { canSignAgain, hasKey } from '../../../../host/credentials/keys.js';
 import { findKeyPath } from '../../../../host/credentials/kubeadm.js';
 import { readText } from '../../../../host/host-files.js';
+import { renewAuthorities } from '../../../../triage/advise.js';
 import { joinSteps } from '../../../../triage/result/finding.js';
-import { renewAuthorities } from '../../../../triage/rules/steps/kubeadm-commands.js';
 import { type Refusal, type RemedyContext, refuse } from '../../remedy.js';
 import type { Credential } from './credentials.js';
 

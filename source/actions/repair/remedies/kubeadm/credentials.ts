@@ -18,9 +18,9 @@ import { HostReader } from '../../../../host/host-reader.js';
 import { findKubeletKubeconfig } from '../../../../host/kubelet/settings.js';
 import type { MemberSetup } from '../../../../host/launch.js';
 import { includesFile } from '../../../../host/resolve-links.js';
-import type { KubernetesHost } from '../../../../triage/collect/kubernetes/host/read-host.js';
 import { findHostEtcd } from '../../../../triage/evidence/host/own-member.js';
 import { isOfCertificate } from '../../../../triage/evidence/start/cause.js';
+import type { KubernetesHost } from '../../../../triage/probe-kubernetes.js';
 import type { RemedyContext } from '../../remedy.js';
 
 export interface Credential extends StoredCredential {

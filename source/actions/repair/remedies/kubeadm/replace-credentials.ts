@@ -5,16 +5,13 @@ import { parseEndpointUrl } from '../../../../etcd/connect/endpoint.js';
 import { type KubeadmSettings, runPhase } from '../../../../etcd/distributions/steps/certificate-commands.js';
 import { runsPrograms } from '../../../../etcd/distributions/steps/host-effect.js';
 import { waitWithKubelet } from '../../../../etcd/distributions/steps/pods.js';
+import { listAlternativeNames } from '../../../../host/credentials/certificates.js';
 import { kubeconfigPath } from '../../../../host/credentials/kubeadm.js';
 import { findKubeletPair, parseBoolean, readKubeletSettings } from '../../../../host/kubelet/settings.js';
 import { formatEndpoint } from '../../../../host/network/address-syntax.js';
 import { onExamined } from '../../../../messages/typed-command.js';
-import { listAlternativeNames } from '../../../../triage/collect/configuration/certificates/renewal.js';
-import {
-  type KubernetesHost,
-  readKubernetesHost,
-} from '../../../../triage/collect/kubernetes/host/read-host.js';
 import { findHostEtcd } from '../../../../triage/evidence/host/own-member.js';
+import { type KubernetesHost, readKubernetesHost } from '../../../../triage/probe-kubernetes.js';
 import { type Refusal, type Remedy, type RemedyContext, type RemedyStep, refuse } from '../../remedy.js';
 import { refuseExpiredAuthorities, refuseSigning } from './authorities.js';
 import { planCallerCopy } from './caller-kubeconfig.js';

@@ -11,11 +11,7 @@ import { readKubeletSettings } from '../../../../host/kubelet/settings.js';
 import { findManifestDirectory, findParkingPath } from '../../../../host/manifests/directory.js';
 import { includesFile } from '../../../../host/resolve-links.js';
 import { hostCommand } from '../../../../messages/typed-command.js';
-import type { Member } from '../../../../triage/collect/configuration/member.js';
-import {
-  findMentions,
-  listEtcdFiles,
-} from '../../../../triage/collect/configuration/network/address-mentions.js';
+import { findMentions, listEtcdFiles, type Member } from '../../../../triage/probe-host.js';
 import { type Refusal, type Remedy, type RemedyContext, type RemedyStep, refuse } from '../../remedy.js';
 import { endPod, findDependentPods } from '../kubeadm/dependent-pods.js';
 import { type Replacement, replaceCredentials } from '../kubeadm/replace-credentials.js';

@@ -3,19 +3,17 @@
 import { isIP } from 'node:net';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { capitalize } from '../../../../base/text/sentence.js';
+import { readPeerCluster, readPeerTls } from '../../../../etcd/client/peer-port.js';
 import { parseEndpointUrl } from '../../../../etcd/connect/endpoint.js';
+import { listConfigured } from '../../../../etcd/connect/members/merge-members.js';
 import type { KnownMember } from '../../../../etcd/distributions/known-members.js';
 import { canonicalHost } from '../../../../host/network/address-syntax.js';
 import { formatUrl, parseUrls } from '../../../../host/network/flag-urls.js';
-import { hostCommand, onExamined } from '../../../../messages/typed-command.js';
-import type { Member } from '../../../../triage/collect/configuration/member.js';
-import { listLostAddresses } from '../../../../triage/collect/configuration/network/lost-addresses.js';
-import { listConfigured } from '../../../../etcd/connect/members/merge-members.js';
-import { findMove } from '../../../../triage/collect/network/judge-move.js';
-import { readPeerCluster, readPeerTls } from '../../../../etcd/client/peer-port.js';
-import { findHostEtcd } from '../../../../triage/evidence/host/own-member.js';
 import { findValue } from '../../../../host/probe-result.js';
-import { adviseOnMove } from '../../../../triage/rules/steps/move-obstacle.js';
+import { hostCommand, onExamined } from '../../../../messages/typed-command.js';
+import { adviseOnMove } from '../../../../triage/advise.js';
+import { findHostEtcd } from '../../../../triage/evidence/host/own-member.js';
+import { findMove, listLostAddresses, type Member } from '../../../../triage/probe-host.js';
 import { type Refusal, type RemedyContext, refuse } from '../../remedy.js';
 
 /** The new address by old address. */

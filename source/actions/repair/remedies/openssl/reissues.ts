@@ -16,8 +16,8 @@ import { findFlagPath } from '../../../../host/host-path.js';
 import { isWildcard } from '../../../../host/network/address-syntax.js';
 import { parseUrls } from '../../../../host/network/flag-urls.js';
 import { includesFile, resolveLinks } from '../../../../host/resolve-links.js';
-import { readKubernetesHost } from '../../../../triage/collect/kubernetes/host/read-host.js';
 import { findHostEtcd } from '../../../../triage/evidence/host/own-member.js';
+import { readKubernetesHost } from '../../../../triage/probe-kubernetes.js';
 import type { RemedyContext } from '../../remedy.js';
 import { readProfile } from '../kubeadm/profiles.js';
 

@@ -11,7 +11,6 @@ import { isExpired } from '../../../../host/credentials/certificates.js';
 import { findCertificateDirectory } from '../../../../host/credentials/directory.js';
 import { canSignAgain } from '../../../../host/credentials/keys.js';
 import { findKeyPath, pairPath } from '../../../../host/credentials/kubeadm.js';
-import { canonicalHost } from '../../../../host/network/address-syntax.js';
 import { includesFile } from '../../../../host/resolve-links.js';
 import { hostCommand } from '../../../../messages/typed-command.js';
 import type { Correction } from '../../../evidence/start/cause.js';
@@ -80,9 +79,3 @@ export async function describeAuthorityRenewal(
     spread,
   );
 }
-
-/** The DNS names and addresses among a certificate's SANs. */
-export const listAlternativeNames = (certificate: X509Certificate | undefined): readonly string[] =>
-  [...(certificate?.subjectAltName ?? '').matchAll(/(?:^|, )(?:DNS|IP Address):([\w.:*-]+)/gu)].map(
-    ([, name = '']) => canonicalHost(name.toLowerCase()),
-  );

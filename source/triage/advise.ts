@@ -1,0 +1,33 @@
+/** The entrance for `repair`, `recover` and the plans, which print the same steps as a finding. */
+
+export { saveCommand } from './rules/backups/backups.js';
+export { offersRevert } from './rules/changes/finding-text.js';
+export { saveGroupCommand } from './rules/cluster/data.js';
+export { describeFirstStart } from './rules/cluster/silent-members.js';
+export { listBalancerSteps } from './rules/kubernetes/endpoint.js';
+export { listCopyMoves } from './rules/kubernetes/manifest-copies.js';
+export { adviseOnType, saveBefore } from './rules/kubernetes/storage/versions.js';
+export { adviseOnCause, describeCorrection } from './rules/start/correction.js';
+export { describeConditionalStart } from './rules/start/first-start.js';
+export {
+  adviseNearerLeader,
+  promotionCommand,
+  removalCommand,
+  revokeUnusedAdvice,
+} from './rules/steps/advised-commands.js';
+export { describeWrongClusterRisk, keepOwnDataSteps } from './rules/steps/keep-own-data.js';
+export { renewAuthorities } from './rules/steps/kubeadm-commands.js';
+export { adviseUnmount, explainAbsentMounts } from './rules/steps/mounts.js';
+export { adviseOnMove } from './rules/steps/move-obstacle.js';
+export {
+  isForHost,
+  keepVolumes,
+  listAbsentPodSteps,
+  listStepsWithoutQuorum,
+  notCovered,
+  type PodStep,
+  replacePodCommand,
+} from './rules/steps/pods.js';
+export { planPortForwards } from './rules/steps/port-forwards.js';
+export { nameSnapshot, saveSideCommand } from './rules/steps/save-side.js';
+export { needsStop } from './rules/steps/stop-first.js';

@@ -1,0 +1,17 @@
+/** The entrance for a plan or a command that needs a single rule's verdict, and no diagnosis. */
+
+export { type DataGroup, findDataGroups, judgeData } from './rules/cluster/data.js';
+export { judgeApplyLag, judgeRaftLag } from './rules/cluster/lag.js';
+export { judgeEndpoints } from './rules/cluster/members.js';
+export { judgeSameCluster } from './rules/data-directories/same-cluster.js';
+export { findMountFault } from './rules/disk/mount-fault.js';
+export { reportClock } from './rules/host/clock-problem.js';
+export { etcdRules } from './rules/judge-etcd.js';
+export { bypassRule } from './rules/kubernetes/bypass.js';
+export { isEtcdOut } from './rules/kubernetes/etcd.js';
+export { findWrongEtcdServers } from './rules/kubernetes/etcd-servers.js';
+export { kubernetesRules } from './rules/kubernetes/judge.js';
+export { judgePeerPaths } from './rules/peers/peer-paths.js';
+export { runRule } from './rules/rule.js';
+export { judgeSplitBrain } from './rules/split-brain/split-brain.js';
+export { upgradeRules } from './rules/upgrade/judge.js';
