@@ -10,13 +10,13 @@ import { readCallerFlags, renderForCaller } from '../../messages/caller.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
 import { onExamined } from '../../messages/typed-command.js';
 import { probeCluster } from '../../triage/collect/probe-cluster.js';
-import { collectUpgradeEvidence, unread } from '../../triage/collect/upgrade/collect.js';
+import { buildProbeFailure } from '../../host/probe-result.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { parseTarget, targetVersions } from '../../triage/evidence/upgrade/evidence.js';
-import { ignoreWarnings, joinUnknown } from '../../triage/result/finding.js';
+import { joinUnknown } from '../../triage/result/finding.js';
 import { isPassed } from '../../triage/result/passed-checks.js';
 import { exitCodes, type Severity } from '../../triage/result/severity.js';
-import { findUpgradeVerdict, judgeUpgrade } from '../../triage/rules/upgrade/judge.js';
+import { examineUpgrade } from '../../triage/examine-upgrade.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { readIgnoredNames } from '../shared/ignored-findings.js';
@@ -53,9 +53,7 @@ export async function runCheckUpgrade(invocation: Invocation): Promise<number> {
     directories: { dataDirectory, walDirectory },
     nowMs: startMs,
   };
-  const evidence = await withProgress(io, (task) => collectUpgradeEvidence({ ...inputs, ...task }));
-  const findings = ignoreWarnings(judgeUpgrade(evidence), ignored);
-  const verdict = findUpgradeVerdict(findings);
+  const { findings, verdict } = await withProgress(io, (task) => examineUpgrade({ ...inputs, ...task }, ignored));
   const passed = invocation.flags.has('all') ? [] : findings.filter(isPassed);
   const lines = [
     describeVerdict(verdict, target.text),
@@ -91,7 +89,7 @@ async function tryCluster(
     }
     const message = error instanceof ConnectionError ? error.messageWithoutAdvice : explainError(error);
     const [reason = ''] = message.split('\n', 1);
-    return { cluster: unread(reason), commandFlags: readCallerFlags() };
+    return { cluster: buildProbeFailure('failed', reason), commandFlags: readCallerFlags() };
   }
 }
 

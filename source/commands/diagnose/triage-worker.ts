@@ -3,29 +3,23 @@
 import { currentRun } from '../../base/current-run.js';
 import { openHost } from '../../host/host-files.js';
 import { findWorker, locateControlPlane } from '../../host/kubelet/worker.js';
-import { observeWorker } from '../../triage/collect/kubernetes/worker/observe.js';
+import { examineWorkerHost } from '../../triage/examine-worker.js';
 import { chainJson } from '../../triage/report/finding-json.js';
-import { closeGaps } from '../../host/close-gaps.js';
 import { exitCodes, worseSeverity } from '../../triage/result/severity.js';
-import { diagnoseWorker } from '../../triage/rules/kubernetes/worker/judge.js';
 import type { CommandIo, Invocation } from '../shared/command.js';
 import { unconnectedFlags } from '../shared/command-flags.js';
 import { describeFindings } from '../shared/output/findings.js';
 import type { Printer } from '../shared/output/printer.js';
 import { linesText } from '../shared/output/write.js';
-import { ProgressLine } from '../shared/progress.js';
+import { withProgress } from '../shared/progress.js';
 import { listAll, listMain } from './diagnosis-text.js';
 
 export async function examineWorker(io: CommandIo, ignored: readonly string[]) {
   const { env, now, signal } = io;
-  const progress = new ProgressLine(io);
-  const evidence = await closeGaps({
-    diagnose: (scale) => observeWorker({ host: openHost(env), environment: env, nowMs: now, signal }, scale),
-    listGaps: ({ gaps }) => gaps,
-    report: (text) => progress.show(text),
-    nowMs: now,
-  }).finally(() => progress.end());
-  return { evidence, diagnosis: diagnoseWorker(evidence, ignored), commandFlags: unconnectedFlags(env) };
+  const examined = await withProgress(io, ({ onProgress }) =>
+    examineWorkerHost({ environment: env, nowMs: now, signal }, ignored, onProgress),
+  );
+  return { ...examined, commandFlags: unconnectedFlags(env) };
 }
 
 /**
