@@ -5,18 +5,17 @@ import { formatCount } from '../../base/text/quantities.js';
 import { refuseSqlStore } from '../../etcd/client/capabilities.js';
 import { ConnectionError } from '../../etcd/connect/connection-error.js';
 import { openHost } from '../../host/host-files.js';
-import type { ProbeResult } from '../../host/probe-result.js';
+import { buildProbeFailure, type ProbeResult } from '../../host/probe-result.js';
 import { readCallerFlags, renderForCaller } from '../../messages/caller.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
 import { onExamined } from '../../messages/typed-command.js';
-import { probeCluster } from '../../triage/collect/probe-cluster.js';
-import { buildProbeFailure } from '../../host/probe-result.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { parseTarget, targetVersions } from '../../triage/evidence/upgrade/evidence.js';
+import { examineUpgrade } from '../../triage/examine-upgrade.js';
+import { probeCluster } from '../../triage/probe.js';
 import { joinUnknown } from '../../triage/result/finding.js';
 import { isPassed } from '../../triage/result/passed-checks.js';
 import { exitCodes, type Severity } from '../../triage/result/severity.js';
-import { examineUpgrade } from '../../triage/examine-upgrade.js';
 import { type Invocation, UsageError } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { readIgnoredNames } from '../shared/ignored-findings.js';
@@ -53,7 +52,9 @@ export async function runCheckUpgrade(invocation: Invocation): Promise<number> {
     directories: { dataDirectory, walDirectory },
     nowMs: startMs,
   };
-  const { findings, verdict } = await withProgress(io, (task) => examineUpgrade({ ...inputs, ...task }, ignored));
+  const { findings, verdict } = await withProgress(io, (task) =>
+    examineUpgrade({ ...inputs, ...task }, ignored),
+  );
   const passed = invocation.flags.has('all') ? [] : findings.filter(isPassed);
   const lines = [
     describeVerdict(verdict, target.text),

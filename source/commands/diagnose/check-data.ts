@@ -1,5 +1,4 @@
 import type { EtcdClient } from '../../etcd/client/api.js';
-import { compareData } from '../../triage/collect/cluster/compare-data.js';
 import { comparisonCost } from '../../triage/evidence/cluster/comparison-cost.js';
 import type { ClusterEvidence, DataCheck, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import {
@@ -8,6 +7,7 @@ import {
   memberLabel,
 } from '../../triage/evidence/cluster/responding-members.js';
 import { describeNoMembers } from '../../triage/evidence/sql-store/store.js';
+import { compareData } from '../../triage/probe.js';
 import type { FlagSpec, Invocation } from '../shared/command.js';
 import { writeHint } from '../shared/output/hint.js';
 import { withProgress } from '../shared/progress.js';

@@ -1,12 +1,10 @@
 import { resolve } from 'node:path';
 import type { EtcdClient } from '../../etcd/client/api.js';
 import { isS3Url, parseS3Url } from '../../etcd/s3/location.js';
-import { LocalEvidence } from '../../triage/collect/backups/local-evidence.js';
-import { StoreChecks } from '../../triage/collect/backups/stores/store-checks.js';
-import { StoreMemory } from '../../triage/collect/backups/stores/store-memory.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { isSilent } from '../../triage/evidence/cluster/responding-members.js';
 import type { Recall } from '../../triage/examine.js';
+import { LocalEvidence, StoreChecks, StoreMemory } from '../../triage/probe-backups.js';
 import type { Invocation } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
 import { write } from '../shared/output/write.js';

@@ -15,7 +15,7 @@ import type { OpenKeyring } from '../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../local/cluster/own-members.js';
 import { setCallerFlags } from '../../messages/caller.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
-import type { ReadHost } from '../../triage/collect/host/host-report.js';
+import type { ReadHost } from '../../triage/probe.js';
 import type { Clusters, OpenedCluster, Switching } from '../contexts/effects/clusters.js';
 import { switchedNotice } from '../contexts/reduce.js';
 import type { FollowedFile } from '../effects/followed-file.js';

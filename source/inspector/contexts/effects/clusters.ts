@@ -6,7 +6,7 @@ import type { OpenHistory } from '../../../keyspace/history/log/open-history.js'
 import type { OpenKeyring } from '../../../kubernetes/encryption/keyring.js';
 import type { OwnMembers } from '../../../local/cluster/own-members.js';
 import type { CommandFlags } from '../../../messages/command-flags.js';
-import type { ReadHost } from '../../../triage/collect/host/host-report.js';
+import type { ReadHost } from '../../../triage/probe.js';
 import type { FollowedFile } from '../../effects/followed-file.js';
 import type { ClusterChoices } from '../state.js';
 

@@ -3,20 +3,6 @@ import type { ByteString } from '../../../base/bytes/byte-string.js';
 import type { Gap } from '../../../host/probe-budget.js';
 import { Budget, type BudgetRates } from '../../../keyspace/tree/budget.js';
 import { EtcdObjects } from '../../../kubernetes/objects/etcd-objects.js';
-import { countNodes, countPods, countWorkloads } from '../../../triage/collect/kubernetes/census.js';
-import {
-  type HostObservations,
-  type ObjectEvidence,
-  probeKubernetesHost,
-  readLaterEvidence,
-  readObjectEvidence,
-  readShortWorkloads,
-  readWorkEvidence,
-  runFollowUpProbes,
-  sumUpReads,
-} from '../../../triage/collect/kubernetes/collect.js';
-import { readAllPods, readPodsSoFar } from '../../../triage/collect/kubernetes/not-ready-pods.js';
-import { ObjectReader } from '../../../triage/collect/kubernetes/read-objects.js';
 import { buildKubernetesJudgement } from '../../../triage/diagnose.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { formatFacts } from '../../../triage/evidence/facts.js';
@@ -24,6 +10,23 @@ import { isHostOfCluster } from '../../../triage/evidence/host/repairable-host.j
 import { findClusterTime } from '../../../triage/evidence/kubernetes/cluster-time.js';
 import type { KubernetesEvidence } from '../../../triage/evidence/kubernetes/evidence.js';
 import { isHostApiServerDown } from '../../../triage/evidence/kubernetes/host-state.js';
+import {
+  countNodes,
+  countPods,
+  countWorkloads,
+  type HostObservations,
+  type ObjectEvidence,
+  ObjectReader,
+  probeKubernetesHost,
+  readAllPods,
+  readLaterEvidence,
+  readObjectEvidence,
+  readPodsSoFar,
+  readShortWorkloads,
+  readWorkEvidence,
+  runFollowUpProbes,
+  sumUpReads,
+} from '../../../triage/read-kubernetes.js';
 import type { Finding } from '../../../triage/result/finding.js';
 import type { JudgedKubernetes } from '../../../triage/result/kubernetes-check.js';
 import { isProblem } from '../../../triage/result/severity.js';

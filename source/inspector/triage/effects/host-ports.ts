@@ -1,9 +1,12 @@
 import { openHost } from '../../../host/host-files.js';
-import type { HostProbePorts } from '../../../triage/collect/kubernetes/collect.js';
-import { createLivePorts } from '../../../triage/collect/kubernetes/live-ports.js';
-import { type KubernetesPorts, observeKubernetes } from '../../../triage/collect/kubernetes/observe.js';
 import { buildKubernetesJudgement } from '../../../triage/diagnose.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
+import {
+  createLivePorts,
+  type HostProbePorts,
+  type KubernetesPorts,
+  observeKubernetes,
+} from '../../../triage/read-kubernetes.js';
 import type { KubernetesCheck } from '../../../triage/result/kubernetes-check.js';
 import { runProbe } from '../../effects/probe-timeouts.js';
 import type { Services } from '../../effects/services.js';

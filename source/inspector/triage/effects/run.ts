@@ -1,9 +1,9 @@
 import { explainError } from '../../../base/errors/explain-error.js';
 import { openHost } from '../../../host/host-files.js';
-import { StoreMemory } from '../../../triage/collect/backups/stores/store-memory.js';
-import { compareData } from '../../../triage/collect/cluster/compare-data.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
+import { compareData } from '../../../triage/probe.js';
+import { StoreMemory } from '../../../triage/probe-backups.js';
 import type { Examined } from '../../../triage/result/diagnosis.js';
 import { adjustTimeouts } from '../../effects/probe-timeouts.js';
 import type { Services } from '../../effects/services.js';

@@ -7,10 +7,12 @@ import { type SurveyBudget, smallRegistryMax } from '../../../keyspace/storage/s
 import { Budget, ratesFor } from '../../../keyspace/tree/budget.js';
 import { RangeBatch } from '../../../keyspace/tree/range-batch.js';
 import { createKeyring } from '../../../kubernetes/encryption/create-keyring.js';
-import type { HostObservations } from '../../../triage/collect/kubernetes/collect.js';
-import { createStorageProbe } from '../../../triage/collect/kubernetes/probe-storage.js';
-import type { ObjectReader } from '../../../triage/collect/kubernetes/read-objects.js';
 import type { StorageEvidence } from '../../../triage/evidence/kubernetes/evidence.js';
+import {
+  createStorageProbe,
+  type HostObservations,
+  type ObjectReader,
+} from '../../../triage/read-kubernetes.js';
 import type { Finding } from '../../../triage/result/finding.js';
 import type { RuleId } from '../../../triage/result/rule-id.js';
 import { getBackgroundReads } from '../../effects/background-reads.js';

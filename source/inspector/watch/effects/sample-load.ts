@@ -1,4 +1,4 @@
-import { LoadSampler } from '../../../triage/collect/load/load-sampler.js';
+import { LoadSampler } from '../../../triage/probe.js';
 import type { LoadDimension } from '../../../triage/report/load-table.js';
 import type { Services } from '../../effects/services.js';
 import type { WatchEvent } from '../state.js';
