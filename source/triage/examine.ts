@@ -14,6 +14,7 @@ import {
   probeFirst,
   probeFurther,
 } from './collect/collect-repeatedly.js';
+import { addResults, probeEachInstallation } from './collect/host/each-installation.js';
 import { readHostLog } from './collect/host/host-checks.js';
 import type { ReadHost } from './collect/host/host-report.js';
 import type { ObjectPorts } from './collect/kubernetes/collect.js';
@@ -24,6 +25,7 @@ import { StallWatch } from './collect/load/stall-watch.js';
 import { noteSlowMembers } from './collect/peers/slow-members.js';
 import { diagnose } from './diagnose.js';
 import type { ClusterEvidence } from './evidence/cluster/evidence.js';
+import { findLocal } from './evidence/host/own-member.js';
 import type { Observations } from './evidence/observations.js';
 import type { Examined } from './result/diagnosis.js';
 import { listUnexplainedGaps } from './result/gaps.js';
@@ -212,9 +214,12 @@ async function addStalls(
     noteGap({ probe: 'a read from a member', hides: 'member', isTentative: true });
   }
   // etcd logs the cause of a stall at its end.
-  const isLogOld = stalls.some(({ endMs }) => endMs > (evidence.hostLog?.readAtMs ?? Infinity));
-  const hostLog = isLogOld ? await readHostLog(evidence, undefined, readHost) : undefined;
-  return { ...evidence, stalls, hostLog: hostLog?.known ? hostLog : evidence.hostLog };
+  const logs = await probeEachInstallation(evidence, undefined, async (view) => {
+    const isLogOld = stalls.some(({ endMs }) => endMs > (findLocal(view)?.log?.readAtMs ?? Infinity));
+    const log = isLogOld ? await readHostLog(view, undefined, readHost) : undefined;
+    return log?.known ? { log } : {};
+  });
+  return addResults(evidence, [logs, { stalls }]);
 }
 
 async function compareWithPast(examined: Examined, ports: ExaminePorts): Promise<Examined> {

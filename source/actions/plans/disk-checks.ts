@@ -11,7 +11,7 @@ import type {
 } from '../../triage/evidence/cluster/evidence.js';
 import { memberLabel } from '../../triage/evidence/cluster/responding-members.js';
 import { lacksInodes, measureDefragmentBytes, usableBytes } from '../../triage/evidence/disk/disk-space.js';
-import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
+import { findLocal, findMemberOnHost } from '../../triage/evidence/host/own-member.js';
 import type { PlanCheck, PlanStep } from './plan.js';
 import { cautionCheck, failCheck, passCheck } from './plan-checks.js';
 
@@ -27,7 +27,7 @@ export function checkDiskSpace(
   steps: readonly PlanStep[],
   saved?: SavedFile,
 ): readonly PlanCheck[] {
-  const [member, disks] = [findMemberOnHost(evidence), evidence.host?.disks];
+  const [member, disks] = [findMemberOnHost(evidence), findLocal(evidence)?.disks];
   if (member === undefined || disks === undefined) {
     return [];
   }

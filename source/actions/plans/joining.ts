@@ -17,7 +17,12 @@ import {
   isUnstarted,
   memberLabel,
 } from '../../triage/evidence/cluster/responding-members.js';
-import { findHostEtcd, findMemberOnHost, findStatefulSet } from '../../triage/evidence/host/own-member.js';
+import {
+  findHostEtcd,
+  findLocal,
+  findMemberOnHost,
+  findStatefulSet,
+} from '../../triage/evidence/host/own-member.js';
 import {
   explainDataGap,
   learnerProgress,
@@ -123,7 +128,7 @@ export function describeStart(
 
 /** True for this host's member after a rejoin, which needs no flags. */
 function hasDataOnHost(evidence: ClusterEvidence, member: MemberEvidence): boolean {
-  const stored = evidence.host?.stored;
+  const stored = findLocal(evidence)?.stored;
   const isStored = stored?.known === true && stored.value?.memberId === member.id;
   return member === findMemberOnHost(evidence) && (isStored || member.status.known);
 }

@@ -5,17 +5,18 @@ import { isLoopbackUrl } from '../../host/network/address-syntax.js';
 import { findValue } from '../../host/probe-result.js';
 import { comment, isForOtherHost, type ScriptLine } from '../../messages/script.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
+import { findHostEtcd, findLocal } from '../../triage/evidence/host/own-member.js';
 import type { RecoveryGuide } from './outline.js';
 
 /** True if this host has a member that is not in the examined cluster, and whose files do not show that it was. */
 export function hasForeignMember(evidence: ClusterEvidence): boolean {
-  const { host, clusterId, members } = evidence;
-  if (host?.etcd === undefined || findHostEtcd(evidence) !== undefined) {
+  const { clusterId, members } = evidence;
+  const local = findLocal(evidence);
+  if (local?.etcd === undefined || findHostEtcd(evidence) !== undefined) {
     return false;
   }
-  const peers = [...parseInitialCluster(host.etcd).values()].flat().filter((url) => !isLoopbackUrl(url));
-  const hasItsData = clusterId !== undefined && findValue(host.stored)?.clusterId === clusterId;
+  const peers = [...parseInitialCluster(local?.etcd).values()].flat().filter((url) => !isLoopbackUrl(url));
+  const hasItsData = clusterId !== undefined && findValue(local?.stored)?.clusterId === clusterId;
   return !hasItsData && !members.some(({ peerUrls }) => sharesUrl(peerUrls, peers));
 }
 

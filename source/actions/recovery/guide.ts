@@ -45,6 +45,7 @@ import {
 import {
   commandsOf,
   findHostEtcd,
+  findLocal,
   findMemberOnHost,
   findStatefulSet,
   isManagedCluster,
@@ -125,7 +126,7 @@ function addEndpointNote(guide: RecoveryGuide, evidence: ClusterEvidence): Recov
 function addAbsentMounts(guide: RecoveryGuide, evidence: ClusterEvidence): RecoveryGuide {
   const [etcd, fault] = [findHostEtcd(evidence), findMountFault(evidence)];
   if (etcd === undefined || fault === undefined) {
-    const absent = guide.ways.length === 0 ? [] : (findValue(evidence.host?.absentMounts) ?? []);
+    const absent = guide.ways.length === 0 ? [] : (findValue(findLocal(evidence)?.absentMounts) ?? []);
     return absent.length === 0
       ? guide
       : { ...guide, first: [message`${explainAbsentMounts(absent)}.`, ...guide.first] };
@@ -151,7 +152,7 @@ function addAbsentMounts(guide: RecoveryGuide, evidence: ClusterEvidence): Recov
 
 /** A member that looks for its data in the wrong directory needs no recovery. */
 function describeWrongDirectory(evidence: ClusterEvidence): Partial<RecoveryGuide> | undefined {
-  const cause = (findDownMember(evidence) ?? evidence.hostChecks?.setup)?.causes.find(isMisdirected);
+  const cause = (findDownMember(evidence) ?? findLocal(evidence)?.checks?.setup)?.causes.find(isMisdirected);
   const text = 'Here: see how to correct the setting and start the member';
   const lines = [onExamined('triage')];
   return (
@@ -256,16 +257,17 @@ function describeNeed(evidence: ClusterEvidence): string {
 
 /** Returns the members of a responding cluster to which this host's data does not belong. */
 function findClusterWithoutHost(evidence: ClusterEvidence): readonly string[] | undefined {
-  const { host, otherClusters, clusterId, members, membership } = evidence;
+  const { otherClusters, clusterId, members, membership } = evidence;
+  const local = findLocal(evidence);
   if (
-    host?.etcd === undefined ||
-    host.stored?.known !== true ||
+    local?.etcd === undefined ||
+    local?.stored?.known !== true ||
     hasForeignMember(evidence) ||
-    distributionOf(host.etcd.installation).isManaged
+    distributionOf(local.etcd.installation).isManaged
   ) {
     return undefined;
   }
-  const stored = host.stored.value;
+  const stored = local?.stored.value;
   const isListed = stored?.clusterId === clusterId && members.some(({ id }) => id === stored?.memberId);
   const isKnown = stored === undefined || stored.clusterId !== undefined;
   if (membership.known && !isListed && isKnown && (evidence.quorumRead.known || evidence.isUndecided)) {
@@ -317,7 +319,7 @@ function explainPossibleQuorum(
       ],
     };
   }
-  if (findHostEtcd(evidence) !== undefined && evidence.host?.hungDisk !== undefined) {
+  if (findHostEtcd(evidence) !== undefined && findLocal(evidence)?.hungDisk !== undefined) {
     return {
       title: 'the disk of this host’s member does not respond',
       first: [
@@ -404,7 +406,7 @@ function describeBrokenPath(
 function describeUnknownMembers(
   evidence: ClusterEvidence,
 ): Pick<RecoveryGuide, 'title' | 'first' | 'restore'> {
-  const unreadable = findFailure(evidence.host?.stored);
+  const unreadable = findFailure(findLocal(evidence)?.stored);
   const backup = isManagedCluster(evidence)
     ? 'restore the cluster with the steps below'
     : isDamaged(findDownMember(evidence))
@@ -434,7 +436,7 @@ function findNewestMember(evidence: ClusterEvidence): RespondingMember | undefin
 }
 
 function describeMembers(evidence: ClusterEvidence, best: RespondingMember | undefined): readonly string[] {
-  const stored = findValue(evidence.host?.stored)?.revision;
+  const stored = findValue(findLocal(evidence)?.stored)?.revision;
   return evidence.members.map((member) => {
     const { status } = member;
     const name = `${memberLabel(member)}${member.isLearner ? ', a learner' : ''}`;

@@ -7,7 +7,11 @@ import { capitalize } from '../../base/text/sentence.js';
 import type { MemberAddress } from '../../etcd/distributions/etcd-settings.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import { createRescueCommand } from '../../etcd/distributions/printed-steps.js';
-import { beginWith, type LostQuorum, type ProcedureStep } from '../../etcd/distributions/procedures/script.js';
+import {
+  beginWith,
+  type LostQuorum,
+  type ProcedureStep,
+} from '../../etcd/distributions/procedures/script.js';
 import { unknownBackup } from '../../etcd/distributions/procedures/source.js';
 import { distributionOf, findRecoveryProcedure } from '../../etcd/distributions/registry.js';
 import { warnOfEarlierRevision } from '../../etcd/snapshots/revision-bump.js';
@@ -16,8 +20,20 @@ import { comment, type Script } from '../../messages/script.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findVoters, memberLabel } from '../../triage/evidence/cluster/responding-members.js';
-import { findDownMember, isAlone, isDamaged, listRejoinFlags, listSafeStartCommands, listWalMoveCommands } from '../../triage/evidence/host/down-member.js';
-import { findHostEtcd, findMemberOnHost, listAbsentMembers } from '../../triage/evidence/host/own-member.js';
+import {
+  findDownMember,
+  isAlone,
+  isDamaged,
+  listRejoinFlags,
+  listSafeStartCommands,
+  listWalMoveCommands,
+} from '../../triage/evidence/host/down-member.js';
+import {
+  findHostEtcd,
+  findLocal,
+  findMemberOnHost,
+  listAbsentMembers,
+} from '../../triage/evidence/host/own-member.js';
 import { findRivalOfData } from '../../triage/evidence/split-brain/sides.js';
 import { hasCorrection } from '../../triage/evidence/start/cause.js';
 import { listStartDoubts } from '../../triage/evidence/start/start-doubt.js';
@@ -28,8 +44,9 @@ import { chooseRestoreSource, findDamagedDirectory } from './restore-source.js';
 import { describeRejoining, runWhileStopped } from './steps.js';
 
 /** False when this host's member is known to have no data. */
-function mayHaveData({ host }: ClusterEvidence): boolean {
-  return host?.stored?.known !== true || host.stored.value !== undefined;
+function mayHaveData(evidence: ClusterEvidence): boolean {
+  const local = findLocal(evidence);
+  return local?.stored?.known !== true || local?.stored.value !== undefined;
 }
 
 /** @param best the member with the newest data among the responding members */
@@ -239,7 +256,7 @@ export function listProceduresAfterRescue(evidence: ClusterEvidence): readonly R
   const rescuedUrls = findMemberOnHost(evidence)?.peerUrls ?? [];
   // The rescue went back to an earlier revision, so the operator has already accepted the loss of the later writes.
   const wentBack =
-    (evidence.host?.revisionBeforeRescue ?? 0) > (findRescuedRevision(evidence.clusterId) ?? 0);
+    (findLocal(evidence)?.revisionBeforeRescue ?? 0) > (findRescuedRevision(evidence.clusterId) ?? 0);
   const steps = listAbsentMembers(evidence).map((member) =>
     describeRejoining(
       { ...member, label: safeText(member.name || member.peerUrls.join()) },

@@ -3,7 +3,7 @@ import { findValue } from '../../host/probe-result.js';
 import { needsStop, offersRevert } from '../../triage/advise.js';
 import { isDefragmenting } from '../../triage/evidence/cluster/defragmentation.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
+import { findHostEtcd, findLocal } from '../../triage/evidence/host/own-member.js';
 import { findKubernetes } from '../../triage/evidence/observations.js';
 import type { Examined } from '../../triage/result/diagnosis.js';
 import type { Finding } from '../../triage/result/finding.js';
@@ -126,14 +126,15 @@ export function explainNoRemedy(finding: Finding | undefined, choices: RemedyCon
 /** Says why no remedy applies to this host. */
 export function explainNoRepair({ etcd, kubernetes }: RemedyContext): string | undefined {
   const { host, sqlStore } = etcd;
-  const installation = host?.etcd?.installation;
+  const local = findLocal(etcd);
+  const installation = local?.etcd?.installation;
   if (installation !== undefined && distributionOf(installation).isManaged) {
     return `${installation.kind} manages etcd on this host`;
   }
   if (sqlStore !== undefined || distributionOf(kubernetes?.host).isManaged) {
     return 'a distribution manages the store of this host';
   }
-  if (host?.hungDisk !== undefined) {
+  if (local?.hungDisk !== undefined) {
     return 'no step can help while the disk of this host’s member does not respond';
   }
   if (isDefragmenting(etcd)) {

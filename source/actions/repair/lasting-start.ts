@@ -6,6 +6,7 @@ import { controlPlane } from '../../etcd/distributions/steps/pods.js';
 import { findValue } from '../../host/probe-result.js';
 import type { RunningProcess } from '../../host/process-start.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
+import { findLocal } from '../../triage/evidence/host/own-member.js';
 import type { RecordedRun } from '../../triage/evidence/logs/runs.js';
 import type { RemedyStep } from './remedy.js';
 import { isRestart } from './undo.js';
@@ -39,9 +40,9 @@ const hasCrashed = ({ end }: RecordedRun): boolean =>
   end !== undefined && end.reason !== 'planned' && !(end.reason === 'exit' && end.code === 0);
 
 /** An etcd that was in a crash loop must outlive the last runs of that loop. */
-export function findLastingMs({ hostRuns, probedAtMs }: ClusterEvidence): number {
-  const lives = (findValue(hostRuns)?.runs ?? [])
-    .filter((run) => hasCrashed(run) && !run.isCut && probedAtMs - run.toMs < 10 * minuteMs)
+export function findLastingMs(evidence: ClusterEvidence): number {
+  const lives = (findValue(findLocal(evidence)?.runs)?.runs ?? [])
+    .filter((run) => hasCrashed(run) && !run.isCut && evidence.probedAtMs - run.toMs < 10 * minuteMs)
     .map(({ fromMs, toMs }) => toMs - fromMs + lastingMs.margin)
     .filter((ms) => ms <= lastingMs.max)
     .slice(-3);

@@ -9,7 +9,7 @@ import { editProse, joinTexts, message, type Text } from '../../messages/message
 import { comment } from '../../messages/script.js';
 import { hostCommand, onExamined, shellCommand } from '../../messages/typed-command.js';
 import { formatFacts } from '../../triage/evidence/facts.js';
-import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
+import { findHostEtcd, findLocal } from '../../triage/evidence/host/own-member.js';
 import type { PlanHost } from '../plans/effects/host/context.js';
 import {
   type HostStep,
@@ -151,7 +151,7 @@ export function planRepair(
     ...describeAcceptance(journal, nested),
     checks: [...checks, ...checkPreview(repair), ...(remedy.cautions ?? []).map(cautionCheck)],
     ...describeUndo(journal, nested),
-    confirmation: safeText(etcd.host?.etcd?.name?.replace(/^default$/u, '') || hostname()),
+    confirmation: safeText(findLocal(etcd)?.etcd?.name?.replace(/^default$/u, '') || hostname()),
     clusterId: etcd.clusterId ?? nested?.clusterId ?? 0n,
     evidence: undefined,
     host: describeDiagnosedHost({ ...context, choices: journal.choices }),

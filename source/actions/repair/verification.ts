@@ -6,7 +6,7 @@ import { findValue } from '../../host/probe-result.js';
 import { findLoginRefusal, hasQuorum } from '../../triage/evidence/cluster/quorum.js';
 import { memberLabel } from '../../triage/evidence/cluster/responding-members.js';
 import { findDownMember } from '../../triage/evidence/host/down-member.js';
-import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
+import { findMemberOnHost, findLocal } from '../../triage/evidence/host/own-member.js';
 import { isEndpointOfOthers } from '../../triage/evidence/kubernetes/endpoint-outage.js';
 import { findOwnNodeName } from '../../triage/evidence/kubernetes/host-state.js';
 import { findSilentNodes } from '../../triage/evidence/kubernetes/node-lifecycle.js';
@@ -66,7 +66,7 @@ export function mustKeepRunning(program: string, journal: Journal, { etcd }: Rem
 
 /** etcd can serve while systemd still waits for its start, and then ends it at the timeout. */
 function findUnfinishedStart(journal: Journal, { etcd, findings }: RemedyContext): string | undefined {
-  const unit = findValue(etcd.hostRuns)?.unit;
+  const unit = findValue(findLocal(etcd)?.runs)?.unit;
   if (unit === undefined || !startsEtcd(journal)) {
     return undefined;
   }

@@ -2,6 +2,7 @@
 
 import { findValue } from '../../host/probe-result.js';
 import { formatFacts } from '../../triage/evidence/facts.js';
+import { findLocal } from '../../triage/evidence/host/own-member.js';
 import type { ApiServerLog } from '../../triage/evidence/kubernetes/evidence.js';
 import type { StartCause } from '../../triage/evidence/start/cause.js';
 import type { CauseId } from '../../triage/evidence/start/cause-ids.js';
@@ -37,7 +38,7 @@ export const listServiceCauses = ({
   kubernetes,
 }: Pick<RemedyContext, 'etcd' | 'kubernetes'>): readonly StartCause[] => [
   ...(kubernetes?.downServices ?? []),
-  ...(findValue(etcd.hostChecks?.services)?.causes ?? []),
+  ...(findValue(findLocal(etcd)?.checks?.services)?.causes ?? []),
 ];
 
 /**
@@ -87,7 +88,9 @@ export function findWaitObstacle(
     return { id: 'not-restarted', text: `etcd has exited, and systemd has not restarted it (${exit.text})` };
   }
   const known =
-    planned === undefined ? [] : [...(planned.etcd.start?.causes ?? []), ...listServiceCauses(planned)];
+    planned === undefined
+      ? []
+      : [...(findLocal(planned.etcd)?.start?.causes ?? []), ...listServiceCauses(planned)];
   const repaired = known.map(({ id }) => id);
   const supervisorFault = [...services, ...causes].find(
     ({ id }) => supervisorCauses.includes(id) && !repaired.includes(id),

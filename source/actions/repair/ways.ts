@@ -15,7 +15,7 @@ import {
   newestRevision,
 } from '../../triage/evidence/cluster/responding-members.js';
 import { findDownMember, isDamaged, isListComplete } from '../../triage/evidence/host/down-member.js';
-import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
+import { findLocal, findMemberOnHost } from '../../triage/evidence/host/own-member.js';
 import { findOwnChoiceFlag } from '../../triage/result/repair-advice.js';
 import { describeData } from '../rescue/source-data.js';
 import type { Refusal } from './remedy.js';
@@ -37,12 +37,12 @@ const backupsMax = 20;
 
 function findOwnRevision(evidence: ClusterEvidence): number | undefined {
   const own = findRespondingMembers(evidence).find(({ member }) => member === findMemberOnHost(evidence));
-  return own?.status.revision ?? findValue(evidence.host?.stored)?.revision;
+  return own?.status.revision ?? findValue(findLocal(evidence)?.stored)?.revision;
 }
 
 /** Returns the id in the name of a backup, if it is not the id of this host's data. */
 function findOtherCluster(file: ListedSnapshot, evidence: ClusterEvidence): bigint | undefined {
-  const own = evidence.clusterId ?? findValue(evidence.host?.stored)?.clusterId;
+  const own = evidence.clusterId ?? findValue(findLocal(evidence)?.stored)?.clusterId;
   return 'clusterId' in file && own !== undefined && file.clusterId !== own ? file.clusterId : undefined;
 }
 

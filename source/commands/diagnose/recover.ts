@@ -18,7 +18,7 @@ import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js'
 import { findRespondingMembers } from '../../triage/evidence/cluster/responding-members.js';
 import { findSilentEndpoints } from '../../triage/evidence/cluster/silent-endpoints.js';
 import { findDownMember } from '../../triage/evidence/host/down-member.js';
-import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
+import { findHostEtcd, findLocal } from '../../triage/evidence/host/own-member.js';
 import { describeDirectory } from '../../triage/evidence/start/start-doubt.js';
 import { LocalEvidence } from '../../triage/probe-backups.js';
 import { readKubernetesHost } from '../../triage/probe-kubernetes.js';
@@ -66,11 +66,12 @@ export const recoverCommand: Command = {
 async function chooseGuide(invocation: Invocation): Promise<RenderedGuide> {
   const { guide, evidence, commandFlags } = await buildGuide(invocation);
   const { host, members } = evidence;
+  const local = findLocal(evidence);
   const isListed = findHostEtcd(evidence) !== undefined;
   if (
-    host?.etcd === undefined ||
-    host.isSource ||
-    host.etcd.isChosenByEndpoint ||
+    local?.etcd === undefined ||
+    host?.isSource ||
+    local.etcd.isChosenByEndpoint ||
     (isListed && evidence.membership.known)
   ) {
     return guide;

@@ -9,6 +9,7 @@ import { findLastWrite } from '../../host/last-write.js';
 import { summarizeSalvage } from '../../local/salvage/text.js';
 import { findLastBackup } from '../../triage/evidence/backups/backups.js';
 import type { ClusterEvidence, SalvageTrial } from '../../triage/evidence/cluster/evidence.js';
+import { findLocal } from '../../triage/evidence/host/own-member.js';
 import { writeHint } from '../shared/output/hint.js';
 import { backupsFlag } from '../shared/salvage-flags.js';
 import { type FileRequest, serveWholeFile } from '../shared/served-file.js';
@@ -23,7 +24,7 @@ export async function trySalvage(
     return undefined;
   }
   const host = openHost(io.env);
-  const wal = evidence.host?.etcd?.walDirectory ?? `${directory}/member/wal`;
+  const wal = findLocal(evidence)?.etcd?.walDirectory ?? `${directory}/member/wal`;
   const readWriteTime = () => findLastWrite(host, `${directory}/member`, wal);
   const writtenAtMs = await readWriteTime();
   const backup = findLastBackup(evidence)?.path;

@@ -30,8 +30,10 @@ export function addHostKnowledge(
       const { createHostProbes, readSqlStore } = await import('../../triage/probe.js');
       const { readUnfinishedRepair } = await import('../../actions/repair/unfinished.js');
       const ports = { acceptsConnections, isSwapInterrupted, addRenewal };
+      const found = await readHost(host);
       return {
-        ...(await readHost(host)),
+        ...found,
+        installations: found.etcd === undefined ? [] : [found.etcd],
         sqlStore: await readSqlStore(host, sqlStore, options.endpoints),
         repair: await observe(journalGap, readUnfinishedRepair(io.env)),
         ...createHostProbes(host, { ...ports, environment: io.env, options, nowMs: io.now }),

@@ -17,6 +17,7 @@ import {
   isRunning,
   labelOf,
 } from '../../triage/evidence/cluster/responding-members.js';
+import { findLocal } from '../../triage/evidence/host/own-member.js';
 import { nameStore } from '../../triage/evidence/sql-store/store.js';
 import type { Judge } from '../../triage/judge.js';
 import type { Finding } from '../../triage/result/finding.js';
@@ -334,7 +335,7 @@ function applyProbe(state: MembersState, evidence: ClusterEvidence, nowMs: numbe
   const everyMs = isQuiet ? quietRefreshMs : busyRefreshMs;
   // The checks of this host run in the background, and only a later probe brings their results.
   const awaitsHost =
-    evidence.host?.isSource === true && evidence.hostChecks === undefined && failedProbes <= 2;
+    evidence.host?.isSource === true && findLocal(evidence)?.checks === undefined && failedProbes <= 2;
   // The graphs get their samples from the probes, and are needed most while the members are slow.
   const backoff = awaitsHost || showsGraphs(state) ? 1 : 2 ** Math.min(failedProbes, 10);
   const delayMs = Math.min(refreshMaxMs, everyMs * backoff) - slackMs;
@@ -380,8 +381,8 @@ export function findOverdueProbe(
 }
 
 /** The first screen is the triage if this host's member does not serve. */
-const chooseFirstScreen = ({ start }: ClusterEvidence): readonly Intent[] =>
-  start === undefined ? [] : [{ type: 'focus', pane: 'triage', isUnasked: true }];
+const chooseFirstScreen = (evidence: ClusterEvidence): readonly Intent[] =>
+  findLocal(evidence)?.start === undefined ? [] : [{ type: 'focus', pane: 'triage', isUnasked: true }];
 
 function refineEvidence(state: MembersState, more: Partial<ClusterEvidence>): MembersStep {
   if (state.evidence === undefined) {

@@ -3,7 +3,7 @@
 import { findValue } from '../../host/probe-result.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findKeyCount, findRespondingMembers } from '../../triage/evidence/cluster/responding-members.js';
-import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
+import { findLocal, findMemberOnHost } from '../../triage/evidence/host/own-member.js';
 import type { KubernetesCheck } from '../../triage/result/kubernetes-check.js';
 import type { Intent } from '../state/intent.js';
 import { type Step, step } from '../state/step.js';
@@ -52,9 +52,10 @@ export function takeVerdict(
 /** Returns the data directory of this host's member if no member responds, and the disk does. */
 function findStoppedData(evidence: ClusterEvidence): string | undefined {
   const { host } = evidence;
-  const isReadable = findValue(host?.stored) !== undefined && host?.hungDisk === undefined;
+  const local = findLocal(evidence);
+  const isReadable = findValue(local?.stored) !== undefined && local?.hungDisk === undefined;
   const isOwn = host?.isSource === true || findMemberOnHost(evidence) !== undefined;
   return isReadable && isOwn && findRespondingMembers(evidence).length === 0
-    ? host?.etcd?.dataDirectory
+    ? local?.etcd?.dataDirectory
     : undefined;
 }

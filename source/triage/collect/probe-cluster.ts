@@ -1,8 +1,10 @@
 import { mayBeBlocked } from '../evidence/cluster/defragmentation.js';
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
 import { findDownMember } from '../evidence/host/down-member.js';
+import { findLocal, listLocalViews } from '../evidence/host/own-member.js';
 import { listSplitCandidates } from '../evidence/split-brain/sides.js';
 import { collectEvidence } from './cluster/read-status.js';
+import { addResults, probeEachInstallation } from './host/each-installation.js';
 import { addHostReport, type ReadHost, settleHost } from './host/host-report.js';
 import type { ProbePorts } from './requests.js';
 import { addSplitEvidence } from './split-brain/add-split.js';
@@ -36,13 +38,19 @@ export async function probeCluster(
   const collect = () => collectEvidence(client, previous, () => ports.nowMs(), ports.signal, isFresh);
   const probed = await collect();
   const kept = isFresh ? undefined : previous;
-  const first = await addHostReport(probed, kept, report === undefined ? readHost : () => report);
+  const readFirst = report === undefined ? readHost : () => report;
+  const first = await addHostReport(probed, kept, readFirst);
   // A member that was just stopping may have applied more after the others were asked.
-  const mayBeAhead = first.host !== kept?.host && findDownMember(first)?.data === 'ahead';
+  const mayBeAhead =
+    first.host !== kept?.host && listLocalViews(first).some((view) => findDownMember(view)?.data === 'ahead');
   const current = mayBeAhead ? await addHostReport(await collect(), first, readHost) : first;
-  const withHost = await addDefragmentationFile(current, report === undefined ? readHost : () => report);
+  const files = await probeEachInstallation(current, undefined, (view) =>
+    findDefragmentationFile(view, readFirst),
+  );
+  const withHost = addResults(current, [files]);
   // A scan of the data would delay the defragmentation.
-  const isThorough = start === 'thorough' && withHost.defragmentationFile === undefined;
+  const isThorough =
+    start === 'thorough' && !withHost.installations?.some((each) => each.defragmentationFile);
   const task = { isThorough, signal, onProgress };
   const examined = start === undefined ? withHost : await addStartEvidence(withHost, kept, readHost, task);
   const isSearched =
@@ -50,16 +58,11 @@ export async function probeCluster(
   return isSearched ? addSplitEvidence(examined, kept, readHost, signal) : examined;
 }
 
-async function addDefragmentationFile(
-  evidence: ClusterEvidence,
-  read: ReadHost | undefined,
-): Promise<ClusterEvidence> {
-  const etcd = evidence.host?.etcd;
-  if (etcd === undefined || read === undefined || !mayBeBlocked(evidence)) {
-    return evidence;
+async function findDefragmentationFile(view: ClusterEvidence, read: ReadHost | undefined) {
+  const etcd = findLocal(view)?.etcd;
+  if (etcd === undefined || read === undefined || !mayBeBlocked(view)) {
+    return {};
   }
   const found = await settleHost(read().then((report) => report.findDefragmentationFile(etcd)));
-  return found.known && found.value !== undefined
-    ? { ...evidence, defragmentationFile: found.value }
-    : evidence;
+  return found.known ? { defragmentationFile: found.value } : {};
 }

@@ -4,10 +4,12 @@ import { minuteMs, secondMs } from '../../base/text/quantities.js';
 import { findValue } from '../../host/probe-result.js';
 import { notableLeases } from '../../keyspace/leases/pile.js';
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
+import { findLocal } from '../evidence/host/own-member.js';
 import { diskWindowMs, showsSlowness } from '../evidence/load/plan-measurement.js';
 import { findPacketLoss } from '../evidence/load/read-stalls.js';
 import { readFromEachMember } from './cluster/member-reads.js';
 import type { MetricsReader } from './cluster/metrics-reader.js';
+import { type ProbeFields, probeEachInstallation } from './host/each-installation.js';
 import { checkHost, readHostLog, showsTrouble } from './host/host-checks.js';
 import { readHostRuns } from './host/host-runs.js';
 import { remeasureLoad, startLoadMeasurement } from './load/measure-load.js';
@@ -47,7 +49,7 @@ export interface Probe {
    * other probes have ended.
    */
   readonly windowMs?: number;
-  read(evidence: ClusterEvidence, session: ProbeSession): Promise<Partial<ClusterEvidence>>;
+  read(evidence: ClusterEvidence, session: ProbeSession): Promise<ProbeFields>;
   /**
    * Set if the inspector runs the probe in the background. It says whether the last result is still valid, and whether
    * a new run is due. Without it, every refresh waits for the probe, so the probe must reuse `previous`.
@@ -60,30 +62,38 @@ export interface Probe {
   ): { readonly isValid: boolean; readonly isDue: boolean };
 }
 
-const describeMembers = ({ members, quorumRead, start }: ClusterEvidence): string =>
-  [quorumRead.known, start === undefined, ...members.map(({ id, status }) => `${id} ${status.known}`)].join();
+const describeMembers = ({ members, quorumRead, installations = [] }: ClusterEvidence): string =>
+  [
+    quorumRead.known,
+    ...installations.map(({ key, start }) => `${key} ${start === undefined}`),
+    ...members.map(({ id, status }) => `${id} ${status.known}`),
+  ].join();
 
 export const probes: readonly Probe[] = [
   {
     input: 'members',
-    read: async (evidence, { previous, readHost }) => ({
-      hostLog: await readHostLog(evidence, previous?.hostLog, readHost),
-    }),
+    read: (evidence, { previous, readHost }) =>
+      probeEachInstallation(evidence, previous, async (view, before) => ({
+        log: await readHostLog(view, findLocal(before)?.log, readHost),
+      })),
   },
   {
     input: 'host',
-    read: async (evidence, { previous, readHost }) => ({
-      hostRuns: await readHostRuns(evidence, previous, readHost),
-    }),
+    read: (evidence, { previous, readHost }) =>
+      probeEachInstallation(evidence, previous, async (view, before) => ({
+        runs: await readHostRuns(view, before, readHost),
+      })),
   },
   {
     input: 'host',
     async read(evidence, session) {
-      const [hostChecks, memberReads] = await Promise.all([
-        checkHost(evidence, session.previous?.hostChecks, session.readHost),
+      const [checked, memberReads] = await Promise.all([
+        probeEachInstallation(evidence, session.previous, async (view, before) => ({
+          checks: await checkHost(view, findLocal(before)?.checks, session.readHost),
+        })),
         readFromEachMember(session, evidence),
       ]);
-      return { hostChecks, memberReads };
+      return { ...checked, memberReads };
     },
     pace(evidence, last, { ageMs, hasGaps, isAsked }) {
       const isValid = last !== undefined && describeMembers(last) === describeMembers(evidence);
@@ -155,8 +165,3 @@ export const probes: readonly Probe[] = [
     },
   },
 ];
-
-export const addResults = (
-  evidence: ClusterEvidence,
-  results: readonly Partial<ClusterEvidence>[],
-): ClusterEvidence => Object.assign({ ...evidence }, ...results);

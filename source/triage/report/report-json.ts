@@ -5,6 +5,7 @@ import { programVersion } from '../../base/version.js';
 import { findValue } from '../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../evidence/cluster/evidence.js';
 import { formatFacts } from '../evidence/facts.js';
+import { findLocal } from '../evidence/host/own-member.js';
 import type { StartEvidence } from '../evidence/start/cause.js';
 import { worseSeverity, worstSeverity } from '../result/severity.js';
 import { findingJson } from './finding-json.js';
@@ -14,6 +15,7 @@ import type { HostFacts, Report, Sizes } from './report.js';
 /** The report for programs. Fields that `triage`, `status` and `du` also print have the same names. */
 export function reportJson(report: Report): string {
   const { evidence, findings, commandFlags, connection, sizes, notices } = report;
+  const start = findLocal(evidence)?.start;
   const json: Json = {
     time: new Date(report.atMs).toISOString(),
     etcdscope: programVersion,
@@ -28,7 +30,7 @@ export function reportJson(report: Report): string {
     members: evidence.members.map((member) => describeMember(evidence, member)),
     ...(sizes === undefined ? {} : { sizes: describeSizes(sizes) }),
     host: describeHost(report.host),
-    ...(evidence.start === undefined ? {} : { start: describeStart(evidence.start) }),
+    ...(start === undefined ? {} : { start: describeStart(start) }),
     notices: notices.map(({ atMs, from, text }) => ({ time: new Date(atMs).toISOString(), from, text })),
   };
   return `${jsonText(maskAll(json))}\n`;

@@ -12,6 +12,7 @@ import { describeMetrics } from '../evidence/cluster/describe-metrics.js';
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
 import { memberLabel } from '../evidence/cluster/responding-members.js';
 import { formatFacts } from '../evidence/facts.js';
+import { findLocal } from '../evidence/host/own-member.js';
 import type { StartEvidence } from '../evidence/start/cause.js';
 import { type Finding, findSign, isRemark, nextText } from '../result/finding.js';
 import { listAdviceItems } from '../result/finding-details.js';
@@ -41,7 +42,7 @@ export function reportPage(report: Report): string {
     ...describeSizes(report.sizes),
     '## This host',
     ...describeHost(report.host),
-    ...describeStart(evidence.start),
+    ...describeStart(findLocal(evidence)?.start),
     '## Last hour',
     describeNotices(report),
     '',

@@ -11,7 +11,7 @@ import { findObjectsRoot } from '../../kubernetes/objects/find-root.js';
 import type { CommandFlags } from '../../messages/command-flags.js';
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
 import { findRespondingMembers } from '../evidence/cluster/responding-members.js';
-import { findMemberOnHost } from '../evidence/host/own-member.js';
+import { findLocal, findMemberOnHost } from '../evidence/host/own-member.js';
 import type { LogEvidence } from '../evidence/logs/evidence.js';
 import { omitKeyNames } from '../evidence/split-brain/sides.js';
 import { omitWrittenKeys } from '../evidence/writes/evidence.js';
@@ -120,7 +120,7 @@ export async function collectReport(subject: ReportSubject, ports: ReportPorts):
 
 /** Judges the cluster again without the names of keys, and replaces the findings of each rule that has used them. */
 function omitNames({ evidence, findings }: ReportSubject): readonly Finding[] {
-  const { recentWrites, hostLog } = evidence;
+  const { recentWrites, installations } = evidence;
   const findAll = (of: ClusterEvidence) => buildEtcdJudgement(of, []).findings;
   const named = findAll(evidence);
   const nameless = findAll({
@@ -128,7 +128,10 @@ function omitNames({ evidence, findings }: ReportSubject): readonly Finding[] {
     ...(recentWrites?.known && {
       recentWrites: { ...recentWrites, value: omitWrittenKeys(recentWrites.value) },
     }),
-    ...(hostLog?.known && { hostLog: { ...hostLog, value: omitPrefixes(hostLog.value) } }),
+    installations: installations?.map(({ log, ...local }) => ({
+      ...local,
+      log: log?.known ? { ...log, value: omitPrefixes(log.value) } : log,
+    })),
   });
   const naming = named.filter((finding) => !nameless.some((each) => isDeepStrictEqual(each, finding)));
   const namesKeys = ({ rule }: Finding): boolean => naming.some((each) => each.rule === rule);
@@ -150,7 +153,7 @@ const omitPrefixes = ({ slowRequests, ...log }: LogEvidence): LogEvidence => ({
 });
 
 function describeHost(evidence: ClusterEvidence): HostFacts {
-  const settings = evidence.host?.etcd?.settings;
+  const settings = findLocal(evidence)?.etcd?.settings;
   return {
     system: `${type()} ${release()} ${arch()}`,
     processors: cpus().length,

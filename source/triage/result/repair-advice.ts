@@ -5,6 +5,7 @@ import { type RemedyStep, toCommand } from '../../etcd/distributions/steps/remed
 import { editProse, message, type Text } from '../../messages/message.js';
 import { nameExaminedCommand, onExamined, type TypedCommand } from '../../messages/typed-command.js';
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
+import { findLocal } from '../evidence/host/own-member.js';
 import type { Examined } from './diagnosis.js';
 import { type Correction, type Finding, joinSteps } from './finding.js';
 import { isProblem } from './severity.js';
@@ -62,11 +63,11 @@ export type RepairAdvice = {
 export const needsRepairAdvice = ({ headline, observations }: Examined): boolean =>
   isProblem(headline?.severity ?? 'ok') &&
   observations.etcd.host?.isSource === true &&
-  !observations.etcd.host.etcd?.isChosenByEndpoint;
+  !findLocal(observations.etcd)?.etcd?.isChosenByEndpoint;
 
 /** True for a fault of the cluster as a whole, such as NOSPACE, on a host without a member. Its own commands cure it. */
-export const isOfOtherHosts = ({ link }: Finding, { host }: ClusterEvidence): boolean =>
-  link === 'consensus' && host?.etcd === undefined;
+export const isOfOtherHosts = ({ link }: Finding, evidence: ClusterEvidence): boolean =>
+  link === 'consensus' && findLocal(evidence)?.etcd === undefined;
 
 /**
  * Returns the flag by which an option discards writes, such as `--new-cluster`. Undefined if the option has no such

@@ -1,7 +1,7 @@
 import { formatCount } from '../../base/text/quantities.js';
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
 import { formatFacts } from '../evidence/facts.js';
-import { findHostEtcd } from '../evidence/host/own-member.js';
+import { findHostEtcd, findLocal } from '../evidence/host/own-member.js';
 import type { Diagnosis } from './diagnosis.js';
 import type { Finding } from './finding.js';
 import type { JudgedKubernetes, KubernetesCheck } from './kubernetes-check.js';
@@ -32,7 +32,7 @@ export function summarizeUnproven(
     return undefined;
   }
   // The checks of this host run in the background, and only a later probe brings their results.
-  const isWaiting = findHostEtcd(evidence) !== undefined && evidence.hostChecks === undefined;
+  const isWaiting = findHostEtcd(evidence) !== undefined && findLocal(evidence)?.checks === undefined;
   return isWaiting ? createUnknown('checking') : partlyChecked;
 }
 

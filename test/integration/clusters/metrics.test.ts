@@ -9,11 +9,7 @@ import type { TlsOptions } from '../../../source/etcd/connect/options.js';
 import type { MemberMetrics } from '../../../source/etcd/metrics/member-metrics.js';
 import { MetricsReader } from '../../../source/triage/collect/cluster/metrics-reader.js';
 import { collectEvidence } from '../../../source/triage/collect/cluster/read-status.js';
-import type {
-  ClusterEvidence,
-  HostEvidence,
-  MemberEvidence,
-} from '../../../source/triage/evidence/cluster/evidence.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
 import { formatFacts } from '../../../source/triage/evidence/facts.js';
 import { judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
 import { createAuthority, loopbackHosts } from '../../support/etcd/certificates.js';
@@ -24,14 +20,17 @@ import { startEtcd } from '../../support/etcd/start-etcd.js';
 import { eventually } from '../../support/eventually.js';
 import { freePorts } from '../../support/network/free-ports.js';
 import { runProgram } from '../../support/program/run-program.js';
+import { type MemberHost, withLocal } from '../../support/triage/local.js';
 import { startNodeCore } from '../../support/wire/subjects.js';
 
 const readAll = async (
   client: EtcdClient,
-  host?: HostEvidence,
+  host?: MemberHost,
   reader = new MetricsReader({ client, nowMs: Date.now }),
 ): Promise<ClusterEvidence> =>
-  reader.addMetrics({ ...(await collectEvidence(client, undefined, Date.now)), host }, { isNow: true });
+  reader.addMetrics(withLocal({ ...(await collectEvidence(client, undefined, Date.now)), host }), {
+    isNow: true,
+  });
 
 function metricsOf(member: MemberEvidence | undefined): MemberMetrics {
   assert.ok(member !== undefined);
@@ -218,7 +217,7 @@ test('TLS with client certificates: the certificates of the connection are used'
 });
 
 /** The etcd of this host, as discovery reports it for a member with these URLs. */
-const hostWith = (clientUrl: string, metricsUrl: string): HostEvidence => ({
+const hostWith = (clientUrl: string, metricsUrl: string): MemberHost => ({
   etcd: {
     installation: { kind: 'service', unit: 'etcd' },
     name: 'm1',

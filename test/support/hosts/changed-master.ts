@@ -23,7 +23,6 @@ import { describeValue } from '../../../source/kubernetes/codec/describe.js';
 import { compactJson } from '../../../source/kubernetes/codec/print-json.js';
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { diagnose } from '../../../source/triage/diagnose.js';
-import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
 import type {
   KubernetesEvidence,
   LeaseEvidence,
@@ -37,6 +36,7 @@ import { bootstrapLog } from '../node-core/bootstrap-log.js';
 import { inTemporaryDirectory } from '../node-core/databases.js';
 import { machineRules } from '../real-hosts/outages.js';
 import { readRecording } from '../real-hosts/recording.js';
+import { type EvidenceChange, type FlatEvidence, flatten, withLocal } from '../triage/local.js';
 import { criFile } from '../triage/logs/host-logs.js';
 import { addTraits } from '../triage/traits.js';
 import { manifestOf, mirrorOf, programs, writeMember } from './mirror-pods.js';
@@ -181,7 +181,7 @@ export interface Master {
   readonly outage: string;
   /** Replaces the recorded findings. Each starts from a copy of `failure`. */
   readonly findings?: readonly Partial<Finding>[];
-  readonly etcd?: ((recorded: ClusterEvidence) => Partial<ClusterEvidence>) | undefined;
+  readonly etcd?: ((recorded: FlatEvidence) => EvidenceChange) | undefined;
   readonly kubernetes?: (recorded: KubernetesEvidence) => Partial<KubernetesEvidence>;
   /** The age of the leases that are stale in the recording, and of the last write of an etcd that is down. */
   readonly failedAge?: number;
@@ -248,7 +248,7 @@ export function diagnoseMaster(master: Master): Examined {
   const { failedAge = usualAge, leaseAges = {} } = master;
   const examined = diagnoses.get(master.outage) ?? diagnoseRecording(master.outage);
   const { observations } = examined;
-  const etcd = { ...observations.etcd, ...master.etcd?.(observations.etcd) };
+  const etcd = withLocal({ ...observations.etcd, ...master.etcd?.(flatten(observations.etcd)) });
   const recorded = findKubernetes(observations) ?? assert.fail();
   const renew = (lease: LeaseEvidence): readonly LeaseEvidence[] => {
     const name = lease.isApiServer ? 'kube-apiserver' : lease.name === 'm1' ? 'node' : lease.name;

@@ -5,7 +5,8 @@ import type { Journal } from '../../../source/actions/repair/journal.js';
 import type { Choices, RemedyContext, RemedyStep } from '../../../source/actions/repair/remedy.js';
 import type { HostEtcd } from '../../../source/etcd/distributions/installation.js';
 import type { HostFiles } from '../../../source/host/host-files.js';
-import type { ClusterEvidence, HostEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
+import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
+import { findLocal } from '../../../source/triage/evidence/host/own-member.js';
 import type {
   KubernetesEvidence,
   HostEvidence as MasterEvidence,
@@ -25,6 +26,7 @@ import {
   silentMember,
   withStatus,
 } from '../triage/cluster-evidence.js';
+import { hostIn, type MemberHost, withLocal } from '../triage/local.js';
 import { aloneAndDown, withStartCause } from '../triage/start-causes.js';
 import { addTraits } from '../triage/traits.js';
 
@@ -49,26 +51,27 @@ export const allDown: ClusterEvidence = {
   members: [1, 2, 3].map((each) => silentMember(each)),
 };
 
-export const withHost = (evidence: ClusterEvidence, change: Partial<HostEvidence>): ClusterEvidence => ({
-  ...evidence,
-  host: { ...hostOf(), ...evidence.host, ...change },
-});
+export const withHost = (evidence: ClusterEvidence, change: Partial<MemberHost>): ClusterEvidence =>
+  withLocal({
+    ...evidence,
+    host: { ...hostOf(), ...hostIn(evidence), ...change },
+  });
 
 export const withEtcd = (evidence: ClusterEvidence, change: Partial<HostEtcd>): ClusterEvidence =>
-  withHost(evidence, { etcd: hostOf({ ...evidence.host?.etcd, ...change }).etcd });
+  withHost(evidence, { etcd: hostOf({ ...findLocal(evidence)?.etcd, ...change }).etcd });
 
 /** @param value undefined for an empty data directory */
 export const withData = (evidence: ClusterEvidence, value: object | undefined): ClusterEvidence =>
   withHost(evidence, {
     stored: { known: true, value: value && { members: [], ...value } },
-  } as Partial<HostEvidence>);
+  } as Partial<MemberHost>);
 
 /** A firewall hides m2, which may still run. */
 export function withHiddenVoter(evidence: ClusterEvidence): ClusterEvidence {
   const fault = { step: 'tcp', otherPort: 22 } as const;
   const broken = [{ name: 'm2', url: peerUrlOf(2), isLearner: false, fault, seenAtMs: probedAtMs }];
-  const start = evidence.start ?? withStartCause(evidence).start;
-  return { ...evidence, start: start && { ...start, paths: { broken, proven: [] } } };
+  const start = findLocal(evidence)?.start ?? findLocal(withStartCause(evidence))?.start;
+  return withLocal({ ...evidence, start: start && { ...start, paths: { broken, proven: [] } } });
 }
 
 /** Another cluster responds at the URL of a member. */

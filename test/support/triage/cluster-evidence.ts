@@ -5,13 +5,13 @@ import type { ProbeFailureReason } from '../../../source/host/probe-result.js';
 import type {
   ClusterEvidence,
   ClusterHistory,
-  HostEvidence,
   MemberEvidence,
   MemberStatus,
 } from '../../../source/triage/evidence/cluster/evidence.js';
 import { extendHistory } from '../../../source/triage/evidence/cluster/history.js';
 import type { Stall } from '../../../source/triage/evidence/load/stalls.js';
 import { type ExamplePage, writeExamplePage } from '../etcd/example-page.js';
+import { type EvidenceChange, type MemberHost, withLocal } from './local.js';
 /** Evidence of a healthy cluster, with the values of real members, for tests to change. */
 
 export const probedAtMs = Date.UTC(2026, 10, 21, 10, 42, 7);
@@ -140,11 +140,8 @@ export function calmHistory(members: readonly MemberEvidence[]): ClusterHistory 
   return extendHistory({ history: first, members }, { atMs: probedAtMs, members });
 }
 
-export function clusterOf(
-  members: readonly MemberEvidence[],
-  change: Partial<ClusterEvidence> = {},
-): ClusterEvidence {
-  return {
+export function clusterOf(members: readonly MemberEvidence[], change: EvidenceChange = {}): ClusterEvidence {
+  return withLocal({
     probedAtMs,
     durationMs: 12,
     clusterId,
@@ -159,11 +156,11 @@ export function clusterOf(
     quorumRead: { known: true, value: { latencyMs: 3 } },
     history: calmHistory(members),
     ...change,
-  };
+  });
 }
 
 /** The host of m1, where etcd is a service whose files provide the connection. */
-export function hostOf(change: Partial<HostEtcd> = {}): HostEvidence {
+export function hostOf(change: Partial<HostEtcd> = {}): MemberHost {
   const { name, peerUrls, clientUrls } = memberOf(1);
   const installation = { kind: 'service', unit: 'etcd' } as const;
   const etcd = { installation, name, peerUrls, clientUrls, metricsUrls: [], quotaBytes: undefined };

@@ -36,6 +36,7 @@ import {
 } from './cluster-evidence.js';
 import { kineOf } from './kine-evidence.js';
 import { contendedCpu, withBusyClient, withCounts, withHostLoad } from './load-evidence.js';
+import { type EvidenceChange, flatten, withLocal } from './local.js';
 import { lossyTraffic, withReadSeries } from './read-series.js';
 import { withSteadyCalls } from './refused-calls.js';
 import { splitOf } from './split-evidence.js';
@@ -558,7 +559,7 @@ function withDownMember(value: StoredCluster | undefined, isListening?: boolean)
   });
 }
 
-function withMemberOutOfReach(change: Partial<ClusterEvidence>): ClusterEvidence {
+function withMemberOutOfReach(change: EvidenceChange): ClusterEvidence {
   const contact = { isConnected: true, witness: 'm1', atMs: probedAtMs };
   return clusterOf([memberOf(1), memberOf(2), { ...silentMember(3, 'out-of-reach'), contact }], change);
 }
@@ -569,7 +570,7 @@ function withLeftOverMember(): ClusterEvidence {
 }
 
 function withFreeDisk(freeBytes: number, freeInodes = 1e6, reservedBytes = 0): ClusterEvidence {
-  const { host, ...evidence } = withLittleMemory();
+  const { host, ...evidence } = flatten(withLittleMemory());
   const etcd = host?.etcd && { ...host.etcd, dataDirectory: '/var/lib/etcd' };
   const inodes = { free: freeInodes, total: 1e6 };
   const disk = {
@@ -580,7 +581,7 @@ function withFreeDisk(freeBytes: number, freeInodes = 1e6, reservedBytes = 0): C
     reservedBytes,
     inodes,
   } as const;
-  return { ...evidence, host: host && { ...host, etcd, disks: { known: true, value: [disk] } } };
+  return withLocal({ ...evidence, host: host && { ...host, etcd, disks: { known: true, value: [disk] } } });
 }
 
 /** A file that grew by 300 MB in half an hour. */
@@ -665,7 +666,7 @@ function withCertificateFile(daysLeft: number): ClusterEvidence {
 function withClock(daysLeft: number, bootDays: number): ClusterEvidence {
   const bootStamp = { path: '/run/systemd/system', atMs: probedAtMs + bootDays * dayMs };
   const clock = observed({ nowMs: probedAtMs, uptimeMs: 3_600_000, bootStamp, writes: [] });
-  return { ...withCertificateFile(daysLeft), host: { ...hostOf(), clock } };
+  return withLocal({ ...withCertificateFile(daysLeft), host: { ...hostOf(), clock } });
 }
 
 function withProblem(sentence: string): ClusterEvidence {

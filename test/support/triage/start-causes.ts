@@ -12,6 +12,7 @@ import {
   silentMember,
   withStatus,
 } from './cluster-evidence.js';
+import { withLocal } from './local.js';
 
 const failed = { known: false, why: { reason: 'unreachable', message: 'refused' } } as const;
 const host = {
@@ -53,7 +54,8 @@ export const wrongOwner: StartCause = {
 export const withStartCause = (
   evidence: ClusterEvidence,
   ...causes: readonly StartCause[]
-): ClusterEvidence => ({
-  ...evidence,
-  start: { causes, unchecked: [], lastRun: undefined, isThorough: true, examinedAtMs: probedAtMs },
-});
+): ClusterEvidence =>
+  withLocal({
+    ...evidence,
+    start: { causes, unchecked: [], lastRun: undefined, isThorough: true, examinedAtMs: probedAtMs },
+  });

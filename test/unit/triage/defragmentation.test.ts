@@ -28,6 +28,7 @@ import {
   probedAtMs,
   silentMember,
 } from '../../support/triage/cluster-evidence.js';
+import { withLocal } from '../../support/triage/local.js';
 import { test as untimedTest } from '../../support/untimed-test.js';
 
 const stored = observed({ clusterId, memberId: memberId(1), members: [] });
@@ -53,7 +54,7 @@ for (const [name, blocked, exitCode] of [
 ] satisfies readonly (readonly [string, ClusterEvidence, number])[]) {
   test(`triage, the inspector, repair and recover wait for the defragmentation of ${name}`, () => {
     assert.ok(judgeCluster(blocked).every(({ code }) => code !== 'defragmenting'));
-    for (const evidence of [byFile, byLog].map((sign) => ({ ...blocked, ...sign }))) {
+    for (const evidence of [byFile, byLog].map((sign) => withLocal({ ...blocked, ...sign }))) {
       const findings = judgeCluster(evidence);
       assert.deepEqual([findings[0]?.code, triageExitCode(evidence, findings)], ['defragmenting', exitCode]);
       for (const { next, commands = [] } of findings.filter(({ severity }) => isProblem(severity))) {
@@ -90,14 +91,16 @@ test('a start in the log means nothing if the member serves, is down or is froze
   };
   for (const evidence of [
     clusterOf([memberOf(1)], { host: hostOf() }),
-    { ...alone, host: { ...host, isListening: false } },
-    {
+    withLocal({ ...alone, host: { ...host, isListening: false } }),
+    withLocal({
       ...alone,
       hostChecks: { services: observed({ running: [], causes: [], inactiveUnit: 'etcd.service' }) },
-    },
-    { ...alone, start },
+    }),
+    withLocal({ ...alone, start }),
   ]) {
-    assert.ok(judgeCluster({ ...evidence, ...byLog }).every(({ code }) => code !== 'defragmenting'));
+    assert.ok(
+      judgeCluster(withLocal({ ...evidence, ...byLog })).every(({ code }) => code !== 'defragmenting'),
+    );
   }
 });
 

@@ -27,6 +27,7 @@ import { createLivePorts } from '../../../source/triage/collect/kubernetes/live-
 import { examineStart } from '../../../source/triage/collect/start/examine-start.js';
 import { examineServices } from '../../../source/triage/collect/start/supervisor/kubelet.js';
 import { diagnose, focusOnKubernetes } from '../../../source/triage/diagnose.js';
+import { findLocal } from '../../../source/triage/evidence/host/own-member.js';
 import { findKubernetes } from '../../../source/triage/evidence/observations.js';
 import { listGaps } from '../../../source/triage/result/gaps.js';
 import { isProblem } from '../../../source/triage/result/severity.js';
@@ -37,6 +38,7 @@ import { machineRules } from '../../support/real-hosts/outages.js';
 import { readRecording } from '../../support/real-hosts/recording.js';
 import { scaleRounds } from '../../support/rounds.js';
 import { seededRandom, testSeed } from '../../support/seeded-random.js';
+import { hostIn, withLocal } from '../../support/triage/local.js';
 import { test } from '../../support/untimed-test.js';
 
 const { observations: recorded } = readRecording('healthy');
@@ -117,16 +119,16 @@ async function observeTree() {
     authorityIsGiven: false,
   });
   const urls = { provenUrls: member?.clientUrls ?? [], outdatedPeerUrls: [] };
-  const etcd = {
+  const etcd = withLocal({
     ...recorded.etcd,
-    host: recorded.etcd.host && { ...recorded.etcd.host, etcd: member },
+    host: { ...(hostIn(recorded.etcd) ?? assert.fail()), etcd: member },
     certificateFiles: { ...files, readAtMs: nowMs },
     hostChecks: member && {
-      ...recorded.etcd.hostChecks,
+      ...findLocal(recorded.etcd)?.checks,
       services: { known: true, value: await examineServices({ host, nowMs }, member.installation) } as const,
       setup: await examineSetup(host, member, urls, nowMs),
     },
-  };
+  });
   const readiness = ofKubernetes.hostApiServer?.readiness ?? assert.fail();
   const live = { ...createLivePorts(etcd, {}), probeReadiness: async () => readiness };
   const ports = { host, isHostOfCluster: true, live, nowMs: () => nowMs, signal };

@@ -23,13 +23,14 @@ import { buildEtcdChain } from '../../../source/triage/rules/judge-etcd.js';
 import { apiServerLink } from '../../../source/triage/rules/kubernetes/links/api-server.js';
 import { reportOk, reportUnknown, toFinding } from '../../../source/triage/rules/rule.js';
 import { clusterOf, hostOf, membersOf } from '../../support/triage/cluster-evidence.js';
+import { withLocal } from '../../support/triage/local.js';
 import { addTraits } from '../../support/triage/traits.js';
 
 const remote = clusterOf(membersOf(3));
-const onHost: ClusterEvidence = {
+const onHost: ClusterEvidence = withLocal({
   ...remote,
   host: { ...hostOf(), isSource: true },
-};
+});
 
 const passed = toFinding({ id: 'quorum' }, reportOk('quorum 3/3'));
 const remark = toFinding({ id: 'disk-speed' }, { ...reportOk('the disk is slow'), why: 'writes wait' });

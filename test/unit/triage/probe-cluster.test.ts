@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { EtcdError } from '../../../source/etcd/client/errors.js';
-import type { HostReport } from '../../../source/triage/collect/host/host-report.js';
+import type { ExaminedHost, HostReport } from '../../../source/triage/collect/host/host-report.js';
 import { probeCluster } from '../../../source/triage/collect/probe-cluster.js';
 import { findDownMember } from '../../../source/triage/evidence/host/down-member.js';
 import { demoCluster } from '../../support/inspector/demo-cluster.js';
@@ -28,14 +28,14 @@ test('a member that stops during a probe is ahead only if the cluster then lacks
         : client.store.status(endpoint),
     );
     const etcd = { dataDirectory: '/data', clientUrls: [own], peerUrls: [own.replace(':2379', ':2380')] };
-    const examineHost = async (_: unknown, configured: object) => {
+    const examineHost = async (_: unknown, { host }: ExaminedHost) => {
       const stored = { known: true, value: { revision: client.store.revision + 1 } };
       if (isReplicated) {
         client.write('/last', 'write', 0);
       }
-      return { ...configured, stored, isListening: false };
+      return { host, installations: [{ etcd, stored, isListening: false }] };
     };
-    const readHost = async () => ({ etcd, examineHost }) as unknown as HostReport;
+    const readHost = async () => ({ installations: [etcd], examineHost }) as unknown as HostReport;
     return findDownMember(await probeCluster({ client, readHost, nowMs: () => 1_000 }))?.data;
   };
   assert.deepEqual([await classify(true), await classify(false)], ['intact', 'ahead']);

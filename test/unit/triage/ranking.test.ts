@@ -33,6 +33,7 @@ import {
   withMetrics,
 } from '../../support/triage/cluster-evidence.js';
 import { diagnoseEvidence } from '../../support/triage/diagnosis.js';
+import { withLocal } from '../../support/triage/local.js';
 
 const healthyEtcd = clusterOf(membersOf(3));
 const files = masterWith({ '/proc/sys/kernel/hostname': 'master-1\n' });
@@ -102,14 +103,15 @@ test('the network pod is critical if no node is ready without it, and explains n
   ]);
 });
 
-const withSyncs = (...earlierSyncsMs: readonly number[]): ClusterEvidence => ({
-  ...healthyEtcd,
-  host: hostOf(),
-  hostLog: {
-    ...observed({ failedRuns: [], restarts: undefined, slowRequests: undefined, earlierSyncsMs }),
-    readAtMs: probedAtMs,
-  },
-});
+const withSyncs = (...earlierSyncsMs: readonly number[]): ClusterEvidence =>
+  withLocal({
+    ...healthyEtcd,
+    host: hostOf(),
+    hostLog: {
+      ...observed({ failedRuns: [], restarts: undefined, slowRequests: undefined, earlierSyncsMs }),
+      readAtMs: probedAtMs,
+    },
+  });
 
 test('stalled fdatasyncs come before a controller that has lost its lease, and before no other', async () => {
   const down = { program: 'kube-scheduler', state: 'down', observation: '', startedAtMs: undefined } as const;

@@ -4,7 +4,6 @@ import { setImmediate } from 'node:timers/promises';
 import type { EtcdClient } from '../../../source/etcd/client/api.js';
 import { EtcdError } from '../../../source/etcd/client/errors.js';
 import { StallWatch } from '../../../source/triage/collect/load/stall-watch.js';
-import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
 import { formatFacts } from '../../../source/triage/evidence/facts.js';
 import type { Stall } from '../../../source/triage/evidence/load/stalls.js';
 import { triageExitCode } from '../../../source/triage/result/outcome.js';
@@ -21,6 +20,7 @@ import {
   stallOf,
   withMetrics,
 } from '../../support/triage/cluster-evidence.js';
+import type { EvidenceChange } from '../../support/triage/local.js';
 
 interface Script {
   /** The behaviour of m1 at a time. The other members always respond. */
@@ -137,7 +137,7 @@ for (const [name, member, stall, change, exitCode] of [
   ['on a starved machine', old, stallOf(1, 8_000, { startMs: probedAtMs - 30_000 }), onHost, 0],
   ['in a restart', old, stallOf(1, 30_000, { wasRefused: true }), onHost, 0],
   ['in a start', young, stallOf(1, 30_000, fromStart), onHost, 0],
-] satisfies readonly (readonly [string, unknown, Stall, Partial<ClusterEvidence>, number])[]) {
+] satisfies readonly (readonly [string, unknown, Stall, EvidenceChange, number])[]) {
   test(`a stall ${name} is reported, and triage exits with code ${exitCode}`, () => {
     const evidence = clusterOf([member], { ...change, stalls: [stall] });
     const findings = judgeCluster(evidence);

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ClusterEvidence, HostEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
+import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
 import type { LinkId } from '../../../source/triage/result/links.js';
 import { isProblem } from '../../../source/triage/result/severity.js';
 import { buildEtcdChain, judgeCluster } from '../../../source/triage/rules/judge-etcd.js';
@@ -16,6 +16,14 @@ import {
   probedAtMs,
   withMetrics,
 } from '../../support/triage/cluster-evidence.js';
+import {
+  type EvidenceChange,
+  type FlatEvidence,
+  flatten,
+  hostIn,
+  type MemberHost,
+  withLocal,
+} from '../../support/triage/local.js';
 import { aloneAndDown } from '../../support/triage/start-causes.js';
 
 function buildHealthyMaster(size: number): ClusterEvidence {
@@ -52,10 +60,10 @@ function buildHealthyMaster(size: number): ClusterEvidence {
   });
 }
 
-type Change = (evidence: ClusterEvidence, reason: string) => Partial<ClusterEvidence>;
+type Change = (evidence: FlatEvidence, reason: string) => EvidenceChange;
 
 const inHost =
-  (field: keyof HostEvidence): Change =>
+  (field: keyof MemberHost): Change =>
   ({ host }, reason) => ({ host: host && { ...host, [field]: notRead(reason) } });
 
 const inChecks =
@@ -110,7 +118,7 @@ const needs: Partial<Record<LinkId, readonly (readonly Name[])[]>> = {
 function judgeWithout(size: number, missing: readonly Name[]) {
   let evidence = buildHealthyMaster(size);
   for (const name of missing) {
-    evidence = { ...evidence, ...unread[name](evidence, `${name} was late`) };
+    evidence = withLocal({ ...evidence, ...unread[name](flatten(evidence), `${name} was late`) });
   }
   const findings = judgeCluster(evidence);
   const problems = findings.filter(({ severity }) => isProblem(severity)).map(({ code }) => code);
@@ -170,9 +178,9 @@ test('an unchecked link gives the reason of its observation', () => {
 
 test('an inactive unit is a known state, but proves nothing about an etcd that runs without it', () => {
   const services = observed({ running: [], inactiveUnit: 'etcd.service', causes: [] });
-  const running = { ...buildHealthyMaster(1), hostChecks: { services } };
-  const host = { ...hostOf(), ...running.host, ...aloneAndDown.host };
-  const stopped = { ...running, members: aloneAndDown.members, host };
+  const running = withLocal({ ...buildHealthyMaster(1), hostChecks: { services } });
+  const host = { ...hostOf(), ...hostIn(running), ...hostIn(aloneAndDown) };
+  const stopped = withLocal({ ...running, members: aloneAndDown.members, host });
   const states = [stopped, running].map((each) => buildEtcdChain(each, judgeCluster(each))[0]?.state);
   assert.deepEqual(states, ['proven', 'unchecked']);
 });

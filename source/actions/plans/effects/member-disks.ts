@@ -5,7 +5,7 @@ import { readIds } from '../../../host/member-data/stored-ids.js';
 import { observe } from '../../../host/observe.js';
 import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, DiskEvidence } from '../../../triage/evidence/cluster/evidence.js';
-import { findMemberOnHost } from '../../../triage/evidence/host/own-member.js';
+import { findMemberOnHost, changeLocal, findLocal } from '../../../triage/evidence/host/own-member.js';
 import type { ReadHost } from '../../../triage/probe.js';
 import { readDisks } from '../../../triage/probe-host.js';
 
@@ -13,7 +13,7 @@ import { readDisks } from '../../../triage/probe-host.js';
 export type MemberDisks = ReadonlyMap<bigint | undefined, readonly DiskEvidence[]>;
 
 export const listProbedDisks = (evidence: ClusterEvidence): MemberDisks => {
-  const [own, disks] = [findMemberOnHost(evidence), evidence.host?.disks];
+  const [own, disks] = [findMemberOnHost(evidence), findLocal(evidence)?.disks];
   return new Map(
     own !== undefined && disks?.known === true && disks.value.length > 0 ? [[own.id, disks.value]] : [],
   );
@@ -33,14 +33,11 @@ export async function locateMemberDisks(
   evidence: ClusterEvidence,
   { readHost, proc = '/proc' }: DiskPorts,
 ): Promise<() => Promise<MemberDisks>> {
-  const { host } = evidence;
-  if (host?.etcd !== undefined && listProbedDisks(evidence).size > 0) {
-    const [etcd, report] = [host.etcd, await readHost?.().catch(() => undefined)];
+  const { etcd, disks } = findLocal(evidence) ?? {};
+  if (etcd !== undefined && listProbedDisks(evidence).size > 0) {
+    const report = await readHost?.().catch(() => undefined);
     return async () =>
-      listProbedDisks({
-        ...evidence,
-        host: { ...host, disks: (await report?.readDisks(etcd)) ?? host.disks },
-      });
+      listProbedDisks(changeLocal(evidence, { disks: (await report?.readDisks(etcd)) ?? disks }));
   }
   const files = machineHostFiles('/');
   const found = await observe('the search for running members', findRunningMembers(proc));

@@ -23,6 +23,7 @@ import { hasQuorum } from '../../../triage/evidence/cluster/quorum.js';
 import { findDownMember, isListComplete } from '../../../triage/evidence/host/down-member.js';
 import {
   findHostEtcd,
+  findLocal,
   findMemberOnHost,
   listOutdatedPeerUrls,
 } from '../../../triage/evidence/host/own-member.js';
@@ -173,8 +174,8 @@ async function keepData(
   return { title, steps: isAlone ? [...move, ...updates] : [...updates, ...move] };
 }
 
-function offerQuorumChoices(own: Moves, { etcd: { host } }: RemedyContext): Refusal {
-  const revision = findValue(host?.stored)?.revision;
+function offerQuorumChoices(own: Moves, { etcd }: RemedyContext): Refusal {
+  const revision = findValue(findLocal(etcd)?.stored)?.revision;
   return {
     reason: `this host has lost ${formatList([...own.keys()])}, and no quorum responds that could take its new address`,
     options: [

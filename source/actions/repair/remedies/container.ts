@@ -4,12 +4,13 @@ import {
   listStopCommands,
 } from '../../../etcd/distributions/printed-steps.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
+import { findLocal } from '../../../triage/evidence/host/own-member.js';
 import { formatChoices } from '../choices.js';
 import type { Refusal, RemedyContext } from '../remedy.js';
 
 /** Prints the commands that do the work of `--from` or `--new-cluster` for a container. */
-export function adviseOnContainer({ etcd: { host }, choices }: RemedyContext): Refusal | undefined {
-  const etcd = host?.etcd;
+export function adviseOnContainer({ etcd: evidence, choices }: RemedyContext): Refusal | undefined {
+  const etcd = findLocal(evidence)?.etcd;
   const { backup, isNewCluster } = choices;
   if (
     !distributionOf(etcd?.installation).isContainer ||

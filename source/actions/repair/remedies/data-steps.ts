@@ -13,7 +13,7 @@ import { readUnitActivity } from '../../../host/units.js';
 import { hostCommand, onExamined, onOtherHost, type TypedCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { findDownMember } from '../../../triage/evidence/host/down-member.js';
-import { findHostEtcd, findMemberOnHost } from '../../../triage/evidence/host/own-member.js';
+import { findHostEtcd, findLocal, findMemberOnHost } from '../../../triage/evidence/host/own-member.js';
 import type { StartCause } from '../../../triage/evidence/start/cause.js';
 import type { CauseId } from '../../../triage/evidence/start/cause-ids.js';
 import type { Finding } from '../../../triage/result/finding.js';
@@ -52,8 +52,8 @@ export const mayConcernData = (finding: Finding | undefined): boolean =>
 
 /** Refuses while etcd would not start on new data either, or while the data is on a disk that is not mounted. */
 export function refuseOtherFault(evidence: ClusterEvidence, etcd: HostEtcd): Refusal | undefined {
-  const { services, setup } = evidence.hostChecks ?? {};
-  const [fault] = [findDownMember(evidence) ?? evidence.start, findValue(services), setup]
+  const { services, setup } = findLocal(evidence)?.checks ?? {};
+  const [fault] = [findDownMember(evidence) ?? findLocal(evidence)?.start, findValue(services), setup]
     .flatMap((examined) => examined?.causes ?? [])
     .filter((cause) => ['host', 'configuration'].includes(cause.concerns) && isLastingCause(cause));
   const forced =

@@ -17,7 +17,7 @@ import {
   listRejoinFlags,
   needsClusterData,
 } from '../../../triage/evidence/host/down-member.js';
-import { findMemberOnHost, findServingOnHost } from '../../../triage/evidence/host/own-member.js';
+import { findLocal, findMemberOnHost, findServingOnHost } from '../../../triage/evidence/host/own-member.js';
 import type { ClusterSide } from '../../../triage/evidence/split-brain/evidence.js';
 import {
   describeRunning,
@@ -136,8 +136,8 @@ function offerSideChoices(evidence: ClusterEvidence, etcd: HostEtcd): Refusal | 
 }
 
 /** Says which network paths between this host and the voters were tested. */
-function describePaths({ start }: ClusterEvidence, voters: readonly MemberEvidence[]): string {
-  const { proven = [], calls } = start?.paths ?? {};
+function describePaths(evidence: ClusterEvidence, voters: readonly MemberEvidence[]): string {
+  const { proven = [], calls } = findLocal(evidence)?.start?.paths ?? {};
   const reached = voters.filter(({ name }) => proven.includes(name));
   if (reached.length === 0) {
     return 'Not tested: the paths between the peer ports of this host and the cluster.';

@@ -27,7 +27,7 @@ import {
   listBrokenVoterPaths,
   listWalMoveCommands,
 } from '../../../triage/evidence/host/down-member.js';
-import { findMemberOnHost, findServingOnHost } from '../../../triage/evidence/host/own-member.js';
+import { findLocal, findMemberOnHost, findServingOnHost } from '../../../triage/evidence/host/own-member.js';
 import { needsReplacementData } from '../../../triage/evidence/start/cause.js';
 import { awaitsFirstStart } from '../../../triage/evidence/start/first-start.js';
 import { describeDataElsewhere } from '../../../triage/evidence/start/start-doubt.js';
@@ -111,7 +111,7 @@ function offerDataChoices(evidence: ClusterEvidence): Refusal | undefined {
       ? start
       : {
           text: editProse(
-            placeSettings(describeFirstStart(awaited), evidence.host?.etcd?.settingPlace),
+            placeSettings(describeFirstStart(awaited), findLocal(evidence)?.etcd?.settingPlace),
             0,
             capitalize,
           ),

@@ -10,20 +10,9 @@ import { onOtherHost } from '../../../messages/typed-command.js';
 import { adviseOnCause, listBalancerSteps } from '../../../triage/advise.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { hasQuorum } from '../../../triage/evidence/cluster/quorum.js';
-import {
-  findVoters,
-  isUnstarted,
-  namesOf,
-  quorumSize,
-} from '../../../triage/evidence/cluster/responding-members.js';
-import {
-  type DownMember,
-  findDownMember,
-  hasCompetingCluster,
-  listBrokenVoterPaths,
-  nameOf,
-} from '../../../triage/evidence/host/down-member.js';
-import { findHostEtcd } from '../../../triage/evidence/host/own-member.js';
+import { findVoters, isUnstarted, namesOf, quorumSize } from '../../../triage/evidence/cluster/responding-members.js';
+import { type DownMember, findDownMember, hasCompetingCluster, listBrokenVoterPaths, nameOf } from '../../../triage/evidence/host/down-member.js';
+import { findHostEtcd, findLocal } from '../../../triage/evidence/host/own-member.js';
 import { isFrozenOrBlocked, type StartCause } from '../../../triage/evidence/start/cause.js';
 import type { CauseId } from '../../../triage/evidence/start/cause-ids.js';
 import { canJoinByStart } from '../../../triage/evidence/start/first-start.js';
@@ -166,7 +155,8 @@ async function planStart(
   const voters = findVoters(evidence);
   const isAdded = down.past === 'added';
   // A voter that has restarted without a quorum responds only at its peer port.
-  const waiting = (isAdded && evidence.start?.paths?.lists?.flatMap(({ peerUrls }) => peerUrls)) || [];
+  const waiting =
+    (isAdded && findLocal(evidence)?.start?.paths?.lists?.flatMap(({ peerUrls }) => peerUrls)) || [];
   const silent = voters.filter(
     (each) => each !== member && !each.status.known && !sharesUrl(each.peerUrls, waiting),
   );

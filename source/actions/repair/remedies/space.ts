@@ -8,6 +8,7 @@ import { onExamined } from '../../../messages/typed-command.js';
 import { revokeUnusedAdvice } from '../../../triage/advise.js';
 import { findRespondingMembers } from '../../../triage/evidence/cluster/responding-members.js';
 import { measureKnownUse } from '../../../triage/evidence/cluster/storage.js';
+import { findLocal } from '../../../triage/evidence/host/own-member.js';
 import { describeFillingLeases } from '../../../triage/evidence/writes/lease-space.js';
 import { hasChoice } from '../choices.js';
 import type { FindRemedy, Remedy, RemedyContext } from '../remedy.js';
@@ -46,13 +47,13 @@ function areLeasesOverQuota({ etcd }: RemedyContext): boolean {
 
 /** Advises auto-compaction if it is off. Kubernetes needs none, because its API server compacts every five minutes. */
 function adviseCompaction({ etcd, kubernetes }: RemedyContext): NonNullable<Remedy['afterwards']> {
-  const retention = etcd.host?.etcd?.settings?.get('auto-compaction-retention') ?? '0';
+  const retention = findLocal(etcd)?.etcd?.settings?.get('auto-compaction-retention') ?? '0';
   const hasLittleHistory = describeFillingLeases(etcd, 0.8) !== undefined;
   return kubernetes !== undefined || hasLittleHistory || !/^0*[a-z]*$/u.test(retention)
     ? []
     : [
         {
-          text: message`On each member’s host: turn on auto-compaction, unless a client compacts. Otherwise the history fills the database again. Set ${placeSettings(message`${setting('auto-compaction-retention', '1h')}`, etcd.host?.etcd?.settingPlace)}, and restart one member at a time`,
+          text: message`On each member’s host: turn on auto-compaction, unless a client compacts. Otherwise the history fills the database again. Set ${placeSettings(message`${setting('auto-compaction-retention', '1h')}`, findLocal(etcd)?.etcd?.settingPlace)}, and restart one member at a time`,
           commands: [],
         },
       ];

@@ -5,11 +5,7 @@ import { type FileEdit, nameEdited } from '../../../actions/plans/file-edit.js';
 import type { RunResult } from '../../../actions/plans/run.js';
 import { distributionAdvice } from '../../../actions/recovery/steps.js';
 import { hasChoice } from '../../../actions/repair/choices.js';
-import {
-  type ChosenRemedy,
-  explainNoRemedy,
-  explainNoRepair,
-} from '../../../actions/repair/choose-remedy.js';
+import { type ChosenRemedy, explainNoRemedy, explainNoRepair } from '../../../actions/repair/choose-remedy.js';
 import { type EarlierRepair, type Journal, removeJournal } from '../../../actions/repair/journal.js';
 import type { Judgement } from '../../../actions/repair/judge-journal.js';
 import { locateCopy } from '../../../actions/repair/kept-files.js';
@@ -42,6 +38,7 @@ import { describeRunningPrograms } from './running-programs.js';
 import type { RepairSession } from './session.js';
 import { verifyRepair } from './verify.js';
 import { adviseWayBack } from './way-back.js';
+import { findLocal } from '../../../triage/evidence/host/own-member.js';
 
 interface Outcome extends Omit<RepairOutcome, 'copies'> {
   /** The problems that are left. */
@@ -172,13 +169,14 @@ export async function reportNoRemedy(
     const next = listRiskSteps(refusal);
     return printOutcome({ outcome: 'needless', message, findings, next }, flags, invocation);
   }
-  const isLeftToDistribution = hasChoice(choices) && distributionOf(etcd.host?.etcd?.installation).isManaged;
+  const isLeftToDistribution =
+    hasChoice(choices) && distributionOf(findLocal(etcd)?.etcd?.installation).isManaged;
   const advice =
     headline === undefined
       ? `run ${renderText(onExamined('triage'), flags)}`
       : 'follow the steps of the finding';
   const why = explainNoRepair(diagnosis) ?? explainNoRemedy(headline, choices);
-  const member = explainNoRepair(diagnosis) === undefined ? etcd.host?.etcd : undefined;
+  const member = explainNoRepair(diagnosis) === undefined ? findLocal(etcd)?.etcd : undefined;
   const limit =
     member && !supervisorOf(member).isRepairable
       ? ', and cannot stop or start an etcd without a unit or manifest'

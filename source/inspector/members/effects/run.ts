@@ -6,7 +6,7 @@ import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.
 import { isMeasurable } from '../../../triage/evidence/cluster/measured-members.js';
 import { showsRefusals } from '../../../triage/evidence/refusals/lasting.js';
 import { judge } from '../../../triage/judge.js';
-import { addResults, MetricsReader, type Probe, probeCluster, probes } from '../../../triage/probe.js';
+import { addResults, MetricsReader, type Probe, probeCluster, probes, type ProbeFields } from '../../../triage/probe.js';
 import { LocalEvidence, StoreChecks } from '../../../triage/probe-backups.js';
 import { perSession } from '../../effects/per-session.js';
 import { runProbe } from '../../effects/probe-timeouts.js';
@@ -14,6 +14,7 @@ import type { Services } from '../../effects/services.js';
 import { createSleep } from '../../effects/sleep.js';
 import type { RunEffect } from '../../state/step.js';
 import type { MembersEffect, MembersEvent, ProbeEffect } from '../reduce.js';
+import { findLocal } from '../../../triage/evidence/host/own-member.js';
 
 type Dispatch = (event: MembersEvent) => void;
 
@@ -66,7 +67,7 @@ const getProbing = perSession((services) => {
 
 interface Run {
   readonly input: ClusterEvidence;
-  readonly value: Partial<ClusterEvidence>;
+  readonly value: ProbeFields;
   readonly gaps: readonly Gap[];
 }
 
@@ -128,7 +129,7 @@ async function observe(
 ): Promise<ClusterEvidence> {
   const { read, local, stores, metrics } = getProbing(services);
   const probed = await probeCluster({ ...services, signal }, previous, {
-    start: previous?.start === undefined ? 'quick' : 'thorough',
+    start: findLocal(previous)?.start === undefined ? 'quick' : 'thorough',
     ...(previous === undefined && { split: 'suspected' }),
     isFresh,
   });
@@ -164,7 +165,7 @@ function renewInBackground(input: ClusterEvidence, services: Services, isAsked: 
   const { read, latest, running } = getProbing(services);
   for (const probe of probes) {
     const run = latest.get(probe);
-    const last = run && { ...run.input, ...run.value };
+    const last = run && addResults(run.input, [run.value]);
     const ageMs = input.probedAtMs - (last?.probedAtMs ?? -Infinity);
     const pace = probe.pace?.(input, last, { ageMs, hasGaps: Boolean(run?.gaps.length), isAsked });
     if (!pace?.isValid) {

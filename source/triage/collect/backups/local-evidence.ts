@@ -32,6 +32,7 @@ import {
 } from '../../evidence/data-directories/earlier-data.js';
 import {
   findHostEtcd,
+  findLocal,
   findMemberOnHost,
   findServingOnHost,
   listOwnPeerUrls,
@@ -82,7 +83,7 @@ function keepOwnPeers(
   now: KnownCluster,
   before: KnownCluster | undefined,
 ): KnownCluster {
-  const { etcd, stored, isSource } = evidence.host ?? {};
+  const { etcd, stored } = findLocal(evidence) ?? {};
   if (etcd === undefined || findMemberOnHost(evidence) !== undefined) {
     return now;
   }
@@ -91,7 +92,7 @@ function keepOwnPeers(
   const kept = [
     ...(findValue(stored)?.clusterId === now.clusterId ? own : []),
     // If this host's files name no peer URL, any of the remembered URLs may be its own.
-    ...remembered.filter((peer) => (own.length === 0 ? isSource : own.includes(peer))),
+    ...remembered.filter((peer) => (own.length === 0 ? evidence.host?.isSource : own.includes(peer))),
   ];
   return { ...now, peers: [...new Set([...now.peers, ...kept])] };
 }
@@ -125,7 +126,7 @@ export class LocalEvidence {
     const { probedAtMs, clusterId } = evidence;
     const { isManaged } = distributionOf(findHostEtcd(evidence)?.installation);
     // Backups and older data often share the disk of the member.
-    if ((clusterId === undefined && !isManaged) || evidence.host?.hungDisk !== undefined) {
+    if ((clusterId === undefined && !isManaged) || findLocal(evidence)?.hungDisk !== undefined) {
       return evidence;
     }
     const latest = this.#latest;
@@ -153,12 +154,13 @@ export class LocalEvidence {
     evidence: ClusterEvidence,
     timeoutMs?: number,
   ): Promise<readonly BackupDirectory[]> {
-    if (findHostEtcd(evidence) === undefined || evidence.host?.hungDisk !== undefined) {
+    if (findHostEtcd(evidence) === undefined || findLocal(evidence)?.hungDisk !== undefined) {
       return [];
     }
     const backups = evidence.backups ?? (await this.#readEarlierState(evidence)).backups ?? [];
     const known = await this.findKnown(evidence);
-    const clusterId = evidence.clusterId ?? findValue(evidence.host?.stored)?.clusterId ?? known?.clusterId;
+    const clusterId =
+      evidence.clusterId ?? findValue(findLocal(evidence)?.stored)?.clusterId ?? known?.clusterId;
     const saved = await this.#listSnapshots(evidence, known, { clusterId, client: undefined, timeoutMs });
     if (saved === undefined) {
       const problem = 'the disk of a saved snapshot does not respond';
@@ -187,7 +189,7 @@ export class LocalEvidence {
   /** Lists this host's data of the same members from before `accept`, which no finding names any more. */
   async listDataBeforeAcceptance(evidence: ClusterEvidence): Promise<readonly OlderData[]> {
     const { acceptedAtMs, peers = [] } = (await this.findKnown(evidence)) ?? {};
-    if (acceptedAtMs === undefined || evidence.host?.hungDisk !== undefined) {
+    if (acceptedAtMs === undefined || findLocal(evidence)?.hungDisk !== undefined) {
       return [];
     }
     const all = await observeOrDefault(
@@ -197,7 +199,8 @@ export class LocalEvidence {
     );
     return all
       .filter(
-        ({ path, writtenAtMs }) => writtenAtMs < acceptedAtMs && path !== evidence.host?.etcd?.dataDirectory,
+        ({ path, writtenAtMs }) =>
+          writtenAtMs < acceptedAtMs && path !== findLocal(evidence)?.etcd?.dataDirectory,
       )
       .toSorted((a, b) => b.writtenAtMs - a.writtenAtMs);
   }
@@ -228,7 +231,7 @@ export class LocalEvidence {
     evidence: ClusterEvidence,
     known: KnownCluster | undefined,
   ): Promise<BackupOwner & { readonly isReplaced: boolean; readonly isEarlier: EarlierCheck | undefined }> {
-    const now = evidence.host?.hungDisk === undefined ? this.#toKnownCluster(evidence) : undefined;
+    const now = findLocal(evidence)?.hungDisk === undefined ? this.#toKnownCluster(evidence) : undefined;
     const seen = now && (await this.#findEarlier(evidence, now, known).catch(() => undefined));
     return this.#describeOwner(evidence, known, seen);
   }
@@ -465,7 +468,7 @@ export class LocalEvidence {
    * after the accident, so no cluster is remembered.
    */
   async #findInOlderData(evidence: ClusterEvidence, now: KnownCluster): Promise<SeenCluster | undefined> {
-    const all = evidence.host?.etcd === undefined ? [] : await this.#findOlderData(evidence, now);
+    const all = findLocal(evidence)?.etcd === undefined ? [] : await this.#findOlderData(evidence, now);
     const olderData = all.filter(
       ({ path, revision, writtenAtMs }) =>
         !isKeptData(path) &&
@@ -505,7 +508,7 @@ export class LocalEvidence {
   async #findOlderData(evidence: ClusterEvidence, now: KnownCluster): Promise<readonly OlderClusterData[]> {
     this.#olderData ??= this.#search(evidence, now);
     // The data of a member that serves has grown since its revision was read.
-    const live = findServingOnHost(evidence) && evidence.host?.etcd?.dataDirectory;
+    const live = findServingOnHost(evidence) && findLocal(evidence)?.etcd?.dataDirectory;
     return (await observeOrDefault(searchGap, this.#olderData, [])).filter(({ path }) => path !== live);
   }
 
@@ -516,7 +519,7 @@ export class LocalEvidence {
     const own = findMemberOnHost(evidence);
     const urls = members.flatMap((member) =>
       member === own && member.peerUrls.every(isLoopbackUrl)
-        ? (evidence.host?.etcd?.peerUrls ?? [])
+        ? (findLocal(evidence)?.etcd?.peerUrls ?? [])
         : member.peerUrls,
     );
     const peers = urls.filter((url) => /^https?:/iu.test(url) && !isLoopbackUrl(url)).map(plainUrl);

@@ -13,13 +13,14 @@ import { findSecondWal } from '../../../host/member-data/second-wal.js';
 import { observe, observeOrDefault } from '../../../host/observe.js';
 import { buildProbeFailure } from '../../../host/probe-result.js';
 import { readLoadedState } from '../../../host/systemd/loaded-state.js';
-import type { ClusterEvidence, HostEvidence } from '../../evidence/cluster/evidence.js';
+import type { ClusterEvidence, HostEvidence, LocalInstallation } from '../../evidence/cluster/evidence.js';
 import { isRunning, isUnstarted } from '../../evidence/cluster/responding-members.js';
 import { listUnreachedEndpoints } from '../../evidence/host/missed-listener.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { changeLocal, findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
 import { explainFullDisks, readDisks } from '../disk/data-disk.js';
 import { findHungDisk } from '../disk/hung-disk.js';
-import { needsDataExamination } from './host-report.js';
+import { addResults, probeEachInstallation } from './each-installation.js';
+import { type ExaminedHost, needsDataExamination } from './host-report.js';
 
 export interface ExaminationPorts {
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -33,30 +34,54 @@ const clockTimeoutMs = 5_000;
 
 export async function examineHost(
   host: HostFiles,
-  evidence: ClusterEvidence & { readonly host: HostEvidence },
+  evidence: ClusterEvidence & ExaminedHost,
   ports: ExaminationPorts,
-): Promise<HostEvidence> {
-  const { etcd } = evidence.host;
-  const hungDisk =
-    etcd && (await findHungDisk(host, etcd, needsDataExamination(evidence) || hasStalledRead(evidence)));
-  if (etcd !== undefined && hungDisk !== undefined) {
-    const stored = buildProbeFailure('timeout', `the disk of ${etcd.dataDirectory} does not respond`);
-    const data = needsDataExamination(evidence) && { stored, isListening: await isListening(etcd, ports) };
-    return { ...evidence.host, ...data, hungDisk };
-  }
+): Promise<ExaminedHost> {
+  const hung = await probeEachInstallation(evidence, undefined, (view) => examineHungDisk(host, view, ports));
+  const checked = addResults(evidence, [hung]);
+  const { etcd, hungDisk } = findLocal(checked) ?? {};
   const gap = { probe: 'checking the clock', hides: 'host' } as const;
-  const clock = observe(gap, readClock(host, etcd, ports.nowMs()), clockTimeoutMs);
-  const proven = { ...evidence.host, provenMemberId: await identifyLoopbackMember(host, evidence) };
-  const loading = etcd && addReloadNeed(host, etcd);
-  const ofMember = etcd && (await examineMember(host, { ...evidence, host: proven }, etcd, ports));
-  const missedListener = await examineListeners(host, evidence, ports.nowMs());
+  // The check of the clock reads the times of this member's files.
+  const clock = hungDisk ? undefined : observe(gap, readClock(host, etcd, ports.nowMs()), clockTimeoutMs);
+  const examined = await probeEachInstallation(checked, undefined, (view) =>
+    examineInstallation(host, view, ports),
+  );
+  const missedListener = hungDisk ? undefined : await examineListeners(host, evidence, ports.nowMs());
   return {
-    ...proven,
-    ...ofMember,
-    etcd: await loading,
-    ...(missedListener && { missedListener }),
-    clock: await clock,
+    host: { ...evidence.host, ...(missedListener && { missedListener }), clock: await clock },
+    installations: addResults(checked, [examined]).installations ?? [],
   };
+}
+
+async function examineHungDisk(
+  host: HostFiles,
+  view: ClusterEvidence,
+  ports: ExaminationPorts,
+): Promise<Partial<LocalInstallation>> {
+  const etcd = findLocal(view)?.etcd;
+  const hungDisk =
+    etcd && (await findHungDisk(host, etcd, needsDataExamination(view) || hasStalledRead(view)));
+  if (etcd === undefined || hungDisk === undefined) {
+    return {};
+  }
+  const stored = buildProbeFailure('timeout', `the disk of ${etcd.dataDirectory} does not respond`);
+  const data = needsDataExamination(view) && { stored, isListening: await isListening(etcd, ports) };
+  return { ...data, hungDisk };
+}
+
+async function examineInstallation(
+  host: HostFiles,
+  view: ClusterEvidence,
+  ports: ExaminationPorts,
+): Promise<Partial<LocalInstallation>> {
+  const { etcd, hungDisk } = findLocal(view) ?? {};
+  if (etcd === undefined || hungDisk !== undefined) {
+    return {};
+  }
+  const proven = { provenMemberId: await identifyLoopbackMember(host, view) };
+  const loading = addReloadNeed(host, etcd);
+  const ofMember = await examineMember(host, changeLocal(view, proven), etcd, ports);
+  return { ...proven, ...ofMember, etcd: await loading };
 }
 
 /** Endpoints from this host's files are judged with its member. */
@@ -70,7 +95,7 @@ async function examineListeners(
     return undefined;
   }
   const { findMissedListener } = await import('../configuration/network/client-listeners.js');
-  const search = findMissedListener(host, evidence.host?.etcd, endpoints, nowMs);
+  const search = findMissedListener(host, findLocal(evidence)?.etcd, endpoints, nowMs);
   return observe("the search for etcd's listeners", search);
 }
 
@@ -90,7 +115,7 @@ async function examineMember(
   evidence: ClusterEvidence,
   etcd: HostEtcd,
   ports: ExaminationPorts,
-): Promise<Partial<HostEvidence>> {
+): Promise<Partial<LocalInstallation>> {
   const data = needsDataExamination(evidence) ? await examineData(host, etcd, ports) : undefined;
   const [disks, absentMounts, oldWal] = await Promise.all([
     readDisks(host, etcd).then((read) => explainFullDisks(host, read)),
@@ -129,7 +154,7 @@ async function examineMember(
 async function examineWalDirectory(
   host: HostFiles,
   { dataDirectory, walDirectory }: HostEtcd,
-): Promise<HostEvidence['oldWal']> {
+): Promise<LocalInstallation['oldWal']> {
   if (dataDirectory === undefined || walDirectory === undefined) {
     return undefined;
   }
@@ -148,7 +173,7 @@ async function identifyLoopbackMember(
   host: HostFiles,
   evidence: ClusterEvidence,
 ): Promise<bigint | undefined> {
-  const etcd = evidence.host?.etcd;
+  const etcd = findLocal(evidence)?.etcd;
   if (etcd === undefined || findMemberOnHost(evidence) !== undefined) {
     return undefined;
   }
@@ -180,7 +205,7 @@ function listLeftOverCandidates(evidence: ClusterEvidence): readonly bigint[] {
  */
 async function findIndexAheadOfLog(host: HostFiles, evidence: ClusterEvidence): Promise<number | undefined> {
   const status = findMemberOnHost(evidence)?.status;
-  const directory = evidence.host?.etcd?.dataDirectory;
+  const directory = findLocal(evidence)?.etcd?.dataDirectory;
   if (status?.known !== true || status.value.leader !== status.value.memberId || directory === undefined) {
     return undefined;
   }
@@ -193,7 +218,7 @@ async function examineData(
   host: HostFiles,
   etcd: HostEtcd,
   ports: ExaminationPorts,
-): Promise<Partial<HostEvidence>> {
+): Promise<Partial<LocalInstallation>> {
   const gap = { probe: 'the search for an interrupted swap', hides: 'member' } as const;
   const message = `a swap of ${etcd.dataDirectory} was interrupted: finish it with the same command, rescue or rejoin`;
   // The files are then a mix of the old data and the new, and must not be taken for either.

@@ -2,9 +2,15 @@ import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { settle } from '../../../host/observe.js';
 import { noteGap } from '../../../host/probe-budget.js';
 import { findValue } from '../../../host/probe-result.js';
-import type { ClusterEvidence, HostChecks, MemberEvidence } from '../../evidence/cluster/evidence.js';
+import type {
+  ClusterEvidence,
+  HostChecks,
+  LocalInstallation,
+  MemberEvidence,
+} from '../../evidence/cluster/evidence.js';
 import {
   findHostEtcd,
+  findLocal,
   findServingOnHost,
   isSilentAtAdvertisedUrl,
   listOutdatedPeerUrls,
@@ -29,13 +35,13 @@ export async function checkHost(
   const own = findServingOnHost(evidence);
   const [services, setup, paths] = await Promise.all([
     report.examineServices(etcd),
-    own === undefined || evidence.host?.hungDisk !== undefined
+    own === undefined || findLocal(evidence)?.hungDisk !== undefined
       ? undefined
       : report.examineSetup(etcd, {
           provenUrls: listProvenUrls(evidence, own, etcd),
           outdatedPeerUrls: listOutdatedPeerUrls(evidence),
         }),
-    own && evidence.start === undefined
+    own && findLocal(evidence)?.start === undefined
       ? report.probePeerPaths(etcd, evidence, before?.paths?.broken ?? [])
       : undefined,
   ]);
@@ -49,11 +55,19 @@ export async function checkHost(
  * True if any check of this host or any linearizable read has found a fault.
  * @param checked has the latest results of `checkHost` and `readFromEachMember`
  */
-export function showsTrouble({ hasReadTimeout, start }: ClusterEvidence, checked?: ClusterEvidence): boolean {
-  const { services, setup, paths } = checked?.hostChecks ?? {};
-  const failedReads = checked?.memberReads?.filter(({ result }) => !result.known);
-  const faults = [findValue(services)?.causes, setup?.causes, paths?.broken, failedReads];
-  return hasReadTimeout === true || start !== undefined || faults.some((each) => each?.length);
+export function showsTrouble(evidence: ClusterEvidence, checked?: ClusterEvidence): boolean {
+  const { hasReadTimeout, installations = [] } = evidence;
+  const faults = (checked?.installations ?? []).flatMap(({ checks }) => [
+    findValue(checks?.services)?.causes,
+    checks?.setup?.causes,
+    checks?.paths?.broken,
+  ]);
+  return (
+    hasReadTimeout === true ||
+    installations.some(({ start }) => start !== undefined) ||
+    faults.some((each) => each?.length) ||
+    checked?.memberReads?.some(({ result }) => !result.known) === true
+  );
 }
 
 /**
@@ -74,12 +88,13 @@ const logAgeMaxMs = 60_000;
 /** Reads the log of this host's member while it runs, at most once a minute. Never rejects. */
 export async function readHostLog(
   evidence: ClusterEvidence,
-  before: ClusterEvidence['hostLog'],
+  before: LocalInstallation['log'],
   read: (() => Promise<Pick<HostProbes, 'readLog'>>) | undefined,
-): Promise<ClusterEvidence['hostLog']> {
-  const { host, probedAtMs } = evidence;
-  const etcd = host?.etcd;
-  const isRunning = findServingOnHost(evidence) !== undefined || host?.isListening === true;
+): Promise<LocalInstallation['log']> {
+  const { probedAtMs } = evidence;
+  const local = findLocal(evidence);
+  const etcd = local?.etcd;
+  const isRunning = findServingOnHost(evidence) !== undefined || local?.isListening === true;
   if (read === undefined || etcd === undefined || !isRunning) {
     return undefined;
   }

@@ -5,10 +5,15 @@ import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { settle } from '../../../host/observe.js';
 import { findValue, type ProbeResult } from '../../../host/probe-result.js';
-import type { ClusterEvidence, DiskEvidence, HostEvidence } from '../../evidence/cluster/evidence.js';
+import type {
+  ClusterEvidence,
+  DiskEvidence,
+  HostEvidence,
+  LocalInstallation,
+} from '../../evidence/cluster/evidence.js';
 import { isSilent } from '../../evidence/cluster/responding-members.js';
 import type { Services, SetupUrls } from '../../evidence/host/evidence.js';
-import { addHostQuota, findMemberOnHost } from '../../evidence/host/own-member.js';
+import { addHostQuota, findLocal, findMemberOnHost, listLocalViews } from '../../evidence/host/own-member.js';
 import type { HostLoadEvidence } from '../../evidence/load/evidence.js';
 import type { PeerTraffic } from '../../evidence/load/stalls.js';
 import type { LogEvidence } from '../../evidence/logs/evidence.js';
@@ -19,13 +24,21 @@ import type { Examination, StartEvidence } from '../../evidence/start/cause.js';
 import { addOwnFailure } from '../peers/peer-contact.js';
 
 /** The facts in this host's files, and the probes that find out more. */
-export type HostReport = DiscoveredHost & Pick<HostEvidence, 'sqlStore' | 'repair'> & HostProbes;
+export interface HostReport extends DiscoveredHost, Pick<HostEvidence, 'sqlStore' | 'repair'>, HostProbes {
+  /** Each etcd to examine. The first is `etcd`, which discovery has chosen. */
+  readonly installations: readonly HostEtcd[];
+}
+
+export interface ExaminedHost {
+  readonly host: HostEvidence;
+  readonly installations: readonly LocalInstallation[];
+}
 
 /** The port that `triage/host-probes/probes.ts` implements. Only `examineHost`, `findSplit`, `readLog` and `readRuns` may reject. */
 export interface HostProbes {
   /** Adds the state of the clock, the disks and the data to what the files say. */
-  examineHost(evidence: ClusterEvidence, configured: HostEvidence): Promise<HostEvidence>;
-  readDisks(etcd: HostEtcd): Promise<HostEvidence['disks']>;
+  examineHost(evidence: ClusterEvidence, configured: ExaminedHost): Promise<ExaminedHost>;
+  readDisks(etcd: HostEtcd): Promise<LocalInstallation['disks']>;
   findDefragmentationFile(etcd: HostEtcd): Promise<string | undefined>;
   readLog(etcd: HostEtcd): Promise<ProbeResult<LogEvidence>>;
   readRuns(etcd: HostEtcd): Promise<ProbeResult<RunRecord>>;
@@ -69,7 +82,7 @@ const troubledAgeMaxMs = 10_000;
 const isLow = ({ freeBytes, inodes }: DiskEvidence): boolean =>
   freeBytes < 2e9 || (inodes?.free ?? Infinity) < 10_000;
 
-/** Adds the etcd and the certificates that this host's files describe to the evidence. */
+/** Adds the installations and the certificates that this host's files describe to the evidence. */
 export async function addHostReport(
   evidence: ClusterEvidence,
   previous: ClusterEvidence | undefined,
@@ -78,53 +91,82 @@ export async function addHostReport(
   if (read === undefined) {
     return evidence;
   }
-  const before = previous?.host;
-  // While the member does not serve, the operator may move its manifest or its data at any time, so the files are read
-  // more often.
-  const isTroubled = before?.etcd !== undefined && needsDataExamination({ ...evidence, host: before });
-  const isDiskLow = before?.disks?.known === true && before.disks.value.some(isLow);
-  const maxMs =
-    isTroubled ||
-    isDiskLow ||
-    (findValue(before?.absentMounts) ?? []).length > 0 ||
-    before?.hungDisk !== undefined ||
-    before?.sqlStore !== undefined ||
-    findValue(before?.repair) !== undefined ||
-    findValue(before?.leftOver) !== undefined ||
-    findValue(before?.missedListener) !== undefined ||
-    before?.indexAheadOfLog !== undefined ||
-    before?.stored !== undefined
-      ? troubledAgeMaxMs
-      : ageMaxMs;
-  const isCurrent =
-    before !== undefined &&
-    isTroubled === (before.stored !== undefined) &&
-    // The clock may have been set back.
-    Math.abs(evidence.probedAtMs - before.readAtMs) < maxMs;
   const hostFiles = { known: true, value: 'read' } as const;
-  if (isCurrent) {
-    return complete({ ...evidence, hostFiles, host: before, certificateFiles: previous?.certificateFiles });
+  const { host, installations = [], certificateFiles } = previous ?? {};
+  if (host !== undefined && isCurrent({ ...evidence, host, installations })) {
+    return complete({ ...evidence, hostFiles, host, certificateFiles }, installations);
   }
-  const host = await settleHost(read().then((report) => examineHost(evidence, report)));
-  return host.known ? complete({ ...evidence, ...host.value, hostFiles }) : { ...evidence, hostFiles: host };
+  const examined = await settleHost(read().then((report) => examineHost(evidence, report)));
+  if (!examined.known) {
+    return { ...evidence, hostFiles: examined };
+  }
+  const { installations: found, ...ofMachine } = examined.value;
+  return complete({ ...evidence, ...ofMachine, hostFiles }, found);
 }
 
-async function examineHost(
-  evidence: ClusterEvidence,
-  { certificateFiles, etcd, sqlStore, repair, ...probes }: HostReport,
-): Promise<Pick<ClusterEvidence, 'host' | 'certificateFiles'>> {
+/** @param evidence the newest probe of the cluster, with an earlier reading of this host */
+function isCurrent(evidence: ClusterEvidence & ExaminedHost): boolean {
+  const { host, installations, probedAtMs } = evidence;
+  const hasChanged = listLocalViews(evidence).some((view) => {
+    const { etcd, stored } = findLocal(view) ?? {};
+    return (etcd !== undefined && needsDataExamination(view)) !== (stored !== undefined);
+  });
+  const isTroubled =
+    host.sqlStore !== undefined ||
+    findValue(host.repair) !== undefined ||
+    findValue(host.missedListener) !== undefined ||
+    installations.some(mayChangeSoon);
+  // The clock may have been set back.
+  return !hasChanged && Math.abs(probedAtMs - host.readAtMs) < (isTroubled ? troubledAgeMaxMs : ageMaxMs);
+}
+
+/** While a member does not serve, the operator may move its manifest or its data at any time. */
+const mayChangeSoon = (local: LocalInstallation): boolean =>
+  local.stored !== undefined ||
+  findValue(local.disks)?.some(isLow) === true ||
+  (findValue(local.absentMounts) ?? []).length > 0 ||
+  local.hungDisk !== undefined ||
+  findValue(local.leftOver) !== undefined ||
+  local.indexAheadOfLog !== undefined;
+
+async function examineHost(evidence: ClusterEvidence, report: HostReport) {
+  const { certificateFiles, sqlStore, repair } = report;
   const readAtMs = evidence.probedAtMs;
-  const isSource = certificateFiles !== undefined;
-  const configured = { etcd, sqlStore, repair, isSource, memoryBytes: totalmem(), readAtMs };
+  const host = {
+    sqlStore,
+    repair,
+    isSource: certificateFiles !== undefined,
+    memoryBytes: totalmem(),
+    readAtMs,
+  };
   return {
-    host: await probes.examineHost(evidence, configured),
+    ...(await report.examineHost(evidence, { host, installations: listInstallations(report) })),
     certificateFiles: certificateFiles && { ...certificateFiles, readAtMs },
   };
 }
 
-/** Adds the conclusions that need both the probe of the cluster and this host's files. */
-const complete = (evidence: ClusterEvidence): ClusterEvidence =>
-  addStoppedSqlStore(addOwnFailure(addHostQuota(evidence)));
+function listInstallations({ installations, certificateFiles }: HostReport): readonly LocalInstallation[] {
+  if (installations.length > 1) {
+    return installations.map((etcd) => ({
+      key: JSON.stringify([etcd.installation, etcd.name, etcd.dataDirectory]),
+      etcd,
+    }));
+  }
+  // Files that provide the connection belong to an etcd, even if its manifest cannot be parsed.
+  const [etcd] = installations;
+  return (etcd ?? certificateFiles) === undefined ? [] : [{ etcd }];
+}
+
+/** Adds the installations, and the conclusions that need both the probe of the cluster and this host's files. */
+function complete(evidence: ClusterEvidence, found: readonly LocalInstallation[]): ClusterEvidence {
+  // The later probes decide for themselves whether to reuse a result of the previous evidence.
+  const installations = found.map((local) => {
+    const { start, defragmentationFile, log, runs, checks } =
+      evidence.installations?.find(({ key }) => key === local.key) ?? {};
+    return { ...local, start, defragmentationFile, log, runs, checks };
+  });
+  return addStoppedSqlStore(addOwnFailure(addHostQuota({ ...evidence, installations })));
+}
 
 /** Only this host's files show that an endpoint which does not respond is a kine. */
 const addStoppedSqlStore = (evidence: ClusterEvidence): ClusterEvidence =>

@@ -1,7 +1,7 @@
 import { settle } from '../../../host/observe.js';
 import { findValue } from '../../../host/probe-result.js';
-import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findHostEtcd, findServingOnHost } from '../../evidence/host/own-member.js';
+import type { ClusterEvidence, LocalInstallation } from '../../evidence/cluster/evidence.js';
+import { findHostEtcd, findLocal, findServingOnHost } from '../../evidence/host/own-member.js';
 import type { HostProbes } from './host-report.js';
 
 const unsettledAgeMaxMs = 10_000;
@@ -17,17 +17,18 @@ export async function readHostRuns(
   evidence: ClusterEvidence,
   previous: ClusterEvidence | undefined,
   read: (() => Promise<Pick<HostProbes, 'readRuns'>>) | undefined,
-): Promise<ClusterEvidence['hostRuns']> {
+): Promise<LocalInstallation['runs']> {
   const etcd = findHostEtcd(evidence);
-  if (read === undefined || etcd === undefined || evidence.host?.hungDisk !== undefined) {
+  if (read === undefined || etcd === undefined || findLocal(evidence)?.hungDisk !== undefined) {
     return undefined;
   }
   const serving = describeServing(evidence);
-  if (previous?.hostRuns !== undefined && describeServing(previous) === serving) {
-    const ageMs = evidence.probedAtMs - previous.hostRuns.readAtMs;
-    const isStarting = findValue(previous.hostRuns)?.unit?.limits['start-timeout'] !== undefined;
+  const before = findLocal(previous)?.runs;
+  if (previous !== undefined && before !== undefined && describeServing(previous) === serving) {
+    const ageMs = evidence.probedAtMs - before.readAtMs;
+    const isStarting = findValue(before)?.unit?.limits['start-timeout'] !== undefined;
     if ((serving !== undefined && !isStarting) || ageMs < unsettledAgeMaxMs) {
-      return previous.hostRuns;
+      return before;
     }
   }
   const reading = read().then(({ readRuns }) => readRuns(etcd));

@@ -30,7 +30,7 @@ export function createHostProbes(host: HostFiles, ports: HostPorts): HostProbes 
     causes: await Promise.all(found.causes.map((cause) => ports.addRenewal(host, cause))),
   });
   return {
-    examineHost: (evidence, configured) => examineHost(host, { ...evidence, host: configured }, ports),
+    examineHost: (evidence, configured) => examineHost(host, { ...evidence, ...configured }, ports),
     readDisks: (etcd) => readDisks(host, etcd),
     async findDefragmentationFile(etcd) {
       const { findDefragmentationFile } = await import('../disk/defragmentation-file.js');

@@ -11,7 +11,7 @@ import { resolveLocalhost } from '../../../host/network/address-syntax.js';
 import { hasAddress } from '../../../host/network/local-address.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { LoadStep, MemberStep } from '../../evidence/load/cluster-load.js';
 import { MetricsReader } from '../cluster/metrics-reader.js';
 import { type ObservePorts, probeCluster } from '../probe-cluster.js';
@@ -111,7 +111,7 @@ export class LoadSampler {
     evidence: ClusterEvidence,
     members: readonly MemberEvidence[],
   ): Promise<Pick<LoadStep, 'clients' | 'clientProblem' | 'lacksProcesses'>> {
-    const configured = findMemberOnHost(evidence) && evidence.host?.etcd;
+    const configured = findMemberOnHost(evidence) && findLocal(evidence)?.etcd;
     const clientUrls = members.flatMap(({ endpoint }) => endpoint ?? []);
     const host = openHost(this.#ports.environment);
     const startMs = performance.now();

@@ -4,7 +4,7 @@ import { summarizeReadings } from '../../../etcd/metrics/summarize-readings.js';
 import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
 import { findBusyMembers } from '../../evidence/load/busy-members.js';
 import type { LoadEvidence } from '../../evidence/load/evidence.js';
 import { listUnresponsive } from '../../evidence/load/failing-members.js';
@@ -25,7 +25,7 @@ export async function startLoadMeasurement(
   evidence: ClusterEvidence,
   isThorough: boolean,
 ): Promise<() => Promise<LoadEvidence>> {
-  const [own, etcd] = [findMemberOnHost(evidence), evidence.host?.etcd];
+  const [own, etcd] = [findMemberOnHost(evidence), findLocal(evidence)?.etcd];
   const unresponsive = listUnresponsive(evidence);
   const isRunningHere = own !== undefined && (own.status.known || unresponsive.includes(own));
   const report = isRunningHere ? await ports.readHost?.().catch(() => undefined) : undefined;

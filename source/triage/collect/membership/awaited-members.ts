@@ -11,6 +11,7 @@ import type { HostFiles } from '../../../host/host-files.js';
 import { readDatabase } from '../../../host/member-data/membership.js';
 import { observeOrDefault } from '../../../host/observe.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { findLocal } from '../../evidence/host/own-member.js';
 
 type Environment = MemberSearch['environment'];
 
@@ -36,7 +37,7 @@ export async function readAwaitedMembers(
   environment: Environment,
 ): Promise<readonly KnownMember[]> {
   const rescue = await findRescue(evidence, environment);
-  const directory = evidence.host?.etcd?.dataDirectory;
+  const directory = findLocal(evidence)?.etcd?.dataDirectory;
   if (rescue?.removed === undefined || directory === undefined || evidence.probedAtMs - rescue.atMs > dayMs) {
     return [];
   }

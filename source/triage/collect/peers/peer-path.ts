@@ -1,6 +1,18 @@
 /** Follows the path to each peer step by step: name, route, TCP and TLS. It tells a network fault from a lost member. */
 
+import {
+  isCertificateFailure,
+  type PeerCluster,
+  type PeerFailure,
+  type PeerOptions,
+  readPeerCluster,
+  readPeerTls,
+  requestPeerCluster,
+  tryHandshake,
+} from '../../../etcd/client/peer-port.js';
 import { type HostAndPort, parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
+import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
+import { listConfigured } from '../../../etcd/connect/members/merge-members.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import type { HostFiles } from '../../../host/host-files.js';
@@ -8,21 +20,18 @@ import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { connectPort } from '../../../host/network/connect-port.js';
 import { isSameSocket, parseUrls } from '../../../host/network/flag-urls.js';
 import { isRepeatedProbe, noteFailure, noteGap } from '../../../host/probe-budget.js';
+import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { isUnstarted } from '../../evidence/cluster/responding-members.js';
 import { findDownMember, isListComplete } from '../../evidence/host/down-member.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
-import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
+import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { BrokenPath, PathFault, PeerPaths, UnreachedMember } from '../../evidence/peers/evidence.js';
-import { findValue } from '../../../host/probe-result.js';
 import { listWorkingVoters } from '../../evidence/start/join-obstacle.js';
 import { listListeners, type Member, readMember } from '../configuration/member.js';
-import { listConfigured } from '../../../etcd/connect/members/merge-members.js';
 import { findDialErrors, findRejectedCallers, isProxyError } from './dial-errors.js';
 import { findInboundFault } from './inbound-path.js';
 import { readMemberAccess } from './member-access.js';
 import { probeOutboundPath } from './outbound-path.js';
-import { isCertificateFailure, type PeerCluster, type PeerFailure, type PeerOptions, readPeerCluster, readPeerTls, requestPeerCluster, tryHandshake } from '../../../etcd/client/peer-port.js';
 import { findOtherScheme } from './peer-scheme.js';
 import { findPeerProxy } from './proxy-variables.js';
 
@@ -58,7 +67,7 @@ export async function probePeerPaths(
   if (setup?.view.hasNetwork !== true || setup.launch?.hasHostNetwork === false) {
     return undefined;
   }
-  const clusterId = findValue(evidence.host?.stored)?.clusterId ?? evidence.clusterId;
+  const clusterId = findValue(findLocal(evidence)?.stored)?.clusterId ?? evidence.clusterId;
   const options = { tls: await readPeerTls(host, etcd), timeoutMs };
   // If only one member has started, no peer connects to it, so its own peer URL is not probed.
   const asked = members.length < 2 ? voters : members;
@@ -128,7 +137,7 @@ export async function probePeerPaths(
     calls,
     unreached,
     access,
-    ...(evidence.host?.stored && { lists }),
+    ...(findLocal(evidence)?.stored && { lists }),
   };
 }
 
@@ -136,11 +145,11 @@ export async function probePeerPaths(
  * Before its first quorum, a member responds to no client. Its client port is then open, but another process could
  * hold that port. So its settings must lack the peer URL too.
  */
-function waitsWithoutListener({ host }: ClusterEvidence, setup: Member, { peerUrls }: KnownMember): boolean {
+function waitsWithoutListener(evidence: ClusterEvidence, setup: Member, { peerUrls }: KnownMember): boolean {
   const [url] = parseUrls('', peerUrls[0] ?? '');
   const listeners = listListeners(setup).filter(({ flag }) => flag === 'listen-peer-urls');
   return (
-    host?.isListening === true &&
+    findLocal(evidence)?.isListening === true &&
     url !== undefined &&
     listeners.length > 0 &&
     !listeners.some((listener) => isSameSocket(url, listener))

@@ -1,6 +1,6 @@
 import { collectGaps, describeGaps } from '../../../host/probe-budget.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findHostEtcd } from '../../evidence/host/own-member.js';
+import { findHostEtcd, findLocal } from '../../evidence/host/own-member.js';
 import { isClusterResponding, listSplitCandidates } from '../../evidence/split-brain/sides.js';
 import { type ReadHost, settleHost } from '../host/host-report.js';
 
@@ -15,7 +15,7 @@ export async function addSplitEvidence(
 ): Promise<ClusterEvidence> {
   const hasCandidates = findHostEtcd(evidence) !== undefined || listSplitCandidates(evidence).length > 0;
   // The search reads the data of this host's member.
-  if (read === undefined || !hasCandidates || evidence.host?.hungDisk !== undefined) {
+  if (read === undefined || !hasCandidates || findLocal(evidence)?.hungDisk !== undefined) {
     return evidence;
   }
   const { probedAtMs } = evidence;

@@ -16,7 +16,7 @@ import type { HostFiles } from '../../../host/host-files.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { buildProbeFailure, findValue, type ProbeResult } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
-import { findHostEtcd, findMemberOnHost } from '../../evidence/host/own-member.js';
+import { changeLocal, findHostEtcd, findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { SplitEvidence } from '../../evidence/split-brain/evidence.js';
 import { isClusterResponding, listSplitCandidates } from '../../evidence/split-brain/sides.js';
 import { createTimeoutSignal } from '../requests.js';
@@ -87,13 +87,13 @@ export async function findSplit(evidence: ClusterEvidence, search: SplitSearch):
 async function searchFromData(evidence: ClusterEvidence, search: SplitSearch): Promise<SplitEvidence> {
   const { host, environment } = search;
   const etcd = findHostEtcd(evidence);
-  const stored = etcd && findValue(evidence.host?.stored ?? (await readHostData(host, etcd)));
-  if (etcd === undefined || evidence.host === undefined || stored?.clusterId === undefined) {
+  const stored = etcd && findValue(findLocal(evidence)?.stored ?? (await readHostData(host, etcd)));
+  if (etcd === undefined || stored?.clusterId === undefined) {
     return { rivals: [] };
   }
   const membersBeforeRescue = (await readClusterBeforeRescue(host, etcd))?.members;
   const { former, ofBackup } = await findFormerMembers(
-    { ...evidence, clusterId: stored.clusterId, host: { ...evidence.host, membersBeforeRescue } },
+    changeLocal({ ...evidence, clusterId: stored.clusterId }, { membersBeforeRescue }),
     { host, etcd, environment, rescues: await readRescues(environment) },
   );
   const running = evidence.members.filter(
@@ -118,7 +118,7 @@ const isUnreadable = ({ status }: MemberEvidence): boolean =>
 
 /** Gives a listed member the URLs that lead to it, which may not be the listed URLs. */
 function addReachableUrls(member: MemberEvidence, evidence: ClusterEvidence): KnownMember {
-  const configured = member === findMemberOnHost(evidence) ? (evidence.host?.etcd?.peerUrls ?? []) : [];
+  const configured = member === findMemberOnHost(evidence) ? (findLocal(evidence)?.etcd?.peerUrls ?? []) : [];
   const { endpoint, status, peerUrls } = member;
   const wasAsked = endpoint !== undefined && (status.known || status.why.reason !== 'not-asked');
   return {

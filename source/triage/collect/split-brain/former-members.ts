@@ -28,6 +28,7 @@ import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { listHostsAtPort } from '../../../host/network/sockets.js';
 import { observeOrDefault } from '../../../host/observe.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import { findLocal } from '../../evidence/host/own-member.js';
 import { type EarlierCluster, findEarlierCluster } from './earlier-cluster.js';
 
 interface Sources extends Omit<MemberSearch, 'canGuess'> {
@@ -58,7 +59,7 @@ export async function findFormerMembers(
     observeOrDefault(gap, listCallers(etcd, listed), []),
   ]);
   const rescue = rescues.find(({ clusterId }) => clusterId === evidence.clusterId);
-  const replaced = evidence.host?.membersBeforeRescue ?? [];
+  const replaced = findLocal(evidence)?.membersBeforeRescue ?? [];
   const others = [...listConfigured(etcd).slice(1), ...(earlier?.members ?? []), ...removed, ...callers];
   const former = [...replaced, ...(rescue?.previous.members.map(createMember) ?? []), ...others]
     .filter(({ peerUrls }) => peerUrls.length > 0 && !sharesUrl(peerUrls, listed))

@@ -1,11 +1,13 @@
+import type { ProbeResult } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
-import { findHostEtcd } from '../../evidence/host/own-member.js';
-import { type ExaminationTask, type ReadHost, settleHost } from '../host/host-report.js';
+import { findHostEtcd, findLocal } from '../../evidence/host/own-member.js';
+import { addResults, probeEachInstallation } from '../host/each-installation.js';
+import { type ExaminationTask, type HostReport, type ReadHost, settleHost } from '../host/host-report.js';
 
 /**
- * Examines this host and its paths to the peers if its member does not serve. The result in `previous` is reused until
- * this host's files are read again. Never rejects.
+ * Examines each installation whose member does not serve, and its paths to the peers. The result in `previous` is reused
+ * until this host's files are read again. Never rejects.
  */
 export async function addStartEvidence(
   evidence: ClusterEvidence,
@@ -14,33 +16,43 @@ export async function addStartEvidence(
   task: ExaminationTask,
 ): Promise<ClusterEvidence> {
   const { host } = evidence;
-  const etcd = findHostEtcd(evidence);
-  // `host.stored` is set exactly while the member does not serve. `etcd` is undefined if the manifest cannot be parsed.
-  const isDown =
-    etcd === undefined
-      ? host?.isSource === true && findRespondingMembers(evidence).length === 0
-      : host?.stored !== undefined;
-  if (host === undefined || !isDown || read === undefined || evidence.sqlStore !== undefined) {
+  if (host === undefined || read === undefined || evidence.sqlStore !== undefined) {
     return evidence;
   }
-  if (host.hungDisk !== undefined) {
-    const start = { causes: [host.hungDisk], unchecked: [], lastRun: undefined };
-    return { ...evidence, start: { ...start, isThorough: true, examinedAtMs: host.readAtMs } };
-  }
-  const before = previous?.start;
-  if (before?.examinedAtMs === host.readAtMs && (before.isThorough || !task.isThorough)) {
-    return { ...evidence, start: before };
-  }
-  const report = await settleHost(read());
-  if (!report.known) {
-    return { ...evidence, hostFiles: report };
-  }
-  const [examined, paths] = await Promise.all([
-    report.value.examineStart(etcd, task),
-    etcd && report.value.probePeerPaths(etcd, evidence, before?.paths?.broken ?? []),
-  ]);
-  return {
-    ...evidence,
-    start: { ...examined, paths, isThorough: task.isThorough, examinedAtMs: host.readAtMs },
-  };
+  const examinedAtMs = host.readAtMs;
+  let reading: Promise<ProbeResult<HostReport>> | undefined;
+  const starts = await probeEachInstallation(evidence, previous, async (view, earlier) => {
+    if (!isDown(view)) {
+      return {};
+    }
+    const hungDisk = findLocal(view)?.hungDisk;
+    if (hungDisk !== undefined) {
+      return {
+        start: { causes: [hungDisk], unchecked: [], lastRun: undefined, isThorough: true, examinedAtMs },
+      };
+    }
+    const before = findLocal(earlier)?.start;
+    if (before?.examinedAtMs === examinedAtMs && (before.isThorough || !task.isThorough)) {
+      return { start: before };
+    }
+    reading ??= settleHost(read());
+    const report = await reading;
+    if (!report.known) {
+      return {};
+    }
+    const etcd = findHostEtcd(view);
+    const [examined, paths] = await Promise.all([
+      report.value.examineStart(etcd, task),
+      etcd && report.value.probePeerPaths(etcd, view, before?.paths?.broken ?? []),
+    ]);
+    return { start: { ...examined, paths, isThorough: task.isThorough, examinedAtMs } };
+  });
+  const report = await reading;
+  return addResults(evidence, [starts, report?.known === false ? { hostFiles: report } : {}]);
 }
+
+/** `stored` is set exactly while the member does not serve. There is no `HostEtcd` if the manifest cannot be parsed. */
+const isDown = (view: ClusterEvidence): boolean =>
+  findHostEtcd(view) === undefined
+    ? view.host?.isSource === true && findRespondingMembers(view).length === 0
+    : findLocal(view)?.stored !== undefined;

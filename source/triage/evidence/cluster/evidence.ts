@@ -83,20 +83,13 @@ export interface ClusterEvidence {
   readonly latencyRounds?: readonly LatencyRound[] | undefined;
   /** The stalls during all attempts of a command. Undefined in the inspector, which has `history`. */
   readonly stalls?: readonly Stall[] | undefined;
-  /** The result of reading this host's files. If it failed, `host`, `start` or `split` are missing. */
+  /** The result of reading this host's files. If it failed, `host`, `installations`, a `start` or `split` are missing. */
   readonly hostFiles?: ProbeResult<'read'> | undefined;
-  /** The etcd that those files describe. */
   readonly host?: HostEvidence | undefined;
-  /** Why this host's member does not serve. Undefined while it does, and where nobody asks for the cause. */
-  readonly start?: StartEvidence | undefined;
-  /** The file that a defragmentation of this host's member is writing. Only searched while the member is blocked. */
-  readonly defragmentationFile?: string | undefined;
-  /** The log of this host's member while it runs. */
-  readonly hostLog?: (ProbeResult<LogEvidence> & { readonly readAtMs: number }) | undefined;
-  /** The supervisor's record of this host's member, whether it runs or not. */
-  readonly hostRuns?: (ProbeResult<RunRecord> & { readonly readAtMs: number }) | undefined;
-  /** Undefined on a host without a member of this cluster, and until the checks have run. */
-  readonly hostChecks?: HostChecks | undefined;
+  /** Each etcd that those files describe. */
+  readonly installations?: readonly LocalInstallation[] | undefined;
+  /** The index of the installation that "this host's member" means. Only `listLocalViews` sets it. */
+  readonly focus?: number;
   /** Undefined until each member was asked, and when the cluster serves no reads. */
   readonly memberReads?: readonly MemberRead[] | undefined;
   /** Undefined unless a read has waited for the peers. */
@@ -215,16 +208,32 @@ export interface NewerData extends OlderData {
   readonly sign: 'restored' | 'later-revision' | 'later-write' | 'copy';
 }
 
+/** The facts about this machine, which all its installations share. */
 export interface HostEvidence {
-  /** The member that runs on this host. It may belong to another cluster: `findMemberOnHost` checks that. */
-  readonly etcd: HostEtcd | undefined;
   /** The kine on this host, if the connection leads to it. */
   readonly sqlStore?: HostSqlStoreEvidence | undefined;
   /**
-   * True if the endpoints and certificates of the connection came from this host's files. Its member then belongs to
-   * this cluster.
+   * True if the endpoints and certificates of the connection came from this host's files. Its installations then belong
+   * to this cluster.
    */
   readonly isSource: boolean;
+  /** Only searched for an endpoint that accepts no connection. The value is undefined if it has another reason. */
+  readonly missedListener?: ProbeResult<MissedListener | undefined> | undefined;
+  /** The journal of an unfinished `repair`. The value is undefined when there is none. */
+  readonly repair?: ProbeResult<RepairJournal | undefined> | undefined;
+  readonly clock?: ProbeResult<ClockEvidence> | undefined;
+  /** The memory of this host in bytes. */
+  readonly memoryBytes?: number;
+  /** Wall time, in milliseconds. */
+  readonly readAtMs: number;
+}
+
+/** One etcd on this host. It may belong to another cluster: `findMemberOnHost` checks that. */
+export interface LocalInstallation {
+  /** Identifies it across probes. Undefined for the only installation, which stays the same whatever is edited. */
+  readonly key?: string | undefined;
+  /** Undefined if its manifest cannot be parsed. */
+  readonly etcd: HostEtcd | undefined;
   /**
    * The cluster in the member's data directory; the value is undefined when it has no data. Only read while the
    * member does not serve.
@@ -266,15 +275,16 @@ export interface HostEvidence {
    * identify the member.
    */
   readonly provenMemberId?: bigint | undefined;
-  /** Only searched for an endpoint that accepts no connection. The value is undefined if it has another reason. */
-  readonly missedListener?: ProbeResult<MissedListener | undefined> | undefined;
-  /** The journal of an unfinished `repair`. The value is undefined when there is none. */
-  readonly repair?: ProbeResult<RepairJournal | undefined> | undefined;
-  readonly clock?: ProbeResult<ClockEvidence> | undefined;
-  /** The memory of this host in bytes. */
-  readonly memoryBytes?: number;
-  /** Wall time, in milliseconds. */
-  readonly readAtMs: number;
+  /** Why its member does not serve. Undefined while it does, and where nobody asks for the cause. */
+  readonly start?: StartEvidence | undefined;
+  /** The file that a defragmentation is writing. Only searched while the member is blocked. */
+  readonly defragmentationFile?: string | undefined;
+  /** The member's log while it runs. */
+  readonly log?: (ProbeResult<LogEvidence> & { readonly readAtMs: number }) | undefined;
+  /** The supervisor's record of the member, whether it runs or not. */
+  readonly runs?: (ProbeResult<RunRecord> & { readonly readAtMs: number }) | undefined;
+  /** Undefined for an etcd of another cluster, and until the checks have run. */
+  readonly checks?: HostChecks | undefined;
 }
 
 /** A store without Raft, such as kine. Its endpoints stand in for members, and only their size and revision are real. */

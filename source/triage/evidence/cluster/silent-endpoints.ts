@@ -5,7 +5,7 @@ import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import { findValue } from '../../../host/probe-result.js';
-import { findHostEtcd, findStatefulSet, listListenedUrls } from '../host/own-member.js';
+import { findHostEtcd, findLocal, findStatefulSet, listListenedUrls } from '../host/own-member.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { namesOf } from './responding-members.js';
 
@@ -24,6 +24,7 @@ export const reopenTunnel =
 /** Undefined if the endpoints' cluster is known, or if they may lead to this host's known member or a remote host. */
 export function findSilentEndpoints(evidence: ClusterEvidence): SilentEndpoints | undefined {
   const { host, members, quorumRead } = evidence;
+  const local = findLocal(evidence);
   if (
     members.length === 0 ||
     !members.every(isSilentEndpoint) ||
@@ -36,8 +37,8 @@ export function findSilentEndpoints(evidence: ClusterEvidence): SilentEndpoints 
     return undefined;
   }
   const urls = members.flatMap(({ clientUrls }) => clientUrls);
-  const [isForeign, isLocal] = [host?.etcd !== undefined, urls.every(isLoopbackUrl)];
-  const mayBeOwn = urls.some((url) => mayBeOwnUrl(url, host?.etcd));
+  const [isForeign, isLocal] = [local?.etcd !== undefined, urls.every(isLoopbackUrl)];
+  const mayBeOwn = urls.some((url) => mayBeOwnUrl(url, local?.etcd));
   const title = `nothing responds at ${namesOf(members)}`;
   return (isForeign ? mayBeOwn : !isLocal)
     ? undefined

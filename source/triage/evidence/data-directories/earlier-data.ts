@@ -12,7 +12,7 @@ import { findValue } from '../../../host/probe-result.js';
 import type { UploadedBackup } from '../backups/stores.js';
 import type { ClusterEvidence, SeenCluster } from '../cluster/evidence.js';
 import { isFromSnapshot, newestRevision } from '../cluster/responding-members.js';
-import { findHostEtcd } from '../host/own-member.js';
+import { findHostEtcd, findLocal } from '../host/own-member.js';
 
 /** A cluster that has run without its earlier data for a week was rebuilt on purpose. */
 export const ageOfDataMaxMs = 7 * 86_400_000;
@@ -136,7 +136,7 @@ export function assumeRescue(
 /** Returns a step that keeps etcd-manager from emptying the cluster again. The text has no final period. */
 export function explainWipe(evidence: ClusterEvidence, seen: SeenCluster): readonly string[] {
   const [cluster] = distributionOf(findHostEtcd(evidence)?.installation).managedClusters ?? [];
-  const isLogged = findValue(evidence.hostLog)?.hasLoggedWipe === true;
+  const isLogged = findValue(findLocal(evidence)?.log)?.hasLoggedWipe === true;
   if (cluster === undefined || (!isLogged && isRestored(evidence, seen))) {
     return [];
   }

@@ -5,6 +5,7 @@ import type { StoredCluster } from '../../../host/member-data/stored-cluster.js'
 import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { newestRevision } from '../cluster/responding-members.js';
+import { findLocal } from '../host/own-member.js';
 
 /** True if a member on this data is a quorum by itself. */
 export function isOnlyVoter({ members, memberId }: StoredCluster): boolean {
@@ -12,12 +13,13 @@ export function isOnlyVoter({ members, memberId }: StoredCluster): boolean {
   return voters.length === 1 && voters[0]?.id === memberId;
 }
 
-export function describeOwnSide({ host, start }: ClusterEvidence): Side {
-  const stored = findValue(host?.stored);
+export function describeOwnSide(evidence: ClusterEvidence): Side {
+  const local = findLocal(evidence);
+  const stored = findValue(local?.stored);
   return {
     clusterId: stored?.clusterId,
     revision: stored?.revision,
-    mayHaveMore: start?.causes.some(({ concerns }) => concerns === 'data'),
+    mayHaveMore: local?.start?.causes.some(({ concerns }) => concerns === 'data'),
     // A member needs a leader to publish its client URLs.
     hadLeader: stored?.members.some(({ clientUrls }) => clientUrls.length > 0),
   };

@@ -18,7 +18,7 @@ import { isOutOfConnections, needsReplacementData, type StartCause } from '../st
 import { mayAdviseMove } from '../start/manifest-doubt.js';
 import { judgeMemberPast, type MemberPast } from '../start/member-past.js';
 import { type DataState, selectCauses } from '../start/select-causes.js';
-import { findHostEtcd, findMemberOnHost } from './own-member.js';
+import { findHostEtcd, findLocal, findMemberOnHost } from './own-member.js';
 
 export interface DownMember {
   readonly etcd: HostEtcd;
@@ -40,7 +40,7 @@ export interface DownMember {
 /** Returns undefined when this host's member responds or may be healthy, and when its data directory is not known. */
 export function findDownMember(evidence: ClusterEvidence): DownMember | undefined {
   const [etcd, member] = [findHostEtcd(evidence), findMemberOnHost(evidence)];
-  const { stored, isListening = false } = evidence.host ?? {};
+  const { stored, isListening = false } = findLocal(evidence) ?? {};
   if (etcd?.dataDirectory === undefined || stored === undefined) {
     return undefined;
   }
@@ -67,7 +67,7 @@ export function findDownMember(evidence: ClusterEvidence): DownMember | undefine
     past: judgeMemberPast(evidence),
     causes,
     isRunning,
-    manifestProof: evidence.start?.manifestProof,
+    manifestProof: findLocal(evidence)?.start?.manifestProof,
   };
 }
 
@@ -98,8 +98,10 @@ export const listRejoinFlags = (down: DownMember | undefined): readonly string[]
  * The broken network paths to other voters. Those voters may still run, so a new cluster must not be advised while
  * there is such a path.
  */
-export const listBrokenVoterPaths = ({ start }: ClusterEvidence): readonly BrokenPath[] =>
-  start?.paths?.broken.filter(({ isLearner, fault }) => !isLearner && fault.step !== 'inbound') ?? [];
+export const listBrokenVoterPaths = (evidence: ClusterEvidence): readonly BrokenPath[] =>
+  findLocal(evidence)?.start?.paths?.broken.filter(
+    ({ isLearner, fault }) => !isLearner && fault.step !== 'inbound',
+  ) ?? [];
 
 /**
  * True if the members are known from the member list or the data directory. A configuration is not enough, because on
@@ -114,15 +116,16 @@ export function isAlone(evidence: ClusterEvidence, { member }: DownMember): bool
 }
 
 /** True for a member that was not probed, because its advertised URL is outdated, and whose own port is closed. */
-const isUnprobedAndClosed = ({ host }: ClusterEvidence, { reason }: ProbeFailure): boolean =>
-  reason === 'not-asked' && host?.isSource === true && host.isListening === false;
+const isUnprobedAndClosed = (evidence: ClusterEvidence, { reason }: ProbeFailure): boolean =>
+  reason === 'not-asked' && evidence.host?.isSource === true && findLocal(evidence)?.isListening === false;
 
 function classifyData(evidence: ClusterEvidence, member: MemberEvidence | undefined): DataState {
-  const { host, membership, members, clusterId } = evidence;
-  if (host?.stored?.known !== true) {
+  const { membership, members, clusterId } = evidence;
+  const local = findLocal(evidence);
+  if (local?.stored?.known !== true) {
     return 'unreadable';
   }
-  const stored = host.stored.value;
+  const stored = local?.stored.value;
   if (stored === undefined) {
     return 'empty';
   }
@@ -139,22 +142,23 @@ function classifyData(evidence: ClusterEvidence, member: MemberEvidence | undefi
   // A member that runs may have applied more since the others were asked.
   const hasLaterWrites =
     evidence.quorumRead.known &&
-    host.isListening === false &&
+    local?.isListening === false &&
     isAhead(stored.revision, newestRevision(evidence));
   return hasLaterWrites ? 'ahead' : 'intact';
 }
 
 export function describeData(evidence: ClusterEvidence, down: Pick<DownMember, 'etcd' | 'data'>): string {
-  const { host, clusterId = 0n } = evidence;
+  const { clusterId = 0n } = evidence;
+  const local = findLocal(evidence);
   const directory = safeText(down.etcd.dataDirectory ?? '');
-  const stored = findValue(host?.stored);
+  const stored = findValue(local?.stored);
   switch (down.data) {
     case 'intact':
       return `this host has its data in ${directory}`;
     case 'ahead':
       return `${directory} on this host has revision ${formatNumber(stored?.revision ?? 0)}, so its data has diverged from the data of the cluster`;
     case 'unreadable':
-      return findFailure(host?.stored) ?? '';
+      return findFailure(local?.stored) ?? '';
     case 'empty':
       return `${directory} on this host is empty or missing`;
     case 'other-cluster':

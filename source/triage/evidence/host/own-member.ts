@@ -23,44 +23,84 @@ import {
   setting,
   type Text,
 } from '../../../messages/message.js';
-import type { ClusterEvidence, MemberEvidence, QuotaEvidence } from '../cluster/evidence.js';
+import type {
+  ClusterEvidence,
+  LocalInstallation,
+  MemberEvidence,
+  QuotaEvidence,
+} from '../cluster/evidence.js';
 import type { PeerPaths } from '../peers/evidence.js';
 
 /**
- * The member of this cluster that runs on this host. Undefined when there is none, or when this host's files
- * do not show which one it is.
+ * The installation of "this host's member". A view from `listLocalViews` names it. Otherwise it is the first one, which
+ * discovery has chosen, and on which `repair`, `rescue` and `recover` act.
  */
-export const findMemberOnHost = cacheLast(
-  ({ host, members, deadEndpoints }: ClusterEvidence): MemberEvidence | undefined => {
-    const etcd = host?.etcd;
-    if (etcd === undefined) {
-      return undefined;
-    }
-    const stored = findValue(host?.stored);
-    // The only member of a cluster is on another host if it responds while this host's endpoint does not.
-    const isOwnDead = deadEndpoints.some(({ endpoint }) => sharesUrl([endpoint], etcd.clientUrls));
-    const mayBeOwn = ({ route, clientUrls }: MemberEvidence): boolean =>
-      route === 'configured' ||
-      sharesUrl(clientUrls, etcd.clientUrls) ||
-      (etcd.peerUrls.length === 0 && !isOwnDead);
-    // The ways to identify the member, the most reliable first. The first that matches exactly one member wins.
-    const candidates = [
-      members.filter(({ peerUrls }) => sharesUrl(peerUrls, etcd.peerUrls)),
-      // A member that is left over from before a restore may have the same URL.
-      members.filter(({ peerUrls, status }) => status.known && sharesUrl(peerUrls, etcd.peerUrls)),
-      members.filter(({ id }) => id !== undefined && id === stored?.memberId && host?.isSource === true),
-      members.filter(({ id }) => id !== undefined && id === host?.provenMemberId),
-      // Without a response there is no member list. The evidence then has only the endpoints that were asked.
-      members.filter(({ id, clientUrls }) => id === undefined && sharesUrl(clientUrls, etcd.clientUrls)),
-      members.filter(({ name }) => name !== '' && name === etcd.name),
-      host?.isSource === true && etcd.peerUrls.length === 0
-        ? members.filter(({ clientUrls }) => sharesUrl(clientUrls, etcd.clientUrls))
-        : [],
-      host?.isSource === true ? members.filter((member) => members.length === 1 && mayBeOwn(member)) : [],
-    ];
-    return candidates.find(({ length }) => length === 1)?.[0];
-  },
+export const findLocal = (evidence: ClusterEvidence | undefined): LocalInstallation | undefined =>
+  evidence?.installations?.[evidence.focus ?? 0];
+
+/** Replaces fields of the installation that `findLocal` returns. */
+export const changeLocal = (
+  evidence: ClusterEvidence,
+  change: Partial<LocalInstallation>,
+): ClusterEvidence => ({
+  ...evidence,
+  installations: evidence.installations?.map((each) =>
+    each === findLocal(evidence) ? { ...each, ...change } : each,
+  ),
+});
+
+/** Returns the evidence once for each installation, with the focus on it. Without an installation, it has one view too. */
+export const listLocalViews = cacheLast((evidence: ClusterEvidence): readonly ClusterEvidence[] => {
+  const { installations = [] } = evidence;
+  return installations.length > 1 ? installations.map((_, focus) => ({ ...evidence, focus })) : [evidence];
+});
+
+/** The member of each installation, in their order. */
+const listLocalMembers = cacheLast((evidence: ClusterEvidence): readonly (MemberEvidence | undefined)[] =>
+  (evidence.installations ?? []).map((local) => identifyMember(evidence, local)),
 );
+
+/** The member of `findLocal`. Undefined when it is not in this cluster, or when its files do not show which one it is. */
+export const findMemberOnHost = (evidence: ClusterEvidence): MemberEvidence | undefined =>
+  listLocalMembers(evidence)[evidence.focus ?? 0];
+
+/** Undefined for a member on another host. */
+export const findLocalOf = (
+  evidence: ClusterEvidence,
+  member: MemberEvidence,
+): LocalInstallation | undefined => evidence.installations?.[listLocalMembers(evidence).indexOf(member)];
+
+function identifyMember(evidence: ClusterEvidence, local: LocalInstallation): MemberEvidence | undefined {
+  const { host, installations, members, deadEndpoints } = evidence;
+  const { etcd } = local;
+  if (etcd === undefined) {
+    return undefined;
+  }
+  const stored = findValue(local.stored);
+  // The only member of a cluster is on another host if it responds while this host's endpoint does not.
+  const isOwnDead = deadEndpoints.some(({ endpoint }) => sharesUrl([endpoint], etcd.clientUrls));
+  const mayBeOwn = ({ route, clientUrls }: MemberEvidence): boolean =>
+    route === 'configured' ||
+    sharesUrl(clientUrls, etcd.clientUrls) ||
+    (etcd.peerUrls.length === 0 && !isOwnDead);
+  const isOnlyPair = members.length === 1 && installations?.length === 1;
+  // The ways to identify the member, the most reliable first. The first that matches exactly one member wins.
+  const candidates = [
+    members.filter(({ peerUrls }) => sharesUrl(peerUrls, etcd.peerUrls)),
+    // A member that is left over from before a restore may have the same URL.
+    members.filter(({ peerUrls, status }) => status.known && sharesUrl(peerUrls, etcd.peerUrls)),
+    members.filter(({ id }) => id !== undefined && id === stored?.memberId && host?.isSource === true),
+    members.filter(({ id }) => id !== undefined && id === local.provenMemberId),
+    // Without a response there is no member list. The evidence then has only the endpoints that were asked.
+    members.filter(({ id, clientUrls }) => id === undefined && sharesUrl(clientUrls, etcd.clientUrls)),
+    members.filter(({ name }) => name !== '' && name === etcd.name),
+    host?.isSource === true && etcd.peerUrls.length === 0
+      ? members.filter(({ clientUrls }) => sharesUrl(clientUrls, etcd.clientUrls))
+      : [],
+    host?.isSource === true && isOnlyPair ? members.filter(mayBeOwn) : [],
+  ];
+  return candidates.find(({ length }) => length === 1)?.[0];
+}
 
 /** The member on this host, if it has returned its status. */
 export function findServingOnHost(evidence: ClusterEvidence): MemberEvidence | undefined {
@@ -74,9 +114,10 @@ export function findServingOnHost(evidence: ClusterEvidence): MemberEvidence | u
  */
 export function findHostEtcd(evidence: ClusterEvidence): HostEtcd | undefined {
   const { host } = evidence;
+  const local = findLocal(evidence);
   const isOfCluster =
-    host?.isSource === true || host?.etcd?.isChosenByEndpoint || findMemberOnHost(evidence) !== undefined;
-  return isOfCluster ? host?.etcd : undefined;
+    host?.isSource === true || local?.etcd?.isChosenByEndpoint || findMemberOnHost(evidence) !== undefined;
+  return isOfCluster ? local?.etcd : undefined;
 }
 
 /** Returns the StatefulSet whose pods the members are, unless this host's files show that its member is run otherwise. */
@@ -98,8 +139,8 @@ export const isManagedCluster = (evidence: ClusterEvidence): boolean =>
   distributionOf(findHostEtcd(evidence)?.installation).isManaged;
 
 /** Returns the probed paths from this host to the other members, whether its own member serves or not. */
-export const findPeerPaths = ({ start, hostChecks }: ClusterEvidence): PeerPaths | undefined =>
-  start?.paths ?? hostChecks?.paths;
+export const findPeerPaths = (evidence: ClusterEvidence): PeerPaths | undefined =>
+  findLocal(evidence)?.start?.paths ?? findLocal(evidence)?.checks?.paths;
 
 /** Commands to type on the hosts of this cluster's members. */
 export const commandsOf = cacheLast(
@@ -137,23 +178,21 @@ export function describeFirstChecks(evidence: ClusterEvidence): Text {
 }
 
 /**
- * Adds the quota in this host's files to members that do not report their own. It is known for the member on
+ * Adds the quota in this host's files to members that do not report their own. It is known for the members on
  * this host and assumed for the others. If the files do not show which member is on this host, it is assumed
  * for all.
  */
 export function addHostQuota(evidence: ClusterEvidence): ClusterEvidence {
-  const own = findMemberOnHost(evidence);
-  const bytes = findHostEtcd(evidence)?.quotaBytes;
-  if (bytes === undefined) {
-    return evidence;
-  }
+  const assumed = findHostEtcd(evidence)?.quotaBytes;
   const members = evidence.members.map((member) => {
     const { status } = member;
-    if (!status.known || status.value.quota.kind !== 'not-reported') {
+    const own = findLocalOf(evidence, member)?.etcd;
+    const bytes = own === undefined ? assumed : own.quotaBytes;
+    if (bytes === undefined || !status.known || status.value.quota.kind !== 'not-reported') {
       return member;
     }
     const quota: QuotaEvidence =
-      bytes === 'none' ? { kind: 'none' } : { kind: 'configured', bytes, isOwn: member === own };
+      bytes === 'none' ? { kind: 'none' } : { kind: 'configured', bytes, isOwn: own !== undefined };
     return { ...member, status: { known: true, value: { ...status.value, quota } } as const };
   });
   return { ...evidence, members };
@@ -161,10 +200,11 @@ export function addHostQuota(evidence: ClusterEvidence): ClusterEvidence {
 
 /** Lists the members from before a rescue that have not joined again. Empty once others have taken their places. */
 export function listAbsentMembers(evidence: ClusterEvidence): readonly KnownMember[] {
-  const { host, members } = evidence;
+  const { members } = evidence;
+  const local = findLocal(evidence);
   const own = findMemberOnHost(evidence);
   const before =
-    own === undefined ? [] : [...(host?.membersBeforeRescue ?? [own]), ...(host?.awaitedMembers ?? [])];
+    own === undefined ? [] : [...(local?.membersBeforeRescue ?? [own]), ...(local?.awaitedMembers ?? [])];
   const listed = members.flatMap(({ peerUrls }) => peerUrls);
   return members.length >= before.length ? [] : before.filter(({ peerUrls }) => !sharesUrl(peerUrls, listed));
 }
@@ -205,7 +245,7 @@ export function mayLeadTo(url: string, served: readonly string[]): boolean {
 }
 
 /** Quotes the most repeated recent error of this host's member, as a part of a finding's evidence. */
-export function describeRepeatedError({ hostLog }: ClusterEvidence): readonly string[] {
-  const error = findValue(hostLog)?.repeatedError;
+export function describeRepeatedError(evidence: ClusterEvidence): readonly string[] {
+  const error = findValue(findLocal(evidence)?.log)?.repeatedError;
   return error === undefined ? [] : [`its log has ${error.count} × "${error.line}"`];
 }

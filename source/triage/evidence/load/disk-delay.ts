@@ -15,7 +15,7 @@ import {
   formatTimings,
 } from '../cluster/measured-members.js';
 import { memberLabel } from '../cluster/responding-members.js';
-import { findMemberOnHost } from '../host/own-member.js';
+import { findLocal, findMemberOnHost } from '../host/own-member.js';
 import { stallWindowMs } from '../logs/evidence.js';
 import { isFailing } from './failing-members.js';
 
@@ -90,13 +90,13 @@ const requestTimeoutMs = 7_000;
 /** Lists the recent syncs that outlasted the request timeout. A process that was frozen once logs one, which does not count. */
 export function listLongStallsMs(evidence: ClusterEvidence, member: MemberEvidence): readonly number[] {
   const syncsMs =
-    (member === findMemberOnHost(evidence) && findValue(evidence.hostLog)?.earlierSyncsMs) || [];
+    (member === findMemberOnHost(evidence) && findValue(findLocal(evidence)?.log)?.earlierSyncsMs) || [];
   const longMs = syncsMs.filter((ms) => ms > requestTimeoutMs);
   return longMs.length < stallsMin ? [] : longMs;
 }
 
 const listLoggedSyncsMs = (evidence: ClusterEvidence, member: MemberEvidence): readonly number[] =>
-  (member === findMemberOnHost(evidence) && findValue(evidence.hostLog)?.stalledSyncsMs) || [];
+  (member === findMemberOnHost(evidence) && findValue(findLocal(evidence)?.log)?.stalledSyncsMs) || [];
 
 function gradeMetrics(evidence: ClusterEvidence, member: MemberEvidence): readonly DiskDelay[] {
   const metrics = findMetrics(evidence, member);
@@ -104,7 +104,8 @@ function gradeMetrics(evidence: ClusterEvidence, member: MemberEvidence): readon
     return [];
   }
   const isOnHost = member === findMemberOnHost(evidence);
-  const hasLoggedSync = isOnHost && (findValue(evidence.hostLog)?.slowRequests?.syncsMs.length ?? 0) > 0;
+  const hasLoggedSync =
+    isOnHost && (findValue(findLocal(evidence)?.log)?.slowRequests?.syncsMs.length ?? 0) > 0;
   const writes = diskWrites.map((write) => gradeWrites(metrics, write, hasLoggedSync));
   const isHarmful = isOnHost && hasSlowRequests(evidence) && isFarTooSlow(metrics, hasLoggedSync);
   const isSlowNow = writes.some(({ grade, figures }) => grade === 'warning' && figures?.period === 'recent');
@@ -147,8 +148,11 @@ const areStillSlow = (
   areSlow(metrics, figures, limitMs, slowMin) &&
   (describesPresent(metrics, figures) || hasLoggedSync || (metrics[write]?.recent?.p99Ms ?? 0) > limitMs);
 
-const hasSlowRequests = ({ hostLog }: ClusterEvidence): boolean =>
-  (findValue(hostLog)?.slowRequests?.groups ?? []).reduce((sum, { count }) => sum + count, 0) >= slowMin;
+const hasSlowRequests = (evidence: ClusterEvidence): boolean =>
+  (findValue(findLocal(evidence)?.log)?.slowRequests?.groups ?? []).reduce(
+    (sum, { count }) => sum + count,
+    0,
+  ) >= slowMin;
 
 function gradeWrites(
   metrics: MemberMetrics,

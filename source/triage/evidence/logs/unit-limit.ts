@@ -3,7 +3,7 @@ import type { UnitLimit } from '../../../host/logs/run-end.js';
 import { findValue } from '../../../host/probe-result.js';
 import { parseSeconds } from '../../../host/systemd/time-span.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
-import { findServingOnHost } from '../host/own-member.js';
+import { findLocal, findServingOnHost } from '../host/own-member.js';
 import type { RecordedRun, RunRecord } from './runs.js';
 
 /** etcd notifies systemd as soon as it serves, and systemd acts on a limit at once. A busy host delays both. */
@@ -11,7 +11,7 @@ const slackMs = 5 * secondMs;
 
 /** Finds the limit at which systemd is going to end this host's member, although the member serves. */
 export function findEndingLimit(evidence: ClusterEvidence): UnitLimit | undefined {
-  const record = findValue(evidence.hostRuns);
+  const record = findValue(findLocal(evidence)?.runs);
   if (record?.unit === undefined || findValue(findServingOnHost(evidence)?.status)?.leader === undefined) {
     return undefined;
   }
@@ -19,7 +19,7 @@ export function findEndingLimit(evidence: ClusterEvidence): UnitLimit | undefine
   if (limits['start-timeout'] !== undefined && missesStart(record)) {
     return 'start-timeout';
   }
-  const ageMs = evidence.probedAtMs - (evidence.hostRuns?.readAtMs ?? 0);
+  const ageMs = evidence.probedAtMs - (findLocal(evidence)?.runs?.readAtMs ?? 0);
   return (['watchdog', 'time-limit'] as const).find((limit) => keepsReaching(limit, record, ageMs));
 }
 

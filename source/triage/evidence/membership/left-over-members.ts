@@ -1,9 +1,11 @@
 import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
+import { findLocal } from '../host/own-member.js';
 
-export function listLeftOverMembers({ host, members }: ClusterEvidence): readonly MemberEvidence[] {
-  return members.filter(
-    ({ id, status }) => id !== undefined && !status.known && findValue(host?.leftOver)?.ids.includes(id),
+export function listLeftOverMembers(evidence: ClusterEvidence): readonly MemberEvidence[] {
+  return evidence.members.filter(
+    ({ id, status }) =>
+      id !== undefined && !status.known && findValue(findLocal(evidence)?.leftOver)?.ids.includes(id),
   );
 }
 
@@ -16,5 +18,5 @@ export function omitLeftOverMembers(evidence: ClusterEvidence): ClusterEvidence 
 }
 
 /** etcd 3.6 panics when it removes a member that its v2 store lacks. Only this host's store is known. */
-export const isReadyForRemoval = ({ host }: ClusterEvidence): boolean =>
-  findValue(host?.leftOver)?.inV2Store === 'now';
+export const isReadyForRemoval = (evidence: ClusterEvidence): boolean =>
+  findValue(findLocal(evidence)?.leftOver)?.inV2Store === 'now';

@@ -4,6 +4,7 @@ import { measureLoad } from '../../../etcd/metrics/load.js';
 import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { findMeasuredMembers } from '../cluster/measured-members.js';
+import { findLocal } from '../host/own-member.js';
 import {
   type CallSample,
   countRefusals,
@@ -44,7 +45,7 @@ export const isStillRefusing = (evidence: ClusterEvidence): boolean =>
 export function mayBeRefusing(evidence: ClusterEvidence): boolean {
   const calls = listRecentCalls(evidence);
   const recent = countRefusals(calls);
-  const logged = findValue(evidence.hostLog)?.refusals ?? [];
+  const logged = findValue(findLocal(evidence)?.log)?.refusals ?? [];
   const isFrequent = (total: Refusal): boolean =>
     isHarmful(total) && total.unexplained >= Math.max(totalMin.count, totalMin.perSecond * total.seconds);
   const isLoggedNow = ({ fault }: Refusal): boolean =>

@@ -3,6 +3,7 @@ import type { ClusterEvidence } from '../cluster/evidence.js';
 import { hasQuorum } from '../cluster/quorum.js';
 import { isOnlyVoter } from '../data-directories/own-data.js';
 import { findDownMember } from '../host/down-member.js';
+import { findLocal } from '../host/own-member.js';
 
 /** True if a quorum works that this host's data does not belong to. */
 export function hasRivalQuorum(evidence: ClusterEvidence): boolean {
@@ -14,7 +15,7 @@ export function hasRivalQuorum(evidence: ClusterEvidence): boolean {
 
 /** True if this host's stopped member would be a quorum by itself on this directory, next to a rival quorum. */
 export function startsSecondCluster(evidence: ClusterEvidence, directory: string): boolean {
-  const stored = findValue(evidence.host?.stored);
+  const stored = findValue(findLocal(evidence)?.stored);
   const isExamined = findDownMember(evidence)?.etcd.dataDirectory === directory;
   return isExamined && stored !== undefined && isOnlyVoter(stored) && hasRivalQuorum(evidence);
 }

@@ -3,13 +3,15 @@
 import { formatList } from '../../../base/text/format-list.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { memberLabel } from '../cluster/responding-members.js';
+import { findLocal } from '../host/own-member.js';
 import type { StartCause } from './cause.js';
 import { listWorkingVoters } from './join-obstacle.js';
 import { type ClusterFact, checkWitnesses, type FactChecks } from './witness.js';
 
 /** @param hasData false if the data directory of this host's member is empty */
 export function checkAgainstCluster(evidence: ClusterEvidence, hasData: boolean) {
-  const { start, quorumRead, membership } = evidence;
+  const { quorumRead, membership } = evidence;
+  const start = findLocal(evidence)?.start;
   const hasQuorum = quorumRead.known;
   const working = listWorkingVoters(evidence).map(memberLabel);
   const checks: FactChecks<ClusterFact, StartCause> = {

@@ -1,6 +1,6 @@
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
 import { findVoters, namesOf } from '../cluster/responding-members.js';
-import { findMemberOnHost } from '../host/own-member.js';
+import { findLocal, findMemberOnHost } from '../host/own-member.js';
 import type { OwnCalls } from '../peers/evidence.js';
 
 export const listWorkingVoters = (evidence: ClusterEvidence): readonly MemberEvidence[] =>
@@ -11,7 +11,7 @@ export const listWorkingVoters = (evidence: ClusterEvidence): readonly MemberEvi
  * broken only towards this host does not count, because the leader connects to a member only to send a snapshot.
  */
 export function describeJoinObstacle(evidence: ClusterEvidence): string | undefined {
-  const { broken = [], calls } = evidence.start?.paths ?? {};
+  const { broken = [], calls } = findLocal(evidence)?.start?.paths ?? {};
   const voters = listWorkingVoters(evidence);
   const isBlocked = (voter: MemberEvidence): boolean =>
     broken.some(({ name, fault }) => name === voter.name && (fault.step === 'tcp' || fault.step === 'route'));

@@ -8,7 +8,7 @@ import { findValue } from '../../../host/probe-result.js';
 import { message, setting } from '../../../messages/message.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
-import { findHostEtcd, isManagedCluster } from '../host/own-member.js';
+import { findHostEtcd, findLocal, isManagedCluster } from '../host/own-member.js';
 import type { Correction, StartCause } from './cause.js';
 import {
   type Addition,
@@ -69,7 +69,10 @@ export function findJoinMismatch(
 /** etcd derives the cluster id from `--initial-cluster`, so new members with different lists reject each other. */
 export function findBootstrapMismatch(evidence: ClusterEvidence): Correction | undefined {
   const peer = findOtherInitialList(evidence);
-  if (peer !== undefined && haveSameUrls(peer.members, findValue(evidence.host?.stored)?.members ?? [])) {
+  if (
+    peer !== undefined &&
+    haveSameUrls(peer.members, findValue(findLocal(evidence)?.stored)?.members ?? [])
+  ) {
     return {
       id: 'initial-cluster',
       concerns: 'configuration',
@@ -98,7 +101,7 @@ export function findBootstrapMismatch(evidence: ClusterEvidence): Correction | u
       concerns: 'configuration',
       title: 'its first start had other members than the first start of a peer',
       evidence: [
-        `this host has ${format(findValue(evidence.host?.stored)?.members)}`,
+        `this host has ${format(findValue(findLocal(evidence)?.stored)?.members)}`,
         `${safeText(peer.peerUrls.join())} has ${format(peer.members)}`,
         'this host has no keys',
       ],

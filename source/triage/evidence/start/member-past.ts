@@ -6,7 +6,7 @@ import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { quorumSize } from '../cluster/responding-members.js';
 import { hasNoWrites } from '../data-directories/own-data.js';
-import { findHostEtcd, findMemberOnHost } from '../host/own-member.js';
+import { findHostEtcd, findLocal, findMemberOnHost } from '../host/own-member.js';
 import type { PeerList } from '../peers/evidence.js';
 import type { CauseId } from './cause-ids.js';
 
@@ -20,8 +20,8 @@ export type MemberPast = 'lost' | 'added' | 'never-started' | 'unknown';
 
 /** Undefined unless the data directory is known to be empty, or to be from a failed first start. */
 export function judgeMemberPast(evidence: ClusterEvidence): MemberPast | undefined {
-  const { host, start } = evidence;
-  if (host?.stored?.known !== true || host.stored.value !== undefined) {
+  const local = findLocal(evidence);
+  if (local?.stored?.known !== true || local?.stored.value !== undefined) {
     return findOtherInitialList(evidence) && 'never-started';
   }
   const addition = findAddition(evidence);
@@ -31,19 +31,19 @@ export function judgeMemberPast(evidence: ClusterEvidence): MemberPast | undefin
   if (showsEarlierRun(evidence)) {
     return 'lost';
   }
-  return start?.causes.some(({ id }) => settingCauses.includes(id)) ? 'never-started' : 'unknown';
+  return local?.start?.causes.some(({ id }) => settingCauses.includes(id)) ? 'never-started' : 'unknown';
 }
 
 /** Finds a peer that has bootstrapped with other members or another token than this host, if neither has ever had a leader. */
 export function findOtherInitialList(evidence: ClusterEvidence): PeerList | undefined {
-  const own = findValue(evidence.host?.stored)?.members ?? [];
+  const own = findValue(findLocal(evidence)?.stored)?.members ?? [];
   if (own.length === 0 || hasHadLeader(own) || !hasNoWrites(evidence) || showsEarlierRun(evidence)) {
     return undefined;
   }
   // etcd derives a member's id from its peer URLs and the token.
   const hasOtherId = ({ id }: KnownMember) =>
     id !== undefined && own.every((each) => each.id !== undefined && each.id !== id);
-  return evidence.start?.paths?.lists?.find(
+  return findLocal(evidence)?.start?.paths?.lists?.find(
     ({ members }) => members.length > 0 && (!haveSameUrls(members, own) || members.every(hasOtherId)),
   );
 }
@@ -88,9 +88,10 @@ export function findAddition(evidence: ClusterEvidence): Addition | undefined {
   return members && own && isUnstarted ? { members, own } : undefined;
 }
 
-function listMemberLists({ membership, members, quorumRead, start }: ClusterEvidence) {
+function listMemberLists(evidence: ClusterEvidence) {
+  const { membership, members, quorumRead } = evidence;
   const ofClient: readonly (readonly KnownMember[])[] = membership.known ? [members] : [];
-  const ofPeers = quorumRead.known ? [] : (start?.paths?.lists ?? []);
+  const ofPeers = quorumRead.known ? [] : (findLocal(evidence)?.start?.paths?.lists ?? []);
   return [...ofClient, ...ofPeers.map((list) => list.members)];
 }
 
@@ -99,21 +100,22 @@ function listMemberLists({ membership, members, quorumRead, start }: ClusterEvid
  * the writes since then would be lost. So the voters that were not asked must be too few for a quorum with the member.
  * A learner cannot join without a quorum.
  */
-function isAdditionProven({ quorumRead, start }: ClusterEvidence, { members, own }: Addition): boolean {
-  const asked = start?.paths?.lists?.flatMap(({ peerUrls }) => peerUrls) ?? [];
+function isAdditionProven(evidence: ClusterEvidence, { members, own }: Addition): boolean {
+  const asked = findLocal(evidence)?.start?.paths?.lists?.flatMap(({ peerUrls }) => peerUrls) ?? [];
   const voters = members.filter(({ isLearner }) => !isLearner);
   const others = voters.filter(({ peerUrls }) => !sharesUrl(peerUrls, asked));
-  return quorumRead.known || (!own.isLearner && others.length < quorumSize(voters.length));
+  return evidence.quorumRead.known || (!own.isLearner && others.length < quorumSize(voters.length));
 }
 
 function showsEarlierRun(evidence: ClusterEvidence): boolean {
-  const { start, host, knownFrom, backups = [] } = evidence;
+  const { knownFrom, backups = [] } = evidence;
+  const local = findLocal(evidence);
   return (
     listMemberLists(evidence).some(hasHadLeader) ||
-    start?.lastRun?.hasEverServed === true ||
-    start?.causes.some(({ id }) => id === 'empty-directory') === true ||
+    local?.start?.lastRun?.hasEverServed === true ||
+    local?.start?.causes.some(({ id }) => id === 'empty-directory') === true ||
     knownFrom.includes('memory') ||
     backups.some(({ newest }) => newest !== undefined) ||
-    [host?.newerData, host?.absentMounts].some((found) => findValue<readonly unknown[]>(found)?.length)
+    [local?.newerData, local?.absentMounts].some((found) => findValue<readonly unknown[]>(found)?.length)
   );
 }

@@ -3,8 +3,8 @@ import { findRejection } from '../../rules/steps/join-obstacle.js';
 import { createMountCause } from '../../rules/steps/mounts.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { chainFacts } from '../facts.js';
-import { findMemberOnHost } from '../host/own-member.js';
-import { isMisdirected, isPending, needsReplacementData, type StartCause, hasCorrection } from './cause.js';
+import { findLocal, findMemberOnHost } from '../host/own-member.js';
+import { hasCorrection, isMisdirected, isPending, needsReplacementData, type StartCause } from './cause.js';
 import { checkAgainstCluster } from './cluster-facts.js';
 import { describeJoinObstacle } from './join-obstacle.js';
 import { createUnknownCause } from './last-lines.js';
@@ -55,8 +55,9 @@ export function selectCauses(
   data: DataState,
   describeData: () => string,
 ): readonly StartCause[] {
-  const { start, membership, host } = evidence;
-  if (start === undefined) {
+  const { membership } = evidence;
+  const local = findLocal(evidence);
+  if (local?.start === undefined) {
     return [];
   }
   const { causes: standing, dismissed } = checkAgainstCluster(evidence, data !== 'empty');
@@ -65,8 +66,10 @@ export function selectCauses(
   // A start that is known to fail is not worth the wait.
   const mayStart =
     data === 'intact' &&
-    host?.isListening !== true &&
-    start.causes.every((cause) => isPending(cause) || ['unknown', 'self-repair'].includes(cause.concerns));
+    local?.isListening !== true &&
+    local?.start?.causes.every(
+      (cause) => isPending(cause) || ['unknown', 'self-repair'].includes(cause.concerns),
+    );
   const isNew = data === 'empty' && isUnseen(evidence);
   const rejection = findRejection(evidence, isNew);
   const found = rejection
@@ -82,11 +85,11 @@ export function selectCauses(
   if (corrections.some(isMisdirected)) {
     return corrections.filter(({ id }) => !wrongDirectorySymptoms.includes(id));
   }
-  const absent = findValue(host?.absentMounts) ?? [];
+  const absent = findValue(local?.absentMounts) ?? [];
   if (
     absent.length > 0 &&
     ((data !== 'intact' && data !== 'unreadable') ||
-      start.causes.some((cause) => needsReplacementData(cause) && !isRefusal(cause)))
+      local?.start?.causes.some((cause) => needsReplacementData(cause) && !isRefusal(cause)))
   ) {
     return [createMountCause(absent, describeData())];
   }
@@ -98,7 +101,7 @@ export function selectCauses(
   }
   const refusal = membership.known ? refusals[data] : undefined;
   if (refusal !== undefined) {
-    const logged = start.causes.find(({ id }) => id === refusal.id)?.evidence;
+    const logged = local?.start?.causes.find(({ id }) => id === refusal.id)?.evidence;
     const facts = logged === undefined ? describeData() : chainFacts(describeData(), '. Its log: ', logged);
     // A member that has run and lost its data cannot join by its flags: with correct flags, it panics at the
     // first heartbeat.
@@ -118,20 +121,18 @@ export function selectCauses(
 }
 
 /** Explains a member that runs, and does not serve although the others have a quorum. */
-function explainRunning(
-  { start, quorumRead, host }: ClusterEvidence,
-  dismissed: readonly Dismissal[],
-): readonly StartCause[] {
+function explainRunning(evidence: ClusterEvidence, dismissed: readonly Dismissal[]): readonly StartCause[] {
+  const local = findLocal(evidence);
   // A broken path to a voter is the better explanation.
-  const isCutOff = start?.paths?.broken.some(({ isLearner }) => !isLearner) === true;
-  if (!quorumRead.known || host?.isListening !== true || isCutOff) {
+  const isCutOff = local?.start?.paths?.broken.some(({ isLearner }) => !isLearner) === true;
+  if (!evidence.quorumRead.known || local?.isListening !== true || isCutOff) {
     return [];
   }
-  const transfer = start?.lastRun?.snapshotTransfer;
+  const transfer = local?.start?.lastRun?.snapshotTransfer;
   if (transfer === undefined) {
     return dismissed.every(({ isOutdated }) => isOutdated)
       ? []
-      : [createUnknownCause(start?.lastRun, dismissed)];
+      : [createUnknownCause(local?.start?.lastRun, dismissed)];
   }
   return [
     {
@@ -171,7 +172,7 @@ function selectJoinCauses(
     return undefined;
   }
   // A peer that has just returned its member list refutes the log.
-  const isReached = (evidence.start?.paths?.lists ?? []).length > 0;
+  const isReached = (findLocal(evidence)?.start?.paths?.lists ?? []).length > 0;
   return [
     ...corrections.filter(({ id }) => !(isReached && id === 'peers-unreachable')),
     {

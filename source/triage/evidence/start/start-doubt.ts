@@ -10,6 +10,7 @@ import type { ClusterEvidence, NewerData } from '../cluster/evidence.js';
 import { describeAbsentMounts, describeObsoleteMounts, isOfContainer } from '../disk/mounts.js';
 import { formatFacts } from '../facts.js';
 import type { DownMember } from '../host/down-member.js';
+import { findLocal } from '../host/own-member.js';
 import { isMisdirected } from './cause.js';
 
 export const describeDirectory = ({ path, revision, writtenAtMs }: OlderData, nowMs: number): string =>
@@ -29,10 +30,12 @@ export function explainNewerData(newer: readonly NewerData[], nowMs: number): st
 
 /** Names the data on this host that a member with an empty directory may have lost sight of. It beats any backup. */
 export function describeDataElsewhere(
-  { host, probedAtMs }: ClusterEvidence,
+  evidence: ClusterEvidence,
   down: DownMember | undefined,
 ): readonly string[] {
-  const found = (findValue(host?.newerData) ?? []).map((data) => describeDirectory(data, probedAtMs));
+  const found = (findValue(findLocal(evidence)?.newerData) ?? []).map((data) =>
+    describeDirectory(data, evidence.probedAtMs),
+  );
   return down?.data !== 'empty' || found.length === 0
     ? []
     : [
@@ -49,19 +52,18 @@ export const explainUnreadData = (directory: string): string =>
   `${safeText(directory)} and the directories next to it were not read in time: check their disks`;
 
 /** Lists what the operator must check before starting a stopped member. */
-export function listStartDoubts(
-  { host, probedAtMs }: ClusterEvidence,
-  down: DownMember | undefined,
-): readonly string[] {
+export function listStartDoubts(evidence: ClusterEvidence, down: DownMember | undefined): readonly string[] {
+  const local = findLocal(evidence);
   if (down?.data !== 'intact' || down.isRunning || down.causes.some(isMisdirected)) {
     return [];
   }
-  const [absentMounts = [], newerData = []] = [findValue(host?.absentMounts), findValue(host?.newerData)];
-  const directory = host?.etcd?.dataDirectory;
-  const isUnread = directory !== undefined && findFailure(host?.absentMounts, host?.newerData) !== undefined;
+  const [absentMounts = [], newerData = []] = [findValue(local?.absentMounts), findValue(local?.newerData)];
+  const directory = local?.etcd?.dataDirectory;
+  const isUnread =
+    directory !== undefined && findFailure(local?.absentMounts, local?.newerData) !== undefined;
   return [
     ...(absentMounts.length === 0 ? [] : [explainMountDoubt(absentMounts)]),
-    ...(newerData.length === 0 ? [] : [explainNewerData(newerData, probedAtMs)]),
+    ...(newerData.length === 0 ? [] : [explainNewerData(newerData, evidence.probedAtMs)]),
     ...(isUnread ? [explainUnreadData(directory)] : []),
   ];
 }

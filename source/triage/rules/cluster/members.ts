@@ -24,7 +24,7 @@ import {
 } from '../../evidence/cluster/responding-members.js';
 import { findSilentEndpoints, reopenTunnel } from '../../evidence/cluster/silent-endpoints.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
-import { commandsOf, describeFirstChecks, findHostEtcd } from '../../evidence/host/own-member.js';
+import { commandsOf, describeFirstChecks, findHostEtcd, findLocal } from '../../evidence/host/own-member.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';
 import { joinSteps, type Verdict } from '../../result/finding.js';
 import { explainMissedListener } from '../host/missed-listener.js';
@@ -108,7 +108,8 @@ function reportNoResponses(evidence: ClusterEvidence): readonly ResponseVerdict[
   const isTls = members.every(({ status }) => !status.known && status.why.reason === 'tls');
   if (isTls && members.length > 0) {
     const isExplained =
-      evidence.start?.causes.some(({ id }) => id === 'certificate-expired') === true && members.length === 1;
+      findLocal(evidence)?.start?.causes.some(({ id }) => id === 'certificate-expired') === true &&
+      members.length === 1;
     return isExplained ? [] : [reportNoTls(members)];
   }
   const down = findDownMember(evidence);
@@ -128,7 +129,7 @@ function reportNoResponses(evidence: ClusterEvidence): readonly ResponseVerdict[
     why: 'nothing can be read or written from here',
     evidence: [
       ...(members.length === 0 ? ['no member is known'] : describeFailures(members)),
-      ...describeEnding(down && evidence.start?.lastRun),
+      ...describeEnding(down && findLocal(evidence)?.start?.lastRun),
     ],
     ...(findHostEtcd(evidence) === undefined
       ? adviseFromOutside(evidence, check)

@@ -6,7 +6,7 @@ import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { findValidityState } from '../../../host/credentials/validity.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { formatValidity } from '../../evidence/configuration/validity.js';
-import { findHostEtcd } from '../../evidence/host/own-member.js';
+import { findHostEtcd, findLocal } from '../../evidence/host/own-member.js';
 import type { Advice, Verdict } from '../../result/finding.js';
 import { validityTraits } from '../../result/traits.js';
 import { defineRule, reportNeutral, reportOk, reportUnknown } from '../rule.js';
@@ -48,8 +48,11 @@ function judgeCertificateFiles(evidence: ClusterEvidence): readonly Verdict<Code
     return [];
   }
   // An expired CA is left to the finding about the failed start, because the usual renewal does not renew the CA.
-  const isExpiryReported = evidence.start?.causes.some(({ id }) => id === 'certificate-expired') === true;
-  const authority = isExpiryReported ? evidence.host?.etcd?.settings?.get('trusted-ca-file') : undefined;
+  const isExpiryReported =
+    findLocal(evidence)?.start?.causes.some(({ id }) => id === 'certificate-expired') === true;
+  const authority = isExpiryReported
+    ? findLocal(evidence)?.etcd?.settings?.get('trusted-ca-file')
+    : undefined;
   const inUse = certificateFiles.certificates.filter(({ isUnused }) => !isUnused);
   const certificates = inUse.filter(
     (each) => each.path !== authority || findValidityState(each, probedAtMs) !== 'expired',

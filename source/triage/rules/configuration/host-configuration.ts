@@ -10,7 +10,15 @@ import { hostCommand, onExamined, onOtherHost } from '../../../messages/typed-co
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { describeAbsentMounts, describeObsoleteMounts, isOfContainer } from '../../evidence/disk/mounts.js';
-import { findHostEtcd, findMemberOnHost, findServingOnHost, isManagedCluster, listAbsentMembers, listListenedUrls } from '../../evidence/host/own-member.js';
+import {
+  findHostEtcd,
+  findLocal,
+  findMemberOnHost,
+  findServingOnHost,
+  isManagedCluster,
+  listAbsentMembers,
+  listListenedUrls,
+} from '../../evidence/host/own-member.js';
 import { findSplitBrain } from '../../evidence/split-brain/sides.js';
 import { type Verdict, wholeCluster } from '../../result/finding.js';
 import { findMountFault } from '../disk/mount-fault.js';
@@ -50,8 +58,9 @@ function judgeHostConfiguration(evidence: ClusterEvidence): readonly Verdict<Cod
 
 const namedKeysMax = 5;
 
-function judgeIgnoredKeys({ start, hostChecks, host }: ClusterEvidence): Verdict<Code> | undefined {
-  const keys = (start ?? hostChecks?.setup)?.remarks ?? [];
+function judgeIgnoredKeys(evidence: ClusterEvidence): Verdict<Code> | undefined {
+  const { start, checks, etcd } = findLocal(evidence) ?? {};
+  const keys = (start ?? checks?.setup)?.remarks ?? [];
   const [first] = keys;
   const names = keys.flatMap(({ remark }) => remark?.key ?? []).slice(0, namedKeysMax);
   const rest = keys.length > names.length ? [`${keys.length - names.length} more`] : [];
@@ -64,14 +73,14 @@ function judgeIgnoredKeys({ start, hostChecks, host }: ClusterEvidence): Verdict
       link: 'none',
       why: 'an ignored key has no effect, and etcd logs nothing about it',
       evidence: keys.flatMap(({ evidence }) => evidence),
-      next: keys.flatMap((key) => adviseOnCause(key, host?.etcd).next),
+      next: keys.flatMap((key) => adviseOnCause(key, etcd).next),
     }
   );
 }
 
 /** This is only a warning, because nothing suggests that the member serves the wrong data. */
 function judgeAbsentMounts(evidence: ClusterEvidence): Verdict<Code> | undefined {
-  const [member, absent] = [findServingOnHost(evidence), findValue(evidence.host?.absentMounts) ?? []];
+  const [member, absent] = [findServingOnHost(evidence), findValue(findLocal(evidence)?.absentMounts) ?? []];
   // A running container has its volumes, but its runtime may mount them in a namespace of its own.
   return member === undefined || absent.every(isOfContainer) || findMountFault(evidence) !== undefined
     ? undefined
@@ -97,7 +106,7 @@ function judgeAbsentMembers(evidence: ClusterEvidence): Verdict<Code> | undefine
   const absence = `${formatList(names)} ${verb} not joined since the`;
   const common = { code: 'members-not-rejoined', link: 'none' } as const;
   const [peerUrl = 'PEER_URL'] = findMemberOnHost(evidence)?.peerUrls ?? [];
-  return evidence.host?.awaitedMembers?.length
+  return findLocal(evidence)?.awaitedMembers?.length
     ? {
         ...common,
         severity: 'warning',

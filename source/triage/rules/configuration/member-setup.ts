@@ -5,7 +5,13 @@ import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { message, setting } from '../../../messages/message.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
-import { findHostEtcd, findServingOnHost, isSilentAtAdvertisedUrl, listOutdatedPeerUrls } from '../../evidence/host/own-member.js';
+import {
+  findHostEtcd,
+  findLocal,
+  findServingOnHost,
+  isSilentAtAdvertisedUrl,
+  listOutdatedPeerUrls,
+} from '../../evidence/host/own-member.js';
 import { isOfCertificate, isOutOfConnections, type StartCause } from '../../evidence/start/cause.js';
 import type { Verdict } from '../../result/finding.js';
 import { defineRule, reportOk, reportUnknown } from '../rule.js';
@@ -36,7 +42,7 @@ export const memberSetupRule = defineRule(
 );
 
 function judgeMemberSetup(evidence: ClusterEvidence): readonly Verdict<Code>[] {
-  const [member, setup] = [findServingOnHost(evidence), evidence.hostChecks?.setup];
+  const [member, setup] = [findServingOnHost(evidence), findLocal(evidence)?.checks?.setup];
   if (member === undefined || setup === undefined) {
     return [];
   }
@@ -63,10 +69,12 @@ function judgeMemberSetup(evidence: ClusterEvidence): readonly Verdict<Code>[] {
 }
 
 /** Other rules report a full port, dates, unusable files, and the configuration of a member without a leader. */
-function isReported({ start, certificateFiles }: ClusterEvidence, cause: StartCause): boolean {
+function isReported(evidence: ClusterEvidence, cause: StartCause): boolean {
+  const { certificateFiles } = evidence;
   return (
     isOutOfConnections(cause) ||
-    (cause.concerns === 'configuration' && start?.causes.some(({ id }) => id === cause.id) === true) ||
+    (cause.concerns === 'configuration' &&
+      findLocal(evidence)?.start?.causes.some(({ id }) => id === cause.id) === true) ||
     (cause.id === 'certificate-expired' && certificateFiles !== undefined) ||
     (cause.id === 'certificate-file' &&
       certificateFiles?.problems.some(({ path }) => safeText(path) === cause.path) === true)
@@ -87,7 +95,7 @@ function reportCause(evidence: ClusterEvidence, name: string, cause: StartCause)
     title: `${name}: ${cause.title}`,
     why: consequences[code],
     evidence: cause.evidence,
-    ...describeCorrection(cause, evidence.host?.etcd),
+    ...describeCorrection(cause, findLocal(evidence)?.etcd),
   };
 }
 

@@ -20,7 +20,7 @@ import {
   findReplacement,
   isRestored,
 } from '../../evidence/data-directories/earlier-data.js';
-import { findHostEtcd } from '../../evidence/host/own-member.js';
+import { findHostEtcd, findLocal } from '../../evidence/host/own-member.js';
 import { findSurvivingSide, nameSide } from '../../evidence/split-brain/sides.js';
 import { describeDirectory } from '../../evidence/start/start-doubt.js';
 import { type Advice, joinSteps, listSteps, type Verdict } from '../../result/finding.js';
@@ -196,9 +196,9 @@ const reportRollback = (
   commands: [onExamined('triage', '--accept-cluster')],
 });
 
-const adviseSearch = ({ host }: ClusterEvidence): Text =>
+const adviseSearch = (evidence: ClusterEvidence): Text =>
   message`then look for the old data: ${
-    host?.etcd?.dataDirectory === undefined
+    findLocal(evidence)?.etcd?.dataDirectory === undefined
       ? message`run ${onOtherHost('triage')} as root on each host of a member, which names older data directories there`
       : 'this run has found none on this host, so search its other disks and the hosts of other members for a file snap/db'
   }`;

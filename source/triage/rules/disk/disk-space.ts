@@ -13,7 +13,7 @@ import {
   usableBytes,
 } from '../../evidence/disk/disk-space.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { Verdict } from '../../result/finding.js';
 import type { Severity } from '../../result/severity.js';
 import { defineRule, reportOk, reportUnknown } from '../rule.js';
@@ -34,7 +34,7 @@ export const diskSpaceRule = defineRule('disk-space', 'storage', codes, judgeDis
 });
 
 export function judgeDiskSpace(evidence: ClusterEvidence): readonly Verdict<Code>[] {
-  const [member, disks] = [findMemberOnHost(evidence), evidence.host?.disks];
+  const [member, disks] = [findMemberOnHost(evidence), findLocal(evidence)?.disks];
   const isReported = findDownMember(evidence)?.causes.some(({ id }) => id === 'disk-full') === true;
   if (member === undefined || disks === undefined || isReported) {
     return [];

@@ -5,17 +5,17 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findReplacement } from '../../evidence/data-directories/earlier-data.js';
 import { isOfContainer } from '../../evidence/disk/mounts.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
-import { findServingOnHost } from '../../evidence/host/own-member.js';
+import { findLocal, findServingOnHost } from '../../evidence/host/own-member.js';
+import type { StartCause } from '../../evidence/start/cause.js';
 import type { Finding } from '../../result/finding.js';
 import type { RuleId } from '../../result/rule-id.js';
 import { createMountCause } from '../steps/mounts.js';
-import type { StartCause } from '../../evidence/start/cause.js';
 
 /**
  * Undefined if nothing suggests that the member has the wrong data, because the entry in fstab may then be obsolete.
  */
 export function findMountFault(evidence: ClusterEvidence): StartCause | undefined {
-  const absent = findValue(evidence.host?.absentMounts) ?? [];
+  const absent = findValue(findLocal(evidence)?.absentMounts) ?? [];
   if (findServingOnHost(evidence) === undefined) {
     return findDownMember(evidence)?.causes.find(({ id }) => id === 'unmounted-directory');
   }

@@ -5,6 +5,7 @@ import { hostCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers, memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findClockProblem, isClockWrong } from '../../evidence/host/clock.js';
+import { findLocal } from '../../evidence/host/own-member.js';
 import type { Verdict } from '../../result/finding.js';
 import { defineRule } from '../rule.js';
 import { reportClock } from './clock-problem.js';
@@ -24,7 +25,7 @@ export const clockRule = defineRule(
 
 /** Raft does not depend on the time of day, so a drift is a remark. The log does not say which clock is wrong. */
 function judgeDrift(evidence: ClusterEvidence): readonly Verdict<'clock-ahead'>[] {
-  const drifts = findValue(evidence.hostLog)?.clockDrifts ?? [];
+  const drifts = findValue(findLocal(evidence)?.log)?.clockDrifts ?? [];
   const peers = findRespondingMembers(evidence).flatMap(({ member, status }) => {
     const drift = drifts.find(({ peerId }) => peerId === status.memberId.toString(16));
     return drift === undefined

@@ -12,20 +12,22 @@ import { joinTexts, message, setting } from '../../../messages/message.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import type { MissedListener } from '../../evidence/host/evidence.js';
+import { findLocal } from '../../evidence/host/own-member.js';
 import type { Advice, Verdict } from '../../result/finding.js';
 import { buildStep, joinAdvice, placeAdvice } from '../advice.js';
 
 /** Undefined unless one of the endpoints is refused for this reason. */
 export function explainMissedListener(
-  { host }: ClusterEvidence,
+  evidence: ClusterEvidence,
   endpoints: readonly (string | undefined)[],
 ): Pick<Verdict, 'title' | 'evidence' | 'next' | 'commands'> | undefined {
+  const { host } = evidence;
   const missed = findValue(host?.missedListener);
   if (missed === undefined || !endpoints.includes(missed.endpoint)) {
     return undefined;
   }
   const { endpoint, address, sockets, configured } = missed;
-  const etcd = configured && host?.etcd;
+  const etcd = configured && findLocal(evidence)?.etcd;
   const facts = [
     `${endpoint} leads to this host, where nothing listens on ${formatAddress(address)}`,
     ...(configured === undefined

@@ -3,7 +3,7 @@ import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { findFailure, findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
-import { findHostEtcd, findServingOnHost } from '../../evidence/host/own-member.js';
+import { findHostEtcd, findLocal, findServingOnHost } from '../../evidence/host/own-member.js';
 import type { Proof } from '../../result/chain.js';
 import { clockRule } from '../host/clock.js';
 import { repairRule } from '../host/repair.js';
@@ -20,17 +20,25 @@ export const hostLink = {
 } as const;
 
 function proveHost(evidence: ClusterEvidence): Proof {
-  const { host, hostChecks, hostLog, start } = evidence;
+  const { host } = evidence;
+  const local = findLocal(evidence);
   if (host === undefined || findHostEtcd(evidence) === undefined) {
     return explainMissingMember(evidence);
   }
   // If the member is down, the log of its last run was read instead of `hostLog`.
-  const log = start?.lastRun === undefined ? [hostLog] : [];
-  const needed = [hostChecks?.services, host.disks, host.absentMounts, host.clock, host.repair, ...log];
+  const log = local?.start?.lastRun === undefined ? [local?.log] : [];
+  const needed = [
+    local?.checks?.services,
+    local?.disks,
+    local?.absentMounts,
+    host.clock,
+    host.repair,
+    ...log,
+  ];
   if (!needed.every((each) => each?.known)) {
     return unchecked(findFailure(...needed) ?? 'not all of its checks have run');
   }
-  const { running = [], inactiveUnit } = findValue(hostChecks?.services) ?? {};
+  const { running = [], inactiveUnit } = findValue(local?.checks?.services) ?? {};
   if (inactiveUnit !== undefined) {
     // The finding about the member reports a stopped etcd, at a later link.
     return findDownMember(evidence)?.isRunning === false
@@ -38,7 +46,7 @@ function proveHost(evidence: ClusterEvidence): Proof {
       : unchecked(`${inactiveUnit} is not active`);
   }
   const hasContainer =
-    distributionOf(host.etcd?.installation).isContainer && findServingOnHost(evidence) !== undefined;
+    distributionOf(local?.etcd?.installation).isContainer && findServingOnHost(evidence) !== undefined;
   const parts = [...running, ...(hasContainer ? ["etcd's container"] : [])];
   return parts.length === 0
     ? unchecked('the state of its services is not known')

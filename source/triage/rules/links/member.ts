@@ -1,6 +1,6 @@
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
-import { findHostEtcd, findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findHostEtcd, findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { Proof } from '../../result/chain.js';
 import { hostConfigurationRule } from '../configuration/host-configuration.js';
 import { memberSetupRule } from '../configuration/member-setup.js';
@@ -30,7 +30,7 @@ function proveMember(evidence: ClusterEvidence): Proof {
   if (own?.status.known !== true || own.status.value.leader === undefined || failsReads === true) {
     return unchecked('it does not serve');
   }
-  return evidence.hostChecks?.setup?.unchecked.length === 0
+  return findLocal(evidence)?.checks?.setup?.unchecked.length === 0
     ? proven('it serves, and its addresses, certificates and files are in order')
     : unchecked('its setup was not examined');
 }

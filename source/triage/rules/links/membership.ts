@@ -1,7 +1,7 @@
 import { formatCount } from '../../../base/text/quantities.js';
 import { findFailure } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findHostEtcd, findServingOnHost } from '../../evidence/host/own-member.js';
+import { findHostEtcd, findLocal, findServingOnHost } from '../../evidence/host/own-member.js';
 import type { Proof } from '../../result/chain.js';
 import { sameClusterRule } from '../data-directories/same-cluster.js';
 import { proven, unchecked } from '../link.js';
@@ -17,7 +17,8 @@ export const membershipLink = {
 } as const;
 
 function proveMembership(evidence: ClusterEvidence): Proof {
-  const { membership, members, split, otherClusters, host, hostFiles, hostLog } = evidence;
+  const { membership, members, split, otherClusters, hostFiles } = evidence;
+  const local = findLocal(evidence);
   if (findHostEtcd(evidence) === undefined) {
     return explainMissingMember(evidence);
   }
@@ -31,7 +32,7 @@ function proveMembership(evidence: ClusterEvidence): Proof {
     return unchecked('a second cluster responds');
   }
   // Only etcd's log shows connection attempts from a member of another cluster.
-  return hostLog?.known === true && host?.leftOver?.known !== false
+  return local?.log?.known === true && local?.leftOver?.known !== false
     ? proven(`${formatCount(members.length, 'member')}, no second cluster found`)
-    : unchecked(findFailure(hostLog, host?.leftOver) ?? 'the log of etcd was not read');
+    : unchecked(findFailure(local?.log, local?.leftOver) ?? 'the log of etcd was not read');
 }

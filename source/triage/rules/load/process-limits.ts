@@ -5,7 +5,7 @@ import { onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findMeasuredMembers, type MeasuredMember } from '../../evidence/cluster/measured-members.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
-import { findMemberOnHost, findServingOnHost } from '../../evidence/host/own-member.js';
+import { findLocal, findMemberOnHost, findServingOnHost } from '../../evidence/host/own-member.js';
 import { reservedFiles } from '../../evidence/load/shortage.js';
 import { isOutOfConnections } from '../../evidence/start/cause.js';
 import type { Verdict } from '../../result/finding.js';
@@ -21,7 +21,7 @@ function judgeOpenFiles(evidence: ClusterEvidence): readonly Verdict<'open-files
   const measured = findMeasuredMembers(evidence);
   const [own, cause] = [
     findServingOnHost(evidence),
-    evidence.hostChecks?.setup?.causes.find(isOutOfConnections),
+    findLocal(evidence)?.checks?.setup?.causes.find(isOutOfConnections),
   ];
   if (own === undefined || cause === undefined) {
     return judgeFileMetrics(measured);
@@ -36,7 +36,7 @@ function judgeOpenFiles(evidence: ClusterEvidence): readonly Verdict<'open-files
       title: `${memberLabel(own)}: ${cause.title}`,
       why: 'existing connections continue, but new clients at that address get no response',
       evidence: cause.evidence,
-      next: adviseOnCause(cause, evidence.host?.etcd).next,
+      next: adviseOnCause(cause, findLocal(evidence)?.etcd).next,
     },
     ...judgeFileMetrics(measured.filter(({ member }) => member !== own)).filter(
       ({ severity }) => severity !== 'ok',

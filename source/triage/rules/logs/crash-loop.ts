@@ -5,7 +5,7 @@ import { hostCommand, shellCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { chainFacts, type Facts } from '../../evidence/facts.js';
-import { commandsOf, findServingOnHost } from '../../evidence/host/own-member.js';
+import { commandsOf, findLocal, findServingOnHost } from '../../evidence/host/own-member.js';
 import { type FailedRun, failureWindowMs, type LogEvidence } from '../../evidence/logs/evidence.js';
 import { findEndingLimit } from '../../evidence/logs/unit-limit.js';
 import { kernelMessages } from '../../evidence/start/messages/host.js';
@@ -31,12 +31,12 @@ export const crashLoopRule = defineRule('crash-loop', 'processes', codes, judgeC
 
 /** Judges the earlier runs of etcd. Failed starts before a successful start are only a remark. */
 function judgeCrashLoop(evidence: ClusterEvidence): readonly Verdict<Code>[] {
-  const [member, log] = [findServingOnHost(evidence), findValue(evidence.hostLog)];
+  const [member, log] = [findServingOnHost(evidence), findValue(findLocal(evidence)?.log)];
   if (member === undefined || log === undefined || findEndingLimit(evidence) !== undefined) {
     return [];
   }
   const { probedAtMs } = evidence;
-  const unit = findValue(evidence.hostRuns)?.unit;
+  const unit = findValue(findLocal(evidence)?.runs)?.unit;
   const canRecur = ({ limit }: FailedRun): boolean =>
     limit === undefined || unit === undefined || unit.limits[limit] !== undefined;
   const crashes = log.failedRuns

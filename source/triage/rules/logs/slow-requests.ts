@@ -14,7 +14,7 @@ import { hostCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { chainFacts, type Fact } from '../../evidence/facts.js';
-import { findMemberOnHost, findServingOnHost } from '../../evidence/host/own-member.js';
+import { findLocal, findMemberOnHost, findServingOnHost } from '../../evidence/host/own-member.js';
 import { stallMinMs } from '../../evidence/load/stalls.js';
 import {
   type Delay,
@@ -90,7 +90,7 @@ function judgeDefragmentations(
 ): readonly Verdict<'slow-requests-logged'>[] | undefined {
   // The member does not return its status during a defragmentation.
   const member = findMemberOnHost(evidence);
-  const all = findValue(evidence.hostLog)?.defragmentations ?? [];
+  const all = findValue(findLocal(evidence)?.log)?.defragmentations ?? [];
   const stalls = all.filter(({ tookMs }) => tookMs >= stallMinMs);
   const last = stalls.at(-1);
   if (member === undefined || last === undefined || stalls.length < stallsMin) {
@@ -116,7 +116,7 @@ function judgeDefragmentations(
 
 /** Judges the slow requests in the log of this host's member. One burst, as in an election, is only a remark. */
 function judgeSlowRequests(evidence: ClusterEvidence): readonly Verdict<'slow-requests-logged'>[] {
-  const [member, slow] = [findServingOnHost(evidence), findValue(evidence.hostLog)?.slowRequests];
+  const [member, slow] = [findServingOnHost(evidence), findValue(findLocal(evidence)?.log)?.slowRequests];
   if (member === undefined || slow === undefined) {
     return [];
   }

@@ -7,7 +7,7 @@ import { hostCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findRestartCost } from '../../evidence/cluster/restart-cost.js';
-import { findServingOnHost } from '../../evidence/host/own-member.js';
+import { findLocal, findServingOnHost } from '../../evidence/host/own-member.js';
 import type { RecordedUnit } from '../../evidence/logs/runs.js';
 import { findEndedRun, findEndingLimit } from '../../evidence/logs/unit-limit.js';
 import type { Verdict } from '../../result/finding.js';
@@ -26,7 +26,7 @@ const settings = {
 
 function judgeUnitLimit(evidence: ClusterEvidence): readonly Verdict<'unit-ends-member'>[] {
   const [limit, member] = [findEndingLimit(evidence), findServingOnHost(evidence)];
-  const record = findValue(evidence.hostRuns);
+  const record = findValue(findLocal(evidence)?.runs);
   if (limit === undefined || member === undefined || record?.unit === undefined) {
     return [];
   }

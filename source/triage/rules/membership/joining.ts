@@ -1,11 +1,14 @@
 import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { isUnstarted, memberLabel } from '../../evidence/cluster/responding-members.js';
+import { findLocal } from '../../evidence/host/own-member.js';
 import { type Finding, isAbout } from '../../result/finding.js';
 
 /** The members that were added within the last minute, as far as this host's log shows. */
-export const listJoining = ({ members, hostLog }: ClusterEvidence): readonly MemberEvidence[] =>
-  members.filter(({ id }) => id !== undefined && findValue(hostLog)?.addedIds?.includes(id.toString(16)));
+export const listJoining = (evidence: ClusterEvidence): readonly MemberEvidence[] =>
+  evidence.members.filter(
+    ({ id }) => id !== undefined && findValue(findLocal(evidence)?.log)?.addedIds?.includes(id.toString(16)),
+  );
 
 /** Downgrades the warnings that every normal join causes to `ok`, for a minute after the member was added. */
 export function downgradeJoinWarning<F extends Finding>(evidence: ClusterEvidence, finding: F): F {

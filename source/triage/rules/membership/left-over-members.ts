@@ -7,7 +7,7 @@ import { findValue } from '../../../host/probe-result.js';
 import { message, setting } from '../../../messages/message.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
 import { isReadyForRemoval, listLeftOverMembers } from '../../evidence/membership/left-over-members.js';
 import type { Advice, Verdict } from '../../result/finding.js';
 import { defineRule } from '../rule.js';
@@ -55,10 +55,11 @@ function describeRemoval(evidence: ClusterEvidence, leftOver: readonly MemberEvi
   const own = findMemberOnHost(evidence);
   const name = own === undefined ? "this host's member" : memberLabel(own);
   const danger = 'do not remove them yet: etcd 3.6 would crash';
-  return findValue(evidence.host?.leftOver)?.inV2Store === 'after-restart'
+  const local = findLocal(evidence);
+  return findValue(local?.leftOver)?.inV2Store === 'after-restart'
     ? {
         next: `${danger}. Restart ${name}, then triage shows how to remove them`,
-        commands: evidence.host?.etcd === undefined ? [] : listStartCommands(evidence.host.etcd, 'running'),
+        commands: local?.etcd === undefined ? [] : listStartCommands(local.etcd, 'running'),
       }
     : {
         next: message`${danger} unless it was started from a Raft snapshot that 3.6 wrote. Restart ${name} with ${setting('snapshot-count', '1')}, and again without it. Then triage shows how to remove them`,

@@ -4,7 +4,7 @@ import { message } from '../../../messages/message.js';
 import { hostCommand, onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
-import { findServingOnHost } from '../../evidence/host/own-member.js';
+import { findLocal, findServingOnHost } from '../../evidence/host/own-member.js';
 import type { Verdict } from '../../result/finding.js';
 import { defineRule, reportOk, reportUnknown } from '../rule.js';
 
@@ -12,13 +12,13 @@ export const membershipRule = defineRule('membership', 'members', ['other-cluste
 
 /** Judges whether members of another cluster take this host's member for their peer. */
 function judgeMembership(evidence: ClusterEvidence): readonly Verdict<'other-cluster-calls'>[] {
-  const { split, otherClusters, membership, members, hostLog } = evidence;
+  const { split, otherClusters, membership, members } = evidence;
   const member = findServingOnHost(evidence);
   // Other rules report a second cluster that responds.
   if (member === undefined || !membership.known || split?.rivals.length !== 0 || otherClusters.length > 0) {
     return [];
   }
-  const mismatch = findValue(hostLog)?.clusterMismatch;
+  const mismatch = findValue(findLocal(evidence)?.log)?.clusterMismatch;
   if (mismatch === undefined && split.unfinished !== undefined) {
     return [reportUnknown('whether a second cluster runs', split.unfinished)];
   }

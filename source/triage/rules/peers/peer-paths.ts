@@ -11,6 +11,7 @@ import { quoteOwnLog } from '../../evidence/facts.js';
 import {
   commandsOf,
   findHostEtcd,
+  findLocal,
   findMemberOnHost,
   findPeerPaths,
   isManagedCluster,
@@ -96,7 +97,7 @@ function isConfirmed(evidence: ClusterEvidence, { name, fault }: BrokenPath): bo
   const seen = own?.metrics.known === true ? own.metrics.value.peers : undefined;
   const isDisconnected =
     seen !== undefined && !seen.some(({ id, isConnected }) => id === peer?.id && isConnected !== false);
-  return evidence.start !== undefined || fault.step === 'tcp' || isDisconnected;
+  return findLocal(evidence)?.start !== undefined || fault.step === 'tcp' || isDisconnected;
 }
 
 function summarizePaths(evidence: ClusterEvidence, proven: readonly string[]): readonly Verdict<Code>[] {

@@ -14,6 +14,7 @@ import {
   listStatuses,
   memberLabel,
 } from '../../evidence/cluster/responding-members.js';
+import { findLocal } from '../../evidence/host/own-member.js';
 import {
   firstTerm,
   isStart,
@@ -181,15 +182,11 @@ function listTimelineSources(timeline: Timeline | undefined, hour: Span): readon
   return timeline ? [{ kind: timeline.origin.kind === 'log' ? 'wal' : 'history', fromMs }] : [];
 }
 
-function listMemberSources(
-  { hostRuns, history }: ClusterEvidence,
-  probed: Sightings,
-  hour: Span,
-): readonly PastSource[] {
+function listMemberSources(evidence: ClusterEvidence, probed: Sightings, hour: Span): readonly PastSource[] {
   const sources = [
-    { kind: 'supervisor', fromMs: findValue(hostRuns)?.runs[0]?.fromMs },
+    { kind: 'supervisor', fromMs: findValue(findLocal(evidence)?.runs)?.runs[0]?.fromMs },
     { kind: 'metrics', fromMs: probed.runs.find(({ hasStart }) => hasStart)?.fromMs },
-    { kind: 'session', fromMs: history.sinceMs },
+    { kind: 'session', fromMs: evidence.history.sinceMs },
   ] as const;
   return sources.flatMap(({ kind, fromMs }) =>
     fromMs === undefined ? [] : { kind, fromMs: limitTo(hour, fromMs) },

@@ -6,7 +6,7 @@ import { toMemberBits } from '../../../keyspace/history/timeline/narrow-by-start
 import type { Timeline } from '../../../keyspace/history/timeline/timeline.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { listStatuses, memberLabel } from '../../evidence/cluster/responding-members.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
 import { describeRecordedEnd, findContainerEnd, type LoggedLeader } from '../../evidence/logs/runs.js';
 import { findClockAheadMs } from './probed-sightings.js';
 import { keyOf, type SeenRun, type SeenTerm, type Sightings } from './sightings.js';
@@ -23,7 +23,7 @@ function dropEarlierClusters(leaders: readonly LoggedLeader[], newestTerm: numbe
 
 /** The log may also hold the runs of a member that this host had before. */
 export function seeHostRecord(evidence: ClusterEvidence): Sightings {
-  const [record, member] = [findValue(evidence.hostRuns), findMemberOnHost(evidence)];
+  const [record, member] = [findValue(findLocal(evidence)?.runs), findMemberOnHost(evidence)];
   if (record === undefined || member === undefined) {
     return { runs: [], terms: [] };
   }

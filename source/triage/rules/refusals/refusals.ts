@@ -6,7 +6,7 @@ import { renderPlain } from '../../../messages/render.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
 import { isHarmful, type Refusal } from '../../evidence/refusals/count.js';
 import { findLastingRefusals, hasOutage } from '../../evidence/refusals/lasting.js';
 import type { Verdict } from '../../result/finding.js';
@@ -72,7 +72,7 @@ const describeCounts = ({ method, code, refused, requests, seconds }: Refusal): 
 function describeLog(evidence: ClusterEvidence, refusals: readonly Refusal[]): readonly string[] {
   const own = findMemberOnHost(evidence);
   const name = own === undefined ? '' : memberLabel(own);
-  return (findValue(evidence.hostLog)?.refusals ?? [])
+  return (findValue(findLocal(evidence)?.log)?.refusals ?? [])
     .filter(({ fault }) => refusals.some((each) => each.fault === fault && each.members.includes(name)))
     .map(({ reason, count }) => `${name} logged ${formatNumber(count)} × "${reason}" in a minute`);
 }

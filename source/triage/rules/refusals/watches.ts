@@ -5,7 +5,7 @@ import { measureLoad } from '../../../etcd/metrics/load.js';
 import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findMeasuredMembers, type MeasuredMember } from '../../evidence/cluster/measured-members.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { Verdict } from '../../result/finding.js';
 
 const requestsMin = { count: 4, perSecond: 2 };
@@ -13,7 +13,7 @@ const loggedMin = 30;
 
 /** A warning needs both signs: invalid tokens in the log, and watch requests that leave no watcher. One sign is a remark. */
 export function judgeRefusedWatches(evidence: ClusterEvidence): readonly Verdict<'requests-refused'>[] {
-  const logged = findValue(evidence.hostLog)?.refusals?.find(
+  const logged = findValue(findLocal(evidence)?.log)?.refusals?.find(
     ({ fault, isRepeating, count }) => fault === 'token' && isRepeating && count >= loggedMin,
   );
   return findMeasuredMembers(evidence).flatMap((measured) => {

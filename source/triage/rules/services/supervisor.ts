@@ -2,6 +2,7 @@ import { formatList } from '../../../base/text/format-list.js';
 import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
+import { findLocal } from '../../evidence/host/own-member.js';
 import type { Verdict } from '../../result/finding.js';
 import { defineRule, reportOk } from '../rule.js';
 import { describeCorrection } from '../start/correction.js';
@@ -12,7 +13,7 @@ export const supervisorRule = defineRule('supervisor', 'processes', ['supervisor
 
 /** Judges the services that restart etcd. A container keeps running without them. */
 function judgeSupervisor(evidence: ClusterEvidence): readonly Verdict<'supervisor-down'>[] {
-  const { running = [], causes = [] } = findValue(evidence.hostChecks?.services) ?? {};
+  const { running = [], causes = [] } = findValue(findLocal(evidence)?.checks?.services) ?? {};
   if (causes.length === 0) {
     return running.length === 0
       ? []
@@ -29,6 +30,6 @@ function judgeSupervisor(evidence: ClusterEvidence): readonly Verdict<'superviso
       title: cause.title,
       why: 'nothing restarts etcd on this host if it stops, and no pod starts here',
       evidence: cause.evidence,
-      ...describeCorrection(cause, evidence.host?.etcd),
+      ...describeCorrection(cause, findLocal(evidence)?.etcd),
     }));
 }

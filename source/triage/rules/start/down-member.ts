@@ -38,6 +38,7 @@ import {
   describeFirstChecks,
   describeRepeatedError,
   findHostEtcd,
+  findLocal,
   isManagedCluster,
   listOwnPeerUrls,
 } from '../../evidence/host/own-member.js';
@@ -76,7 +77,7 @@ export function judgeDownMember(
     evidence: [
       down.member && findFailure(down.member.status)?.replace(/\.$/u, ''),
       describeData(evidence, down),
-      ...describeEnding(evidence.start?.lastRun),
+      ...describeEnding(findLocal(evidence)?.start?.lastRun),
       ...describeRepeatedError(evidence),
     ].filter((part) => part !== undefined),
     ...(needsRejoin ? suggestRejoin(evidence, down) : suggestStart(evidence, down)),
@@ -113,7 +114,7 @@ const states = {
 type HostMemberCode = (typeof states)[keyof typeof states][0] | 'members-unknown';
 
 export function suggestRejoin(evidence: ClusterEvidence, down: DownMember): Advice {
-  const stored = findValue(evidence.host?.stored);
+  const stored = findValue(findLocal(evidence)?.stored);
   const [own, theirs] = [stored?.revision ?? 0, newestRevision(evidence)];
   const revisions = `this host has revision ${formatNumber(own)} and the cluster only ${formatNumber(theirs)}`;
   if (down.data === 'ahead') {
@@ -237,7 +238,7 @@ export function describeStart(evidence: ClusterEvidence, down: DownMember): Text
     supervisorOf(etcd).manifest !== undefined
       ? ': end the API server, which delays the kubelet, and restart the kubelet'
       : '';
-  const revision = findValue(evidence.host?.stored)?.revision;
+  const revision = findValue(findLocal(evidence)?.stored)?.revision;
   const has =
     revision === undefined || evidence.quorumRead.known
       ? ''
@@ -302,7 +303,7 @@ export function judgeUnknownMembers(evidence: ClusterEvidence): readonly Verdict
   if (findDownMember(evidence)?.past === 'added') {
     return [];
   }
-  const why = findFailure(host.stored) ?? 'the data directory lists no members';
+  const why = findFailure(findLocal(evidence)?.stored) ?? 'the data directory lists no members';
   return [
     {
       severity: 'critical',

@@ -5,6 +5,7 @@ import { supervisorOf } from '../../../etcd/distributions/registry.js';
 import { joinTexts, message, type Text } from '../../../messages/message.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import type { DownMember } from '../../evidence/host/down-member.js';
+import { findLocal } from '../../evidence/host/own-member.js';
 import { mayAdviseMove } from '../../evidence/start/manifest-doubt.js';
 import { isSetToJoin } from '../../evidence/start/member-list.js';
 import { findAddition } from '../../evidence/start/member-past.js';
@@ -19,7 +20,7 @@ export function describeConditionalStart(
 ): Text | undefined {
   const isParked = etcd.parkedManifest !== undefined;
   // The kubelet deletes the log of a pod whose manifest is parked.
-  const hasFailed = isParked || evidence.start?.lastRun?.fatal !== undefined;
+  const hasFailed = isParked || findLocal(evidence)?.start?.lastRun?.fatal !== undefined;
   const isAttempted = isSetToJoin(etcd) || (hasFailed && findAddition(evidence) === undefined);
   const commands =
     isParked || supervisorOf(etcd).manifest === undefined ? listStartCommands(etcd, 'down') : [];

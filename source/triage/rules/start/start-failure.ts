@@ -13,9 +13,41 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum, listRequiredUnstartedVoters } from '../../evidence/cluster/quorum.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { chainFacts, type Facts, listFacts } from '../../evidence/facts.js';
-import { type DownMember, findDownMember, hasCompetingCluster, isAlone, isDamaged, isListComplete, listBrokenVoterPaths, listSafeStartCommands, listWalMoveCommands, nameOf } from '../../evidence/host/down-member.js';
-import { commandsOf, describeRepeatedError, findHostEtcd, findMemberOnHost, findServingOnHost, isManagedCluster } from '../../evidence/host/own-member.js';
-import { causeTraits, hasCauseTrait, hasCorrection, isFrozenOrBlocked, isMisdirected, isOfCertificate, isOutOfConnections, isPending, needsNoRestart, needsReplacementData, type StartCause, type StartEvidence } from '../../evidence/start/cause.js';
+import {
+  type DownMember,
+  findDownMember,
+  hasCompetingCluster,
+  isAlone,
+  isDamaged,
+  isListComplete,
+  listBrokenVoterPaths,
+  listSafeStartCommands,
+  listWalMoveCommands,
+  nameOf,
+} from '../../evidence/host/down-member.js';
+import {
+  commandsOf,
+  describeRepeatedError,
+  findHostEtcd,
+  findLocal,
+  findMemberOnHost,
+  findServingOnHost,
+  isManagedCluster,
+} from '../../evidence/host/own-member.js';
+import {
+  causeTraits,
+  hasCauseTrait,
+  hasCorrection,
+  isFrozenOrBlocked,
+  isMisdirected,
+  isOfCertificate,
+  isOutOfConnections,
+  isPending,
+  needsNoRestart,
+  needsReplacementData,
+  type StartCause,
+  type StartEvidence,
+} from '../../evidence/start/cause.js';
 import { type CauseId, causeIds } from '../../evidence/start/cause-ids.js';
 import { checkAgainstCluster } from '../../evidence/start/cluster-facts.js';
 import { canJoinByStart } from '../../evidence/start/first-start.js';
@@ -33,7 +65,13 @@ import { suggestRecover } from '../steps/advised-commands.js';
 import { afterStop, findMemberToStop } from '../steps/stop-first.js';
 import { findCauseLink } from './cause-link.js';
 import { adviseOnCause, describeCorrection, includesStart } from './correction.js';
-import { describeImpact, describeStart, repairPathFirst, suggestRejoin, suggestWithoutQuorum } from './down-member.js';
+import {
+  describeImpact,
+  describeStart,
+  repairPathFirst,
+  suggestRejoin,
+  suggestWithoutQuorum,
+} from './down-member.js';
 import { describeConditionalStart } from './first-start.js';
 
 export const startFailureRule = defineRule(
@@ -48,7 +86,7 @@ export const startFailureRule = defineRule(
 );
 
 function judgeStartFailure(evidence: ClusterEvidence): readonly Verdict<CauseId>[] {
-  const { start } = evidence;
+  const start = findLocal(evidence)?.start;
   const withoutDisk = judgeHungDisk(evidence) ?? judgeServingWithoutDisk(evidence);
   if (withoutDisk !== undefined) {
     return [withoutDisk];
@@ -141,7 +179,7 @@ const isUnmounted = ({ id }: StartCause): boolean => id === 'unmounted-directory
 
 /** The member may still respond, until its next write. */
 function judgeHungDisk(evidence: ClusterEvidence): Verdict<CauseId> | undefined {
-  const [etcd, cause] = [findHostEtcd(evidence), evidence.host?.hungDisk];
+  const [etcd, cause] = [findHostEtcd(evidence), findLocal(evidence)?.hungDisk];
   if (etcd === undefined || cause === undefined) {
     return undefined;
   }
@@ -159,7 +197,7 @@ function judgeHungDisk(evidence: ClusterEvidence): Verdict<CauseId> | undefined 
 
 /** The kubelet and systemd start etcd on the empty mount point at once, and it then serves as a new cluster. */
 function judgeServingWithoutDisk(evidence: ClusterEvidence): Verdict<CauseId> | undefined {
-  const [member, etcd] = [findServingOnHost(evidence), evidence.host?.etcd];
+  const [member, etcd] = [findServingOnHost(evidence), findLocal(evidence)?.etcd];
   const cause = member && findMountFault(evidence);
   if (member === undefined || etcd === undefined || cause === undefined) {
     return undefined;
@@ -210,7 +248,7 @@ function judgeConfiguration(evidence: ClusterEvidence): readonly Verdict<CauseId
     found
       .filter(({ concerns }) => concerns === 'configuration')
       .map((cause) => {
-        const correction = describeCorrection(cause, evidence.host?.etcd);
+        const correction = describeCorrection(cause, findLocal(evidence)?.etcd);
         return {
           ...describeCause(cause.id, member === undefined ? wholeCluster : memberLabel(member)),
           title: `${failure}: ${cause.title}`,
@@ -219,7 +257,7 @@ function judgeConfiguration(evidence: ClusterEvidence): readonly Verdict<CauseId
           ...(correction.commands.some(isRepairCommand) ? correction : joinAdvice(correction, then)),
         };
       });
-  if (evidence.host?.etcd === undefined) {
+  if (findLocal(evidence)?.etcd === undefined) {
     return report('etcd does not start', causes, message`run ${onExamined('triage')} again`);
   }
   const restart = message`restart etcd: ${commandsOf(evidence).restart}`;
@@ -236,15 +274,17 @@ function judgeConfiguration(evidence: ClusterEvidence): readonly Verdict<CauseId
 
 /** etcd starts on a WAL that has lost its end, and then skips new entries because its database has their indexes already. */
 function judgeShortLog(evidence: ClusterEvidence): readonly Verdict<CauseId>[] {
-  const { host, probedAtMs } = evidence;
+  const isReused = (evidence.host?.readAtMs ?? Infinity) < evidence.probedAtMs;
+  const local = findLocal(evidence);
   const member = findMemberOnHost(evidence);
-  if (host?.etcd === undefined || host.readAtMs >= probedAtMs || member?.status.known !== true) {
+  if (local?.etcd === undefined || !isReused || member?.status.known !== true) {
     return [];
   }
-  const [stored, logged] = [host.indexAheadOfLog ?? 0, member.status.value.raftIndex];
+  const [stored, logged] = [local?.indexAheadOfLog ?? 0, member.status.value.raftIndex];
   const name = memberLabel(member);
   // If the member's open files were deleted, the database at the configured path is not the member's.
-  const isReplaced = evidence.hostChecks?.setup?.causes.some(({ id }) => id === 'missing-file') === true;
+  const isReplaced =
+    findLocal(evidence)?.checks?.setup?.causes.some(({ id }) => id === 'missing-file') === true;
   return stored <= logged || isReplaced
     ? []
     : [
@@ -254,7 +294,7 @@ function judgeShortLog(evidence: ClusterEvidence): readonly Verdict<CauseId>[] {
           why: `etcd treats its next ${formatCount(stored - logged, 'entry', 'entries')} as already applied, so these writes time out and are not stored on this member`,
           evidence: `its database has entry ${formatNumber(stored)}, and its WAL ends at entry ${formatNumber(logged)}`,
           ...joinAdvice(
-            buildStep('stop etcd on this host', ...listStopCommands(host.etcd)),
+            buildStep('stop etcd on this host', ...listStopCommands(local?.etcd)),
             buildStep('run triage again, which shows how to repair the data', onExamined('triage')),
           ),
         },
@@ -263,7 +303,7 @@ function judgeShortLog(evidence: ClusterEvidence): readonly Verdict<CauseId>[] {
 
 /** Only the operator knows whether the restore is still wanted, because clients may have written since. */
 function judgeUndoneRestore(evidence: ClusterEvidence): readonly Verdict<CauseId>[] {
-  const [etcd, old] = [findHostEtcd(evidence), evidence.host?.oldWal];
+  const [etcd, old] = [findHostEtcd(evidence), findLocal(evidence)?.oldWal];
   if (
     etcd === undefined ||
     old?.restoredWal === undefined ||

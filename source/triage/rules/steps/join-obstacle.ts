@@ -6,7 +6,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findHostEtcd, findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findHostEtcd, findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { Correction } from '../../evidence/start/cause.js';
 import { describeRejection, listWorkingVoters } from '../../evidence/start/join-obstacle.js';
 import type { Advice } from '../../result/finding.js';
@@ -18,7 +18,7 @@ import { removalCommand } from './advised-commands.js';
  * address.
  */
 export function findRejection(evidence: ClusterEvidence, isNew: boolean): Correction | undefined {
-  const calls = evidence.start?.paths?.calls;
+  const calls = findLocal(evidence)?.start?.paths?.calls;
   if (calls?.isRejected !== true) {
     return undefined;
   }

@@ -14,7 +14,14 @@ import { renderPlain } from '../../../messages/render.js';
 import { onExamined, type TypedCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
-import { type DownMember, findDownMember, hasCompetingCluster, isDamaged, nameOf } from '../../evidence/host/down-member.js';
+import {
+  type DownMember,
+  findDownMember,
+  hasCompetingCluster,
+  isDamaged,
+  nameOf,
+} from '../../evidence/host/down-member.js';
+import { findLocal } from '../../evidence/host/own-member.js';
 import { hasCorrection, isFrozenOrBlocked, isMisdirected } from '../../evidence/start/cause.js';
 import { canJoinByStart } from '../../evidence/start/first-start.js';
 import { listStartDoubts } from '../../evidence/start/start-doubt.js';
@@ -45,9 +52,9 @@ function isStartWithheld(evidence: ClusterEvidence, down: DownMember): boolean {
 }
 
 /** An open client port may belong to another program, or to a start that is about to fail. */
-function isAlive({ start }: ClusterEvidence, down: DownMember): boolean {
+function isAlive(evidence: ClusterEvidence, down: DownMember): boolean {
   const fails =
-    start?.lastRun?.fatal !== undefined ||
+    findLocal(evidence)?.start?.lastRun?.fatal !== undefined ||
     isDamaged(down) ||
     down.causes.some(({ id }) => id === 'port-in-use');
   return down.causes.some(isFrozenOrBlocked) || (down.isRunning && !fails);

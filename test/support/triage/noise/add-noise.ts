@@ -22,6 +22,7 @@ import { type Durations, writeExamplePage } from '../../etcd/example-page.js';
 import { hostWith, lookAtFake } from '../../kubernetes/fake-kubernetes.js';
 import type { SeededRandom } from '../../seeded-random.js';
 import { observed } from '../cluster-evidence.js';
+import { flatten, withLocal } from '../local.js';
 import { writeHostFiles } from './host-files.js';
 import { day, type Noise, Scene, system } from './scene.js';
 
@@ -121,14 +122,14 @@ async function mergeEtcd(
   scene: Scene,
   host: HostFiles,
 ): Promise<ClusterEvidence> {
-  const { probedAtMs: nowMs, certificateFiles, hostLog } = etcd;
+  const { probedAtMs: nowMs, certificateFiles, hostLog } = flatten(etcd);
   const found = await discover({ host, nowMs, clientIsGiven: false, authorityIsGiven: false });
   const log = await readLogEvidence(host, found.etcd ?? assert.fail(), nowMs);
   assert.ok(log.known && found.files.certificates.length > 0);
   // A command measures for half a second or for some seconds, and the inspector for minutes.
   const seconds = scene.random.pick([0.5, 10, 100]);
   const served = found.files.certificates.find(({ path }) => path.endsWith('/server.crt')) ?? assert.fail();
-  return {
+  return withLocal({
     ...etcd,
     members: etcd.members.map((member) =>
       member.status.known
@@ -145,7 +146,7 @@ async function mergeEtcd(
       ...certificateFiles,
       certificates: mergeCertificates(certificateFiles.certificates, found.files.certificates, etcd),
     },
-  };
+  });
 }
 
 function measure(

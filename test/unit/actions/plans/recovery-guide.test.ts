@@ -3,11 +3,7 @@ import { test } from 'node:test';
 import { recoveryLines } from '../../../../source/actions/recovery/render-guide.js';
 import type { HostEtcd, Installation } from '../../../../source/etcd/distributions/installation.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
-import type {
-  ClusterEvidence,
-  HostEvidence,
-  MemberEvidence,
-} from '../../../../source/triage/evidence/cluster/evidence.js';
+import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { printGuide } from '../../../support/printed-plans.js';
 import { seededRandom, testSeed } from '../../../support/seeded-random.js';
@@ -20,6 +16,7 @@ import {
   unstartedMember,
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
+import { type MemberHost, withLocal } from '../../../support/triage/local.js';
 import { staleDatabase, withStartCause } from '../../../support/triage/start-causes.js';
 import { stepsText } from '../../../support/triage/steps-text.js';
 
@@ -35,8 +32,8 @@ const ownData = { clusterId, memberId: memberId(1), members: [] };
 
 function hostOf(
   installation: Installation,
-  stored: HostEvidence['stored'] = { known: true, value: ownData },
-): HostEvidence {
+  stored: MemberHost['stored'] = { known: true, value: ownData },
+): MemberHost {
   const etcd: HostEtcd = {
     installation,
     name: 'm1',
@@ -252,6 +249,6 @@ test('after a move, nothing is rescued or joined at the old address', () => {
   assert.deepEqual(commandsOf(withStartCause(down, lost)), ['etcdscope repair --dry-run']);
 
   const edited = { ...host, etcd: { ...etcd, peerUrls: ['https://10.0.0.51:2380'] } };
-  const joins = commandsOf({ ...down, host: edited }).filter((line) => line.includes('rejoin'));
+  const joins = commandsOf(withLocal({ ...down, host: edited })).filter((line) => line.includes('rejoin'));
   assert.deepEqual(joins, Array(2).fill('etcdscope rejoin https://10.0.0.51:2380'));
 });

@@ -5,7 +5,6 @@ import type { Installation } from '../../../../source/etcd/distributions/install
 import { describeKopsRecovery } from '../../../../source/etcd/distributions/procedures/kops.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { renderPlain } from '../../../../source/messages/render.js';
-import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import {
   createEarlierCheck,
   findEarlierData,
@@ -20,6 +19,7 @@ import {
   silentMember,
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
+import { type EvidenceChange, withLocal } from '../../../support/triage/local.js';
 import { splitOf } from '../../../support/triage/split-evidence.js';
 import { stepsText } from '../../../support/triage/steps-text.js';
 
@@ -37,7 +37,7 @@ const withBackup = (path: string, savedAtMs: number) => ({
   ],
 });
 
-function guideOn(installation: Installation, more: Partial<ClusterEvidence> = {}) {
+function guideOn(installation: Installation, more: EvidenceChange = {}) {
   const etcd = {
     installation,
     name: 'm1',
@@ -46,11 +46,14 @@ function guideOn(installation: Installation, more: Partial<ClusterEvidence> = {}
     metricsUrls: [],
     quotaBytes: undefined,
   };
-  return printGuide({ ...emptied, host: { etcd, isSource: true, readAtMs: 0 }, ...more }, noCommandFlags);
+  return printGuide(
+    withLocal({ ...emptied, host: { etcd, isSource: true, readAtMs: 0 }, ...more }),
+    noCommandFlags,
+  );
 }
 
-const readAdvice = (more: Partial<ClusterEvidence>) =>
-  stepsText(judgeSameCluster({ ...emptied, ...more })[0]?.next);
+const readAdvice = (more: EvidenceChange) =>
+  stepsText(judgeSameCluster(withLocal({ ...emptied, ...more }))[0]?.next);
 
 const listCommands = ({ ways }: ReturnType<typeof guideOn>) =>
   ways.flatMap(({ steps }) => steps.flatMap(({ lines }) => lines)).join('\n');
@@ -209,7 +212,7 @@ test('before the join, the earlier cluster gets its quorum back and drops the ol
 
 test('after a wipe, the first commands stop a control plane of units', () => {
   const host = hostOf({ controlPlaneUnits: ['kube-apiserver'] });
-  const [first] = judgeSameCluster({ ...emptied, host, seenBefore: seen })[0]?.commands ?? [];
+  const [first] = judgeSameCluster(withLocal({ ...emptied, host, seenBefore: seen }))[0]?.commands ?? [];
   assert.deepEqual(first?.words, ['systemctl', 'stop', '--no-block', 'kube-apiserver']);
 });
 

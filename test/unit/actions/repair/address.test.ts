@@ -15,7 +15,7 @@ import { type HostFiles, machineHostFiles } from '../../../../source/host/host-f
 import { formatForRoot } from '../../../../source/messages/command-text.js';
 import { probeKubernetesHost } from '../../../../source/triage/collect/kubernetes/collect.js';
 import { omitObjects } from '../../../../source/triage/collect/kubernetes/observe.js';
-import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { reportUnknown, toFinding } from '../../../../source/triage/rules/rule.js';
 import { createAuthority } from '../../../support/etcd/certificates.js';
 import { fakeNetwork } from '../../../support/hosts/fake-network.js';
@@ -37,6 +37,7 @@ import {
   toRefusal,
   toRemedy,
 } from '../../../support/repair/outline.js';
+import { hostIn, type MemberHost, withLocal } from '../../../support/triage/local.js';
 import {
   aloneAndDown,
   downWithQuorum,
@@ -107,11 +108,11 @@ async function createMaster(t: TestContext, links = [`eth0 ${moved}/24`]) {
     const host = open();
     const cause = { id: 'address-missing', concerns: 'host', title: '', evidence: '', next: '' } as const;
     const [own, ...others] = given.members;
-    const etcd = {
+    const etcd = withLocal({
       ...withStartCause(given, cause),
       members: [{ ...(own ?? assert.fail()), peerUrls: [`https://${old}:2380`] }, ...others],
-      host: { ...given.host, etcd: await findMember(host) } as HostEvidence,
-    };
+      host: { ...hostIn(given), etcd: await findMember(host) } as MemberHost,
+    });
     const finding = { ...toFinding({ id: 'metrics' }, reportUnknown('', '')), cause: cause.id };
     const hostObservations = await probeKubernetesHost(undefined, {
       host,

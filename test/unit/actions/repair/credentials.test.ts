@@ -49,6 +49,7 @@ import {
   toRemedy,
 } from '../../../support/repair/outline.js';
 import { dayMs } from '../../../support/triage/cluster-evidence.js';
+import { withLocal } from '../../../support/triage/local.js';
 import { aloneAndDown, withStartCause } from '../../../support/triage/start-causes.js';
 import { test } from '../../../support/untimed-test.js';
 
@@ -383,7 +384,7 @@ test('a valid file is replaced if a check of etcd rejects more than its dates', 
   const setup = { causes: [causeOf('certificate-names', { path })], unchecked: [] };
   const hostChecks = { services: { known: true, value: { running: [], causes: [] } }, setup } as const;
   assert.equal(
-    outline(await ask({}, { etcd: { ...healthyAlone, hostChecks } })).at(-1),
+    outline(await ask({}, { etcd: withLocal({ ...healthyAlone, hostChecks }) })).at(-1),
     'kubeadm init phase certs etcd-peer',
   );
 });

@@ -47,6 +47,7 @@ import {
   observed,
   silentMember,
 } from '../../../support/triage/cluster-evidence.js';
+import { withLocal } from '../../../support/triage/local.js';
 import { splitOf } from '../../../support/triage/split-evidence.js';
 import {
   aloneAndDown,
@@ -97,8 +98,11 @@ test('no data is replaced while etcd would not start on the new data either', as
   const faults = [
     withStartCause(quorumLost, flag),
     withEtcd(quorumLost, { forceNewClusterIn: ['/etc/default/etcd'] }),
-    { ...quorumLost, hostChecks: { services: observed({ running: [], causes: [causeOf('kubelet-down')] }) } },
-    { ...quorumLost, hostChecks: { services, setup: { causes: [flag], unchecked: [] } } },
+    withLocal({
+      ...quorumLost,
+      hostChecks: { services: observed({ running: [], causes: [causeOf('kubelet-down')] }) },
+    }),
+    withLocal({ ...quorumLost, hostChecks: { services, setup: { causes: [flag], unchecked: [] } } }),
   ];
   for (const evidence of faults) {
     assert.deepEqual(listOptions(await rescue(evidence, newCluster)), ['repair']);

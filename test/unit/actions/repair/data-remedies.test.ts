@@ -8,7 +8,7 @@ import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
 import { hostCommand } from '../../../../source/messages/typed-command.js';
-import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import type { StartCause } from '../../../../source/triage/evidence/start/cause.js';
 import {
   findChoiceFlag,
@@ -31,6 +31,7 @@ import {
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
 import { diagnoseEvidence } from '../../../support/triage/diagnosis.js';
+import { flatten, hostIn, type MemberHost, withLocal } from '../../../support/triage/local.js';
 import { splitOf } from '../../../support/triage/split-evidence.js';
 import {
   aloneAndDown,
@@ -70,13 +71,14 @@ async function ask(etcd: ClusterEvidence, choice: Partial<Choices> = {}) {
   };
 }
 
-const withData = (evidence: ClusterEvidence, value: object | undefined): ClusterEvidence => ({
-  ...evidence,
-  host: {
-    ...evidence.host,
-    stored: { known: true, value: value && { members: [], ...value } },
-  } as HostEvidence,
-});
+const withData = (evidence: ClusterEvidence, value: object | undefined): ClusterEvidence =>
+  withLocal({
+    ...evidence,
+    host: {
+      ...hostIn(evidence),
+      stored: { known: true, value: value && { members: [], ...value } },
+    } as MemberHost,
+  });
 
 const wiped = withData(downWithQuorum, undefined);
 const healthy = clusterOf(membersOf(3), { host: hostOf() });
@@ -189,8 +191,8 @@ test('a lost quorum and a damaged only copy need a choice, and starting the othe
 test('no new cluster is made next to a quorum, a second cluster or a broken peer path', async () => {
   const fault = { step: 'tcp', otherPort: 22 } as const;
   const broken = [{ name: 'm2', url: peerUrlOf(2), isLearner: false, fault, seenAtMs: probedAtMs }];
-  const { start } = withStartCause(quorumLost);
-  const hidden = { ...quorumLost, start: start && { ...start, paths: { broken, proven: [] } } };
+  const { start } = flatten(withStartCause(quorumLost));
+  const hidden = withLocal({ ...quorumLost, start: start && { ...start, paths: { broken, proven: [] } } });
   assert.equal(await ask(hidden), undefined);
   assert.deepEqual(await ask(hidden, { isNewCluster: true }), { options: ['triage'] });
   assert.deepEqual(await ask(hidden, { backup: '/b.db' }), { options: ['triage'] });

@@ -36,6 +36,7 @@ import {
 import { expire, valid } from '../../../support/repair/master-files.js';
 import { listOptions, outline, toRemedy } from '../../../support/repair/outline.js';
 import { dayMs, observed, probedAtMs, silentMember } from '../../../support/triage/cluster-evidence.js';
+import { hostIn, withLocal } from '../../../support/triage/local.js';
 import { test } from '../../../support/untimed-test.js';
 
 /** The first finding is the headline. */
@@ -166,7 +167,10 @@ test('triage gets no advice while a repair runs, for a mounted host, or without 
 
 test('an alarm keeps its own commands without root, and on a host without a member', async (t) => {
   assert.equal(
-    await advise([alarm], { ...healthy, host: healthy.host && { ...healthy.host, etcd: undefined } }),
+    await advise(
+      [alarm],
+      withLocal({ ...healthy, host: { ...(hostIn(healthy) ?? assert.fail()), etcd: undefined } }),
+    ),
     undefined,
   );
   t.mock.method(process as { geteuid(): number }, 'geteuid', () => 1001);

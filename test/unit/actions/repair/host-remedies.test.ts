@@ -7,12 +7,12 @@ import { findCertificateRemedy } from '../../../../source/actions/repair/remedie
 import { listReplacements } from '../../../../source/actions/repair/remedies/moves/sed-steps.js';
 import { findMember } from '../../../../source/etcd/connect/discovery/discover.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
-import type { HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { certificateFilesRule } from '../../../../source/triage/rules/configuration/certificate-files.js';
 import { reportUnknown, toFinding } from '../../../../source/triage/rules/rule.js';
 import { type CertificateFiles, createAuthority } from '../../../support/etcd/certificates.js';
 import { createHostTree, kubeadmManifest, kubeadmUrls } from '../../../support/hosts/host-tree.js';
 import { clusterOf, hostOf, membersOf } from '../../../support/triage/cluster-evidence.js';
+import { hostIn, type MemberHost, withLocal } from '../../../support/triage/local.js';
 import { aloneAndDown, withStartCause } from '../../../support/triage/start-causes.js';
 
 const pki = '/etc/kubernetes/pki';
@@ -60,13 +60,13 @@ ${moreUsers}`;
   /** Returns the commands of the steps, or the reason of a refusal. */
   const ask = async (evidence = clusterOf(membersOf(1), { host: hostOf() }), nowMs = Date.now()) => {
     const host = machineHostFiles(tree.root);
-    const ofHost = { ...evidence.host, etcd: await findMember(host) } as HostEvidence;
+    const ofHost = { ...hostIn(evidence), etcd: await findMember(host) } as MemberHost;
     const finding = toFinding(certificateFilesRule, {
       ...reportUnknown('', ''),
       code: 'certificate-file-expired',
     });
     const answer = await findCertificateRemedy(finding, {
-      etcd: { ...evidence, host: ofHost, probedAtMs: nowMs },
+      etcd: withLocal({ ...evidence, host: ofHost, probedAtMs: nowMs }),
       kubernetes: undefined,
       findings: [finding],
       choices: { isNewCluster: false, backup: undefined, joinUrl: undefined },
@@ -117,7 +117,7 @@ test('a valid certificate is regenerated only if a cause blames it, whatever the
       path,
     } as const;
     const start = { causes: [cause], unchecked: [], lastRun: undefined, isThorough: true, examinedAtMs: 0 };
-    return ask({ ...clusterOf(membersOf(1), { host: hostOf() }), start });
+    return ask(withLocal({ ...clusterOf(membersOf(1), { host: hostOf() }), start }));
   };
   assert.equal(await askWith(undefined), undefined);
   const steps = await askWith(`${pki}/etcd/peer.crt`);
@@ -157,8 +157,8 @@ test('an expired CA is refused, with the commands that sign it again with its ke
 test('a new certificate does not let the kubelet start a member without its data', async (t) => {
   const { issue, ask } = await createMaster(t);
   await issue('server', past);
-  const host = { ...aloneAndDown.host, stored: { known: true, value: undefined } } as HostEvidence;
-  const answer = await ask(withStartCause({ ...aloneAndDown, host }));
+  const host = { ...hostIn(aloneAndDown), stored: { known: true, value: undefined } } as MemberHost;
+  const answer = await ask(withStartCause(withLocal({ ...aloneAndDown, host })));
   assert.ok(answer !== undefined && 'refused' in answer);
   assert.match(answer.refused[0] ?? '', /^mv \S*manifests\/etcd\.yaml /u);
 });

@@ -29,6 +29,7 @@ import { diagnosisOf, filesOf, healthy, manifests } from '../../../support/repai
 import { expire, expiring, formatPod, pki, valid } from '../../../support/repair/master-files.js';
 import { outlineSteps } from '../../../support/repair/outline.js';
 import { dayMs } from '../../../support/triage/cluster-evidence.js';
+import { withLocal } from '../../../support/triage/local.js';
 import { test } from '../../../support/untimed-test.js';
 
 const adminPath = '/etc/kubernetes/admin.conf';
@@ -181,7 +182,10 @@ async function sign(
   managed: readonly string[] = [],
 ) {
   const host = filesOf({ ...valid, ...files });
-  const signings = await planSignings(managed, diagnosisOf({ ...etcd, host: undefined }, { host }));
+  const signings = await planSignings(
+    managed,
+    diagnosisOf(withLocal({ ...etcd, host: undefined }), { host }),
+  );
   return signings.map(({ step, programs }) => [step.changes, programs]);
 }
 

@@ -15,6 +15,7 @@ import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { renderPlain } from '../../../../source/messages/render.js';
 import { hostCommand, onExamined } from '../../../../source/messages/typed-command.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { findLocal } from '../../../../source/triage/evidence/host/own-member.js';
 import { listAdviceItems } from '../../../../source/triage/result/finding-details.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import {
@@ -35,7 +36,7 @@ import { diagnoseEvidence } from '../../../support/triage/diagnosis.js';
 import { aloneAndDown } from '../../../support/triage/start-causes.js';
 import { test } from '../../../support/untimed-test.js';
 
-const unit = supervisorOf(healthy.host?.etcd);
+const unit = supervisorOf(findLocal(healthy)?.etcd);
 const remove = (name: string): RemedyStep => ({
   text: `Remove ${name}`,
   command: onExamined('member', 'remove', name),
@@ -60,7 +61,7 @@ async function createHost(
 ) {
   const tree = await createHostTree();
   t.after(tree.remove);
-  const database = `${healthy.host?.etcd?.dataDirectory}/member/snap/db`;
+  const database = `${findLocal(healthy)?.etcd?.dataDirectory}/member/snap/db`;
   await tree.write({ [database]: '', ...files });
   await utimes(tree.root + database, writtenAtMs / 1_000, writtenAtMs / 1_000);
   return { host: machineHostFiles(tree.root), environment: { XDG_STATE_HOME: tree.root } };

@@ -4,11 +4,13 @@ import { findLastingMs, StartWatch } from '../../../../source/actions/repair/las
 import type { RepairSession } from '../../../../source/commands/change/repair/session.js';
 import { verifyRepair } from '../../../../source/commands/change/repair/verify.js';
 import { supervisorOf } from '../../../../source/etcd/distributions/registry.js';
+import { findLocal } from '../../../../source/triage/evidence/host/own-member.js';
 import type { RecordedEnd } from '../../../../source/triage/evidence/logs/runs.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
 import { diagnosisOf, healthy, journalOf } from '../../../support/repair/diagnoses.js';
 import { probedAtMs } from '../../../support/triage/cluster-evidence.js';
 import { diagnoseEvidence } from '../../../support/triage/diagnosis.js';
+import { withLocal } from '../../../support/triage/local.js';
 
 /** The program has started at the time 0, and its supervisor replaces it at once after each `lifeMs`. */
 function watch(program: string, lifeMs: number, nowMs = 1_000) {
@@ -51,7 +53,7 @@ test('after a crash loop, etcd must outlive the runs of that loop', () => {
   const ask = (end: RecordedEnd, ...lives: number[]) => {
     const run = { memberId: undefined, toMs: probedAtMs, isCut: false, end, leaders: [] };
     const value = { runs: lives.map((ms) => ({ ...run, fromMs: probedAtMs - ms })), restarts: undefined };
-    return findLastingMs({ ...healthy, hostRuns: { known: true, value, readAtMs: probedAtMs } });
+    return findLastingMs(withLocal({ ...healthy, hostRuns: { known: true, value, readAtMs: probedAtMs } }));
   };
   assert.equal(ask({ reason: 'oom-kill' }, 18_000, 20_000), 25_000);
   assert.equal(ask({ reason: 'oom-kill' }, 20_000), 10_000);
@@ -72,7 +74,7 @@ test('a repair is not proven by a triage that falls between two kills of etcd', 
       holds: async ({ kind }: { kind: string }) => kind !== 'etcd-runs' || runs(++checks),
       diagnose: async () => ({ ...diagnosisOf(healthy), examined: diagnoseEvidence(healthy) }),
     } as unknown as RepairSession;
-    const journal = journalOf(supervisorOf(healthy.host?.etcd).start());
+    const journal = journalOf(supervisorOf(findLocal(healthy)?.etcd).start());
     return { shortfall: (await verifyRepair(session, journal, true)).shortfall, output };
   };
   assert.equal((await verify((check) => check % 2 === 1)).shortfall, 'etcd ends after each start');

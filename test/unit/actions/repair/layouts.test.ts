@@ -15,12 +15,12 @@ import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { HostReader } from '../../../../source/host/host-reader.js';
 import { readApiAccess } from '../../../../source/triage/collect/kubernetes/host/api-server/access.js';
 import { readKubernetesHost } from '../../../../source/triage/collect/kubernetes/host/read-host.js';
-import type { HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { certificateFilesRule } from '../../../../source/triage/rules/configuration/certificate-files.js';
 import { reportUnknown, toFinding } from '../../../../source/triage/rules/rule.js';
 import { createAuthority } from '../../../support/etcd/certificates.js';
 import { createHostTree, type HostTree } from '../../../support/hosts/host-tree.js';
 import { clusterOf, hostOf, membersOf } from '../../../support/triage/cluster-evidence.js';
+import type { MemberHost } from '../../../support/triage/local.js';
 
 const dayMs = 86_400_000;
 const past = { validFrom: new Date(Date.now() - 401 * dayMs), validTo: new Date(Date.now() - dayMs) };
@@ -42,7 +42,7 @@ async function createHost(t: TestContext) {
 
 async function plan({ root }: HostTree): Promise<Remedy | undefined> {
   const host = machineHostFiles(root);
-  const ofHost = { ...hostOf(), etcd: await findMember(host) } as HostEvidence;
+  const ofHost = { ...hostOf(), etcd: await findMember(host) } as MemberHost;
   const finding = toFinding(certificateFilesRule, {
     ...reportUnknown('', ''),
     code: 'certificate-file-expired',

@@ -32,6 +32,7 @@ import {
 } from '../../../support/repair/diagnoses.js';
 import { toRefusal, toRemedy } from '../../../support/repair/outline.js';
 import { dayMs } from '../../../support/triage/cluster-evidence.js';
+import { type EvidenceChange, withLocal } from '../../../support/triage/local.js';
 import { test } from '../../../support/untimed-test.js';
 
 async function choose(context: RemedyContext) {
@@ -64,12 +65,11 @@ async function createHost(t: TestContext, request: Partial<CertificateRequest>) 
     ...tls,
     '/etc/systemd/system/etcd.service': `[Service]\nExecStart=/usr/bin/etcd ${flags.join(' ')}\n`,
   };
-  const ask = async (findings: readonly Finding[], more = {}, change: Partial<ClusterEvidence> = {}) => {
+  const ask = async (findings: readonly Finding[], more = {}, change: EvidenceChange = {}) => {
     const host = filesOf({ ...files, ...more });
-    const evidence = withHost(
-      { ...healthyAlone, probedAtMs: Date.now(), ...change },
-      { etcd: await findMember(host) },
-    );
+    const evidence = withHost(withLocal({ ...healthyAlone, probedAtMs: Date.now(), ...change }), {
+      etcd: await findMember(host),
+    });
     return choose(diagnosisOf(evidence, { host, findings }));
   };
   /** Returns the exit code of the last command. */

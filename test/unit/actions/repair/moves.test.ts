@@ -15,6 +15,7 @@ import { findParkingPath } from '../../../../source/host/manifests/directory.js'
 import { hostCommand } from '../../../../source/messages/typed-command.js';
 import { readMember } from '../../../../source/triage/collect/configuration/member.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { findLocal } from '../../../../source/triage/evidence/host/own-member.js';
 import { hostWith } from '../../../support/kubernetes/fake-kubernetes.js';
 import {
   causeOf,
@@ -35,6 +36,7 @@ import {
 import { expire, formatPod, pki, valid } from '../../../support/repair/master-files.js';
 import { classify, listOptions, outline, toRefusal, toRemedy } from '../../../support/repair/outline.js';
 import { notRead, observed } from '../../../support/triage/cluster-evidence.js';
+import { withLocal } from '../../../support/triage/local.js';
 import { aloneAndDown, downWithQuorum, withStartCause } from '../../../support/triage/start-causes.js';
 import { stepsText } from '../../../support/triage/steps-text.js';
 import { test } from '../../../support/untimed-test.js';
@@ -208,7 +210,7 @@ const edit = { text: '', command: hostCommand('edit') };
 const replace = (etcd: ClusterEvidence, choice: Partial<Choices>) =>
   replaceData(
     'Move',
-    etcd.host?.etcd ?? assert.fail(),
+    findLocal(etcd)?.etcd ?? assert.fail(),
     new Map([['10.0.0.241', '10.0.0.51']]),
     [edit],
     diagnosisOf(etcd, choosing(choice)),
@@ -234,13 +236,15 @@ test('only the faults that the move corrects do not prevent new data', async () 
     setup: { causes, unchecked: [] },
   });
   assert.equal(
-    classify(await replace({ ...withStartCause(pod, names), hostChecks: hostChecks(names) }, choice)),
+    classify(
+      await replace(withLocal({ ...withStartCause(pod, names), hostChecks: hostChecks(names) }), choice),
+    ),
     'remedy',
   );
   for (const evidence of [
     withStartCause(aloneAndDown, names),
     withStartCause(pod, flag),
-    { ...pod, hostChecks: hostChecks(flag) },
+    withLocal({ ...pod, hostChecks: hostChecks(flag) }),
   ]) {
     assert.equal(classify(await replace(evidence, choice)), 'refusal');
   }

@@ -13,6 +13,7 @@ import { supervisorOf } from '../../../../source/etcd/distributions/registry.js'
 import { startUnits, stopUnits } from '../../../../source/etcd/distributions/steps/units.js';
 import { formatForRoot } from '../../../../source/messages/command-text.js';
 import { hostCommand, onExamined } from '../../../../source/messages/typed-command.js';
+import { findLocal } from '../../../../source/triage/evidence/host/own-member.js';
 import {
   healthy,
   journalOf,
@@ -24,7 +25,7 @@ import {
 import { downWithQuorum, staleDatabase, withStartCause } from '../../../support/triage/start-causes.js';
 
 const units = ['kube-apiserver', 'kube-scheduler'];
-const unit = supervisorOf(healthy.host?.etcd);
+const unit = supervisorOf(findLocal(healthy)?.etcd);
 const rescue: RemedyStep = { text: 'Rescue', command: onExamined('rescue') };
 const steps = [...stopUnits(units), ...unit.stop(), rescue, ...unit.start(), ...startUnits(units)];
 const all = { hasEtcd: true, units };
@@ -57,7 +58,7 @@ test('etcd does not start next to another cluster, on unusable data, or with fil
 
 test('the start of a static pod moves its manifest back from where the repair has parked it', () => {
   const planned = withEtcd(healthy, staticPod);
-  const parking = supervisorOf(planned.host?.etcd).stop();
+  const parking = supervisorOf(findLocal(planned)?.etcd).stop();
   const journal = journalOf([...parking, rescue], { step: parking.length });
   assert.equal(explainNoStart(journal, all, downWithQuorum), undefined);
   const [from, to] = parking[0]?.command.words.slice(-2) ?? [];

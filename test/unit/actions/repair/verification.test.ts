@@ -9,6 +9,7 @@ import {
 } from '../../../../source/actions/repair/verification.js';
 import { supervisorOf } from '../../../../source/etcd/distributions/registry.js';
 import { onExamined } from '../../../../source/messages/typed-command.js';
+import { findLocal } from '../../../../source/triage/evidence/host/own-member.js';
 import type { LeaseEvidence, NodeEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
 import type { Examined } from '../../../../source/triage/result/diagnosis.js';
 import type { Finding } from '../../../../source/triage/result/finding.js';
@@ -24,6 +25,7 @@ import {
   withHost,
 } from '../../../support/repair/diagnoses.js';
 import { probedAtMs } from '../../../support/triage/cluster-evidence.js';
+import { withLocal } from '../../../support/triage/local.js';
 import { aloneAndDown, downWithQuorum } from '../../../support/triage/start-causes.js';
 import { startingUnit, withUnit } from '../../../support/triage/unit-runs.js';
 
@@ -46,7 +48,7 @@ test('a repair has failed while its finding, or another break of its link, is le
 test('a start is not proven until systemd has accepted it', () => {
   const started = journalOf(supervisorOf({ installation: { kind: 'service', unit: 'etcd' } }).start());
   const judgeUnit = (journal: Journal, unit: Parameters<typeof withUnit>[0]) =>
-    judge(journal, { etcd: { ...healthy, hostRuns: withUnit(unit, []).hostRuns } });
+    judge(journal, { etcd: withLocal({ ...healthy, hostRuns: findLocal(withUnit(unit, []))?.runs }) });
   assert.match(judgeUnit(started, startingUnit) ?? '', /etcd\.service/u);
   assert.match(judgeUnit(started, { subState: 'failed' }) ?? '', /etcd\.service/u);
   assert.equal(judgeUnit(started, { subState: 'running' }), undefined);

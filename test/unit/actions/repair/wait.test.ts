@@ -7,6 +7,7 @@ import type { LogCause } from '../../../../source/triage/evidence/kubernetes/evi
 import type { StartCause } from '../../../../source/triage/evidence/start/cause.js';
 import type { CauseId } from '../../../../source/triage/evidence/start/cause-ids.js';
 import { masterOf } from '../../../support/repair/diagnoses.js';
+import { withLocal } from '../../../support/triage/local.js';
 import { aloneAndDown, withStartCause } from '../../../support/triage/start-causes.js';
 
 interface Scene {
@@ -154,7 +155,7 @@ test('a service that is down ends a wait, unless the plan has known that', () =>
   const hostChecks = { services: { known: true, value: { running: [], causes } } } as const;
   const plans = [
     undefined,
-    { etcd: { ...aloneAndDown, hostChecks }, kubernetes: undefined },
+    { etcd: withLocal({ ...aloneAndDown, hostChecks }), kubernetes: undefined },
     { etcd: aloneAndDown, kubernetes: masterOf({ downServices: causes }) },
   ];
   assert.deepEqual(

@@ -16,10 +16,11 @@ import { supervisorOf } from '../../../../source/etcd/distributions/registry.js'
 import { startUnits, stopUnits } from '../../../../source/etcd/distributions/steps/units.js';
 import { formatForRoot } from '../../../../source/messages/command-text.js';
 import { onExamined } from '../../../../source/messages/typed-command.js';
+import { findLocal } from '../../../../source/triage/evidence/host/own-member.js';
 import { healthy, journalOf } from '../../../support/repair/diagnoses.js';
 
 const units = ['kube-apiserver', 'kube-scheduler'];
-const etcd = supervisorOf(healthy.host?.etcd);
+const etcd = supervisorOf(findLocal(healthy)?.etcd);
 const rescue: RemedyStep = {
   text: 'Rescue',
   command: onExamined('rescue'),

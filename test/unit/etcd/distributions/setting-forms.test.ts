@@ -11,6 +11,7 @@ import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { tree } from '../../../support/hosts/searching.js';
 import { printScript } from '../../../support/printed-plans.js';
 import { hostOf } from '../../../support/triage/cluster-evidence.js';
+import { hostIn, withLocal } from '../../../support/triage/local.js';
 import { downWithQuorum, withStartCause } from '../../../support/triage/start-causes.js';
 import { stepsText } from '../../../support/triage/steps-text.js';
 
@@ -59,7 +60,10 @@ test('advice names a setting as this host would set it, and leaves commands alon
 
 test('findings use the form of the host, unless they are about the command line', () => {
   const { etcd } = hostOf({ settingPlace: { form: 'variable', exceptions: [], isLaunched: true } });
-  const evidence = { ...downWithQuorum, host: { ...(downWithQuorum.host ?? assert.fail()), etcd } };
+  const evidence = withLocal({
+    ...downWithQuorum,
+    host: { ...(hostIn(downWithQuorum) ?? assert.fail()), etcd },
+  });
   for (const [id, next, expected] of [
     ['invalid-flag', message`use ${setting('max-wals')}`, /ETCD_MAX_WALS/u],
     ['unknown-flag', 'use --max-wals', /--max-wals/u],

@@ -24,6 +24,7 @@ import {
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
 import { exampleClusters } from '../../../support/triage/example-clusters.js';
+import { type EvidenceChange, withLocal } from '../../../support/triage/local.js';
 
 function toPod(member: MemberEvidence, ordinal: number): MemberEvidence {
   const url = (port: number) => [`http://db-${ordinal}.db-headless.shop.svc.cluster.local:${port}`];
@@ -35,7 +36,7 @@ function toPod(member: MemberEvidence, ordinal: number): MemberEvidence {
   };
 }
 
-const podsOf = (members: readonly MemberEvidence[], change: Partial<ClusterEvidence> = {}) =>
+const podsOf = (members: readonly MemberEvidence[], change: EvidenceChange = {}) =>
   clusterOf(members.map(toPod), change);
 
 const contact = { isConnected: true, witness: 'db-0', atMs: 0 };
@@ -70,7 +71,7 @@ test('a pod is known by its DNS name, and a host is no pod', () => {
 
 test("this host's unit outweighs the names, and so does a member that is no pod", () => {
   assert.equal(findStatefulSet(oneLost)?.name, 'db');
-  assert.equal(findStatefulSet({ ...oneLost, host: hostOf({ name: 'db-0' }) }), undefined);
+  assert.equal(findStatefulSet(withLocal({ ...oneLost, host: hostOf({ name: 'db-0' }) })), undefined);
   assert.equal(findStatefulSet({ ...oneLost, members: [...oneLost.members, memberOf(4)] }), undefined);
 });
 
@@ -80,7 +81,7 @@ test('no finding and no guide about pods has a command for a host', () => {
     // The other examples have facts from the files of a member's host.
     const remote = ['certificate-files', 'backup-store'].includes(rule) ? [] : examples;
     for (const example of remote.filter(
-      ({ host, start, members }) => !host && !start && members.length > 0,
+      ({ host, installations, members }) => !host && !installations?.length && members.length > 0,
     )) {
       const evidence = { ...example, members: example.members.map(toPod) };
       const advice = judgeCluster(evidence).map((finding) => nextText(finding, noCommandFlags));

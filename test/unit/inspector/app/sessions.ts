@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { handleKey } from '../../../../source/inspector/app/input/keyboard.js';
 import { type AppEffect, type AppState, reduceApp } from '../../../../source/inspector/app/reduce.js';
-import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { judge } from '../../../../source/triage/judge.js';
 import { demoCluster } from '../../../support/inspector/demo-cluster.js';
 import { FakeClient } from '../../../support/inspector/fake-client.js';
 import { Screen, type ScreenOptions } from '../../../support/inspector/harness.js';
+import { type FlatEvidence, withLocal } from '../../../support/triage/local.js';
 
 const namespace = '{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"default"}}';
 
@@ -30,16 +30,13 @@ export async function captureState(
 }
 
 /** Repeats the last diagnosis with what a member's host adds to it, which no fake client can give. */
-export function showHost(
-  { inspector: { runtime } }: Screen,
-  host: NonNullable<ClusterEvidence['host']>,
-): void {
+export function showHost({ inspector: { runtime } }: Screen, host: NonNullable<FlatEvidence['host']>): void {
   const { evidence, findings, chain, gaps } = runtime.getState().triage;
   assert.ok(evidence !== undefined);
   const judged = {
     type: 'cluster-judged',
     judge,
-    evidence: { ...evidence, host },
+    evidence: withLocal({ ...evidence, host }),
     findings,
     chain,
     gaps,

@@ -25,7 +25,7 @@ test('a gap stays open while its result is reused, and closes when the host is r
     client: new FakeClient(demoCluster).up(),
     signal: t.signal,
     environment: { XDG_STATE_HOME: home, XDG_CONFIG_HOME: home },
-    readHost: async () => ({ examineHost }) as unknown as HostReport,
+    readHost: async () => ({ examineHost, installations: [] }) as unknown as HostReport,
     nowMs: () => nowMs,
     after: () => () => {},
   };

@@ -8,7 +8,7 @@ import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
 import { hostCommand, repairCommand } from '../../../../source/messages/typed-command.js';
-import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { findReplacement } from '../../../../source/triage/evidence/data-directories/earlier-data.js';
 import type { KubernetesEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
 import type { StartCause } from '../../../../source/triage/evidence/start/cause.js';
@@ -29,6 +29,7 @@ import {
   silentMember,
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
+import { type MemberHost, withLocal } from '../../../support/triage/local.js';
 import {
   aloneAndDown,
   downWithQuorum,
@@ -40,7 +41,7 @@ import {
 const failed = { known: false, why: { reason: 'unreachable', message: 'refused' } } as const;
 const own = { clusterId, memberId: memberId(1), members: [] };
 
-const directories: Readonly<Record<string, HostEvidence['stored']>> = {
+const directories: Readonly<Record<string, MemberHost['stored']>> = {
   intact: { known: true, value: own },
   empty: { known: true, value: undefined },
   unreadable: { known: false, why: { reason: 'failed', message: 'it cannot be read' } },
@@ -98,10 +99,10 @@ const states = Object.keys(clusters).flatMap((cluster) =>
 test('in no state of this host’s member does triage print a command that can lose the cluster', () => {
   for (const state of states) {
     const { cluster, data, host, isListening } = state;
-    const evidence = {
+    const evidence = withLocal({
       ...(clusters[cluster] ?? assert.fail()),
       host: { ...hostOf(hosts[host]), stored: directories[data], isListening },
-    };
+    });
     const lines = listCommands(evidence);
     const about = `${JSON.stringify(state)}: ${lines.join('; ')}`;
     const isRefused = data === 'foreign' || data === 'removed';
@@ -143,10 +144,10 @@ test('whatever this host shows, a member gets one remedy, and none that the quor
   )) {
     const { cluster, data, host, isListening } = state;
     const evidence = withStartCause(
-      {
+      withLocal({
         ...(clusters[cluster] ?? assert.fail()),
         host: { ...hostOf(hosts[host]), stored: directories[data], isListening },
-      },
+      }),
       ...causes,
     );
     const findings = judgeCluster(evidence);
@@ -196,7 +197,7 @@ test('triage and recover print the commands with which repair starts the member'
   await tree.write({ '/etc/kubernetes/manifests/other.yaml': '' });
   for (const name of ['service', 'pod', 'parked']) {
     const host = { ...hostOf(hosts[name]), stored: directories['intact'], isListening: false };
-    const etcd = withStartCause({ ...(clusters['minority'] ?? assert.fail()), host }, torn);
+    const etcd = withStartCause(withLocal({ ...(clusters['minority'] ?? assert.fail()), host }), torn);
     const findings = judgeCluster(etcd);
     const remedy = await findServiceRemedy(
       findings.find(({ cause }) => cause === 'torn-wal'),
@@ -223,7 +224,7 @@ test('an unknown cause suggests no restart that would force a new cluster', () =
   const unknown = { id: 'unknown-failure', concerns: 'unknown', title: '', evidence: '', next: '' } as const;
   const adviseOn = (name: string): string => {
     const host = { ...hostOf(hosts[name]), stored: directories['intact'], isListening: true };
-    const findings = judgeCluster(withStartCause({ ...downWithQuorum, host }, unknown));
+    const findings = judgeCluster(withStartCause(withLocal({ ...downWithQuorum, host }), unknown));
     return nextText(findings.find(({ code }) => code === unknown.id) ?? assert.fail(), noCommandFlags);
   };
   assert.match(adviseOn('service'), /systemctl restart/u);
@@ -273,7 +274,7 @@ test('members that only the configuration names are reported as not known', () =
 
 test('a peer URL on localhost is reported only where this host’s files have another', () => {
   const peerUrls = ['http://localhost:2380'];
-  const suggest = (host: HostEvidence) => listCommands(clusterOf([memberOf(1, { peerUrls })], { host }));
+  const suggest = (host: MemberHost) => listCommands(clusterOf([memberOf(1, { peerUrls })], { host }));
   assert.deepEqual(suggest(hostOf()), [
     `etcdscope member update ${memberId(1).toString(16).padStart(16, '0')} --peer-urls=${memberOf(1).peerUrls}`,
   ]);
@@ -338,7 +339,7 @@ test('where a distribution manages etcd, triage advises the member commands, bec
   const without = clusterOf([2, 3].map((n) => withStatus(n, { leader: memberId(2) })));
   const advise = (cluster: ClusterEvidence, data: string, change: Partial<HostEtcd> = {}) => {
     const host = { ...hostOf({ installation: { kind: 'k3s' }, ...change }), stored: directories[data] };
-    return listCommands({ ...cluster, host }).join('\n');
+    return listCommands(withLocal({ ...cluster, host })).join('\n');
   };
   for (const data of ['empty', 'foreign', 'removed']) {
     assert.match(advise(clusters['quorum'] ?? assert.fail(), data), /^etcdscope member replace \w+$/u);

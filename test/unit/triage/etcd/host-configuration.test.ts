@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { clusterOf, hostOf, membersOf, withStatus } from '../../../support/triage/cluster-evidence.js';
+import type { MemberHost } from '../../../support/triage/local.js';
 
-const judge = (size: number, host: Partial<HostEvidence>) =>
+const judge = (size: number, host: Partial<MemberHost>) =>
   judgeCluster(clusterOf(membersOf(size), { host: { ...hostOf(), ...host } })).find(
     ({ rule }) => rule === 'host-configuration',
   );

@@ -6,6 +6,7 @@ import { findNewClusterRemedy } from '../../../../source/actions/repair/remedies
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
+import { findLocal } from '../../../../source/triage/evidence/host/own-member.js';
 import type { OwnCalls, PathFault, PeerPaths } from '../../../../source/triage/evidence/peers/evidence.js';
 import { nextText } from '../../../../source/triage/result/finding.js';
 import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
@@ -32,6 +33,7 @@ import {
   unstartedMember,
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
+import { withLocal } from '../../../support/triage/local.js';
 import {
   aloneAndDown,
   downWithQuorum,
@@ -47,8 +49,11 @@ function find(evidence: ClusterEvidence, wanted: string) {
 }
 
 function withPaths(evidence: ClusterEvidence, paths: Partial<PeerPaths>): ClusterEvidence {
-  const start = evidence.start ?? withStartCause(evidence).start;
-  return { ...evidence, start: start && { ...start, paths: { broken: [], proven: [], ...paths } } };
+  const start = findLocal(evidence)?.start ?? findLocal(withStartCause(evidence))?.start;
+  return withLocal({
+    ...evidence,
+    start: start && { ...start, paths: { broken: [], proven: [], ...paths } },
+  });
 }
 
 const breakPaths = (fault: PathFault, ...ordinals: readonly number[]) => ({
@@ -190,7 +195,7 @@ test('a voter that never started is the headline also if the other member return
   const quorumRead = { known: false, why: { reason: 'no-leader', message: 'no leader' } } as const;
   const members = [withStatus(1, { leader: undefined }), unstartedMember(2)];
   const evidence = clusterOf(members, { quorumRead });
-  for (const each of [evidence, { ...evidence, host: hostOf() }]) {
+  for (const each of [evidence, withLocal({ ...evidence, host: hostOf() })]) {
     const critical = judgeCluster(each).filter(({ severity }) => severity === 'critical');
     assert.deepEqual(
       critical.map(({ code }) => code),

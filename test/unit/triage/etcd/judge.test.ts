@@ -23,6 +23,7 @@ import {
   unstartedMember,
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
+import { withLocal } from '../../../support/triage/local.js';
 import { stepsText } from '../../../support/triage/steps-text.js';
 
 function findingsOf(evidence: ClusterEvidence, rule: EtcdRule): readonly Finding[] {
@@ -559,24 +560,26 @@ test('quota: NOSPACE on a small file contradicts the default quota', () => {
 
 test("quota: this host's files give the quota of its member, which is assumed for the others", () => {
   const withFiles = (etcd: Partial<HostEtcd>, dbSize: number) =>
-    addHostQuota({
-      ...clusterOf(
-        [1, 2, 3].map((ordinal) => withStatus(ordinal, { dbSize, quota: { kind: 'not-reported' } })),
-      ),
-      host: {
-        etcd: {
-          installation: { kind: 'k3s' },
-          name: undefined,
-          peerUrls: ['https://10.0.0.242:2380'],
-          clientUrls: [],
-          metricsUrls: [],
-          quotaBytes: 8 * gibibyte,
-          ...etcd,
+    addHostQuota(
+      withLocal({
+        ...clusterOf(
+          [1, 2, 3].map((ordinal) => withStatus(ordinal, { dbSize, quota: { kind: 'not-reported' } })),
+        ),
+        host: {
+          etcd: {
+            installation: { kind: 'k3s' },
+            name: undefined,
+            peerUrls: ['https://10.0.0.242:2380'],
+            clientUrls: [],
+            metricsUrls: [],
+            quotaBytes: 8 * gibibyte,
+            ...etcd,
+          },
+          isSource: false,
+          readAtMs: probedAtMs,
         },
-        isSource: false,
-        readAtMs: probedAtMs,
-      },
-    });
+      }),
+    );
   assert.deepEqual(
     findingsOf(withFiles({}, 2.05e9), 'quota').map(({ severity, title }) => [severity, title]),
     [['ok', 'quota 24 % of 8.6 GB']],
@@ -603,7 +606,7 @@ test('advice names the commands of the installation that was found', () => {
     };
     const evidence = clusterOf([silentMember(1), memberOf(2), memberOf(3)]);
     const host = { etcd, isSource: true, readAtMs: probedAtMs };
-    return stepsText(findingsOf({ ...evidence, host }, 'member-answers')[0]?.next);
+    return stepsText(findingsOf(withLocal({ ...evidence, host }), 'member-answers')[0]?.next);
   };
   assert.match(next({ kind: 'k3s' }), /systemctl status k3s; .*journalctl -u k3s/);
   assert.match(next({ kind: 'service', unit: 'etcd-main' }), /systemctl status etcd-main/);
@@ -625,7 +628,7 @@ test("without any response, an endpoint shows whether this host's files are abou
       quotaBytes: undefined,
     } as const;
     const host = { etcd, isSource: false, readAtMs: probedAtMs };
-    return stepsText(findingsOf({ ...clusterOf([unlisted]), host }, 'member-answers')[0]?.next);
+    return stepsText(findingsOf(withLocal({ ...clusterOf([unlisted]), host }), 'member-answers')[0]?.next);
   };
   assert.match(next('https://127.0.0.1:2379'), /systemctl status k3s/);
   assert.doesNotMatch(next('https://10.0.0.9:2379'), /k3s/);

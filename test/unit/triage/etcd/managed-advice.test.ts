@@ -5,10 +5,12 @@ import type { HostEtcd } from '../../../../source/etcd/distributions/installatio
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { findLocal } from '../../../../source/triage/evidence/host/own-member.js';
 import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { printGuide } from '../../../support/printed-plans.js';
 import { hostOf, silentMember } from '../../../support/triage/cluster-evidence.js';
 import { exampleClusters } from '../../../support/triage/example-clusters.js';
+import { flatten, hostIn, withLocal } from '../../../support/triage/local.js';
 import {
   aloneAndDown,
   downWithQuorum,
@@ -17,10 +19,11 @@ import {
 } from '../../../support/triage/start-causes.js';
 import { stepsText } from '../../../support/triage/steps-text.js';
 
-const changeHost = (evidence: ClusterEvidence, change: Partial<HostEtcd>): ClusterEvidence => ({
-  ...evidence,
-  host: { ...evidence.host, ...hostOf({ ...evidence.host?.etcd, ...change }) },
-});
+const changeHost = (evidence: ClusterEvidence, change: Partial<HostEtcd>): ClusterEvidence =>
+  withLocal({
+    ...evidence,
+    host: { ...hostIn(evidence), ...hostOf({ ...findLocal(evidence)?.etcd, ...change }) },
+  });
 
 const listAdvice = (evidence: ClusterEvidence): readonly string[] => [
   ...judgeCluster(evidence).flatMap(({ next, commands = [] }) => [
@@ -134,15 +137,15 @@ test('k0s: a member that does not serve has lost its quorum if the open peer por
     [5, ['m2', 'm3', 'm4'], true],
     [5, ['m2'], false],
   ] as const) {
-    const { start = assert.fail(), host = assert.fail(), ...rest } = withStartCause(aloneAndDown);
-    const evidence = {
+    const { start = assert.fail(), host = assert.fail(), ...rest } = flatten(withStartCause(aloneAndDown));
+    const evidence = withLocal({
       ...rest,
       members: Array.from({ length: count }, (_, at) =>
         silentMember(at + 1, at === 0 ? 'timeout' : 'not-asked'),
       ),
       host: { ...host, isListening: true },
       start: { ...start, paths: { broken: [], proven: [], closed } },
-    };
+    });
     const findings = judgeCluster(changeHost(evidence, { installation: { kind: 'k0s' } }));
     const problems = findings.filter(({ severity }) => severity === 'critical' || severity === 'warning');
     assert.deepEqual(

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { recoveryLines } from '../../../../source/actions/recovery/render-guide.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
-import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import { nextText } from '../../../../source/triage/result/finding.js';
 import { isProblem } from '../../../../source/triage/result/severity.js';
@@ -18,6 +18,7 @@ import {
   observed,
   probedAtMs,
 } from '../../../support/triage/cluster-evidence.js';
+import { hostIn, type MemberHost, withLocal } from '../../../support/triage/local.js';
 import { splitOf } from '../../../support/triage/split-evidence.js';
 import {
   aloneAndDown,
@@ -31,10 +32,11 @@ const absentMounts = observed([
   { point: '/var/lib/etcd', device: '/dev/b', place: '/etc/fstab:4', unit: undefined },
 ]);
 
-const withHost = (evidence: ClusterEvidence, host: Partial<HostEvidence>): ClusterEvidence => ({
-  ...evidence,
-  host: { ...(evidence.host ?? hostOf()), ...host },
-});
+const withHost = (evidence: ClusterEvidence, host: Partial<MemberHost>): ClusterEvidence =>
+  withLocal({
+    ...evidence,
+    host: { ...(hostIn(evidence) ?? hostOf()), ...host },
+  });
 
 const listProblems = (evidence: ClusterEvidence) =>
   judgeCluster(evidence).filter(({ severity }) => isProblem(severity));

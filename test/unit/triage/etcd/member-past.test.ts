@@ -3,6 +3,7 @@ import { findNewClusterRemedy } from '../../../../source/actions/repair/remedies
 import { findServiceRemedy } from '../../../../source/actions/repair/remedies/services.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import { findLocal } from '../../../../source/triage/evidence/host/own-member.js';
 import type { StartEvidence } from '../../../../source/triage/evidence/start/cause.js';
 import { nextText } from '../../../../source/triage/result/finding.js';
 import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
@@ -20,6 +21,7 @@ import {
 } from '../../../support/repair/diagnoses.js';
 import { classify } from '../../../support/repair/outline.js';
 import { silentMember, unstartedMember, withStatus } from '../../../support/triage/cluster-evidence.js';
+import { hostIn, withLocal } from '../../../support/triage/local.js';
 import { withStartCause } from '../../../support/triage/start-causes.js';
 import { test } from '../../../support/untimed-test.js';
 
@@ -33,8 +35,8 @@ const printAdvice = (evidence: ClusterEvidence): string =>
     .join('\n');
 
 function withStart(evidence: ClusterEvidence, change: Partial<StartEvidence>): ClusterEvidence {
-  const start = evidence.start ?? withStartCause(evidence).start;
-  return { ...evidence, start: start && { ...start, ...change } };
+  const start = findLocal(evidence)?.start ?? findLocal(withStartCause(evidence))?.start;
+  return withLocal({ ...evidence, start: start && { ...start, ...change } });
 }
 
 /** m1 has no data, and no quorum works. `lists` are the member lists of m2 and the following members. */
@@ -147,10 +149,10 @@ test('different lists are blamed on the first start only if no side has had a le
 test('data next to an empty data directory is named before any backup', async () => {
   const empty = withData({ ...allDown, knownFrom: ['configuration'] }, undefined);
   const data = { path: '/var/lib/etcd-old', revision: 29, writtenAtMs: 0, sign: 'later-write' } as const;
-  const evidence: ClusterEvidence = {
+  const evidence: ClusterEvidence = withLocal({
     ...empty,
-    host: empty.host && { ...empty.host, newerData: { known: true, value: [data] } },
-  };
+    host: { ...(hostIn(empty) ?? assert.fail()), newerData: { known: true, value: [data] } },
+  });
   const named = /\/var\/lib\/etcd-old \(revision 29/u;
   assert.match(printAdvice(evidence), named);
   const choices = await findNewClusterRemedy(noQuorum, diagnosisOf(evidence));

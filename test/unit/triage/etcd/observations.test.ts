@@ -16,6 +16,7 @@ import {
   unstartedMember,
   withMetrics,
 } from '../../../support/triage/cluster-evidence.js';
+import type { EvidenceChange } from '../../../support/triage/local.js';
 
 const listCodes = (evidence: ClusterEvidence, rule: string) =>
   judgeCluster(evidence).flatMap((finding) => (finding.rule === rule ? [finding.code] : []));
@@ -53,7 +54,7 @@ test('after a read has timed out, the cluster is not healthy until each member h
   const memberReads = [1, 2, 3].map(
     (ordinal) => ({ id: memberId(ordinal), result: { known: true, value: {} } }) as const,
   );
-  const judge = (more: Partial<ClusterEvidence>) =>
+  const judge = (more: EvidenceChange) =>
     worstSeverity(judgeCluster(clusterOf(membersOf(3), { hasReadTimeout: true, ...more })));
   assert.deepEqual([judge({}), judge({ memberReads })], ['unknown', 'ok']);
 });
@@ -94,11 +95,7 @@ test('two voters raise no alarm between two joins', () => {
   assert.deepEqual([judge([memberId(2).toString(16)]), judge([])], ['ok', 'warning']);
 });
 
-function judgePath(
-  fault: PathFault,
-  first: ClusterEvidence['members'][number],
-  more: Partial<ClusterEvidence> = {},
-) {
+function judgePath(fault: PathFault, first: ClusterEvidence['members'][number], more: EvidenceChange = {}) {
   const broken = [{ name: 'm2', url: 'https://m2:2380', isLearner: false, fault, seenAtMs: probedAtMs }];
   const hostChecks = { services: observed({ running: [], causes: [] }), paths: { broken, proven: ['m3'] } };
   return listCodes(

@@ -19,6 +19,7 @@ import {
   probedAtMs,
   withStatus,
 } from '../../../support/triage/cluster-evidence.js';
+import { type EvidenceChange, withLocal } from '../../../support/triage/local.js';
 import { type Calls, toCounters, withCalls, withSteadyCalls } from '../../../support/triage/refused-calls.js';
 import { stepsText } from '../../../support/triage/steps-text.js';
 
@@ -116,7 +117,7 @@ const hostLog = {
 
 test('the log gives the reason of the same fault, and never the token', () => {
   const describe = (calls: Calls) =>
-    formatFacts(judge({ ...withSteadyCalls(calls), hostLog })?.evidence ?? assert.fail());
+    formatFacts(judge(withLocal({ ...withSteadyCalls(calls), hostLog }))?.evidence ?? assert.fail());
   assert.match(describe({ 'Put Unauthenticated': 1 }), /3 × "invalid auth token"/u);
   assert.doesNotMatch(describe({ 'Put InvalidArgument': 1 }), /token/u);
   assert.doesNotMatch(tokenLines.map(quoteLine).join(), /sEcReT/u);
@@ -144,7 +145,9 @@ test('refused watches are a warning only if the log and the streams both show th
     Object.assign(reading, { watchers: 0 });
   }
   assert.deepEqual(
-    [served, refused, { ...served, ...log }, { ...refused, ...log }].map((each) => judge(each)?.severity),
+    [served, refused, withLocal({ ...served, ...log }), withLocal({ ...refused, ...log })].map(
+      (each) => judge(each)?.severity,
+    ),
     [undefined, undefined, 'ok', 'warning'],
   );
   Object.assign(findMeasuredMembers(refused)[0]?.metrics ?? {}, { uptimeMs: 20_000 });
@@ -155,7 +158,7 @@ test('refused watches are a warning only if the log and the streams both show th
 async function measure(
   uptimeSeconds: number,
   count: (second: number) => Calls,
-  change: Partial<ClusterEvidence> = {},
+  change: EvidenceChange = {},
   isBrief = false,
 ) {
   let second = 0;

@@ -5,18 +5,18 @@ import { test } from 'node:test';
 import { recoveryLines } from '../../../../source/actions/recovery/render-guide.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { toEndpointMember } from '../../../../source/triage/collect/cluster/member-list.js';
-import type { HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { nextText } from '../../../../source/triage/result/finding.js';
 import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
 import { printGuide } from '../../../support/printed-plans.js';
 import { clusterOf, hostOf, notRead, silentMember } from '../../../support/triage/cluster-evidence.js';
+import type { MemberHost } from '../../../support/triage/local.js';
 
 const master = {
   ...hostOf({ clientUrls: ['https://127.0.0.1:2379', 'https://10.0.0.241:2379'] }),
   isSource: false,
 };
 
-function advise(endpoint: string, host: HostEvidence | undefined) {
+function advise(endpoint: string, host: MemberHost | undefined) {
   const failure = notRead('refused', 'unreachable');
   const member = { ...silentMember(1), ...toEndpointMember(endpoint), endpoint };
   const evidence = clusterOf([member], {

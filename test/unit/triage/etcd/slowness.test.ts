@@ -32,6 +32,7 @@ import {
   withCounts,
   withHostLoad,
 } from '../../../support/triage/load-evidence.js';
+import { flatten, hostIn, withLocal } from '../../../support/triage/local.js';
 import { downWithQuorum, staleDatabase, withStartCause } from '../../../support/triage/start-causes.js';
 import { stepsText } from '../../../support/triage/steps-text.js';
 
@@ -63,14 +64,14 @@ function addSlowRequests(evidence: ClusterEvidence, others: readonly SlowGroup[]
     verySlow: { count: 300, minutes: 4 },
     syncsMs: [],
   };
-  return {
+  return withLocal({
     ...evidence,
     hostLog: {
       known: true,
       value: { failedRuns: [], restarts: undefined, slowRequests },
       readAtMs: probedAtMs,
     },
-  };
+  });
 }
 
 test('a disk at ten times the guidance is a warning as soon as a few requests are slow', () => {
@@ -80,7 +81,7 @@ test('a disk at ten times the guidance is a warning as soon as a few requests ar
     member = withFsyncs([[seconds, 20]]),
     syncsMs: number[] = [],
   ) => {
-    const evidence = { ...clusterOf([member]), host: hostOf() };
+    const evidence = withLocal({ ...clusterOf([member]), host: hostOf() });
     const group = {
       request: 'put /',
       delay: 'disk',
@@ -100,7 +101,8 @@ test('a disk at ten times the guidance is a warning as soon as a few requests ar
       ...observed({ failedRuns: [], restarts: undefined, slowRequests }),
       readAtMs: probedAtMs,
     };
-    return judgeCluster({ ...evidence, hostLog }).find(({ code }) => code === 'slow-disk')?.severity;
+    return judgeCluster(withLocal({ ...evidence, hostLog })).find(({ code }) => code === 'slow-disk')
+      ?.severity;
   };
   assert.deepEqual([judge(0.2, 10), judge(0.2, 1), judge(0.03, 10)], ['warning', 'ok', 'ok']);
   const slowLongAgo = withMetrics(1, {
@@ -159,7 +161,7 @@ test('a shortage that explains a warning comes first with its culprit, and repla
 test('repeated defragmentations keep their advice on a host that they make busy', () => {
   const defragmentations = [90, 60, 30].map((ago) => ({ endMs: probedAtMs - ago * 1_000, tookMs: 15_000 }));
   const log = observed({ failedRuns: [], restarts: undefined, slowRequests: undefined, defragmentations });
-  const evidence = { ...withHostLoad(contendedCpu), hostLog: { ...log, readAtMs: probedAtMs } };
+  const evidence = withLocal({ ...withHostLoad(contendedCpu), hostLog: { ...log, readAtMs: probedAtMs } });
   assert.deepEqual(listCodes(evidence), ['warning slow-requests-logged', 'ok cpu-shortage']);
   assert.match(stepsText(listShown(evidence)[0]?.next), /job that defragments m1/u);
 });
@@ -181,13 +183,13 @@ test('a member that times out because of its disk is not to be restarted', () =>
   } as const;
   const host = { ...hostOf(), stored, isListening: true };
   for (const evidence of [
-    { ...alone, host, hostLog: { ...observed(value), readAtMs: probedAtMs } },
-    {
+    withLocal({ ...alone, host, hostLog: { ...observed(value), readAtMs: probedAtMs } }),
+    withLocal({
       ...alone,
       members: [silentMember(1, 'unreachable')],
       host,
       hostLog: { ...observed(value), readAtMs: probedAtMs },
-    },
+    }),
     { ...alone, load: loadOf({ members: [{ name: 'm1', metrics }] }) },
   ]) {
     assert.deepEqual(listCodes(evidence).slice(0, 2), ['critical slow-disk', 'critical no-member-responds']);
@@ -220,13 +222,16 @@ test('a starved member explains why it is silent, but a busy host does not', () 
 
 test('a shortage is not the headline of a member that has a fault of its own', () => {
   const starved = { ...contendedCpu, cpuCores: 0, cpuWait: { seconds: 3, averageMs: 2_000 } };
-  const evidence = { ...withHostLoad(starved, silentMember(1, 'timeout')), host: downWithQuorum.host };
+  const evidence = withLocal({
+    ...withHostLoad(starved, silentMember(1, 'timeout')),
+    host: hostIn(downWithQuorum),
+  });
   assert.equal(listCodes(evidence)[0], 'critical cpu-shortage');
   assert.equal(listCodes(withStartCause(evidence, staleDatabase))[0], 'critical stale-database');
-  const { start = assert.fail() } = withStartCause(evidence);
+  const { start = assert.fail() } = flatten(withStartCause(evidence));
   const fault = { step: 'scheme', served: 'http' } as const;
   const broken = [{ name: 'm2', url: 'https://m2:2380', isLearner: false, fault, seenAtMs: probedAtMs }];
-  const codes = listCodes({ ...evidence, start: { ...start, paths: { broken, proven: [] } } });
+  const codes = listCodes(withLocal({ ...evidence, start: { ...start, paths: { broken, proven: [] } } }));
   assert.ok(
     codes.includes('warning peer-urls-outdated') && !codes.includes('critical cpu-shortage'),
     codes.join(),

@@ -7,7 +7,7 @@ import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { renderPlain } from '../../../../source/messages/render.js';
 import { commandUnless, hostCommand } from '../../../../source/messages/typed-command.js';
 import type { Change } from '../../../../source/triage/evidence/changes/evidence.js';
-import type { ClusterEvidence, HostEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
+import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import type { StaticPodEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
 import type { StartCause } from '../../../../source/triage/evidence/start/cause.js';
 import { fatalMessages } from '../../../../source/triage/evidence/start/messages/etcd.js';
@@ -31,6 +31,7 @@ import {
   probedAtMs,
 } from '../../../support/triage/cluster-evidence.js';
 import { diagnoseEvidence } from '../../../support/triage/diagnosis.js';
+import { hostIn, type MemberHost, withLocal } from '../../../support/triage/local.js';
 import {
   aloneAndDown,
   downWithQuorum,
@@ -91,7 +92,7 @@ const badFlag: StartCause = {
 };
 
 interface State {
-  readonly host?: Partial<HostEvidence>;
+  readonly host?: Partial<MemberHost>;
   readonly etcd?: Partial<HostEtcd>;
   readonly causes?: readonly StartCause[];
 }
@@ -131,8 +132,8 @@ function build(
   state: State,
   ...causes: readonly StartCause[]
 ): ClusterEvidence {
-  const host = { ...cluster.host, ...hostOf({ installation, ...state.etcd }), ...state.host };
-  return withStartCause({ ...cluster, host }, ...causes, ...(state.causes ?? []));
+  const host = { ...hostIn(cluster), ...hostOf({ installation, ...state.etcd }), ...state.host };
+  return withStartCause(withLocal({ ...cluster, host }), ...causes, ...(state.causes ?? []));
 }
 
 /** Returns each step as the operator reads it, with its commands. */

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { readHostRuns } from '../../../../source/triage/collect/host/host-runs.js';
+import { findLocal } from '../../../../source/triage/evidence/host/own-member.js';
 import { findEndingLimit } from '../../../../source/triage/evidence/logs/unit-limit.js';
 import { crashLoopRule } from '../../../../source/triage/rules/logs/crash-loop.js';
 import { observed, probedAtMs } from '../../../support/triage/cluster-evidence.js';
+import { withLocal } from '../../../support/triage/local.js';
 import { runOf, startingUnit, withUnit } from '../../../support/triage/unit-runs.js';
 import { test } from '../../../support/untimed-test.js';
 
@@ -46,8 +48,9 @@ test('start timeouts are no crash loop once the unit is known to be active', () 
   const log = observed({ failedRuns: [run, run, run], restarts: undefined, slowRequests: undefined });
   const codes = [{}, undefined, startingUnit].map(
     (unit) =>
-      crashLoopRule.judge({ ...withUnit(unit, [runOf(30)]), hostLog: { ...log, readAtMs: probedAtMs } })[0]
-        ?.code,
+      crashLoopRule.judge(
+        withLocal({ ...withUnit(unit, [runOf(30)]), hostLog: { ...log, readAtMs: probedAtMs } }),
+      )[0]?.code,
   );
   assert.deepEqual(codes, ['member-restarted', 'member-keeps-crashing', undefined]);
 });
@@ -57,6 +60,6 @@ test('the record of a serving member is read again only while its unit starts', 
   for (const unit of [{}, startingUnit]) {
     const before = withUnit(unit, [runOf(1)]);
     const record = await readHostRuns({ ...before, probedAtMs: probedAtMs + 60_000 }, before, read);
-    assert.equal(record !== before.hostRuns, unit === startingUnit);
+    assert.equal(record !== findLocal(before)?.runs, unit === startingUnit);
   }
 });

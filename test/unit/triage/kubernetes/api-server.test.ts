@@ -31,6 +31,7 @@ import {
   webhook,
 } from '../../../support/kubernetes/objects.js';
 import { clusterOf, hostOf, memberOf } from '../../../support/triage/cluster-evidence.js';
+import { withLocal } from '../../../support/triage/local.js';
 import { aloneAndDown, staleDatabase, withStartCause } from '../../../support/triage/start-causes.js';
 import { stepsText } from '../../../support/triage/steps-text.js';
 
@@ -163,7 +164,10 @@ test('a failing list is no second finding where the stored values name its cause
 const apiManifest = `${manifests}/kube-apiserver.yaml`;
 
 test('a wrong --etcd-servers is compared with the client URLs of an etcd that responds', async () => {
-  const etcd = { ...clusterOf([memberOf(1)]), host: hostOf({ clientUrls: ['https://127.0.0.1:2379'] }) };
+  const etcd = withLocal({
+    ...clusterOf([memberOf(1)]),
+    host: hostOf({ clientUrls: ['https://127.0.0.1:2379'] }),
+  });
   const judge = async (url: string, readiness: Readiness, ...lines: readonly string[]) => {
     const cluster = withLog(readiness, ...lines);
     const files = {

@@ -31,6 +31,7 @@ import {
   statusOf,
   withMetrics,
 } from '../../../support/triage/cluster-evidence.js';
+import type { EvidenceChange } from '../../../support/triage/local.js';
 import {
   criFile,
   etcdOf,
@@ -68,7 +69,7 @@ function running(
 }
 
 /** The evidence of a command, which has seen nothing before. */
-const arrive = (members: readonly MemberEvidence[], change: Partial<ClusterEvidence> = {}): ClusterEvidence =>
+const arrive = (members: readonly MemberEvidence[], change: EvidenceChange = {}): ClusterEvidence =>
   clusterOf(members, { history: extendHistory(undefined, { atMs: probedAtMs, members }), ...change });
 
 function timelineOf(

@@ -6,19 +6,14 @@ import { findMemberSetup } from '../../../../etcd/connect/discovery/discover.js'
 import { distributionOf } from '../../../../etcd/distributions/registry.js';
 import { isExpired, validityOf } from '../../../../host/credentials/certificates.js';
 import { findCertificateDirectory } from '../../../../host/credentials/directory.js';
-import {
-  type KubeadmCredential,
-  listKubeadmCredentials,
-  readCredential,
-  type StoredCredential,
-} from '../../../../host/credentials/inventory.js';
+import { type KubeadmCredential, listKubeadmCredentials, readCredential, type StoredCredential } from '../../../../host/credentials/inventory.js';
 import { hasKey, isSameKey } from '../../../../host/credentials/keys.js';
 import { isRenewalDue } from '../../../../host/credentials/validity.js';
 import { HostReader } from '../../../../host/host-reader.js';
 import { findKubeletKubeconfig } from '../../../../host/kubelet/settings.js';
 import type { MemberSetup } from '../../../../host/launch.js';
 import { includesFile } from '../../../../host/resolve-links.js';
-import { findHostEtcd } from '../../../../triage/evidence/host/own-member.js';
+import { findHostEtcd, findLocal } from '../../../../triage/evidence/host/own-member.js';
 import { isOfCertificate } from '../../../../triage/evidence/start/cause.js';
 import type { KubernetesHost } from '../../../../triage/probe-kubernetes.js';
 import type { RemedyContext } from '../../remedy.js';
@@ -115,8 +110,8 @@ async function judgeCredential(definition: KubeadmCredential, context: RemedyCon
   return { ...read, state: isRenewalDue(validityOf(certificate), nowMs) ? 'expired' : 'valid' };
 }
 
-const listRejectedByEtcd = ({ etcd: { start, hostChecks } }: RemedyContext): readonly string[] =>
-  [...(start?.causes ?? []), ...(hostChecks?.setup?.causes ?? [])]
+const listRejectedByEtcd = ({ etcd }: RemedyContext): readonly string[] =>
+  [...(findLocal(etcd)?.start?.causes ?? []), ...(findLocal(etcd)?.checks?.setup?.causes ?? [])]
     .filter(
       (cause) =>
         isOfCertificate(cause) && cause.id !== 'certificate-expired' && cause.id !== 'certificate-file',

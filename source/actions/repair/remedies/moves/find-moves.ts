@@ -12,7 +12,7 @@ import { formatUrl, parseUrls } from '../../../../host/network/flag-urls.js';
 import { findValue } from '../../../../host/probe-result.js';
 import { hostCommand, onExamined } from '../../../../messages/typed-command.js';
 import { adviseOnMove } from '../../../../triage/advise.js';
-import { findHostEtcd } from '../../../../triage/evidence/host/own-member.js';
+import { findHostEtcd, findLocal } from '../../../../triage/evidence/host/own-member.js';
 import { findMove, listLostAddresses, type Member } from '../../../../triage/probe-host.js';
 import { type Refusal, type RemedyContext, refuse } from '../../remedy.js';
 
@@ -62,7 +62,7 @@ export async function findPeerMoves(context: RemedyContext): Promise<Moves> {
   const etcd = findHostEtcd(context.etcd);
   const present = await readPresentMembers(context);
   const inUse = present.flatMap(({ peerUrls }) => listAddresses(peerUrls));
-  const stored = findValue(context.etcd.host?.stored)?.members ?? [];
+  const stored = findValue(findLocal(context.etcd)?.stored)?.members ?? [];
   const earlier = [...(etcd ? listConfigured(etcd) : []), ...stored];
   return new Map(
     earlier.flatMap(({ name, peerUrls }) => {

@@ -4,6 +4,7 @@ import type { HostEtcd } from '../../../../etcd/distributions/installation.js';
 import { distributionOf } from '../../../../etcd/distributions/registry.js';
 import { onExamined } from '../../../../messages/typed-command.js';
 import { hasQuorum } from '../../../../triage/evidence/cluster/quorum.js';
+import { changeLocal, findLocal } from '../../../../triage/evidence/host/own-member.js';
 import { type Examination, isOfCertificate } from '../../../../triage/evidence/start/cause.js';
 import { type Refusal, type Remedy, type RemedyContext, type RemedyStep, refuse } from '../../remedy.js';
 import { replacesData } from '../../resume.js';
@@ -49,7 +50,7 @@ export async function replaceData(
 
 /** Returns the context as it will be after the move: with the new peer URLs, and without the causes that the move fixes. */
 function assumeMoved(context: RemedyContext, etcd: HostEtcd): RemedyContext {
-  const { host, start, hostChecks } = context.etcd;
+  const { start, checks } = findLocal(context.etcd) ?? {};
   const isReplaced = distributionOf(etcd.installation).canIssueCertificates;
   const omitAddressCauses = <T extends Examination>(examination: T | undefined): T | undefined =>
     examination && {
@@ -60,11 +61,10 @@ function assumeMoved(context: RemedyContext, etcd: HostEtcd): RemedyContext {
     };
   return {
     ...context,
-    etcd: {
-      ...context.etcd,
-      host: host && { ...host, etcd },
+    etcd: changeLocal(context.etcd, {
+      etcd,
       start: omitAddressCauses(start),
-      hostChecks: hostChecks && { ...hostChecks, setup: omitAddressCauses(hostChecks.setup) },
-    },
+      checks: checks && { ...checks, setup: omitAddressCauses(checks.setup) },
+    }),
   };
 }

@@ -16,7 +16,7 @@ import { findFlagPath } from '../../../../host/host-path.js';
 import { isWildcard } from '../../../../host/network/address-syntax.js';
 import { parseUrls } from '../../../../host/network/flag-urls.js';
 import { includesFile, resolveLinks } from '../../../../host/resolve-links.js';
-import { findHostEtcd } from '../../../../triage/evidence/host/own-member.js';
+import { findHostEtcd, findLocal } from '../../../../triage/evidence/host/own-member.js';
 import { readKubernetesHost } from '../../../../triage/probe-kubernetes.js';
 import type { RemedyContext } from '../../remedy.js';
 import { readProfile } from '../kubeadm/profiles.js';
@@ -151,9 +151,9 @@ async function examineCertificate(
 }
 
 /** The certificates of this host that triage has found to lack an address. A log may also blame a peer's certificate. */
-export const listMisnamed = ({ etcd: { start, hostChecks } }: RemedyContext): readonly string[] =>
-  [...(start?.causes ?? []), ...(hostChecks?.setup?.causes ?? [])].flatMap(({ id, path }) =>
-    id === 'certificate-names' ? (path ?? []) : [],
+export const listMisnamed = ({ etcd }: RemedyContext): readonly string[] =>
+  [...(findLocal(etcd)?.start?.causes ?? []), ...(findLocal(etcd)?.checks?.setup?.causes ?? [])].flatMap(
+    ({ id, path }) => (id === 'certificate-names' ? (path ?? []) : []),
   );
 
 /** A certificate need not name every listener, so hosts are added only if triage has found it at fault. */

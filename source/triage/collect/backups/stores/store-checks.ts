@@ -7,7 +7,7 @@ import { findValue } from '../../../../host/probe-result.js';
 import type { StoreEvidence } from '../../../evidence/backups/stores.js';
 import type { ClusterEvidence } from '../../../evidence/cluster/evidence.js';
 import { findRespondingMembers } from '../../../evidence/cluster/responding-members.js';
-import { findHostEtcd } from '../../../evidence/host/own-member.js';
+import { findHostEtcd, findLocal } from '../../../evidence/host/own-member.js';
 import type { LocalEvidence } from '../local-evidence.js';
 import { type KnownStore, listKnownStores, nameStore } from './known-stores.js';
 import type { StorePorts, StoreRequest } from './read-store.js';
@@ -102,7 +102,7 @@ export class StoreChecks {
     const stores = await listKnownStores({ environment, etcd, urls, clusterId });
     const unmatched =
       etcd === undefined && choice === 'on'
-        ? await listKnownStores({ environment, etcd: evidence.host?.etcd, urls: [], clusterId })
+        ? await listKnownStores({ environment, etcd: findLocal(evidence)?.etcd, urls: [], clusterId })
         : [];
     const hasEtcd = findRespondingMembers(evidence).length > 0;
     const before = this.#checks;

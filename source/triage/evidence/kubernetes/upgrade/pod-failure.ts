@@ -1,4 +1,5 @@
 import { type Facts, findLogLine, listFacts } from '../../facts.js';
+import { findLocal } from '../../host/own-member.js';
 import { hasCauseTrait, type StartCause } from '../../start/cause.js';
 import type { KubernetesEvidence } from '../evidence.js';
 import type { UpgradedProgram } from './evidence.js';
@@ -21,7 +22,7 @@ export function findPodFailure({
   host,
   components,
 }: KubernetesEvidence): PodFailure | undefined {
-  const cause = etcd?.start?.causes.find(({ id }) => hasCauseTrait(id, 'follows-new-version'));
+  const cause = findLocal(etcd)?.start?.causes.find(({ id }) => hasCauseTrait(id, 'follows-new-version'));
   const fatal = hostApiServer?.readiness.kind === 'ready' ? undefined : hostApiServer?.log?.fatal;
   const readLastLine = (program: UpgradedProgram): PodFailure | undefined =>
     components?.some((each) => each.program === program && each.state === 'down')

@@ -7,6 +7,7 @@ import { onExamined, withoutCluster } from '../../../../messages/typed-command.j
 import type { StoreEvidence } from '../../../evidence/backups/stores.js';
 import type { ClusterEvidence } from '../../../evidence/cluster/evidence.js';
 import { formatFacts, listFacts } from '../../../evidence/facts.js';
+import { findLocal } from '../../../evidence/host/own-member.js';
 import type { Verdict } from '../../../result/finding.js';
 import { defineRule, reportUnknown } from '../../rule.js';
 import { judgeControlFiles, judgeLoggedLosses } from './control-files.js';
@@ -44,7 +45,7 @@ export function judgeStores(evidence: ClusterEvidence): readonly Verdict<Code>[]
     ),
     ...judgeLifecycle(all),
   ];
-  const logged = findValue(evidence.hostLog)?.controlLosses ?? [];
+  const logged = findValue(findLocal(evidence)?.log)?.controlLosses ?? [];
   return [
     ...(damaged === undefined && logged.length > 0 ? [judgeLoggedLosses(logged)] : []),
     ...results

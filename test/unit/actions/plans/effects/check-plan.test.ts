@@ -21,6 +21,7 @@ import {
   observed,
   silentMember,
 } from '../../../../support/triage/cluster-evidence.js';
+import { examinedHost } from '../../../../support/triage/local.js';
 import { test } from '../../../../support/untimed-test.js';
 import { assertChecks, assertObjections } from './assert-checks.js';
 import {
@@ -150,7 +151,7 @@ test('the metrics are read only for a write, and only if a member does not repor
 
 test("a plan reads this host's disk if its probe has not", async () => {
   const readHost = async () =>
-    reportOf({ examineHost: async () => ({ ...hostOf(), disks: observed([diskOf(7)]) }) });
+    reportOf({ examineHost: async () => examinedHost({ ...hostOf(), disks: observed([diskOf(7)]) }) });
   assertObjections(await checkAsPlan(stepWith(writeOf({ storedBytes: 100 })), { readHost }), [
     'failed',
     /has 7 B free/u,

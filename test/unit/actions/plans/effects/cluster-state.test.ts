@@ -21,6 +21,7 @@ import {
   silentMember,
   withStatus,
 } from '../../../../support/triage/cluster-evidence.js';
+import { withLocal } from '../../../../support/triage/local.js';
 import { test } from '../../../../support/untimed-test.js';
 import { assertObjections, type Expected } from './assert-checks.js';
 import {
@@ -196,7 +197,7 @@ test("a defragmentation of this host's member needs room for a copy and a WAL se
     'failed',
     /15 free inodes, and m1 needs 16/u,
   ]);
-  const unread = { ...onDisk(diskOf(0)), host: { ...hostOf(), disks: notRead('the disk hangs') } };
+  const unread = withLocal({ ...onDisk(diskOf(0)), host: { ...hostOf(), disks: notRead('the disk hangs') } });
   assertObjections(await check(defragment(1), unread), ['caution', /not known: the disk hangs/u]);
   assertObjections(await check(compaction, unread));
 });

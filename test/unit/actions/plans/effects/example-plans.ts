@@ -160,7 +160,8 @@ export const withDisks = (
 ): ClusterEvidence => clusterOf(members, { host: { ...hostOf(), disks: observed(disks) } });
 
 /** The checks use no other probe of the host. */
-export const reportOf = (probes: Partial<HostReport>): HostReport => probes as HostReport;
+export const reportOf = (probes: Partial<HostReport>): HostReport =>
+  ({ installations: [], ...probes }) as HostReport;
 
 export const refuseWith =
   (kind: EtcdErrorKind, detail = '') =>

@@ -7,6 +7,7 @@ import { LocalEvidence } from '../../../../../source/triage/collect/backups/loca
 import { judgeSameCluster } from '../../../../../source/triage/rules/data-directories/same-cluster.js';
 import { emptyFolder } from '../../../../support/empty-folder.js';
 import { clusterId, clusterOf, hostOf, memberOf } from '../../../../support/triage/cluster-evidence.js';
+import { withLocal } from '../../../../support/triage/local.js';
 import { splitOf } from '../../../../support/triage/split-evidence.js';
 import { test } from '../../../../support/untimed-test.js';
 
@@ -78,7 +79,7 @@ test('a cluster is remembered although a probe of Kubernetes was late, but not i
 
 test('a cluster is remembered if the search for older data was late at first, and has finished since', async (t) => {
   const { run } = await prepareRuns(t);
-  const [local, evidence] = [run(), { ...whole, host: hostOf() }];
+  const [local, evidence] = [run(), withLocal({ ...whole, host: hostOf() })];
   const { gaps } = await collectGaps(async () => {
     t.mock.timers.enable({ apis: ['setTimeout'] });
     const early = local.findBackupOwner(evidence, undefined);

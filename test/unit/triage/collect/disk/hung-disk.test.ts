@@ -20,6 +20,7 @@ import { printGuide } from '../../../../support/printed-plans.js';
 import { clusterOf, hostOf, membersOf } from '../../../../support/triage/cluster-evidence.js';
 import { diagnoseEvidence } from '../../../../support/triage/diagnosis.js';
 import { etcdProcess, formatStat } from '../../../../support/triage/kernel-files.js';
+import { examinedHost } from '../../../../support/triage/local.js';
 import { aloneAndDown, downWithQuorum } from '../../../../support/triage/start-causes.js';
 import { test } from '../../../../support/untimed-test.js';
 
@@ -90,9 +91,13 @@ for (const [state, cluster] of Object.entries({
     const files = machineHostFiles(root);
     const configured = hostOf({ dataDirectory: '/var/lib/etcd' });
     const ports = { nowMs: () => 0, acceptsConnections: async () => true, isSwapInterrupted: assert.fail };
-    const host = await examineHost(files, { ...cluster, host: configured }, ports as never).finally(resume);
+    const found = await examineHost(
+      files,
+      { ...cluster, ...examinedHost(configured) },
+      ports as never,
+    ).finally(resume);
     const task = { isThorough: true, signal: t.signal };
-    const evidence = await addStartEvidence({ ...cluster, host }, undefined, () => assert.fail(), task);
+    const evidence = await addStartEvidence({ ...cluster, ...found }, undefined, () => assert.fail(), task);
     const examined = diagnoseEvidence(evidence);
     const { headline = assert.fail(), findings } = examined;
     assert.deepEqual([headline.code, headline.severity, headline.link], ['disk-hung', 'critical', 'host']);

@@ -27,6 +27,7 @@ import {
   unitCgroup,
 } from '../../../../support/triage/kernel-files.js';
 import { withHostLoad } from '../../../../support/triage/load-evidence.js';
+import { hostIn, withLocal } from '../../../../support/triage/local.js';
 import { aloneAndDown, withStartCause } from '../../../../support/triage/start-causes.js';
 import { test } from '../../../../support/untimed-test.js';
 
@@ -43,8 +44,8 @@ test('repair thaws a frozen unit and its frozen slice, and restarts nothing', as
     [`${unitCgroup}/cgroup.freeze`]: '1\n',
     '/sys/fs/cgroup/system.slice/cgroup.freeze': '1\n',
   });
-  const host = { ...hostOf(), ...aloneAndDown.host, isListening: true };
-  const examined = diagnoseEvidence(withStartCause({ ...aloneAndDown, host }, cause));
+  const host = { ...hostOf(), ...hostIn(aloneAndDown), isListening: true };
+  const examined = diagnoseEvidence(withStartCause(withLocal({ ...aloneAndDown, host }), cause));
   assert.deepEqual([examined.headline?.code, examined.headline?.link], ['cgroup-frozen', 'host']);
   const given = { choices: noChoices, directory: root, host: machineHostFiles(root), environment: {} };
   const { proposal } = await chooseRemedy(prepareRepair(examined, given));

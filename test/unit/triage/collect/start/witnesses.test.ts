@@ -9,6 +9,7 @@ import { commandText } from '../../../../../source/messages/command-text.js';
 import { examineStart } from '../../../../../source/triage/collect/start/examine-start.js';
 import type { ClusterEvidence } from '../../../../../source/triage/evidence/cluster/evidence.js';
 import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
+import { findLocal } from '../../../../../source/triage/evidence/host/own-member.js';
 import type { PeerPaths } from '../../../../../source/triage/evidence/peers/evidence.js';
 import { listNewFacts } from '../../../../../source/triage/result/abridge.js';
 import { judgeCluster } from '../../../../../source/triage/rules/judge-etcd.js';
@@ -16,6 +17,7 @@ import { createAuthority } from '../../../../support/etcd/certificates.js';
 import { tree } from '../../../../support/hosts/searching.js';
 import { problemOf } from '../../../../support/repair/diagnoses.js';
 import { hostOf, probedAtMs, silentMember } from '../../../../support/triage/cluster-evidence.js';
+import { withLocal } from '../../../../support/triage/local.js';
 import { installJournal, realLines } from '../../../../support/triage/logs/host-logs.js';
 import { aloneAndDown, downWithQuorum } from '../../../../support/triage/start-causes.js';
 import { test } from '../../../../support/untimed-test.js';
@@ -69,11 +71,13 @@ async function judge(t: TestContext, state: State) {
   const files = machineHostFiles(host.root);
   const etcd = { ...((await findMember(files)) ?? assert.fail()), needsReload };
   const examined = await examineStart(files, etcd, nowMs, { isThorough: false, signal: t.signal });
-  const findings = judgeCluster({
-    ...cluster,
-    host: { ...hostOf({ needsReload }), stored: cluster.host?.stored, isListening: isRunning },
-    start: { ...examined, paths, isThorough: true, examinedAtMs: probedAtMs },
-  });
+  const findings = judgeCluster(
+    withLocal({
+      ...cluster,
+      host: { ...hostOf({ needsReload }), stored: findLocal(cluster)?.stored, isListening: isRunning },
+      start: { ...examined, paths, isThorough: true, examinedAtMs: probedAtMs },
+    }),
+  );
   const problems = findings.filter(({ severity }) => severity === 'critical' || severity === 'warning');
   return {
     codes: problems.map(({ code }) => code),
