@@ -2,11 +2,12 @@
 
 import { formatUnits, startUnits } from '../../../etcd/distributions/steps/units.js';
 import { enableUnit, reloadUnits } from '../../../etcd/distributions/supervisors/unit.js';
+import { isEtcdOut } from '../../../triage/evidence/kubernetes/etcd-outage.js';
 import type { ComponentUnit } from '../../../triage/evidence/kubernetes/evidence.js';
 import { needsOnlyStart } from '../../../triage/evidence/kubernetes/host-state.js';
 import type { Finding } from '../../../triage/result/finding.js';
 import { hasTrait } from '../../../triage/result/traits.js';
-import { findWrongEtcdServers, isEtcdOut } from '../../../triage/single-rules.js';
+import { findWrongEtcdServers } from '../../../triage/single-rules.js';
 import type { FindRemedy, RemedyContext, RemedyStep } from '../remedy.js';
 
 export const findUnitRemedy: FindRemedy = (finding, context) => {

@@ -9,7 +9,8 @@ import type { ObjectKind } from '../../../kubernetes/objects/kind.js';
 import type { ObjectSource } from '../../../kubernetes/objects/object-source.js';
 import { podTable } from '../../../kubernetes/objects/tables/pods.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
-import { selectEndpoint } from '../../evidence/kubernetes/endpoint/select.js';
+import { selectEndpoint } from '../../evidence/kubernetes/endpoint/state.js';
+import { isEtcdOut } from '../../evidence/kubernetes/etcd-outage.js';
 import {
   isComplete,
   isReadInFull,
@@ -20,6 +21,7 @@ import {
   type WorkloadEvidence,
 } from '../../evidence/kubernetes/evidence.js';
 import { findComponent, findOwnNodeName } from '../../evidence/kubernetes/host-state.js';
+import { findKubeletFault } from '../../evidence/kubernetes/kubelet-fault.js';
 import { identifyWorkload } from '../../evidence/kubernetes/names.js';
 import {
   apiServiceFields,
@@ -38,8 +40,6 @@ import {
   readWebhooks,
   webhookFields,
 } from '../../evidence/kubernetes/object-evidence.js';
-import { isEtcdOut } from '../../rules/kubernetes/etcd.js';
-import { findKubeletFault } from '../../rules/kubernetes/host-services.js';
 import { awaitUntil } from '../await-until.js';
 import { examineServices } from '../start/supervisor/kubelet.js';
 import { readBackends } from './backends.js';

@@ -3,43 +3,17 @@ import { findClusterTime, findOldLeases } from './cluster-time.js';
 import type { KubernetesEvidence, LeaseEvidence } from './evidence.js';
 import { findComponent, findRecentStart } from './host-state.js';
 
-export const codes = ['controller-manager-down', 'scheduler-down', 'cloud-controller-manager-down'] as const;
-export type Code = (typeof codes)[number];
-
-export interface Controller {
-  readonly code: Code;
-  /** The name in a title. */
-  readonly what: string;
-  readonly severity: 'critical' | 'warning';
-  readonly why: string;
-}
-
 /** The programs that elect a leader, by the name of their lease. */
-export const controllers: Readonly<Record<string, Controller>> = {
-  'kube-controller-manager': {
-    code: 'controller-manager-down',
-    what: 'controller manager',
-    severity: 'critical',
-    why: 'lost pods are not replaced, endpoints are not updated, certificates are not signed, and namespaces are not deleted',
-  },
-  'kube-scheduler': {
-    code: 'scheduler-down',
-    what: 'scheduler',
-    severity: 'critical',
-    why: 'new pods are not scheduled and stay Pending',
-  },
-  'cloud-controller-manager': {
-    code: 'cloud-controller-manager-down',
-    what: 'cloud controller manager',
-    severity: 'warning',
-    why: 'new nodes keep the uninitialized taint, and load balancers are not updated',
-  },
-};
+export const electingPrograms: readonly string[] = [
+  'kube-controller-manager',
+  'kube-scheduler',
+  'cloud-controller-manager',
+];
 
 /** Nothing deletes a lease, so it outlives an uninstalled controller, and an election that was turned off. */
 export const listUsedLeases = (evidence: KubernetesEvidence): readonly LeaseEvidence[] =>
   evidence.systemLeases.items
-    .filter(({ name }) => Object.hasOwn(controllers, name))
+    .filter(({ name }) => electingPrograms.includes(name))
     .filter((lease) => !isRetired(lease, evidence) && !worksWithoutLease(lease.name, evidence));
 
 function worksWithoutLease(program: string, evidence: KubernetesEvidence): boolean {

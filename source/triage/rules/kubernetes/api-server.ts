@@ -4,7 +4,8 @@ import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import { listFacts } from '../../evidence/facts.js';
 import { findClusterTime, findOldLeases } from '../../evidence/kubernetes/cluster-time.js';
-import { findOutage } from '../../evidence/kubernetes/endpoint-outage.js';
+import { findOutage } from '../../evidence/kubernetes/endpoint/state.js';
+import { isEtcdOut } from '../../evidence/kubernetes/etcd-outage.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import {
   findHostname,
@@ -19,7 +20,6 @@ import { defineRule, reportOk, reportUnknown } from '../rule.js';
 import { describeLastLogLine, showProgram } from '../steps/host-commands.js';
 import { judgeRestarts } from './api-server-restarts.js';
 import { judgeEndpoint } from './endpoint.js';
-import { isEtcdOut } from './etcd.js';
 import { compareEtcdServers, judgeOtherEtcds } from './etcd-servers.js';
 import type { KubernetesVerdict } from './finding.js';
 import { hostApiServerCodes, judgeFailingLists, judgeHostApiServer } from './host-api-server.js';

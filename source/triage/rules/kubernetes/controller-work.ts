@@ -5,6 +5,7 @@ import { quoteLine } from '../../../host/logs/quote.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import { findInnermostClause } from '../../evidence/facts.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
+import { isEtcdOut } from '../../evidence/kubernetes/etcd-outage.js';
 import {
   type KubernetesEvidence,
   type PendingWork,
@@ -20,13 +21,13 @@ import {
 } from '../../evidence/kubernetes/host-state.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
 import { findJoiningNodes, isLeaving, isNodeReady } from '../../evidence/kubernetes/node-lifecycle.js';
+import { listOverdueWork, listUnstartedPods } from '../../evidence/kubernetes/overdue-work.js';
 import type { Verdict } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, reportOk, reportUnknown } from '../rule.js';
 import { showKubelet, showProgram } from '../steps/host-commands.js';
 import { isAwaitingLease, isControllerDown } from './controllers.js';
 import { judgeDeletions } from './deletions.js';
-import { isEtcdOut } from './etcd.js';
 import { blameNetworkPods } from './network-pods.js';
 
 const codes = [
@@ -53,17 +54,6 @@ const programs = {
   start: 'kubelet',
   sandbox: 'kubelet',
 } as const;
-
-/** Returns the work of one step that has waited for too long, the oldest first. */
-export const listOverdueWork = (
-  { work }: KubernetesEvidence,
-  step: PendingWork['step'],
-): readonly PendingWork[] => work?.items.filter((each) => each.step === step && each.isOverdue) ?? [];
-
-export const listUnstartedPods = (evidence: KubernetesEvidence): readonly PendingWork[] => [
-  ...listOverdueWork(evidence, 'sandbox'),
-  ...listOverdueWork(evidence, 'start'),
-];
 
 /**
  * Keeps the innermost clause of a sandbox error, and the one outer clause that names the sandbox image or the CNI

@@ -2,6 +2,7 @@ import { formatAge } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { listFacts } from '../../evidence/facts.js';
 import { findClusterTime, findOldLeases } from '../../evidence/kubernetes/cluster-time.js';
+import { isEtcdOut } from '../../evidence/kubernetes/etcd-outage.js';
 import type { KubernetesEvidence, LeaseEvidence } from '../../evidence/kubernetes/evidence.js';
 import {
   componentStates,
@@ -17,10 +18,7 @@ import {
 } from '../../evidence/kubernetes/host-state.js';
 import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
 import {
-  type Code,
-  type Controller,
-  codes,
-  controllers,
+  electingPrograms,
   isControllerSilent,
   isRetired,
   listUsedLeases,
@@ -29,9 +27,41 @@ import type { Verdict } from '../../result/finding.js';
 import { defineRule, reportOk, reportUnknown } from '../rule.js';
 import { adviseFirewall } from '../steps/firewall-advice.js';
 import { describeLastLogLine, showProgram } from '../steps/host-commands.js';
-import { isEtcdOut } from './etcd.js';
 import { explainMemoryKill, killedForMemory } from './memory-kill.js';
 import { addRestart, adviseOnEnd, describeUnit } from './units.js';
+
+const codes = ['controller-manager-down', 'scheduler-down', 'cloud-controller-manager-down'] as const;
+type Code = (typeof codes)[number];
+
+interface Controller {
+  readonly code: Code;
+  /** The name in a title. */
+  readonly what: string;
+  readonly severity: 'critical' | 'warning';
+  readonly why: string;
+}
+
+/** Has an entry for each of `electingPrograms`. */
+const controllers: Readonly<Record<string, Controller>> = {
+  'kube-controller-manager': {
+    code: 'controller-manager-down',
+    what: 'controller manager',
+    severity: 'critical',
+    why: 'lost pods are not replaced, endpoints are not updated, certificates are not signed, and namespaces are not deleted',
+  },
+  'kube-scheduler': {
+    code: 'scheduler-down',
+    what: 'scheduler',
+    severity: 'critical',
+    why: 'new pods are not scheduled and stay Pending',
+  },
+  'cloud-controller-manager': {
+    code: 'cloud-controller-manager-down',
+    what: 'cloud controller manager',
+    severity: 'warning',
+    why: 'new nodes keep the uninitialized taint, and load balancers are not updated',
+  },
+};
 
 export const controllersRule = defineRule('controllers', 'control', codes, judgeControllers, {
   all: ['about-program'],
@@ -102,7 +132,7 @@ export function explainLostLease(
 /** True if no instance of the program works. */
 export function isControllerDown(program: string, evidence: KubernetesEvidence): boolean {
   const { state = 'healthy' } =
-    (Object.hasOwn(controllers, program) && findComponent(evidence, program)) || {};
+    (electingPrograms.includes(program) && findComponent(evidence, program)) || {};
   const isStopped = state !== 'healthy' && state !== 'blocked';
   return isControllerSilent(program, evidence) || (isStopped && !hasOtherLeader(program, evidence));
 }

@@ -3,19 +3,15 @@ import { message } from '../../../messages/message.js';
 import { hostCommand, onThisHost, shellCommand } from '../../../messages/typed-command.js';
 import type { KeyFault, KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { findComponent, isHostApiServerDown } from '../../evidence/kubernetes/host-state.js';
+import { listBrokenKubeconfigs, listLockedOut } from '../../evidence/kubernetes/kubeconfigs.js';
 import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
+import { listOverdueWork } from '../../evidence/kubernetes/overdue-work.js';
 import { isControllerSilent } from '../../evidence/kubernetes/silent-controllers.js';
 import { joinSteps, type Verdict } from '../../result/finding.js';
 import { defineRule, reportOk } from '../rule.js';
 import { rewriteKubeconfig } from '../steps/kubeadm-commands.js';
-import { listOverdueWork } from './controller-work.js';
 import type { KubernetesVerdict } from './finding.js';
-import {
-  judgeAccess,
-  type KubeconfigFault,
-  listKubeconfigFaults,
-  listRejectionTraits,
-} from './kubeconfigs.js';
+import { explainKubeconfig, type KubeconfigFault, listRejectionTraits } from './kubeconfigs.js';
 
 const codes = [
   'key-file-unusable',
@@ -36,7 +32,9 @@ export const credentialsRule = defineRule('credentials', 'TLS', codes, judgeCred
 
 function judgeCredentials(evidence: KubernetesEvidence): readonly KubernetesVerdict<Code>[] {
   // The rule about this host's services reports the kubelet's kubeconfig.
-  const faults = listKubeconfigFaults(evidence).filter(({ user }) => user !== 'kubelet');
+  const faults = listBrokenKubeconfigs(evidence)
+    .filter(({ user }) => user !== 'kubelet')
+    .map(explainKubeconfig);
   const admin = faults.find(({ user }) => user === 'admin');
   const isAdminForbidden = admin?.outcome === 'forbidden' && admin.identity === 'kubernetes-admin';
   const verdicts = [
@@ -62,7 +60,7 @@ function judgeCredentials(evidence: KubernetesEvidence): readonly KubernetesVerd
 function isFailing(program: string, evidence: KubernetesEvidence): boolean {
   if (program === 'kube-apiserver') {
     const isIdle = listOverdueWork(evidence, 'observe').length > 0;
-    return isHostApiServerDown(evidence) || judgeAccess(evidence).length > 0 || isIdle;
+    return isHostApiServerDown(evidence) || listLockedOut(evidence).length > 0 || isIdle;
   }
   const state = findComponent(evidence, program)?.state ?? 'healthy';
   return state !== 'healthy' || isControllerSilent(program, evidence);

@@ -8,14 +8,14 @@ import { message, type Text } from '../../../messages/message.js';
 import { hostCommand, onOtherHost } from '../../../messages/typed-command.js';
 import { type Fact, quoteLog } from '../../evidence/facts.js';
 import type { Balancer } from '../../evidence/kubernetes/endpoint/evidence.js';
-import { listKubeconfigsFor } from '../../evidence/kubernetes/endpoint/select.js';
 import {
   findOutage,
   isEndpointOfOthers,
   isWrongServer,
+  listCutOff,
   type Outage,
-} from '../../evidence/kubernetes/endpoint-outage.js';
-import type { KubeconfigEvidence, KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
+} from '../../evidence/kubernetes/endpoint/state.js';
+import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { findOwnNodeName } from '../../evidence/kubernetes/host-state.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
 import { findSilentNodes } from '../../evidence/kubernetes/node-lifecycle.js';
@@ -26,12 +26,6 @@ import { showProgram } from '../steps/host-commands.js';
 import type { KubernetesVerdict } from './finding.js';
 
 type Cause = Advice & { readonly title: string };
-
-/** The kubeconfigs of this host that name the broken endpoint. */
-export function listCutOff(evidence: KubernetesEvidence): readonly KubeconfigEvidence[] {
-  const outage = findOutage(evidence);
-  return outage === undefined ? [] : listKubeconfigsFor(evidence, outage.server);
-}
 
 export const isUnresolved = (code: string): boolean => code === 'ENOTFOUND' || code === 'EAI_AGAIN';
 

@@ -6,8 +6,24 @@ import { isPlain, isReadWhole } from '../../../keyspace/storage/kind-storage.js'
 import { hostCommand, onExamined, type TypedCommand } from '../../../messages/typed-command.js';
 import { type Fact, quoteOwnLog } from '../../evidence/facts.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
-import type { ComponentUnit, HostApiServer, KubernetesEvidence, LogCause, LoggedFault, Readiness } from '../../evidence/kubernetes/evidence.js';
-import { describeRepeatedError, describeRestarts, findUnit, isHostApiServerDown, isUnitDown, needsOnlyStart } from '../../evidence/kubernetes/host-state.js';
+import { findOutage } from '../../evidence/kubernetes/endpoint/state.js';
+import { isEtcdOut } from '../../evidence/kubernetes/etcd-outage.js';
+import type {
+  ComponentUnit,
+  HostApiServer,
+  KubernetesEvidence,
+  LogCause,
+  LoggedFault,
+  Readiness,
+} from '../../evidence/kubernetes/evidence.js';
+import {
+  describeRepeatedError,
+  describeRestarts,
+  findUnit,
+  isHostApiServerDown,
+  isUnitDown,
+  needsOnlyStart,
+} from '../../evidence/kubernetes/host-state.js';
 import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
 import { listLiveKinds } from '../../evidence/kubernetes/storage.js';
 import { type Advice, joinSteps } from '../../result/finding.js';
@@ -15,8 +31,7 @@ import type { Trait } from '../../result/traits.js';
 import { adviseFirewall } from '../steps/firewall-advice.js';
 import { showKubelet, showProgram } from '../steps/host-commands.js';
 import { showDamaged, showMembers } from '../steps/view-commands.js';
-import { findOutage } from '../../evidence/kubernetes/endpoint-outage.js';
-import { isEtcdOut } from './etcd.js';
+import { findCause, findCauseInChecks, findFault, isKubectlDown } from './api-server-fault.js';
 import { findOtherEtcd, findWrongEtcdServers } from './etcd-servers.js';
 import type { KubernetesVerdict } from './finding.js';
 import { explainMemoryKill, killedForMemory } from './memory-kill.js';
@@ -25,7 +40,6 @@ import { judgeEncryption } from './storage/encryption.js';
 import { judgeStoredVersions } from './storage/versions.js';
 import { addRestart, adviseOnEnd, describeUnit } from './units.js';
 import { isConversionReported } from './webhooks.js';
-import { findCause, isKubectlDown, findFault, findCauseInChecks } from './api-server-fault.js';
 
 const program = 'kube-apiserver';
 

@@ -3,11 +3,16 @@ import { restartKubeletCommand } from '../../../etcd/distributions/steps/pods.js
 import { hostCommand } from '../../../messages/typed-command.js';
 import { listFacts } from '../../evidence/facts.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
-import { findOldLeases } from '../../evidence/kubernetes/cluster-time.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { componentStates, describeRepeatedError, describeRestarts, findComponent, findOwnNodeName, hasJustStarted, isHostApiServerDown, leaseTakeoverMs } from '../../evidence/kubernetes/host-state.js';
+import {
+  componentStates,
+  describeRepeatedError,
+  describeRestarts,
+  findComponent,
+} from '../../evidence/kubernetes/host-state.js';
+import type { KubeletFault } from '../../evidence/kubernetes/kubelet-fault.js';
+import { findKubeletFault } from '../../evidence/kubernetes/kubelet-fault.js';
 import { thisHost } from '../../evidence/kubernetes/names.js';
-import { hasBeenReady } from '../../evidence/kubernetes/node-lifecycle.js';
 import { hasCauseTrait, type StartCause } from '../../evidence/start/cause.js';
 import type { Advice, Verdict } from '../../result/finding.js';
 import { hasTrait } from '../../result/traits.js';
@@ -16,10 +21,8 @@ import { defineRule, reportOk } from '../rule.js';
 import { adviseOnCause } from '../start/correction.js';
 import { showKubelet } from '../steps/host-commands.js';
 import { renewKubelet } from '../steps/kubeadm-commands.js';
-import { describeWaiting, explainSandboxes, listUnstartedPods } from './controller-work.js';
-import { listCutOff } from './endpoint.js';
-import { isEtcdOut } from './etcd.js';
-import { judgeAccess, listKubeconfigFaults } from './kubeconfigs.js';
+import { describeWaiting, explainSandboxes } from './controller-work.js';
+import { explainKubeconfig } from './kubeconfigs.js';
 import { blameNetworkPods } from './network-pods.js';
 
 const codes = ['host-kubelet-down', 'host-runtime-down', 'host-kubelet-failing'] as const;
@@ -58,7 +61,8 @@ function adviseOnService(cause: StartCause, host: KubernetesEvidence['host']): A
 }
 
 function judgeKubelet(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
-  const fault = findKubeletFault(evidence);
+  const found = findKubeletFault(evidence);
+  const fault = found && explainFault(found, evidence);
   if (fault === undefined) {
     return findComponent(evidence, 'kubelet')
       ? [reportOk('the kubelet and the container runtime run', thisHost)]
@@ -83,71 +87,18 @@ function judgeKubelet(evidence: KubernetesEvidence): readonly Verdict<Code>[] {
   ];
 }
 
-type KubeletFault = Pick<Verdict, 'severity' | 'title' | 'evidence' | 'traits'> & Partial<Advice>;
-
-/** Says how a kubelet that runs on this host fails at its work. */
-export function findKubeletFault(evidence: KubernetesEvidence): KubeletFault | undefined {
-  const kubelet = findComponent(evidence, 'kubelet');
-  if (kubelet === undefined || evidence.downServices?.length) {
-    return undefined;
-  }
-  const { state, observation } = kubelet;
-  const config = listKubeconfigFaults(evidence).find(({ user }) => user === 'kubelet');
-  // A kubelet cannot report or receive pods without the API server.
-  const hasApi =
-    !isEtcdOut(evidence) &&
-    !isHostApiServerDown(evidence) &&
-    judgeAccess(evidence).length === 0 &&
-    !listCutOff(evidence).some(({ user }) => user === 'kubelet');
-  const stall = hasApi ? findKubeletStall(evidence) : undefined;
-  const renaming = findRenaming(evidence);
-  if (renaming !== undefined) {
-    return {
-      ...renaming,
-      traits: ['blames-no-file'],
-      severity: stall === undefined ? 'warning' : 'critical',
-    };
-  }
-  if (config !== undefined) {
-    const severity = stall !== undefined || state !== 'healthy' ? 'critical' : 'warning';
-    return {
-      severity,
-      title: config.title,
-      evidence: config.evidence,
-      ...(config.advice ?? repairKubeconfig(evidence)),
-    };
-  }
-  if (state === 'healthy') {
-    return (
-      stall ?? (kubelet.nextStartFault === undefined ? undefined : reportNextStart(kubelet.nextStartFault))
-    );
-  }
-  const problem = state === 'down' ? 'runs, but does not listen' : componentStates[state];
-  const severity = state === 'blocked' ? 'warning' : 'critical';
-  return { severity, title: `the kubelet of this host ${problem}`, evidence: observation };
-}
-
-const reportNextStart = (fault: string): KubeletFault => ({
-  severity: 'warning',
-  traits: ['blames-no-file'],
-  title: 'the kubelet of this host runs, but would fail at its next start',
-  evidence: safeText(fault),
-  next: 'correct that before the kubelet or this host restarts',
-  commands: [],
-});
-
-/** The kubelet takes the host name at its start, and its certificate only permits the Node of its old name. */
-function findRenaming(evidence: KubernetesEvidence): Omit<KubeletFault, 'severity'> | undefined {
-  const { host, nodeLeases, kubeconfigs = [] } = evidence;
-  const { name = '', hostname = name, usesHostname } = host?.node ?? {};
-  const hasLease = (node: string): boolean => nodeLeases.items.some((lease) => lease.name === node);
-  // A worker reads no leases, but the kubelet's kubeconfig was tried with a read of its Node.
-  const hasNode = kubeconfigs.some(
-    ({ identity, outcome, isNotFound }) =>
-      identity === `system:node:${name}` && outcome === 'works' && !isNotFound,
-  );
-  return usesHostname === true && hostname !== name && (hasLease(name) || hasNode) && !hasLease(hostname)
-    ? {
+function explainFault(
+  fault: KubeletFault,
+  evidence: KubernetesEvidence,
+): Pick<Verdict, 'severity' | 'title' | 'evidence' | 'traits'> & Partial<Advice> {
+  const report = (problem: string, observation: string) =>
+    ({ severity: 'critical', title: `the kubelet of this host ${problem}`, evidence: observation }) as const;
+  switch (fault.kind) {
+    case 'renamed': {
+      const { name, hostname, isStalled } = fault;
+      return {
+        severity: isStalled ? 'critical' : 'warning',
+        traits: ['blames-no-file'],
         title: safeText(`the hostname was changed from ${name} to ${hostname}, which the kubelet cannot use`),
         evidence: safeText(
           `its Node and its certificate have the name ${name}, and it takes the hostname at each start`,
@@ -159,8 +110,43 @@ function findRenaming(evidence: KubernetesEvidence): Omit<KubeletFault, 'severit
           ),
           buildStep('restart the kubelet', restartKubeletCommand),
         ),
-      }
-    : undefined;
+      };
+    }
+    case 'kubeconfig': {
+      const {
+        title,
+        evidence: observation,
+        advice = repairKubeconfig(evidence),
+      } = explainKubeconfig(fault.config);
+      return { severity: fault.isStalled ? 'critical' : 'warning', title, evidence: observation, ...advice };
+    }
+    case 'unhealthy': {
+      const { state, observation } = fault.kubelet;
+      const problem = state === 'down' ? 'runs, but does not listen' : componentStates[state];
+      return { ...report(problem, observation), severity: state === 'blocked' ? 'warning' : 'critical' };
+    }
+    case 'next-start':
+      return {
+        ...report('runs, but would fail at its next start', safeText(fault.problem)),
+        severity: 'warning',
+        traits: ['blames-no-file'],
+        ...buildStep('correct that before the kubelet or this host restarts'),
+      };
+    case 'no-lease':
+      return report('runs, but does not report', 'it does not renew the lease of its Node');
+    case 'not-ready':
+      return {
+        ...report('reports that it is not ready', safeText(fault.message)),
+        ...blameNetworkPods([{ node: fault.node, message: fault.message || fault.reason }], evidence),
+      };
+    case 'unstarted-pods':
+      return {
+        title: 'pods do not start on this host',
+        evidence: describeWaiting(fault.pods, evidence),
+        ...explainSandboxes(fault.pods, evidence),
+        severity: 'warning',
+      };
+  }
 }
 
 function repairKubeconfig({ host }: KubernetesEvidence): Advice {
@@ -174,47 +160,5 @@ function repairKubeconfig({ host }: KubernetesEvidence): Advice {
     : {
         next: `${restore}. Without a backup, follow "Kubelet client certificate rotation fails" in Kubernetes’ page "Troubleshooting kubeadm"`,
         commands: [],
-      };
-}
-
-/** A kubelet reports the status of its node every 10 s. */
-const notReadyMaxMs = 20_000;
-
-function findKubeletStall(evidence: KubernetesEvidence): KubeletFault | undefined {
-  const name = findOwnNodeName(evidence);
-  const node = evidence.nodes.items.find((each) => each.name === name);
-  if (node === undefined || hasJustStarted(evidence, 'kubelet', notReadyMaxMs)) {
-    return undefined;
-  }
-  const report = (problem: string, observation: string): KubeletFault => ({
-    severity: 'critical',
-    title: `the kubelet of this host ${problem}`,
-    evidence: observation,
-  });
-  const leases = evidence.nodeLeases.items.filter((lease) => lease.name === name);
-  if (findOldLeases(leases, evidence).length > 0 && !hasJustStarted(evidence, 'kubelet', leaseTakeoverMs)) {
-    return report('runs, but does not report', 'it does not renew the lease of its Node');
-  }
-  const ready = node.conditions.find(({ type }) => type === 'Ready');
-  // A new node has never been ready, and waits for its network plugin.
-  if (
-    hasBeenReady(node) &&
-    ready?.status === 'False' &&
-    evidence.probedAtMs - ready.sinceMs > notReadyMaxMs
-  ) {
-    const waiting = [{ node: node.name, message: ready.message || ready.reason }];
-    return {
-      ...report('reports that it is not ready', safeText(ready.message)),
-      ...blameNetworkPods(waiting, evidence),
-    };
-  }
-  const pods = ready?.status === 'True' ? listUnstartedPods(evidence).filter((pod) => pod.node === name) : [];
-  return pods.length === 0
-    ? undefined
-    : {
-        title: 'pods do not start on this host',
-        evidence: describeWaiting(pods, evidence),
-        ...explainSandboxes(pods, evidence),
-        severity: 'warning',
       };
 }

@@ -1,4 +1,5 @@
 import { findClockProblem } from '../../evidence/host/clock.js';
+import { isEtcdOut } from '../../evidence/kubernetes/etcd-outage.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import type { Chain } from '../../result/chain.js';
 import type { Finding } from '../../result/finding.js';
@@ -16,7 +17,7 @@ import { addKubectlTarget } from '../steps/kubectl-target.js';
 import { stopMemberFirst } from '../steps/stop-first.js';
 import { bypassRule } from './bypass.js';
 import { hostClockRule } from './clock.js';
-import { etcdRule, isEtcdOut } from './etcd.js';
+import { etcdRule } from './etcd.js';
 import type { KubernetesVerdict } from './finding.js';
 import { hostServicesRule } from './host-services.js';
 import { apiServerLink } from './links/api-server.js';

@@ -5,12 +5,12 @@ import { dayMs, formatCount, minuteMs } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { quoteLine } from '../../../host/logs/quote.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
+import { isEtcdOut } from '../../evidence/kubernetes/etcd-outage.js';
 import type { KubernetesEvidence, WorkloadEvidence } from '../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
 import type { Verdict } from '../../result/finding.js';
 import { isProblem } from '../../result/severity.js';
 import { showObjects } from '../steps/view-commands.js';
-import { isEtcdOut } from './etcd.js';
 import { judgeWebhooks } from './webhooks.js';
 
 /** An installer may create a Deployment shortly before the ServiceAccount or the webhook that its pods need. */

@@ -4,6 +4,7 @@ import { manifestDirectory } from '../../../host/manifests/directory.js';
 import { hostCommand, repairCommand } from '../../../messages/typed-command.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
+import { isEtcdOut } from '../../evidence/kubernetes/etcd-outage.js';
 import type {
   KubeadmNode,
   KubernetesEvidence,
@@ -18,7 +19,6 @@ import type { Severity } from '../../result/severity.js';
 import { defineRule, reportOk } from '../rule.js';
 import { rewriteKubeconfig, rewriteManifest } from '../steps/kubeadm-commands.js';
 import { isControllerDown } from './controllers.js';
-import { isEtcdOut } from './etcd.js';
 import type { KubernetesVerdict } from './finding.js';
 import { hasOtherApiServer } from './host-api-server.js';
 import { judgeCopies } from './manifest-copies.js';

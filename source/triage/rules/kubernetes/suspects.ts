@@ -2,13 +2,13 @@
 
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
+import { isEtcdOut } from '../../evidence/kubernetes/etcd-outage.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { findOwnNodeName, isHostApiServerDown } from '../../evidence/kubernetes/host-state.js';
 import { thisHost } from '../../evidence/kubernetes/names.js';
 import type { Finding } from '../../result/finding.js';
 import { isKubernetesLink, type LinkId } from '../../result/links.js';
 import { judgeRestarts } from './api-server-restarts.js';
-import { isEtcdOut } from './etcd.js';
 import { hasOtherApiServer } from './host-api-server.js';
 import { judgeAccess } from './kubeconfigs.js';
 

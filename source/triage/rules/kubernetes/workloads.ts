@@ -9,6 +9,7 @@ import { quoteLine } from '../../../host/logs/quote.js';
 import { changeWithKubectl } from '../../../messages/kubectl.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
+import { isEtcdOut } from '../../evidence/kubernetes/etcd-outage.js';
 import type { BlockedGroup, KubernetesEvidence, PodCount } from '../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
 import { hasAutoscaler, scaleUpMaxMs } from '../../evidence/kubernetes/scale-up.js';
@@ -18,7 +19,6 @@ import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, reportInGrace, reportOk } from '../rule.js';
 import { showObjects } from '../steps/view-commands.js';
 import { explainClosedNodes } from './closed-nodes.js';
-import { isEtcdOut } from './etcd.js';
 import { judgeNodes } from './nodes.js';
 import { judgeRejectedPods } from './rejected-pods.js';
 

@@ -10,7 +10,7 @@ import { examineEndpoint } from '../../../../source/triage/collect/kubernetes/en
 import { listFirewalls } from '../../../../source/triage/collect/network/firewall.js';
 import { formatFacts } from '../../../../source/triage/evidence/facts.js';
 import type { EndpointOutage } from '../../../../source/triage/evidence/kubernetes/endpoint/evidence.js';
-import { selectEndpoint } from '../../../../source/triage/evidence/kubernetes/endpoint/select.js';
+import { selectEndpoint } from '../../../../source/triage/evidence/kubernetes/endpoint/state.js';
 import type {
   KubeconfigEvidence,
   KubernetesEvidence,

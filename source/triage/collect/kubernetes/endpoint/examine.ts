@@ -14,7 +14,7 @@ import { hostOf } from '../../../../host/network/http-get.js';
 import { isLocal } from '../../../../host/network/local-address.js';
 import { scaleTimeout } from '../../../../host/probe-budget.js';
 import type { EndpointEvidence, EndpointOutage } from '../../../evidence/kubernetes/endpoint/evidence.js';
-import { listKubeconfigsFor } from '../../../evidence/kubernetes/endpoint/select.js';
+import { listKubeconfigsFor } from '../../../evidence/kubernetes/endpoint/state.js';
 import type {
   ApiEndpoint,
   KubeconfigEvidence,

@@ -1,11 +1,11 @@
 import { formatNumber } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import { findClusterTime } from '../../../evidence/kubernetes/cluster-time.js';
+import { isEtcdOut } from '../../../evidence/kubernetes/etcd-outage.js';
 import type { KubernetesEvidence, ReadObjects } from '../../../evidence/kubernetes/evidence.js';
 import { isHostApiServerDown } from '../../../evidence/kubernetes/host-state.js';
 import type { Proof } from '../../../result/chain.js';
 import { unchecked } from '../../link.js';
-import { isEtcdOut } from '../etcd.js';
 import { hasOtherApiServer } from '../host-api-server.js';
 
 type Reading = Omit<ReadObjects<unknown>, 'items'>;

@@ -1,0 +1,27 @@
+import { cacheLast } from '../../../base/cache-last.js';
+import { hasAlarm } from '../cluster/alarms.js';
+import type { ClusterEvidence } from '../cluster/evidence.js';
+import { isQuorumLost } from '../cluster/quorum.js';
+import { findRespondingMembers, isSilent } from '../cluster/responding-members.js';
+import type { KubernetesEvidence } from './evidence.js';
+
+type EtcdOutage =
+  { readonly kind: 'silent' | 'no-quorum' } | { readonly kind: 'alarm'; readonly alarms: readonly string[] };
+
+export const findEtcdOutage = cacheLast((etcd: ClusterEvidence): EtcdOutage | undefined => {
+  if (findRespondingMembers(etcd).length === 0) {
+    return isSilent(etcd) ? { kind: 'silent' } : undefined;
+  }
+  if (etcd.sqlStore === undefined && isQuorumLost(etcd)) {
+    return { kind: 'no-quorum' };
+  }
+  const alarms = ['CORRUPT', 'NOSPACE'].filter((kind) => hasAlarm(etcd, kind));
+  return alarms.length === 0 ? undefined : { kind: 'alarm', alarms };
+});
+
+/**
+ * True if etcd accepts no writes: it is down, has no quorum, or has an alarm. The age of a lease then says nothing
+ * about its holder.
+ */
+export const isEtcdOut = ({ etcd }: KubernetesEvidence): boolean =>
+  etcd !== undefined && findEtcdOutage(etcd) !== undefined;
