@@ -92,10 +92,3 @@ const isLinkedBy =
 export const isSourceOf = isLinkedBy(sources);
 /** True if the first finding is about one of `provenSources`, and the second finding follows from it. */
 export const isProvenCause = isLinkedBy(provenSources);
-
-/** The traits of a finding about a certificate's validity period. `early` means not yet valid. */
-export const validityTraits = {
-  expiring: ['about-certificate', 'about-dates', 'about-credentials', 'follows-clock'],
-  expired: ['about-certificate', 'about-dates', 'about-credentials', 'about-expiry', 'blames-no-file'],
-  early: ['about-certificate', 'about-dates'],
-} as const;

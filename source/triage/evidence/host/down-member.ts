@@ -3,11 +3,9 @@
 import { formatNumber, hexId } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
-import { listStartCommands, listStopCommands } from '../../../etcd/distributions/printed-steps.js';
 import { isAhead } from '../../../etcd/identity/choose-side.js';
 import type { ManifestProof } from '../../../host/last-run/last-run.js';
 import { findFailure, findValue, type ProbeFailure } from '../../../host/probe-result.js';
-import { repairCommand, type TypedCommand } from '../../../messages/typed-command.js';
 import { isDefragmenting } from '../cluster/defragmentation.js';
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
 import { findVoters, mayBeHealthy, newestRevision } from '../cluster/responding-members.js';
@@ -15,7 +13,6 @@ import { hasNoWrites } from '../data-directories/own-data.js';
 import type { BrokenPath } from '../peers/evidence.js';
 import { findRivalOfData } from '../split-brain/sides.js';
 import { isOutOfConnections, needsReplacementData, type StartCause } from '../start/cause.js';
-import { mayAdviseMove } from '../start/manifest-doubt.js';
 import { judgeMemberPast, type MemberPast } from '../start/member-past.js';
 import { type DataState, selectCauses } from '../start/select-causes.js';
 import { findHostEtcd, findLocal, findMemberOnHost } from './own-member.js';
@@ -70,12 +67,6 @@ export function findDownMember(evidence: ClusterEvidence): DownMember | undefine
     manifestProof: findLocal(evidence)?.start?.manifestProof,
   };
 }
-
-/** The commands that stop etcd, and move a misplaced WAL to where etcd looks for it. Empty for any other fault. */
-export const listWalMoveCommands = (down: DownMember | undefined): readonly TypedCommand[] =>
-  down?.causes.flatMap((cause) =>
-    'walMove' in cause ? [...listStopCommands(down.etcd), cause.walMove] : [],
-  ) ?? [];
 
 /** True if a join gives the member the data that it cannot get by a start. */
 export const needsClusterData = (down: DownMember | undefined): boolean =>
@@ -166,28 +157,6 @@ export function describeData(evidence: ClusterEvidence, down: Pick<DownMember, '
     case 'unlisted':
       return `${directory} on this host belongs to ${stored?.memberId === undefined ? 'a member' : `member ${hexId(stored.memberId)}`}, which the cluster does not list`;
   }
-}
-
-/**
- * The commands that start the member, or restart it if it runs. Empty if the start is known to fail, or could bootstrap
- * a second cluster because the data is missing or `force-new-cluster` is set.
- */
-export function listSafeStartCommands({
-  etcd,
-  data,
-  causes,
-  isRunning,
-  manifestProof,
-}: DownMember): readonly TypedCommand[] {
-  const wouldFail = causes.some(({ concerns }) => concerns !== 'self-repair');
-  if (wouldFail || data !== 'intact' || etcd.forceNewClusterIn !== undefined) {
-    return [];
-  }
-  // If the manifest may be outdated, `repair` is advised, because its plan shows the differences and asks for
-  // confirmation.
-  return mayAdviseMove(manifestProof)
-    ? listStartCommands(etcd, isRunning ? 'running' : 'down')
-    : [repairCommand];
 }
 
 export const nameOf = ({ member, etcd }: Pick<DownMember, 'member' | 'etcd'>): string =>

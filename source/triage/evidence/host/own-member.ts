@@ -4,31 +4,14 @@
  */
 
 import { cacheLast } from '../../../base/cache-last.js';
-import { safeText } from '../../../base/text/safe-text.js';
 import { plainUrl, sharesUrl } from '../../../etcd/connect/members/member-urls.js';
-import type { Distribution } from '../../../etcd/distributions/distribution.js';
 import type { HostEtcd, StatefulSet } from '../../../etcd/distributions/installation.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import { findCommonSet } from '../../../etcd/distributions/pod-names.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
-import type { Supervisor } from '../../../etcd/distributions/supervisors/supervisor.js';
 import { findUrlHost, isLoopbackUrl, isWildcard } from '../../../host/network/address-syntax.js';
 import { findValue } from '../../../host/probe-result.js';
-import {
-  isCommand,
-  joinTexts,
-  listParts,
-  mapProse,
-  message,
-  setting,
-  type Text,
-} from '../../../messages/message.js';
-import type {
-  ClusterEvidence,
-  LocalInstallation,
-  MemberEvidence,
-  QuotaEvidence,
-} from '../cluster/evidence.js';
+import type { ClusterEvidence, LocalInstallation, MemberEvidence, QuotaEvidence } from '../cluster/evidence.js';
 import type { PeerPaths } from '../peers/evidence.js';
 
 /**
@@ -141,41 +124,6 @@ export const isManagedCluster = (evidence: ClusterEvidence): boolean =>
 /** Returns the probed paths from this host to the other members, whether its own member serves or not. */
 export const findPeerPaths = (evidence: ClusterEvidence): PeerPaths | undefined =>
   findLocal(evidence)?.start?.paths ?? findLocal(evidence)?.checks?.paths;
-
-/** Commands to type on the hosts of this cluster's members. */
-export const commandsOf = cacheLast(
-  (evidence: ClusterEvidence): Supervisor['commands'] & Pick<Distribution, 'renewal' | 'quota'> => {
-    const set = findStatefulSet(evidence);
-    if (set !== undefined) {
-      const { renewal, quota } = distributionOf(set);
-      return { ...supervisorOf({ installation: set }).commands, renewal, quota };
-    }
-    const etcd = findHostEtcd(evidence);
-    const { commands, log: source } = supervisorOf(etcd);
-    const { renewal, quota } = distributionOf(etcd?.installation);
-    const { file, exceptions } = etcd?.settingPlace ?? {};
-    const hasQuotaInFile = file !== undefined && !exceptions?.includes('quota-backend-bytes');
-    return {
-      ...commands,
-      log: joinTexts(
-        listParts(commands.log).map((part) =>
-          isCommand(part) ? { ...part, log: { name: 'etcd', source } } : part,
-        ),
-      ),
-      renewal,
-      quota: mapProse(
-        hasQuotaInFile ? message`${setting('quota-backend-bytes')} in ${file}` : quota,
-        (prose) => safeText(prose),
-      ),
-    };
-  },
-);
-
-/** Advises how to check the service and read the log on the host of a member that does not serve. */
-export function describeFirstChecks(evidence: ClusterEvidence): Text {
-  const { status, log } = commandsOf(evidence);
-  return message`check etcd: ${status}; read its log: ${log}`;
-}
 
 /**
  * Adds the quota in this host's files to members that do not report their own. It is known for the members on

@@ -4,19 +4,12 @@ import type { Validity } from '../../../host/credentials/validity.js';
 import { findFailure, findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { isUnstarted, memberLabel } from '../../evidence/cluster/responding-members.js';
-import { formatValidity } from '../../evidence/configuration/validity.js';
-import { commandsOf, findMemberOnHost } from '../../evidence/host/own-member.js';
+import { formatValidity, validityTraits } from '../../evidence/configuration/validity.js';
+import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { Verdict } from '../../result/finding.js';
-import { validityTraits } from '../../result/traits.js';
-import {
-  type DateProblem,
-  describeTimeLeft,
-  judgeDates,
-  listDateProblems,
-  suggestKubeadmRenewal,
-  suggestRenewal,
-} from '../configuration/certificate-dates.js';
+import { type DateProblem, describeTimeLeft, judgeDates, listDateProblems, suggestKubeadmRenewal, suggestRenewal } from '../configuration/certificate-dates.js';
 import { buildSubject, defineRule, reportNeutral, reportOk, reportUnknown } from '../rule.js';
+import { commandsOf } from '../steps/member-commands.js';
 
 const codes = [
   'served-certificate-expiring',

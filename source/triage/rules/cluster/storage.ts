@@ -5,24 +5,13 @@ import { defaultQuotaBytes } from '../../../etcd/distributions/installation.js';
 import { message } from '../../../messages/message.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import {
-  findRespondingMembers,
-  memberLabel,
-  type RespondingMember,
-} from '../../evidence/cluster/responding-members.js';
-import {
-  fullRatio,
-  measureKnownUse,
-  measureQuotaUse,
-  type QuotaUse,
-  quotaWarning,
-  reclaimableBytes,
-} from '../../evidence/cluster/storage.js';
-import { commandsOf } from '../../evidence/host/own-member.js';
+import { findRespondingMembers, memberLabel, type RespondingMember } from '../../evidence/cluster/responding-members.js';
+import { fullRatio, measureKnownUse, measureQuotaUse, type QuotaUse, quotaWarning, reclaimableBytes } from '../../evidence/cluster/storage.js';
 import { forecastFastFill, forecastFull, type Growth, roughTime } from '../../evidence/writes/forecast.js';
 import type { Verdict } from '../../result/finding.js';
 import { buildSubject, defineRule, reportNeutral, reportOk, reportUnknown } from '../rule.js';
 import { adviseMissingVoters, freeSpaceCommands } from '../steps/advised-commands.js';
+import { commandsOf } from '../steps/member-commands.js';
 
 const codes = ['quota-almost-full', 'quota-full-soon'] as const;
 type Code = (typeof codes)[number];

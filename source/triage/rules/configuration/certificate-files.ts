@@ -5,21 +5,11 @@ import type { CertificateFiles, DiskCertificate } from '../../../etcd/connect/di
 import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { findValidityState } from '../../../host/credentials/validity.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { formatValidity } from '../../evidence/configuration/validity.js';
+import { formatValidity, validityTraits } from '../../evidence/configuration/validity.js';
 import { findHostEtcd, findLocal } from '../../evidence/host/own-member.js';
 import type { Advice, Verdict } from '../../result/finding.js';
-import { validityTraits } from '../../result/traits.js';
 import { defineRule, reportNeutral, reportOk, reportUnknown } from '../rule.js';
-import {
-  authorityRenewal,
-  customRenewal,
-  type DateProblem,
-  describeTimeLeft,
-  listDateProblems,
-  remarkOnUnused,
-  suggestKubeadmRenewal,
-  suggestRenewal,
-} from './certificate-dates.js';
+import { authorityRenewal, customRenewal, type DateProblem, describeTimeLeft, listDateProblems, remarkOnUnused, suggestKubeadmRenewal, suggestRenewal } from './certificate-dates.js';
 
 const subject = 'this host';
 const kubeadmLeaf = /\/(?:etcd\/(?:server|peer|healthcheck-client)|apiserver-etcd-client)\.crt$/u;

@@ -8,20 +8,14 @@ import { hostCommand, onExamined, onOtherHost } from '../../../messages/typed-co
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { quoteOwnLog } from '../../evidence/facts.js';
-import {
-  commandsOf,
-  findHostEtcd,
-  findLocal,
-  findMemberOnHost,
-  findPeerPaths,
-  isManagedCluster,
-} from '../../evidence/host/own-member.js';
+import { findHostEtcd, findLocal, findMemberOnHost, findPeerPaths, isManagedCluster } from '../../evidence/host/own-member.js';
 import type { BrokenPath, PathFault } from '../../evidence/peers/evidence.js';
 import { waitingMessages } from '../../evidence/start/messages/etcd.js';
 import type { Verdict } from '../../result/finding.js';
 import { joinAdvice } from '../advice.js';
 import { buildSubject, defineRule, reportOk, reportUnknown } from '../rule.js';
 import { adviseOpening, formatPorts } from '../steps/firewall-advice.js';
+import { commandsOf } from '../steps/member-commands.js';
 import { isStarting } from './peer-connections.js';
 
 const updatePeerUrl = onExamined('member', 'update', 'NAME', 'PEER_URL');

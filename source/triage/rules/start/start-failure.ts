@@ -13,41 +13,10 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum, listRequiredUnstartedVoters } from '../../evidence/cluster/quorum.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { chainFacts, type Facts, listFacts } from '../../evidence/facts.js';
-import {
-  type DownMember,
-  findDownMember,
-  hasCompetingCluster,
-  isAlone,
-  isDamaged,
-  isListComplete,
-  listBrokenVoterPaths,
-  listSafeStartCommands,
-  listWalMoveCommands,
-  nameOf,
-} from '../../evidence/host/down-member.js';
-import {
-  commandsOf,
-  describeRepeatedError,
-  findHostEtcd,
-  findLocal,
-  findMemberOnHost,
-  findServingOnHost,
-  isManagedCluster,
-} from '../../evidence/host/own-member.js';
-import {
-  causeTraits,
-  hasCauseTrait,
-  hasCorrection,
-  isFrozenOrBlocked,
-  isMisdirected,
-  isOfCertificate,
-  isOutOfConnections,
-  isPending,
-  needsNoRestart,
-  needsReplacementData,
-  type StartCause,
-  type StartEvidence,
-} from '../../evidence/start/cause.js';
+import { type DownMember, findDownMember, hasCompetingCluster, isAlone, isDamaged, isListComplete, listBrokenVoterPaths, nameOf } from '../../evidence/host/down-member.js';
+import { listSafeStartCommands, listWalMoveCommands, commandsOf } from '../steps/member-commands.js';
+import { describeRepeatedError, findHostEtcd, findLocal, findMemberOnHost, findServingOnHost, isManagedCluster } from '../../evidence/host/own-member.js';
+import { causeTraits, hasCauseTrait, hasCorrection, isFrozenOrBlocked, isMisdirected, isOfCertificate, isOutOfConnections, isPending, needsNoRestart, needsReplacementData, type StartCause, type StartEvidence } from '../../evidence/start/cause.js';
 import { type CauseId, causeIds } from '../../evidence/start/cause-ids.js';
 import { checkAgainstCluster } from '../../evidence/start/cluster-facts.js';
 import { canJoinByStart } from '../../evidence/start/first-start.js';
@@ -65,13 +34,7 @@ import { suggestRecover } from '../steps/advised-commands.js';
 import { afterStop, findMemberToStop } from '../steps/stop-first.js';
 import { findCauseLink } from './cause-link.js';
 import { adviseOnCause, describeCorrection, includesStart } from './correction.js';
-import {
-  describeImpact,
-  describeStart,
-  repairPathFirst,
-  suggestRejoin,
-  suggestWithoutQuorum,
-} from './down-member.js';
+import { describeImpact, describeStart, repairPathFirst, suggestRejoin, suggestWithoutQuorum } from './down-member.js';
 import { describeConditionalStart } from './first-start.js';
 
 export const startFailureRule = defineRule(

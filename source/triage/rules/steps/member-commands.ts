@@ -1,0 +1,75 @@
+import { cacheLast } from '../../../base/cache-last.js';
+import { safeText } from '../../../base/text/safe-text.js';
+import type { Distribution } from '../../../etcd/distributions/distribution.js';
+import { listStartCommands, listStopCommands } from '../../../etcd/distributions/printed-steps.js';
+import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
+import type { Supervisor } from '../../../etcd/distributions/supervisors/supervisor.js';
+import { isCommand, joinTexts, listParts, mapProse, message, setting, type Text } from '../../../messages/message.js';
+import { repairCommand, type TypedCommand } from '../../../messages/typed-command.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
+import type { DownMember } from '../../evidence/host/down-member.js';
+import { findHostEtcd, findStatefulSet } from '../../evidence/host/own-member.js';
+import { mayAdviseMove } from '../../evidence/start/manifest-doubt.js';
+
+/** Commands to type on the hosts of this cluster's members. */
+export const commandsOf = cacheLast(
+  (evidence: ClusterEvidence): Supervisor['commands'] & Pick<Distribution, 'renewal' | 'quota'> => {
+    const set = findStatefulSet(evidence);
+    if (set !== undefined) {
+      const { renewal, quota } = distributionOf(set);
+      return { ...supervisorOf({ installation: set }).commands, renewal, quota };
+    }
+    const etcd = findHostEtcd(evidence);
+    const { commands, log: source } = supervisorOf(etcd);
+    const { renewal, quota } = distributionOf(etcd?.installation);
+    const { file, exceptions } = etcd?.settingPlace ?? {};
+    const hasQuotaInFile = file !== undefined && !exceptions?.includes('quota-backend-bytes');
+    return {
+      ...commands,
+      log: joinTexts(
+        listParts(commands.log).map((part) =>
+          isCommand(part) ? { ...part, log: { name: 'etcd', source } } : part,
+        ),
+      ),
+      renewal,
+      quota: mapProse(
+        hasQuotaInFile ? message`${setting('quota-backend-bytes')} in ${file}` : quota,
+        (prose) => safeText(prose),
+      ),
+    };
+  },
+);
+
+/** Advises how to check the service and read the log on the host of a member that does not serve. */
+export function describeFirstChecks(evidence: ClusterEvidence): Text {
+  const { status, log } = commandsOf(evidence);
+  return message`check etcd: ${status}; read its log: ${log}`;
+}
+
+/** The commands that stop etcd, and move a misplaced WAL to where etcd looks for it. Empty for any other fault. */
+export const listWalMoveCommands = (down: DownMember | undefined): readonly TypedCommand[] =>
+  down?.causes.flatMap((cause) =>
+    'walMove' in cause ? [...listStopCommands(down.etcd), cause.walMove] : [],
+  ) ?? [];
+
+/**
+ * The commands that start the member, or restart it if it runs. Empty if the start is known to fail, or could bootstrap
+ * a second cluster because the data is missing or `force-new-cluster` is set.
+ */
+export function listSafeStartCommands({
+  etcd,
+  data,
+  causes,
+  isRunning,
+  manifestProof,
+}: DownMember): readonly TypedCommand[] {
+  const wouldFail = causes.some(({ concerns }) => concerns !== 'self-repair');
+  if (wouldFail || data !== 'intact' || etcd.forceNewClusterIn !== undefined) {
+    return [];
+  }
+  // If the manifest may be outdated, `repair` is advised, because its plan shows the differences and asks for
+  // confirmation.
+  return mayAdviseMove(manifestProof)
+    ? listStartCommands(etcd, isRunning ? 'running' : 'down')
+    : [repairCommand];
+}
