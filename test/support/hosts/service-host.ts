@@ -9,7 +9,8 @@ import { type HostFiles, machineHostFiles } from '../../../source/host/host-file
 import { noCommandFlags } from '../../../source/messages/command-flags.js';
 import { commandText } from '../../../source/messages/command-text.js';
 import { examineConfiguration } from '../../../source/triage/collect/configuration/examine-configuration.js';
-import type { Examination } from '../../../source/triage/evidence/start/cause.js';
+import type { StartCause } from '../../../source/triage/evidence/start/cause.js';
+import { adviseOnCause } from '../../../source/triage/rules/start/correction.js';
 import { type EtcdVersion, findEtcd } from '../etcd/etcd-binaries.js';
 import { freePorts } from '../network/free-ports.js';
 import { tree } from './searching.js';
@@ -96,13 +97,19 @@ export async function createServiceHost(t: TestContext, version: EtcdVersion): P
   return host;
 }
 
-export async function examineHost(host: HostFiles, nowMs = Date.now()): Promise<Examination> {
-  return examineConfiguration(host, await findMember(host), { nowMs });
+/** Each cause and remark also has the `advice` that the rules give for it. */
+export async function examineHost(host: HostFiles, nowMs = Date.now()) {
+  const etcd = await findMember(host);
+  const { causes, remarks, unchecked } = await examineConfiguration(host, etcd, { nowMs });
+  const advise = <T extends StartCause>(cause: T) => ({ ...cause, advice: adviseOnCause(cause, etcd) });
+  return { causes: causes.map(advise), ...(remarks && { remarks: remarks.map(advise) }), unchecked };
 }
+
+type Examination = Awaited<ReturnType<typeof examineHost>>;
 
 export const listCommandLines = ({ causes }: Examination): readonly string[] =>
   causes
-    .flatMap((cause) => ('commands' in cause ? (cause.commands ?? []) : []))
+    .flatMap(({ advice }) => advice.commands ?? [])
     .map((command) => commandText(command, noCommandFlags));
 
 function openHost(root: string): HostFiles {

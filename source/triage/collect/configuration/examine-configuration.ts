@@ -6,11 +6,9 @@ import { collectFailedReads, dropIfUnread, shareRead } from '../../../host/faile
 import type { HostFiles } from '../../../host/host-files.js';
 import { observeOrDefault } from '../../../host/observe.js';
 import { noteFailure, scaleTimeout } from '../../../host/probe-budget.js';
-import { mapProse } from '../../../messages/message.js';
 import { mapObservations } from '../../evidence/facts.js';
 import type { SetupUrls } from '../../evidence/host/evidence.js';
 import { type Correction, type Examination, isFailingDisk } from '../../evidence/start/cause.js';
-import { listSteps } from '../../result/finding.js';
 import { checkCertificates } from './certificates/check-certificates.js';
 import { checkMounts, checkVolumes } from './files/mounts.js';
 import { checkOwner } from './files/owner.js';
@@ -181,6 +179,5 @@ const makeSafe = (cause: Correction): Correction => ({
   ...cause,
   title: safeText(cause.title),
   evidence: mapObservations(cause.evidence, safeText),
-  next: listSteps(cause.next).map((step) => mapProse(step, (prose) => safeText(prose))),
   ...(cause.path && { path: safeText(cause.path) }),
 });

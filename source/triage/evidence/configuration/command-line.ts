@@ -23,6 +23,9 @@ const booleans: ReadonlySet<string> = new Set(
 const ignored =
   /^(?:cluster-(?:active-size|remove-delay|sync-interval)|config|force|max-re(?:sult-buffer|try-attempts)|peer-(?:election-timeout|heartbeat-interval)|retry-interval|snapshot|test\..*|vv?)$/u;
 
+/** etcd refuses a longer election timeout. */
+export const electionMaxMs = 50_000;
+
 export const stableName = (flag: string): string => flag.replace(/^experimental-/u, '');
 
 export const isBooleanFlag = (flag: string): boolean => booleans.has(stableName(flag));

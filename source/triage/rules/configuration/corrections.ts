@@ -1,12 +1,31 @@
+import { safeText } from '../../../base/text/safe-text.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
+import { mapProse } from '../../../messages/message.js';
 import type { ConfigurationDetails } from '../../evidence/configuration/details.js';
-import type { StartCause } from '../../evidence/start/cause.js';
+import { listSteps } from '../../result/finding.js';
 import type { CauseAdvice } from '../start/cause-advice.js';
+import { certificateCorrections } from './corrections/certificates.js';
+import { fileCorrections } from './corrections/files.js';
+import { flagCorrections } from './corrections/flags.js';
+import { networkCorrections } from './corrections/network.js';
+import { processCorrections } from './corrections/process.js';
+import type { Adviser, CorrectionTable } from './corrections/table.js';
 
+const corrections: CorrectionTable<ConfigurationDetails> = {
+  ...certificateCorrections,
+  ...fileCorrections,
+  ...flagCorrections,
+  ...networkCorrections,
+  ...processCorrections,
+};
+
+/** The details have names and paths from this host's files, so the advice is escaped here. */
 export function adviseOnConfiguration(
-  _details: ConfigurationDetails,
-  _cause: StartCause,
-  _etcd: HostEtcd | undefined,
+  details: ConfigurationDetails,
+  etcd: HostEtcd | undefined,
 ): CauseAdvice {
-  return { next: '' };
+  const adviser = corrections[details.kind] as Adviser<ConfigurationDetails>;
+  const given = typeof adviser === 'function' ? adviser(details, etcd) : adviser;
+  const advice = typeof given === 'object' && 'next' in given ? given : { next: given };
+  return { ...advice, next: listSteps(advice.next).map((step) => mapProse(step, safeText)) };
 }

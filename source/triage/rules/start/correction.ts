@@ -12,7 +12,7 @@ export function adviseOnCause(cause: StartCause, etcd: HostEtcd | undefined): Ca
   if ('next' in cause) {
     return { ...cause, next: cause.next ?? '' };
   }
-  return cause.details === undefined ? { next: '' } : adviseOnConfiguration(cause.details, cause, etcd);
+  return cause.details === undefined ? { next: '' } : adviseOnConfiguration(cause.details, etcd);
 }
 
 /** The fields of a finding that have the correction. */

@@ -13,10 +13,11 @@ import type { RemedyContext } from '../../../../source/actions/repair/remedy.js'
 import { findMember } from '../../../../source/etcd/connect/discovery/discover.js';
 import { formatForRoot } from '../../../../source/messages/command-text.js';
 import type { TypedCommand } from '../../../../source/messages/typed-command.js';
-import { describeAuthorityRenewal } from '../../../../source/triage/collect/configuration/certificates/renewal.js';
+import { examineAuthority } from '../../../../source/triage/collect/configuration/certificates/renewal.js';
 import { readMember } from '../../../../source/triage/collect/configuration/member.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import type { Finding } from '../../../../source/triage/result/finding.js';
+import { adviseOnConfiguration } from '../../../../source/triage/rules/configuration/corrections.js';
 import { type CertificateRequest, createAuthority } from '../../../support/etcd/certificates.js';
 import {
   causeOf,
@@ -164,11 +165,8 @@ test('an expired CA is signed again elsewhere, and installed only if the key was
     (await findMember(host)) ?? assert.fail(),
     Date.parse(before.validTo) + dayMs,
   );
-  const { commands = [] } = await describeAuthorityRenewal(
-    member,
-    { path: caPath, certificates: [before] },
-    path,
-  );
+  const details = await examineAuthority(member, { path: caPath, certificates: [before] }, path);
+  const { commands = [] } = adviseOnConfiguration(details, member.etcd);
 
   assert.notEqual(type(commands, keyPath), 0);
   assert.equal(read(caPath).fingerprint256, before.fingerprint256);

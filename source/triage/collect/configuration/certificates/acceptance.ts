@@ -16,7 +16,7 @@ import { formatValidity } from '../../../evidence/configuration/validity.js';
 import type { Correction } from '../../../evidence/start/cause.js';
 import { hasPeers, isEnabled, listUrls, type Member, readOwnEntry } from '../member.js';
 import { configurationCause, type Results } from '../result.js';
-import { describeAuthorityRenewal, describeReissue } from './renewal.js';
+import { examineAuthority, examinePair } from './renewal.js';
 
 export type Role = 'peer' | 'server';
 
@@ -69,10 +69,7 @@ async function checkValidity({ member, role, leaf, path, flag }: Subject): Promi
   if (invalidity === undefined) {
     return undefined;
   }
-  const correction =
-    findValidityState(validityOf(leaf), nowMs) === 'not-yet-valid'
-      ? { next: "correct this host's clock; if the clock is right, issue the certificate again" }
-      : await describeReissue(member, flag, 'renew it with the tool that created it');
+  const isEarly = findValidityState(validityOf(leaf), nowMs) === 'not-yet-valid';
   const evidence = [
     `${path} is valid from ${formatValidity(validityOf(leaf), nowMs)}`,
     `this host's clock says ${calendarDay(nowMs)} ${clockTime(nowMs)}`,
@@ -81,7 +78,9 @@ async function checkValidity({ member, role, leaf, path, flag }: Subject): Promi
     title: `its ${role} certificate ${invalidity}`,
     path,
     evidence,
-    ...correction,
+    details: isEarly
+      ? { kind: 'future-certificate' }
+      : await examinePair(member, flag, { kind: 'expired-certificate' }),
   });
 }
 
@@ -96,20 +95,15 @@ async function checkAuthority(subject: Subject, trusted: Authorities): Promise<C
     member.sources,
     role === 'peer' ? 'peer-trusted-ca-file' : 'trusted-ca-file',
   );
-  const report = (atFault: string, title: string, detail: string, next: string) =>
+  const report = (atFault: string, title: string, detail: string, kind: 'empty-ca' | 'other-ca') =>
     configurationCause('certificate-authority', {
       title,
       path: atFault,
       evidence: [detail, setting],
-      next,
+      details: { kind },
     });
   if (certificates.length === 0) {
-    return report(
-      trusted.path,
-      `${trusted.path} holds no certificate`,
-      'etcd trusts nobody',
-      'copy the CA certificate from another member or a backup',
-    );
+    return report(trusted.path, `${trusted.path} holds no certificate`, 'etcd trusts nobody', 'empty-ca');
   }
   const issuers = certificates.filter((each) => isSignedBy(chain, [each]));
   const [issuer] = issuers;
@@ -120,7 +114,7 @@ async function checkAuthority(subject: Subject, trusted: Authorities): Promise<C
           path,
           `its ${role} certificate is from another CA`,
           `${path} was issued by ${leaf.issuer.replaceAll('\n', ', ')}, and no CA in ${trusted.path} signed it`,
-          'compare the CA file with that of another member or a backup: put the right one back, or sign a new certificate with it',
+          'other-ca',
         );
   }
   if (issuers.some((each) => describeInvalidity(each, member.nowMs) === undefined)) {
@@ -130,7 +124,7 @@ async function checkAuthority(subject: Subject, trusted: Authorities): Promise<C
     title: `the CA of its ${role} certificate ${describeInvalidity(issuer, member.nowMs)}`,
     path: trusted.path,
     evidence: [`${trusted.path} is valid from ${formatValidity(validityOf(issuer), member.nowMs)}`, setting],
-    ...(await describeAuthorityRenewal(member, trusted, path)),
+    details: await examineAuthority(member, trusted, path),
   });
 }
 
@@ -148,7 +142,7 @@ async function checkUsages({ member, role, leaf, path, flag }: Subject): Promise
         title: `its ${role} certificate is not valid for ${formatList(lacking)}`,
         path,
         evidence: `the extended key usage of ${path} lacks it`,
-        ...(await describeReissue(member, flag, `regenerate the certificate for ${formatList(needed)}`)),
+        details: await examinePair(member, flag, { kind: 'lacking-usages', needed }),
       });
 }
 
@@ -159,21 +153,17 @@ async function checkNames({ member, role, leaf, path, flag }: Subject): Promise<
   if (first === undefined) {
     return undefined;
   }
-  const hosts = formatList([...new Set(lacking.map(({ host }) => host))]);
+  const hosts = [...new Set(lacking.map(({ host }) => host))];
   const names =
     leaf.subjectAltName?.replaceAll(/DNS:|IP Address:/gu, '').slice(0, 300) ?? 'no name (it has no SANs)';
   return configurationCause('certificate-names', {
-    title: `its ${role} certificate lacks ${hosts}`,
+    title: `its ${role} certificate lacks ${formatList(hosts)}`,
     path,
     evidence: [
       `${path} is valid for ${names}`,
       `${describeSetting(member.sources, first.flag)} has ${first.host}`,
     ],
-    ...(await describeReissue(
-      member,
-      flag,
-      `make a new certificate with ${hosts} among its SANs, signed by the same CA`,
-    )),
+    details: await examinePair(member, flag, { kind: 'lacking-names', needed: hosts }),
   });
 }
 

@@ -4,12 +4,12 @@ import { parseChain, parseKey } from '../../../../host/credentials/go-pem.js';
 import { findMatchingKey } from '../../../../host/credentials/keys.js';
 import type { FlagUrl } from '../../../../host/network/flag-urls.js';
 import { describeSetting } from '../../../../host/setting-sources.js';
-import { message, setting } from '../../../../messages/message.js';
+import type { CertificateDetails, PairFault } from '../../../evidence/configuration/details.js';
 import type { Correction } from '../../../evidence/start/cause.js';
 import { isEnabled, listListeners, type Member } from '../member.js';
 import { configurationCause, isResult, type Result, type Results } from '../result.js';
 import { type Authorities, checkAcceptance, type Identity, type Role } from './acceptance.js';
-import { describeReissue, type Renewal } from './renewal.js';
+import { examinePair } from './renewal.js';
 import { readTlsFile } from './tls-files.js';
 
 export async function checkCertificates(member: Member): Promise<Results> {
@@ -49,26 +49,26 @@ function reportMissingPair({ sources }: Member, prefix: string, { flag }: FlagUr
   return configurationCause('certificate-file', {
     title: `--${flag} has https, but no certificate`,
     evidence: [describeSetting(sources, flag), `--${prefix}cert-file is not set`],
-    next: message`set ${setting(`${prefix}cert-file`)} and ${setting(`${prefix}key-file`)}`,
+    details: { kind: 'no-pair', prefix },
   });
 }
 
 async function readIdentity(member: Member, prefix: string): Promise<Identity | Result | undefined> {
   const { settings, sources, isComplete } = member;
   const [flag, keyFlag] = [`${prefix}cert-file`, `${prefix}key-file`];
-  const report = (id: Correction['id'], title: string, correction: Renewal): Correction =>
+  const report = (id: Correction['id'], title: string, details: CertificateDetails): Correction =>
     configurationCause(id, {
       title,
       path: member.hostPath(settings.get(flag) ?? ''),
       flags: [flag, keyFlag],
       evidence: [describeSetting(sources, flag), describeSetting(sources, keyFlag)],
-      ...correction,
+      details,
     });
-  const reportUnusable = async (id: Correction['id'], title: string, next: string): Promise<Correction> =>
-    report(id, title, await describeReissue(member, flag, next));
+  const reportUnusable = async (id: Correction['id'], title: string, fault: PairFault): Promise<Correction> =>
+    report(id, title, await examinePair(member, flag, fault));
   if (!settings.get(flag) || !settings.get(keyFlag)) {
     return isComplete
-      ? report('certificate-file', `--${flag} and --${keyFlag} need each other`, { next: 'set both flags' })
+      ? report('certificate-file', `--${flag} and --${keyFlag} need each other`, { kind: 'half-pair' })
       : undefined;
   }
   const [file, keyFile] = await Promise.all([readTlsFile(member, flag), readTlsFile(member, keyFlag)]);
@@ -78,8 +78,9 @@ async function readIdentity(member: Member, prefix: string): Promise<Identity | 
   const chain = parseChain(file.blocks);
   const [leaf] = chain;
   if (leaf === undefined) {
-    const next = 'put the certificate back, in PEM format without a byte-order mark';
-    return reportUnusable('certificate-file', `${file.path} holds no certificate`, next);
+    return reportUnusable('certificate-file', `${file.path} holds no certificate`, {
+      kind: 'no-certificate',
+    });
   }
   if (isResult(keyFile)) {
     // A user who may not read the key can still judge the certificate.
@@ -87,20 +88,17 @@ async function readIdentity(member: Member, prefix: string): Promise<Identity | 
   }
   const key = parseKey(keyFile.blocks);
   if (key === undefined) {
-    const next = 'put the key back, in PEM format and without a passphrase';
-    return reportUnusable('certificate-file', `${keyFile.path} holds no usable key`, next);
+    return reportUnusable('certificate-file', `${keyFile.path} holds no usable key`, { kind: 'no-key' });
   }
   if (leaf.checkPrivateKey(key)) {
     return { flag, path: file.path, leaf, chain };
   }
   const matching = await findMatchingKey(member.host, leaf, [keyFile.path, file.path]);
-  return reportUnusable(
-    'key-mismatch',
-    `${keyFile.path} is not the key of its certificate`,
-    matching === undefined || matching === keyFile.path
-      ? 'use the two files of one pair, or make a new pair'
-      : `the matching key is ${matching}: save a copy of ${keyFile.path}, and then copy the matching key over it`,
-  );
+  return reportUnusable('key-mismatch', `${keyFile.path} is not the key of its certificate`, {
+    kind: 'other-key',
+    keyPath: keyFile.path,
+    matching,
+  });
 }
 
 async function readAuthorities(member: Member, flag: string): Promise<Authorities | Result> {
@@ -116,7 +114,7 @@ async function readAuthorities(member: Member, flag: string): Promise<Authoritie
         path: file.path,
         flags: [flag],
         evidence: [describeSetting(member.sources, flag), 'one of its PEM blocks is a key, or is damaged'],
-        next: 'leave only the certificates of the CA in that file',
+        details: { kind: 'mixed-ca' },
       })
     : { path: file.path, certificates };
 }

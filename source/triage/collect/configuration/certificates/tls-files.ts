@@ -5,12 +5,13 @@ import { errorMessage } from '../../../../../node-core/shared/error-message.js';
 import { listBlocks } from '../../../../host/credentials/go-pem.js';
 import { isWithin, resolveLinks } from '../../../../host/resolve-links.js';
 import { describeSetting } from '../../../../host/setting-sources.js';
+import type { ConfigurationDetails } from '../../../evidence/configuration/details.js';
 import { type Facts, listFacts } from '../../../evidence/facts.js';
 import { describeDenial, describeUser, findDenial, findEtcdUser, read } from '../files/permissions.js';
 import { findVolume, lacksVolume, resolvePaths } from '../files/volumes.js';
 import type { Member } from '../member.js';
 import { configurationCause, type Result } from '../result.js';
-import { describeReissue } from './renewal.js';
+import { examinePair } from './renewal.js';
 
 export interface TlsFile {
   /** On the host. */
@@ -22,13 +23,13 @@ export async function readTlsFile(member: Member, flag: string): Promise<TlsFile
   const { host, settings, hostPath, sources, view, launch } = member;
   const inside = settings.get(flag) ?? '';
   const path = hostPath(inside);
-  const report = (title: string, detail: Facts, next: string) =>
+  const report = (title: string, detail: Facts, details: ConfigurationDetails) =>
     configurationCause('certificate-file', {
       title,
       path,
       flags: [flag],
       evidence: listFacts(describeSetting(sources, flag), detail),
-      next,
+      details,
     });
   const volume = findVolume(member, inside);
   if (
@@ -42,19 +43,16 @@ export async function readTlsFile(member: Member, flag: string): Promise<TlsFile
     return report(
       `${inside} is not mounted into the pod`,
       'no volumeMount has that file, or the target of its link',
-      'add a hostPath volume and a volumeMount for it',
+      { kind: 'file-outside-volumes' },
     );
   }
   const user = await findEtcdUser(member);
   const denial = typeof user === 'object' ? await findDenial(member, user, path, read) : undefined;
   if (typeof user === 'object' && denial !== undefined) {
-    const next = denial.isParent
-      ? `let ${user.name} enter ${denial.path}`
-      : `let ${user.name} read it, by its owner or its group`;
     return report(
       `${user.name} may not read ${path}`,
       [await describeDenial(member, denial), describeUser(member, user)],
-      next,
+      { kind: 'denied-tls-file', user: user.name, parent: denial.isParent ? denial.path : undefined },
     );
   }
   try {
@@ -64,10 +62,7 @@ export async function readTlsFile(member: Member, flag: string): Promise<TlsFile
       return `--${flag}: ${path} cannot be read (${errorCode(error) ?? errorMessage(error)})`;
     }
     const title = `${path} ${errorCode(error) === 'EISDIR' ? 'is not a file' : 'does not exist'}`;
-    return {
-      ...report(title, '', ''),
-      ...(await describeReissue(member, flag, 'correct the path, or put the file back')),
-    };
+    return report(title, '', await examinePair(member, flag, { kind: 'missing-tls-file' }));
   }
 }
 

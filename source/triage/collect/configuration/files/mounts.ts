@@ -1,11 +1,9 @@
 /** Finds data that is not mounted, or mounted read-only: on the host, or into the pod. */
 
-import { shellWord } from '../../../../../node-core/shared/shell-word.js';
 import { maskQuote } from '../../../../base/credentials/mask-text.js';
 import { findAbsentMounts } from '../../../../host/absent-mounts.js';
 import { findMountOf, listMounts, type Mount, type PlannedMount } from '../../../../host/mount-tables.js';
 import { describeSetting, locateWord } from '../../../../host/setting-sources.js';
-import { message, setting } from '../../../../messages/message.js';
 import { describeAbsentMounts } from '../../../evidence/disk/mounts.js';
 import { formatFacts } from '../../../evidence/facts.js';
 import type { Correction } from '../../../evidence/start/cause.js';
@@ -52,10 +50,7 @@ function findReadOnly(directories: readonly string[], mounts: readonly Mount[]):
       ? hostCause('read-only-directory', {
           title: 'the file system of its data is read-only',
           evidence: `${maskQuote(mount.device)} is mounted read-only on ${mount.point}`,
-          next: [
-            'the kernel remounts a file system read-only after disk errors: read dmesg, and check the file system if it shows any',
-            `make it writable with "mount -o remount,rw ${shellWord(mount.point)}"`,
-          ],
+          details: { kind: 'read-only-mount', point: mount.point },
         })
       : [],
   );
@@ -69,7 +64,7 @@ export function checkVolumes(member: Member): readonly Correction[] {
       return configurationCause('read-only-directory', {
         title: 'the pod mounts its data read-only',
         evidence: `the volume for ${path} in ${locateWord(sources, 'volumeMounts')} has readOnly`,
-        next: 'remove readOnly from that volumeMount',
+        details: { kind: 'read-only-volume' },
       });
     }
     if (path === undefined || !lacksVolume(member, path)) {
@@ -79,14 +74,14 @@ export function checkVolumes(member: Member): readonly Correction[] {
       return configurationCause('missing-volume', {
         title: 'it keeps its data inside its container',
         evidence: `${describeSetting(sources, flag)} is ${path}, which is in no volumeMount`,
-        next: message`set ${setting(flag)} back to the path that the pod mounts. The writes since etcd's last start are then lost: to keep a copy, save a snapshot first`,
+        details: { kind: 'data-in-container', flag, path },
       });
     }
     return hasWal === true
       ? configurationCause('missing-volume', {
           title: 'its data is not mounted into the pod',
           evidence: `${describeSetting(sources, flag)} is ${path}, which has data on the host, but is in no volumeMount`,
-          next: message`to continue with the data in ${path}, set both mountPath and hostPath of the data volume to it. That leaves the later writes in the former directory behind. To keep them, set ${setting(flag)} back to the path that the pod mounts`,
+          details: { kind: 'data-outside-volumes', flag, path },
         })
       : [];
   });

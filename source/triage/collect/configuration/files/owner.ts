@@ -6,10 +6,7 @@ import { listAncestors } from '../../../../base/files/real-path.js';
 import { isKeptData } from '../../../../etcd/files/kept-data.js';
 import { listNames } from '../../../../host/host-files.js';
 import { isWithin } from '../../../../host/resolve-links.js';
-import { message } from '../../../../messages/message.js';
-import { hostCommand } from '../../../../messages/typed-command.js';
 import type { Correction } from '../../../evidence/start/cause.js';
-import { correctBy } from '../../../evidence/start/cause.js';
 import type { Member } from '../member.js';
 import { hostCause, type Results } from '../result.js';
 import {
@@ -92,26 +89,21 @@ async function reportData(
   const separatePaths = [...new Set([...denials.map(({ path }) => path), ...hidden])].filter(
     (path) => !trees.some((tree) => isWithin(path, tree)),
   );
-  const fix = (subject: string, program: string, argument: string) =>
-    [
-      ...(trees.length === 0 ? [] : [hostCommand(program, '-R', argument, ...trees)]),
-      ...(separatePaths.length === 0 ? [] : [hostCommand(program, argument, ...separatePaths)]),
-    ].map((command) => ({ text: `Correct the ${subject} of the data`, command }));
-  const isCertain =
-    separatePaths.length === 0 ||
-    (member.hasWal === true && separatePaths.every((path) => path.includes('etcd')));
   const what = roots.includes(first.path) ? 'its data directory' : first.path;
-  const steps = [
-    ...(denials.some(isForeign) ? fix('owner', 'chown', user.name) : []),
-    ...(denials.some(lacksMode) ? fix('mode', 'chmod', 'u+rwX') : []),
-  ];
   return hostCause('wrong-owner', {
     title: isForeign(first)
       ? `${what} belongs to ${await nameOwner(member, first.stats)}, and etcd runs as ${user.name}`
       : `the mode of ${what} keeps etcd out`,
     evidence: [await describeDenial(member, first), describeUser(member, user)],
-    next: `make the user ${user.name} the owner of the data`,
-    ...(isCertain && correctBy(steps)),
+    details: {
+      kind: 'denied-data',
+      user: user.name,
+      trees,
+      separatePaths,
+      hasWrongOwner: denials.some(isForeign),
+      hasWrongMode: denials.some(lacksMode),
+      hasWal: member.hasWal === true,
+    },
   });
 }
 
@@ -142,7 +134,7 @@ async function reportParent(member: Member, user: EtcdUser, denial: Denial): Pro
       `${await describeDenial(member, denial)}, and the data is below it`,
       describeUser(member, user),
     ],
-    next: message`let ${user.name} enter that directory, for example with ${hostCommand('chmod', 'o+x')}, if that is safe for the other files in it`,
+    details: { kind: 'denied-parent', user: user.name },
   });
 }
 
@@ -162,6 +154,6 @@ async function checkCreation(member: Member, user: EtcdUser, data: string): Prom
           `${data} does not exist, and ${await describeDenial(member, denial)}`,
           describeUser(member, user),
         ],
-        next: `if the member should have data, find it first. If it is new, create the directory for ${user.name}`,
+        details: { kind: 'denied-creation', user: user.name },
       });
 }

@@ -1,9 +1,6 @@
-/** Finds paths that etcd needs and that its unit's sandbox denies, and makes the drop-in that allows them. */
+/** Finds paths that etcd needs and that its unit's sandbox denies, and the settings that would allow them. */
 
-import { shellWord } from '../../../../../node-core/shared/shell-word.js';
 import { formatList } from '../../../../base/text/format-list.js';
-import { safeText } from '../../../../base/text/safe-text.js';
-import { listStopCommands } from '../../../../etcd/distributions/printed-steps.js';
 import { readText } from '../../../../host/host-files.js';
 import { findFlagPath } from '../../../../host/host-path.js';
 import { isWithin, resolveLinks } from '../../../../host/resolve-links.js';
@@ -11,11 +8,7 @@ import { type Line, readLines } from '../../../../host/setting-sources.js';
 import { baseName, directoryOf } from '../../../../host/shell-words.js';
 import { listDropIns } from '../../../../host/systemd/read-unit.js';
 import { findDenyingRule, type PathRule, pathLists, readSandbox } from '../../../../host/systemd/sandbox.js';
-import { message } from '../../../../messages/message.js';
-import { hostCommand, shellCommand } from '../../../../messages/typed-command.js';
 import type { Facts } from '../../../evidence/facts.js';
-import type { Advice } from '../../../result/finding.js';
-import { buildStep, joinAdvice } from '../../../rules/advice.js';
 import type { Member } from '../member.js';
 import { configurationCause, type Result } from '../result.js';
 import { statOnHost } from './permissions.js';
@@ -54,17 +47,19 @@ export async function checkSandbox(member: Member): Promise<Result | undefined> 
       isWritten && !exists && [...denials, ...missing].some((each) => isWithin(path, each.path)),
   );
   const obsolete = missing.filter((rule) => !absent.some(({ path }) => isWithin(path, rule.path)));
-  const dropIn = ['[Service]', ...listCorrections(rules, denials, obsolete)];
-  const corrected = await readSandbox(host, name, [...texts, dropIn.join('\n')]);
+  const settings = listCorrections(rules, denials, obsolete);
+  const corrected = await readSandbox(host, name, [...texts, ['[Service]', ...settings].join('\n')]);
   const lines = (await Promise.all(files.map((path) => readLines(host, path)))).flat();
   return configurationCause('unit-sandbox', {
     ...describeFaults(lines, rules, denials, missing),
-    ...joinAdvice(
-      suggestDirectories(member, absent),
-      corrected === undefined || listDenials(corrected, needs).length > 0
-        ? message`correct that setting, and run "${hostCommand('systemctl', 'daemon-reload')}"`
-        : suggestDropIn(name, files.slice(1), dropIn),
-    ),
+    details: {
+      kind: 'sandbox',
+      unit: name,
+      lastDropIn: files.slice(1).at(-1),
+      absent: absent.map(({ path }) => path),
+      sufficientSettings:
+        corrected === undefined || listDenials(corrected, needs).length > 0 ? undefined : settings,
+    },
   });
 }
 
@@ -174,36 +169,4 @@ function listGrants({ rule, path, isWritten }: Denial): readonly string[] {
     ...(rule.key === 'ProtectHome' ? ['ProtectHome=read-only'] : []),
     ...(isWritten ? [formatSetting('ReadWritePaths', path)] : []),
   ];
-}
-
-/** etcd is stopped first, because systemd would start it on the empty directory at once. */
-function suggestDirectories({ etcd }: Member, absent: readonly Need[]): Advice | undefined {
-  const paths = absent.map(({ path }) => safeText(path));
-  return paths.length === 0
-    ? undefined
-    : buildStep(
-        `if the data is elsewhere, correct the path or move the data back. Otherwise stop etcd, and create ${formatList(paths)}`,
-        ...listStopCommands(etcd),
-        hostCommand('install', '-d', '-m', '700', '-o', etcd.user ?? 'root', ...paths),
-      );
-}
-
-function suggestDropIn(
-  name: string,
-  dropIns: readonly string[],
-  lines: readonly string[],
-): Advice | undefined {
-  const directory = `/etc/systemd/system/${name}.d`;
-  // The drop-in must apply last, and must not replace another.
-  const last = baseName(dropIns.at(-1) ?? '');
-  const file = last < 'paths.conf' ? 'paths.conf' : last.replace(/\.conf$/u, '_paths.conf');
-  const quote = (word: string) => shellWord(safeText(word));
-  return lines.length === 1
-    ? undefined
-    : buildStep(
-        'correct the unit with a drop-in',
-        hostCommand('mkdir', '-p', directory),
-        shellCommand('printf', "'%s\\n'", ...lines.map(quote), '|', 'tee', quote(`${directory}/${file}`)),
-        hostCommand('systemctl', 'daemon-reload'),
-      );
 }

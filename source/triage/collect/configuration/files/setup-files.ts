@@ -16,15 +16,12 @@ import type { Launch } from '../../../../host/launch.js';
 import {
   findManifestDirectory,
   manifestDirectory,
-  parking,
   readManifests,
 } from '../../../../host/manifests/directory.js';
 import { isValid, type Manifest } from '../../../../host/manifests/manifest.js';
 import { findProgram } from '../../../../host/manifests/pod.js';
 import { baseName } from '../../../../host/shell-words.js';
 import { loadYamlFile } from '../../../../host/yaml/yaml-file.js';
-import { message } from '../../../../messages/message.js';
-import { hostCommand } from '../../../../messages/typed-command.js';
 import type { Correction } from '../../../evidence/start/cause.js';
 import type { Member } from '../member.js';
 import { configurationCause, type Result, type Results } from '../result.js';
@@ -68,7 +65,7 @@ async function findUnreadManifest(
     ? configurationCause('kubelet-config', {
         title: `the kubelet reads its manifests from ${directory}`,
         evidence: `${setting} in ${file ?? 'the kubelet’s flags'} names that directory, but the manifest is ${manifest}`,
-        next: `set ${setting} to ${manifestDirectory}`,
+        details: { kind: 'unread-manifest', setting },
       })
     : undefined;
 }
@@ -80,10 +77,7 @@ async function findMissingManifest(host: HostFiles, path: string): Promise<Corre
     ? configurationCause('missing-file', {
         title: `its manifest ${path} is missing`,
         evidence: `${certificate} shows that kubeadm has set up a member on this host`,
-        next: [
-          'check that the data directory still has its data, because etcd could otherwise bootstrap an empty cluster',
-          message`put the manifest back from a backup, or generate it with this cluster’s configuration: ${hostCommand('kubeadm', 'init', 'phase', 'etcd', 'local', '--config', 'FILE')}`,
-        ],
+        details: { kind: 'missing-manifest' },
       })
     : undefined;
 }
@@ -94,7 +88,7 @@ function checkSyntax({ path, problem, rejection }: Manifest): Correction | undef
     : configurationCause('invalid-manifest', {
         title: problem === undefined ? 'its manifest has no containers' : 'its manifest is not valid YAML',
         evidence: problem === undefined ? `${path} has no spec.containers` : `${path}, ${problem}`,
-        next: 'correct the file, and keep no copy of it in that directory; the kubelet ignores the manifest until it is valid',
+        details: { kind: 'invalid-manifest' },
       });
 }
 
@@ -105,11 +99,7 @@ function findCopies(own: Manifest, files: readonly Manifest[]): Correction | und
     .map(({ path }) => path);
   const listData = (file: Manifest) =>
     ['data-dir', 'wal-dir'].map((flag) => findFlagPath(findProgram(file, 'etcd'), flag)).join();
-  // Without the copy, etcd would start on other data.
   const hasSameData = files.every((file) => !copies.includes(file.path) || listData(file) === listData(own));
-  const copyMoves = copies.map((path) =>
-    hostCommand('mv', '--backup=numbered', path, `${parking.directory}/${baseName(path)}.copy`),
-  );
   return copies.length === 0
     ? undefined
     : configurationCause('duplicate-manifest', {
@@ -118,9 +108,7 @@ function findCopies(own: Manifest, files: readonly Manifest[]): Correction | und
           `${formatList([own.path, ...copies])} describe the same pod`,
           'the kubelet reads every name that does not begin with a dot',
         ],
-        next: 'move all but the correct manifest out of that directory',
-        copyMoves,
-        ...(baseName(own.path) === 'etcd.yaml' && hasSameData && { commands: copyMoves }),
+        details: { kind: 'manifest-copies', own: own.path, copies, hasSameData },
       });
 }
 
@@ -145,7 +133,7 @@ export async function checkNamedFiles(member: Member): Promise<Results> {
       ? configurationCause('missing-volume', {
           title: 'its configuration file is not mounted into the pod',
           evidence: `${configFile} is in no volumeMount of ${launch.files[0]}`,
-          next: 'add a hostPath volume and a volumeMount for it',
+          details: { kind: 'file-outside-volumes' },
         })
       : undefined,
   ];
@@ -169,7 +157,7 @@ const reportMissingFile = (what: string, path: string, { files }: Launch): Corre
   configurationCause('missing-file', {
     title: `${what} does not exist`,
     evidence: `${files[0]} names ${path}`,
-    next: 'put the file back, or correct the path',
+    details: { kind: 'missing-setup-file' },
   });
 
 /** Explains why discovery found no member although a unit or manifest starts a member. */
@@ -187,7 +175,7 @@ export async function checkUnreadableSetup(host: HostFiles): Promise<readonly Re
       configurationCause('invalid-config-file', {
         title: 'its configuration file is not valid YAML',
         evidence: `${file.path}, ${file.problem}`,
-        next: 'correct the file',
+        details: { kind: 'invalid-config-file' },
       }),
     ];
   }

@@ -2,17 +2,18 @@
 
 import type { Argument } from '../../../../../node-core/shared/go-flags.js';
 import { formatList } from '../../../../base/text/format-list.js';
+import { safeText } from '../../../../base/text/safe-text.js';
 import { type FlagProblem, findFlagProblem } from '../../../../etcd/distributions/etcd-flags.js';
-import { locateWord } from '../../../../host/setting-sources.js';
+import { locateWord, variableName } from '../../../../host/setting-sources.js';
 import {
   type CommandLine,
   isInEveryVersion,
   parseCommandLine,
 } from '../../../evidence/configuration/command-line.js';
+import type { FlagOccurrence, RefusedFlag } from '../../../evidence/configuration/details.js';
 import type { Correction } from '../../../evidence/start/cause.js';
 import type { Member } from '../member.js';
 import { configurationCause, type Result, type Results } from '../result.js';
-import { listEditCommands } from './edit-commands.js';
 
 export async function checkArguments(member: Member): Promise<Results> {
   const line = parseCommandLine(member.launch?.args ?? []);
@@ -52,7 +53,6 @@ async function checkNames(member: Member, flags: readonly Argument[]): Promise<R
     return undefined;
   }
   const more = refused.length > 1 ? ` (and ${refused.length - 1} more)` : '';
-  const commands = listEditCommands(member, refused);
   return configurationCause('unknown-flag', {
     title: `${describeProblem(first.flag, first.problem, version)}${more}`,
     flags: listNames(refused.map(({ flag }) => flag)),
@@ -60,8 +60,11 @@ async function checkNames(member: Member, flags: readonly Argument[]): Promise<R
       formatList(refused.map(({ flag }) => describeArgument(member, flag))),
       `${member.launch?.program ?? 'the image'} is etcd ${version}`,
     ],
-    next: formatList(refused.map(({ flag, problem }) => describeCorrection(flag, problem))),
-    ...(commands && { commands }),
+    details: {
+      kind: 'refused-flags',
+      refused: refused.map(({ flag, problem }) => examineRefused(member, flag, problem)),
+      isPod: member.launch?.mounts !== undefined,
+    },
   });
 }
 
@@ -80,14 +83,32 @@ function describeProblem(flag: Argument, { kind, since }: FlagProblem, version: 
   }[kind];
 }
 
-function describeCorrection(flag: Argument, { kind, replacement }: FlagProblem): string {
-  if (/\s/u.test(flag.name)) {
-    return `write ${spell(flag)}=VALUE, without a blank`;
+function examineRefused(member: Member, flag: Argument, problem: FlagProblem): RefusedFlag {
+  const successor = problem.replacement?.replace(/^--|=.*/gu, '');
+  return {
+    spelling: safeText(spell(flag)),
+    hasBlank: /\s/u.test(flag.name),
+    problem,
+    isSuccessorSet:
+      successor !== undefined &&
+      (member.settings.has(successor) || member.launch?.variables.has(variableName(successor)) === true),
+    occurrence: member.isManaged ? undefined : findOccurrence(member, flag),
+  };
+}
+
+function findOccurrence(
+  { sources }: Member,
+  { word, value, isOneWord }: Argument,
+): FlagOccurrence | undefined {
+  const [line, ...others] = sources.lines.filter(({ text }) => text.includes(word));
+  // These characters mean nothing to sed. The value must not be a secret: it is a number, a duration or a boolean.
+  const isPlain = isOneWord && /^[a-z\d-]+(?:=(?:true|false|off|[\dhms]+))?$/u.test(word);
+  if (!isPlain || line === undefined || others.length > 0 || line.text.split(word).length > 2) {
+    return undefined;
   }
-  if (replacement !== undefined) {
-    return `replace ${spell(flag)} with ${replacement}`;
-  }
-  return `${kind === 'unknown' ? 'correct or remove' : 'remove'} ${spell(flag)}`;
+  const isQuoted = new RegExp(`\\s["']${word}["']`, 'u').test(line.text);
+  const isListItem = line.text.trim().replaceAll(/["']/gu, '') === `- ${word}`;
+  return { path: line.path, word, value, isQuoted, isListItem };
 }
 
 function checkSyntax(member: Member, { flags, hasOperand }: CommandLine): Correction | undefined {
@@ -99,7 +120,7 @@ function checkSyntax(member: Member, { flags, hasOperand }: CommandLine): Correc
         last === undefined
           ? `it is the first in ${member.sources.paths[0]}`
           : `it follows ${describeArgument(member, last)}`,
-      next: 'write each flag as --FLAG=VALUE, even if its value is true or false, and write lists without spaces',
+      details: { kind: 'operand' },
     });
   }
   return last === undefined || last.value !== undefined
@@ -108,6 +129,6 @@ function checkSyntax(member: Member, { flags, hasOperand }: CommandLine): Correc
         title: `${spell(last)} has no value`,
         flags: listNames([last]),
         evidence: describeArgument(member, last),
-        next: `write ${spell(last)}=VALUE, or remove it`,
+        details: { kind: 'no-value', flag: safeText(spell(last)) },
       });
 }

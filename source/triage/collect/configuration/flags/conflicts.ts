@@ -1,14 +1,10 @@
 /** Finds settings that are valid alone, and that etcd refuses together. */
 
-import { formatList } from '../../../../base/text/format-list.js';
 import { findFlagProblem } from '../../../../etcd/distributions/etcd-flags.js';
-import { supervisorOf } from '../../../../etcd/distributions/registry.js';
 import { type FlagUrl, formatAddress, isSameSocket } from '../../../../host/network/flag-urls.js';
 import { describeSetting, locateWord, variableName } from '../../../../host/setting-sources.js';
-import type { Text } from '../../../../messages/message.js';
-import { message, setting } from '../../../../messages/message.js';
-import { hostCommand } from '../../../../messages/typed-command.js';
-import { parseCommandLine } from '../../../evidence/configuration/command-line.js';
+import { electionMaxMs, parseCommandLine } from '../../../evidence/configuration/command-line.js';
+import type { FlagDetails } from '../../../evidence/configuration/details.js';
 import type { Correction } from '../../../evidence/start/cause.js';
 import { isEnabled, listListeners, type Member } from '../member.js';
 import { configurationCause, type Results } from '../result.js';
@@ -34,16 +30,13 @@ function reportConflict(
   { sources }: Member,
   flags: readonly string[],
   title: string,
-  next: Text,
+  details: FlagDetails,
 ): Correction {
   const evidence = [...new Set(flags)].map((flag) => describeSetting(sources, flag));
-  return configurationCause('conflicting-flags', { title, evidence, flags, next });
+  return configurationCause('conflicting-flags', { title, evidence, flags, details });
 }
 
-/**
- * etcd also refuses an empty variable, and a variable with the flag's own value. The variables must stay, because units
- * fill their flags from them, and an empty `--data-dir` starts a member without its data.
- */
+/** etcd also refuses an empty variable, and a variable with the flag's own value. */
 async function findShadowedVariables(member: Member): Promise<Correction | undefined> {
   const { launch, sources } = member;
   const flags = sources.configFile === undefined ? parseCommandLine(launch?.args ?? []).flags : [];
@@ -66,17 +59,7 @@ async function findShadowedVariables(member: Member): Promise<Correction | undef
         describeSetting(sources, name),
         `${variable} in ${locateWord(sources, variable)}`,
       ]),
-      next: [
-        ...shadowed
-          .filter(({ isEqual }) => !isEqual)
-          .map(
-            ({ variable }) =>
-              `${variable} differs from its flag: give it the value with which the member last ran`,
-          ),
-        `remove the ${second ? 'flags' : 'flag'}, and keep ${formatList(shadowed.map(({ variable }) => variable))}`,
-      ],
-      commands:
-        supervisorOf(member.etcd).etcdUnit === undefined ? [] : [hostCommand('systemctl', 'daemon-reload')],
+      details: { kind: 'shadowed-variables', shadowed },
     })
   );
 }
@@ -90,19 +73,15 @@ async function findFlagsWithSuccessor(member: Member): Promise<readonly Correcti
       : undefined;
     const [successor = '', gate = ''] = replacement?.slice(2).split('=') ?? [];
     return settings.get(successor)?.includes(gate) && findFlagProblem(flag, '3.6') === undefined
-      ? reportConflict(
-          member,
-          [flag, successor],
-          `a setting is given twice, by its old and its new name`,
-          message`remove ${setting(flag)}`,
-        )
+      ? reportConflict(member, [flag, successor], `a setting is given twice, by its old and its new name`, {
+          kind: 'flag-with-successor',
+          flag,
+        })
       : [];
   });
   const canConflict = causes.length > 0 && sources.configFile === undefined;
   return canConflict && /^3\.6\b/u.test((await member.readVersion()) ?? '') ? causes : [];
 }
-
-const electionMaxMs = 50_000;
 
 function checkTimeouts(member: Member): Correction | undefined {
   const read = (flag: string, fallback: number): number => {
@@ -114,22 +93,18 @@ function checkTimeouts(member: Member): Correction | undefined {
     (heartbeat === 0 && 'the heartbeat interval is 0') ||
     (election > electionMaxMs && `the election timeout of ${election} ms is too long`) ||
     (5 * heartbeat > election && `an election timeout of ${election} ms is under 5 heartbeats`);
-  const next = message`set ${setting('election-timeout')} to at least 5 times ${setting('heartbeat-interval')} and at most ${electionMaxMs}, as on the other members`;
   return title === false
     ? undefined
-    : reportConflict(member, ['election-timeout', 'heartbeat-interval'], title, next);
+    : reportConflict(member, ['election-timeout', 'heartbeat-interval'], title, { kind: 'timeouts' });
 }
 
 /** etcd checks this also when the member has data. */
 function checkBootstrapMethods(member: Member): Correction | undefined {
   const methods = ['initial-cluster', 'discovery-srv'];
   return methods.every((flag) => member.settings.get(flag))
-    ? reportConflict(
-        member,
-        methods,
-        '--initial-cluster and --discovery-srv are both set',
-        'remove one of the two',
-      )
+    ? reportConflict(member, methods, '--initial-cluster and --discovery-srv are both set', {
+        kind: 'two-bootstrap-methods',
+      })
     : undefined;
 }
 
@@ -138,12 +113,9 @@ function checkAdvertisedUrls(member: Member): Correction | undefined {
   const isMissing = settings.has('listen-client-urls') && !settings.has('advertise-client-urls');
   const mayBeProxy = settings.has('proxy') || settings.has('discovery');
   return isMissing && isComplete && !mayBeProxy && sources.configFile === undefined
-    ? reportConflict(
-        member,
-        ['listen-client-urls'],
-        '--listen-client-urls needs --advertise-client-urls',
-        message`add ${setting('advertise-client-urls')} with the URL at which clients reach this member`,
-      )
+    ? reportConflict(member, ['listen-client-urls'], '--listen-client-urls needs --advertise-client-urls', {
+        kind: 'no-advertised-url',
+      })
     : undefined;
 }
 
@@ -156,12 +128,11 @@ function findOverlappingListeners(member: Member): Correction | undefined {
       .slice(0, index)
       .find((each) => !isRepeated(one, each) && (isSameSocket(one, each) || isSameSocket(each, one)));
     if (other !== undefined) {
-      const next = `keep only one of ${formatAddress(other)} and ${formatAddress(one)}, or give them different ports`;
       return reportConflict(
         member,
         [other.flag, one.flag],
         `etcd is told to listen twice on port ${one.port}`,
-        next,
+        { kind: 'overlapping-listeners', addresses: [formatAddress(other), formatAddress(one)] },
       );
     }
   }

@@ -1,18 +1,18 @@
 /** Finds a data or WAL directory that the settings name in a way that etcd does not get. The member then looks empty. */
 
 import { posix } from 'node:path';
-import { formatList } from '../../../../base/text/format-list.js';
 import { findNearestWord } from '../../../../base/text/nearest-word.js';
 import { includesFile } from '../../../../host/resolve-links.js';
 import { describeSetting, findKeptComment, variableName } from '../../../../host/setting-sources.js';
 import { settingsFromArguments } from '../../../../host/settings.js';
 import { parseEnvironmentFile } from '../../../../host/systemd/environment-file.js';
 import { textOf } from '../../../../host/yaml/yaml-value.js';
+import type { DirectoryMistake } from '../../../evidence/configuration/details.js';
 import type { Facts } from '../../../evidence/facts.js';
 import type { Correction } from '../../../evidence/start/cause.js';
 import { hasName, type Member } from '../member.js';
 import { configurationCause } from '../result.js';
-import { describeKey, describeKeyCorrection, readIgnoredKeys } from './ignored-keys.js';
+import { describeKey, readIgnoredKeys } from './ignored-keys.js';
 
 const flags = ['data-dir', 'wal-dir'] as const;
 type Flag = (typeof flags)[number];
@@ -22,7 +22,7 @@ interface Mistake {
   readonly meant: string;
   readonly title: string;
   readonly place: string;
-  readonly correction: string;
+  readonly details: DirectoryMistake;
   /** True if only data in that directory shows that the setting is about the flag. */
   readonly isGuess?: boolean;
 }
@@ -45,18 +45,17 @@ export async function checkIgnoredDirectories(
     .filter((fault) => fault !== undefined)
     .filter(({ dataIn }) => !needsData || dataIn !== 'neither');
   const [first] = faults;
-  const correction = formatList(faults.map((fault) => fault.correction));
   return (
     first &&
     configurationCause('ignored-directory', {
       title: first.title,
       evidence: faults.flatMap(({ evidence }) => evidence),
-      next: faults.some(({ dataIn }) => dataIn === 'both')
-        ? [
-            'find out which directory has the right data, and delete neither',
-            `to continue with ${first.meant}, stop etcd and ${correction}. Otherwise correct that line so that it names the directory that etcd uses`,
-          ]
-        : correction,
+      details: {
+        kind: 'ignored-directories',
+        mistakes: faults.map(({ details }) => details),
+        meant: first.meant,
+        hasDataInBoth: faults.some(({ dataIn }) => dataIn === 'both'),
+      },
       ...(faults.every(({ dataIn }) => dataIn === 'meant') && { leadsToData: true }),
     })
   );
@@ -102,8 +101,8 @@ const hasData = ({ host }: Member, flag: Flag, directory: string): Promise<boole
 
 async function listKeys(member: Member, flag: Flag): Promise<readonly Mistake[]> {
   const keys = member.settings.has(flag) ? [] : await readIgnoredKeys(member);
-  return keys.flatMap((ignored) => {
-    const { key, value, nearest = { key: flag, flag } } = ignored;
+  return keys.flatMap(({ value, ...ignored }) => {
+    const { key, nearest = { key: flag, flag } } = ignored;
     const text = textOf(value);
     // The default data directory is named after the member.
     const isName = flag === 'data-dir' && nearest.flag === 'name' && !member.settings.has('name');
@@ -115,7 +114,7 @@ async function listKeys(member: Member, flag: Flag): Promise<readonly Mistake[]>
           meant: isName ? `${text}.etcd` : text,
           title: `etcd ignores the key ${key}`,
           place: describeKey(member, ignored),
-          correction: describeKeyCorrection({ ...ignored, nearest }),
+          details: { kind: 'key', key: { ...ignored, nearest } },
           isGuess: isName || ignored.nearest === undefined,
         };
   });
@@ -131,7 +130,7 @@ function listComments({ settings, sources }: Member, flag: Flag): readonly Mista
           meant: value.slice(0, -comment.length).trimEnd(),
           title: `systemd makes a comment part of its ${flag}`,
           place: describeSetting(sources, flag),
-          correction: `move "${comment}" to a line of its own`,
+          details: { kind: 'comment', comment },
         },
       ];
 }
@@ -154,6 +153,6 @@ function listVariables({ sources, launch }: Member, flag: Flag): readonly Mistak
         meant,
         title: name === real ? `systemd ignores "export ${name}"` : `etcd ignores the variable ${name}`,
         place: `${name} in ${line.path}:${line.number}`,
-        correction: `begin that line with ${real}=`,
+        details: { kind: 'variable', real },
       }));
 }

@@ -5,6 +5,8 @@ import { isLoopbackUrl } from '../../../../host/network/address-syntax.js';
 import { describeSetting, locateKey } from '../../../../host/setting-sources.js';
 import { readUnitActivity } from '../../../../host/units.js';
 import { loadYamlFile } from '../../../../host/yaml/yaml-file.js';
+import type { KeyName } from '../../../evidence/configuration/details.js';
+import { isProtection } from '../../../evidence/configuration/ignored-keys.js';
 import { listFacts } from '../../../evidence/facts.js';
 import type { Correction } from '../../../evidence/start/cause.js';
 import { hasPeers, type Member } from '../member.js';
@@ -22,35 +24,8 @@ export async function readIgnoredKeys({
 }
 
 /** The value is left out, because it may be a secret. */
-export const describeKey = ({ sources }: Member, { key, section }: IgnoredKey): string =>
+export const describeKey = ({ sources }: Member, { key, section }: KeyName): string =>
   `${key} in ${locateKey(sources, key, section)}`;
-
-/** The operator relies on such a key, and a later etcd may enforce it, so its removal is never advised. */
-const isProtection = ({ key, section, nearest }: IgnoredKey): boolean =>
-  /security|allowed|auth|cert|cipher|cors|crl|tls|whitelist|ca.?file|corrupt|hash.?check|strict/iu.test(
-    [section, key, nearest?.section, nearest?.key].join(' '),
-  );
-
-export function describeKeyCorrection(ignored: IgnoredKey): string {
-  const { key, section, nearest, problem } = ignored;
-  if (nearest !== undefined) {
-    const place = nearest.section === undefined ? 'at the top level' : `under ${nearest.section}`;
-    return nearest.section === section
-      ? `rename ${key} to ${nearest.key}`
-      : `replace ${key} with ${nearest.key} ${place}`;
-  }
-  if (problem?.replacement !== undefined) {
-    return `replace ${key} with "${problem.replacement.slice(2).replace('=', ': ')}"`;
-  }
-  if (isProtection(ignored)) {
-    return problem?.kind === 'not-yet'
-      ? `upgrade to etcd ${problem.since} or later, which reads ${key}`
-      : `do not rely on ${key}: look up how this version of etcd takes that setting`;
-  }
-  return problem === undefined
-    ? `correct or remove ${key}`
-    : `remove ${key}, which ${problem.kind === 'removed' ? 'was removed in' : 'needs'} etcd ${problem.since}`;
-}
 
 /** Returns a remark for each key, or a cause if the key keeps others from reaching a member that runs. */
 export async function checkIgnoredKeys(member: Member): Promise<readonly Correction[]> {
@@ -58,29 +33,24 @@ export async function checkIgnoredKeys(member: Member): Promise<readonly Correct
   const keys = (await readIgnoredKeys(member)).toSorted(
     (one, other) => Number(isProtection(other)) - Number(isProtection(one)),
   );
-  const reports = keys.map(async (ignored) => {
+  const reports = keys.map(async ({ value: _, ...ignored }) => {
     const { key, nearest } = ignored;
     const unsetFlag = nearest && !member.settings.has(nearest.flag) ? nearest.flag : undefined;
     const harm = await describeUnreachableUrl(member, unsetFlag);
     return configurationCause('ignored-key', {
       title: `etcd ignores the key ${key}`,
       evidence: listFacts(describeKey(member, ignored), harm),
-      next:
-        nearest && unsetFlag === undefined
-          ? describeDuplicate(ignored, nearest.key)
-          : describeKeyCorrection(ignored) + (movesData(member, unsetFlag) ? movingHint : ''),
+      details: {
+        kind: 'ignored-key',
+        key: ignored,
+        isDuplicate: nearest !== undefined && unsetFlag === undefined,
+        movesData: movesData(member, unsetFlag),
+      },
       ...(harm === undefined && { remark: { unsetFlag, key: safeText(key) } }),
     });
   });
   return Promise.all(reports);
 }
-
-const describeDuplicate = (ignored: IgnoredKey, realKey: string): string =>
-  isProtection(ignored)
-    ? `check that ${realKey}${ignored.nearest?.section ? ` under ${ignored.nearest.section}` : ''} has the value that you want, because etcd reads only that key`
-    : `remove ${ignored.key}, because ${realKey} is set`;
-
-const movingHint = ', but only once the data is in the directory that etcd then uses';
 
 /** The default data directory is named after the member. */
 const movesData = ({ settings }: Member, flag: string | undefined): boolean =>

@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { resolveLocalhost } from '../../../../host/network/address-syntax.js';
 import { type FlagUrl, formatUrl, isValidUrl, parseUrls } from '../../../../host/network/flag-urls.js';
 import { describeSetting } from '../../../../host/setting-sources.js';
-import { message, setting, type Text } from '../../../../messages/message.js';
+import type { FirstStartFault } from '../../../evidence/configuration/details.js';
 import { listFacts } from '../../../evidence/facts.js';
 import type { Correction } from '../../../evidence/start/cause.js';
 import type { Member } from '../member.js';
@@ -16,7 +16,11 @@ const defaultPeerUrl = 'http://localhost:2380';
 export const reportFirstStart = (
   { sources }: Member,
   flags: readonly string[],
-  { title, observed, next }: { readonly title: string; readonly observed?: string; readonly next: Text },
+  {
+    title,
+    observed,
+    details,
+  }: { readonly title: string; readonly observed?: string; readonly details: FirstStartFault },
 ): Correction =>
   configurationCause('initial-cluster', {
     title,
@@ -25,7 +29,7 @@ export const reportFirstStart = (
       ...flags.map((name) => describeSetting(sources, name)),
       'the member has no data',
     ),
-    next: message`if the member should have data, find it first. If it is new, ${next}`,
+    details,
   });
 
 /** Includes the invalid entries. */
@@ -48,19 +52,19 @@ export function checkInitialCluster(member: Member): Correction | undefined {
   if (hasWal !== false || !isComplete || !text || usesDiscovery) {
     return undefined;
   }
-  const report = (title: string, next: Text, ...others: readonly string[]) =>
-    reportFirstStart(member, [flag, ...others], { title, next });
+  const report = (title: string, details: FirstStartFault, ...others: readonly string[]) =>
+    reportFirstStart(member, [flag, ...others], { title, details });
   const entries = listInitialEntries(member);
   if (!entries.every(({ url }) => isValidUrl(url))) {
-    return report('--initial-cluster has an invalid entry', 'write each entry as NAME=https://HOST:2380');
+    return report('--initial-cluster has an invalid entry', { kind: 'invalid-entry' });
   }
   const name = settings.get('name') ?? 'default';
   const own = entries.filter((entry) => entry.name === name).map(({ url }) => url);
   if (own.length === 0) {
-    return report(`--initial-cluster has no member named ${name}`, 'use the same name in both', 'name');
+    return report(`--initial-cluster has no member named ${name}`, { kind: 'unlisted-name' }, 'name');
   }
   if (new Set(entries.map(({ url }) => url)).size < entries.length) {
-    return report('--initial-cluster has a URL twice', 'give each member its own peer URL');
+    return report('--initial-cluster has a URL twice', { kind: 'repeated-url' });
   }
   const [listed, advertised] = [
     parseUrls(flag, own.join()),
@@ -72,7 +76,7 @@ export function checkInitialCluster(member: Member): Correction | undefined {
   if (!isJoin && hosts > Math.max(1, advertised.length)) {
     return report(
       `${hosts} hosts in --initial-cluster have the same name, ${name}`,
-      message`give each member a unique ${setting('name')}, and use these names in ${setting(flag)} on every host. If all these URLs belong to this member, list them in ${setting(advertiseFlag)} instead`,
+      { kind: 'repeated-name' },
       'name',
     );
   }
@@ -82,7 +86,7 @@ export function checkInitialCluster(member: Member): Correction | undefined {
   return !isJoin && isAdvertisedKnown && areDifferent(listed, advertised)
     ? report(
         `--initial-cluster has other peer URLs for ${name}`,
-        `use the same URLs in both: it lists ${listed.map(formatUrl).join()}, and the member advertises ${advertised.map(formatUrl).join()}`,
+        { kind: 'other-peer-urls', listed: listed.map(formatUrl), advertised: advertised.map(formatUrl) },
         advertiseFlag,
       )
     : undefined;

@@ -128,11 +128,6 @@ async function isRequired({ readVersion }: Member, { except }: Format): Promise<
   return version !== undefined && !except.test(version);
 }
 
-const describeCorrection = ({ sources }: Member, { expected }: Format, value = ''): string =>
-  findKeptComment(sources, value) === undefined
-    ? `correct it: it must be ${expected}`
-    : 'move the comment to a line of its own, because systemd makes it part of the value';
-
 export async function checkValues(member: Member): Promise<readonly Result[]> {
   const { isLiteral, isManaged, settings, sources, launch, etcd } = member;
   if (!isLiteral) {
@@ -157,7 +152,10 @@ export async function checkValues(member: Member): Promise<readonly Result[]> {
           title: `--${flag} has an invalid value`,
           flags: [flag],
           evidence: `${describeSetting(sources, flag)}${shown === undefined ? '' : ` is "${shown}"`}`,
-          next: describeCorrection(member, format, value),
+          details:
+            findKeptComment(sources, value ?? '') === undefined
+              ? { kind: 'invalid-value', expected: format.expected }
+              : { kind: 'kept-comment' },
         }),
       );
     }

@@ -2,7 +2,6 @@
 
 import { sumOf } from '../../../../base/collections.js';
 import { formatCount, formatNumber } from '../../../../base/text/quantities.js';
-import { isLoopback } from '../../../../host/network/address-syntax.js';
 import { formatAddress, isSameSocket } from '../../../../host/network/flag-urls.js';
 import {
   type ClientConnections,
@@ -11,8 +10,6 @@ import {
   type ListeningSocket,
   readFileUse,
 } from '../../../../host/network/sockets.js';
-import { message } from '../../../../messages/message.js';
-import { hostCommand } from '../../../../messages/typed-command.js';
 import { reservedFiles } from '../../../evidence/load/shortage.js';
 import { listListeners, type Member } from '../member.js';
 import { isMemberProcess } from '../process/holders.js';
@@ -77,18 +74,10 @@ function reportFull(
     .slice(0, namedClientsMax)
     .map(({ host, count }) => `${formatCount(count, 'connection')} from ${host}`);
   const more = clients.length - named.length;
-  const search =
-    culprit === undefined
-      ? message`see which clients hold the connections (${hostCommand('ss', '-tnp')}, on this host), and stop any client that leaks them`
-      : message`on ${isLoopback(culprit.host) ? 'this host' : culprit.host}, find the process that holds these connections (${hostCommand('ss', '-tnp', 'dport', '=', `:${port}`)}), and stop it or make it close them`;
   return hostCause('open-files', {
     title: `it accepts no more connections${culprit === undefined ? '' : `, and ${formatNumber(culprit.count)} come from ${culprit.host}`}`,
     evidence: [state, ...named, ...(more > 0 ? [formatCount(more, 'more address', 'more addresses')] : [])],
-    next: [
-      message`${search}. etcd then accepts connections again by itself`,
-      'only if the clients need so many: raise LimitNOFILE in the unit of etcd or of the container runtime. It applies from the next start of etcd',
-    ],
-    isLastStep: true,
+    details: { kind: 'full-port', port, culprit: culprit?.host },
     isOutOfConnections: true,
   });
 }

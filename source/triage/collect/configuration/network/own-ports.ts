@@ -9,7 +9,6 @@ import { hasAddress } from '../../../../host/network/local-address.js';
 import { listListeningSockets } from '../../../../host/network/sockets.js';
 import { describeSetting } from '../../../../host/setting-sources.js';
 import type { Firewall } from '../../../evidence/network/firewall.js';
-import { adviseFirewall } from '../../../rules/steps/firewall-advice.js';
 import { listFirewalls } from '../../network/firewall.js';
 import { listListeners, listUrls, type Member } from '../member.js';
 import { configurationCause, hostCause, type Result, type Results } from '../result.js';
@@ -53,7 +52,7 @@ function reportBlocked(
   return hostCause('port-blocked', {
     title: `a firewall on this host blocks ${addresses.length === 1 ? addresses.join() : `port ${ports}`}`,
     evidence: `etcd listens on ${addresses.join(', ')}, but connections from this host are ${fate}`,
-    ...adviseFirewall(tools, `TCP port ${ports}`),
+    details: { kind: 'blocked-ports', ports, tools },
   });
 }
 
@@ -61,5 +60,5 @@ const reportUnserved = ({ sources }: Member, url: FlagUrl): Result =>
   configurationCause('port-blocked', {
     title: `it advertises ${formatAddress(url)}, but does not listen there`,
     evidence: [describeSetting(sources, url.flag), describeSetting(sources, 'listen-client-urls')],
-    next: 'correct one of these flags, so that etcd listens on the URL that it advertises',
+    details: { kind: 'unserved-url' },
   });

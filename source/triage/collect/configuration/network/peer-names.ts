@@ -6,7 +6,6 @@ import { errorCode } from '../../../../../node-core/shared/disk-error.js';
 import { lookupInChild } from '../../../../base/lookup-in-child.js';
 import { canonicalHost } from '../../../../host/network/address-syntax.js';
 import { type FlagUrl, formatUrl, parseUrls } from '../../../../host/network/flag-urls.js';
-import { message, setting } from '../../../../messages/message.js';
 import { checkInitialCluster, listInitialEntries, reportFirstStart } from '../flags/initial-cluster.js';
 import { listUrls, type Member } from '../member.js';
 import type { Result } from '../result.js';
@@ -42,7 +41,7 @@ async function checkOwnEntry(member: Member): Promise<Result | undefined> {
     reportFirstStart(member, ['initial-cluster', advertiseFlag], {
       title: `--initial-cluster has another address for ${name}`,
       observed: `--initial-cluster has ${difference}`,
-      next: 'use the same URL in both settings, or correct the host name in DNS or /etc/hosts',
+      details: { kind: 'other-address' },
     })
   );
 }
@@ -62,7 +61,7 @@ async function checkRecords(member: Member, domain: string): Promise<Result | un
   if (listed.length === 0) {
     return reportFirstStart(member, ['discovery-srv'], {
       title: `DNS has no SRV record ${record}`,
-      next: message`add that record for each member, with its host name and peer port, or correct ${setting('discovery-srv')}`,
+      details: { kind: 'no-srv-record' },
     });
   }
   const difference = await describeDifference(member, listed);
@@ -71,7 +70,7 @@ async function checkRecords(member: Member, domain: string): Promise<Result | un
     reportFirstStart(member, ['discovery-srv', advertiseFlag], {
       title: 'no SRV record matches its peer URL',
       observed: `the SRV records have ${difference}`,
-      next: message`give ${record} a record with this member’s address and peer port, or correct ${setting(advertiseFlag)}`,
+      details: { kind: 'other-srv-records', record },
     })
   );
 }

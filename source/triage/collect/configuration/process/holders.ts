@@ -40,10 +40,7 @@ export async function checkHolders(member: Member): Promise<Results> {
             `it listens on ${formatAddress(socket)}${describeUnit(holder)}`,
             `${describeSetting(member.sources, listener.flag)} needs ${formatAddress(listener)}`,
           ],
-          next: [
-            'find out what that process serves',
-            'stop it and keep it from starting again, or give it another port',
-          ],
+          details: { kind: 'port-holder' },
         }),
       );
     }
@@ -72,7 +69,7 @@ async function checkLockHolder(member: Member, pid: number): Promise<Result | un
     : hostCause('data-locked', {
         title: `${describeProcess(holder)} has locked the database`,
         evidence: `it holds the lock of ${databaseOf(member.etcd.dataDirectory)}${describeUnit(holder)}, and none of the member's ports`,
-        next: 'let that process finish, or stop it; do not delete any file to release the lock',
+        details: { kind: 'lock-holder' },
       });
 }
 

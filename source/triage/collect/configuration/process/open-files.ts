@@ -18,9 +18,7 @@ import { readManifests } from '../../../../host/manifests/directory.js';
 import { selectRunning } from '../../../../host/manifests/manifest.js';
 import { findProgram } from '../../../../host/manifests/pod.js';
 import { listDescriptors } from '../../../../host/network/sockets.js';
-import { onExamined, withoutCluster } from '../../../../messages/typed-command.js';
 import type { Correction } from '../../../evidence/start/cause.js';
-import { buildStep, joinAdvice } from '../../../rules/advice.js';
 import { findVolume } from '../files/volumes.js';
 import type { Member } from '../member.js';
 import { hostCause, type Result } from '../result.js';
@@ -28,7 +26,6 @@ import { findDatabaseHolder, isMemberProcess } from './holders.js';
 import { findListeningProcess } from './listening-process.js';
 
 const databaseName = '/member/snap/db';
-const commands = [onExamined('snapshot', 'save', 'before-restart.db')];
 
 const readFileId = (path: string): Promise<string | undefined> =>
   tryRead(path, () => stat(path, { bigint: true }).then(identifyFile));
@@ -84,14 +81,7 @@ async function findManifestCopy({ host, etcd }: Member, openId: string): Promise
   return hostCause('duplicate-manifest', {
     title: `it runs on ${live}, but ${posix.basename(own.path)} names ${dataDirectory}`,
     evidence: `the kubelet runs ${running.path} in place of ${own.path}`,
-    ...joinAdvice(
-      buildStep('save a snapshot now, and do not rename either directory', ...commands),
-      buildStep(
-        'compare them, and decide which data is to continue',
-        withoutCluster('open', dataDirectory ?? ''),
-      ),
-      `leave only the manifest that names it in the kubelet's directory, as ${posix.basename(own.path)}`,
-    ),
+    details: { kind: 'running-copy', manifestName: posix.basename(own.path) },
   });
 }
 
@@ -127,13 +117,7 @@ const reportDeleted = (pid: number, deleted: string): Correction =>
   hostCause('missing-file', {
     title: 'its data files were deleted while it runs',
     evidence: `process ${pid} has ${deleted} open`,
-    ...joinAdvice(
-      buildStep(
-        'do not restart etcd, because the data ends with the process. Save a snapshot now',
-        ...commands,
-      ),
-      'stop etcd, and run triage again',
-    ),
+    details: { kind: 'deleted-data' },
   });
 
 function reportReplaced(
@@ -143,19 +127,9 @@ function reportReplaced(
 ): Correction {
   const where =
     live ?? `a directory that was moved away, or that a later mount at or above ${dataDirectory} hides`;
-  const back =
-    live === undefined
-      ? 'undo the mount or the move'
-      : `move ${dataDirectory} aside if it exists, rename ${live} to ${dataDirectory}`;
   return hostCause('missing-file', {
     title: 'its data directory was replaced while it runs',
     evidence: `the database that process ${pid} has open is not ${dataDirectory}${databaseName}: its writes go to ${where}`,
-    ...joinAdvice(
-      buildStep(
-        `do not restart etcd, because it would start on ${dataDirectory} without these writes. Save a snapshot now`,
-        ...commands,
-      ),
-      `find out who replaced the directory, and which data is to continue. To keep every write: stop etcd, ${back}, and start etcd`,
-    ),
+    details: { kind: 'replaced-data', live },
   });
 }

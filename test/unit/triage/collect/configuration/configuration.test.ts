@@ -62,7 +62,7 @@ async function findCause(host: HostTree, id: string): Promise<string> {
   return [
     cause?.title,
     formatFacts(cause?.evidence),
-    cause && 'next' in cause ? stepsText(cause.next) : '',
+    stepsText(cause?.advice.next),
     ...listCommandLines(examination),
   ].join('\n');
 }

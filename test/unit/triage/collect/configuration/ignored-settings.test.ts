@@ -5,10 +5,10 @@ import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { settingsFromConfiguration } from '../../../../../source/host/settings.js';
 import { parseYaml } from '../../../../../source/host/yaml/read-yaml.js';
 import { examineSetup } from '../../../../../source/triage/collect/configuration/examine-configuration.js';
-import { describeKeyCorrection } from '../../../../../source/triage/collect/configuration/flags/ignored-keys.js';
 import { blameIgnoredKeys } from '../../../../../source/triage/collect/start/blame-ignored-keys.js';
 import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
 import { findDownMember } from '../../../../../source/triage/evidence/host/down-member.js';
+import { describeKeyCorrection } from '../../../../../source/triage/rules/configuration/corrections/flags.js';
 import { judgeCluster } from '../../../../../source/triage/rules/judge-etcd.js';
 import type { HostTree } from '../../../../support/hosts/host-tree.js';
 import { examineHost } from '../../../../support/hosts/service-host.js';
@@ -185,7 +185,7 @@ test('the removal of a protection is never advised', async (t) => {
   const { remarks = [] } = await examine(await createYamlHost(t, `${directoryKeys}\n${yaml}`));
   const tooNew = parseYaml('tls-min-version: TLS1.3\npeer-transport-security: {allowed-cn: a}');
   const advice = [
-    ...remarks.map(({ next }) => next),
+    ...remarks.map(({ advice }) => advice.next),
     ...(await listIgnoredKeys(tooNew, async () => '3.4.23')).map(describeKeyCorrection),
   ];
   assert.equal(advice.length, 4);
