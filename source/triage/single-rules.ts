@@ -1,6 +1,6 @@
 /** The entrance for a plan or a command that needs a single rule's verdict, and no diagnosis. */
 
-export { type DataGroup, findDataGroups, judgeData } from './rules/cluster/data.js';
+export { judgeData } from './rules/cluster/data.js';
 export { judgeApplyLag, judgeRaftLag } from './rules/cluster/lag.js';
 export { judgeEndpoints } from './rules/cluster/members.js';
 export { judgeSameCluster } from './rules/data-directories/same-cluster.js';

@@ -6,6 +6,7 @@ import { safeText } from '../../base/text/safe-text.js';
 import { findFailure } from '../../host/probe-result.js';
 import type { Text } from '../../messages/message.js';
 import { hasAlarm } from '../../triage/evidence/cluster/alarms.js';
+import { hasDifferentData } from '../../triage/evidence/cluster/data-groups.js';
 import { findDefects, findFixedVersion } from '../../triage/evidence/cluster/defects.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { measureMargin } from '../../triage/evidence/cluster/margin.js';
@@ -19,7 +20,7 @@ import {
   memberLabel,
 } from '../../triage/evidence/cluster/responding-members.js';
 import { reclaimableBytes } from '../../triage/evidence/cluster/storage.js';
-import { judgeApplyLag, judgeData, judgeRaftLag } from '../../triage/single-rules.js';
+import { judgeApplyLag, judgeRaftLag } from '../../triage/single-rules.js';
 import type { PlanCheck } from './plan.js';
 
 export const passCheck = (text: Text): PlanCheck => ({ result: 'passed', text });
@@ -106,7 +107,7 @@ export function checkCorruptAlarm(evidence: ClusterEvidence): PlanCheck {
   if (hasAlarm(evidence, 'CORRUPT')) {
     return failCheck('a CORRUPT alarm: members hold different data');
   }
-  return judgeData(evidence).some(({ severity }) => severity === 'critical')
+  return hasDifferentData(evidence)
     ? failCheck('members hold different data')
     : passUnlessSilent(evidence, 'no corruption alarm');
 }

@@ -11,6 +11,7 @@ import { comment } from '../../messages/script.js';
 import { onExamined, onOtherHost, withoutCluster } from '../../messages/typed-command.js';
 import { saveGroupCommand } from '../../triage/advise.js';
 import { hasAlarm } from '../../triage/evidence/cluster/alarms.js';
+import { type DataGroup, findDataGroups } from '../../triage/evidence/cluster/data-groups.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import {
   findRespondingMembers,
@@ -20,7 +21,7 @@ import {
 } from '../../triage/evidence/cluster/responding-members.js';
 import { describeData, findDownMember } from '../../triage/evidence/host/down-member.js';
 import { findMemberOnHost } from '../../triage/evidence/host/own-member.js';
-import { type DataGroup, findDataGroups, judgeData } from '../../triage/single-rules.js';
+import { judgeData } from '../../triage/single-rules.js';
 import type { RecoveryGuide } from './outline.js';
 import {
   beforeChoice,

@@ -10,7 +10,7 @@ import { captureResult, responseTimeoutMs } from '../../etcd/client/capture-resu
 import { probePort } from '../../etcd/client/peer-port.js';
 import { ConnectionError } from '../../etcd/connect/connection-error.js';
 import { sharesUrl } from '../../etcd/connect/members/member-urls.js';
-import { ofCluster } from '../../etcd/connect/resolve-connection.js';
+import { ofCluster } from '../../etcd/connect/flags.js';
 import { compareMembers } from '../../etcd/identity/compare-members.js';
 import { openHost } from '../../host/host-files.js';
 import { buildProbeFailure } from '../../host/probe-result.js';
