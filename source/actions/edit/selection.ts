@@ -9,13 +9,7 @@ import {
 import { suggestHex } from '../../base/text/escape-hint.js';
 import { formatCount } from '../../base/text/quantities.js';
 import { keyText } from '../../base/text/safe-text.js';
-
-/** The keys in [from, to), and how the operator has named them. */
-export interface KeySelection {
-  readonly kind: 'key' | 'prefix' | 'range';
-  readonly from: ByteString;
-  readonly to: ByteString;
-}
+import type { KeySelection } from '../plans/undoable.js';
 
 /** Several keys and prefixes. It has no `from` and `to`, so that no caller can reach the keys between its parts. */
 export interface MarkedKeys {

@@ -12,7 +12,6 @@ import {
   describeSelection,
   findSharedPrefix,
   isSelected,
-  type KeySelection,
   type KeySet,
   listBypassFlag,
   listParts,
@@ -36,6 +35,7 @@ import {
   planSnapshot,
   type SnapshotChoice,
 } from '../plans/snapshot-first.js';
+import type { KeySelection } from '../plans/undoable.js';
 import { chooseSnapshot, collectHostEvidence } from '../prepare/prepare-plan.js';
 import { type ChangeWork, createKeysStep, describeBatches } from './apply-changes.js';
 import { describeUndo } from './describe-undo.js';

@@ -8,7 +8,6 @@ import {
   describeMissing,
   describeSelection,
   isSelected,
-  type KeySelection,
   listBypassFlag,
   listPrefixFlag,
   nameKey,
@@ -18,6 +17,7 @@ import {
 import { confirmationFor } from '../plans/confirmation.js';
 import { type PlanCheck, type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
+import type { KeySelection } from '../plans/undoable.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { type ChangeWork, createKeysStep, describeBatches } from './apply-changes.js';
 import { describeUndo } from './describe-undo.js';

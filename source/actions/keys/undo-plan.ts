@@ -9,13 +9,14 @@ import { joinTexts, message, type Text } from '../../messages/message.js';
 import { createKeysCommand, type EtcdscopeCommand, onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { describeMissingMembers, listStatuses } from '../../triage/evidence/cluster/responding-members.js';
-import { findSharedPrefix, type KeySelection, nameKey, selectKey } from '../edit/selection.js';
+import { findSharedPrefix, nameKey, selectKey } from '../edit/selection.js';
 import { confirmationFor } from '../plans/confirmation.js';
 import { checkHistory } from '../plans/effects/way-back.js';
 import { describeOtherCluster } from '../plans/if-cluster.js';
 import { type PlanResult, type RefusedPlan, refusePlan } from '../plans/plan.js';
 import { cautionCheck } from '../plans/plan-checks.js';
 import type { UndoProof } from '../plans/undo-proof.js';
+import type { KeySelection } from '../plans/undoable.js';
 import { collectPlanEvidence } from '../prepare/prepare-plan.js';
 import { type ChangeWork, createKeysStep, describeBatches } from './apply-changes.js';
 import {

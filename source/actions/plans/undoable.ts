@@ -2,12 +2,6 @@ import type { ByteString } from '../../base/bytes/byte-string.js';
 import type { EtcdscopeCommand } from '../../messages/typed-command.js';
 import type { UndoProof } from './undo-proof.js';
 
-interface Selection {
-  readonly kind: 'key' | 'prefix' | 'range';
-  readonly from: ByteString;
-  readonly to: ByteString;
-}
-
 /** The operands of `undo`, for a caller that plans the undo itself. `revision` is the revision of the plan. */
 export type UndoableChange = {
   readonly revision: number;
@@ -18,8 +12,15 @@ export type UndoableChange = {
   | { readonly change: 'put'; readonly key: ByteString }
   | {
       readonly change: 'delete';
-      readonly selection: Selection | { readonly kind: 'marked'; readonly parts: readonly Selection[] };
+      readonly selection: KeySelection | { readonly kind: 'marked'; readonly parts: readonly KeySelection[] };
     }
-  | { readonly change: 'copy' | 'move'; readonly source: Selection; readonly target: ByteString }
+  | { readonly change: 'copy' | 'move'; readonly source: KeySelection; readonly target: ByteString }
   | { readonly change: 'import'; readonly path: string }
 );
+
+/** The keys in [from, to), and how the operator has named them. */
+export interface KeySelection {
+  readonly kind: 'key' | 'prefix' | 'range';
+  readonly from: ByteString;
+  readonly to: ByteString;
+}

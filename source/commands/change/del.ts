@@ -1,11 +1,12 @@
 import { ExpectedError } from '../../../node-core/shared/expected-error.js';
-import { describeSelection, type KeySelection, selectPrefix } from '../../actions/edit/selection.js';
+import { describeSelection, selectPrefix } from '../../actions/edit/selection.js';
 import {
   type CountedDeletion,
   countDeletion,
   manyKeys,
   planDeletion,
 } from '../../actions/keys/delete-plan.js';
+import type { KeySelection } from '../../actions/plans/undoable.js';
 import { endOfKeys, fromBytes, toBytes } from '../../base/bytes/byte-string.js';
 import { formatCount, formatNumber } from '../../base/text/quantities.js';
 import type { EtcdClient } from '../../etcd/client/api.js';

@@ -7,10 +7,15 @@ import type { EtcdClient } from '../../etcd/client/api.js';
 import { ignoreDenied } from '../../etcd/client/read-failure.js';
 import { contextsPath, readContexts } from '../../etcd/connect/contexts/contexts-file.js';
 import { noContexts, type SavedContexts } from '../../etcd/connect/contexts/saved-context.js';
-import { type ConnectionFlagName, type Environment, findSetting } from '../../etcd/connect/flags.js';
+import {
+  type ConnectionFlagName,
+  type Environment,
+  findSetting,
+  ofCluster,
+} from '../../etcd/connect/flags.js';
 import type { ConnectOptions, UserCredentials } from '../../etcd/connect/options.js';
 import { parseConnection } from '../../etcd/connect/parse-connection.js';
-import { ofCluster, type Resolved, resolveConnection } from '../../etcd/connect/resolve-connection.js';
+import { type Resolved, resolveConnection } from '../../etcd/connect/resolve-connection.js';
 import { openHost } from '../../host/host-files.js';
 import type { Clusters, OpenedCluster } from '../../inspector/contexts/effects/clusters.js';
 import {

@@ -10,6 +10,7 @@ import {
   type ConnectionFlagName,
   type Environment,
   findSetting,
+  ofCluster,
   removeOverruled,
 } from '../../etcd/connect/flags.js';
 import type { Resolved } from '../../etcd/connect/resolve-connection.js';
@@ -34,19 +35,8 @@ export interface ConnectionOrigin {
   readonly contextName?: string | undefined;
 }
 
-/**
- * The flags that name the cluster and the user. Passwords are left out, because both programs ask for them.
- */
-const ofEtcdctl: readonly ConnectionFlagName[] = [
-  'endpoints',
-  'cacert',
-  'cert',
-  'key',
-  'insecure-skip-tls-verify',
-  'insecure-transport',
-  'user',
-];
-const ofEtcdscope: readonly ConnectionFlagName[] = [...ofEtcdctl, 'tls-server-name', 'password-file'];
+/** Passwords are left out, because etcdscope and etcdctl ask for them. */
+const ofEtcdscope: readonly ConnectionFlagName[] = [...ofCluster, 'tls-server-name', 'password-file'];
 
 /** True for the flags that `givenCommandFlags` repeats, or leaves out as secret. */
 export const isConnectionFlag = (name: string): boolean =>
@@ -89,7 +79,7 @@ const isGiven = ({ flags, env }: ConnectionOrigin, name: ConnectionFlagName): bo
 
 /** The settings whose variable is set in the shell, but does not count for this connection. */
 const listIgnored = ({ shell, env }: ConnectionOrigin): readonly string[] =>
-  [...ofEtcdctl, 'password', 'discovery-srv'].filter(
+  [...ofCluster, 'password', 'discovery-srv'].filter(
     (name) => shell[variableName(name)] && !env[variableName(name)],
   );
 
@@ -100,7 +90,7 @@ function isLoginInVariable({ flags, env, shell }: ConnectionOrigin): boolean {
 }
 
 function formatEtcdctlFlags(origin: ConnectionOrigin): CommandFlags['etcdctl'] {
-  const values = ofEtcdctl.flatMap((name) => {
+  const values = ofCluster.flatMap((name) => {
     const value = findFlagValue(origin, name);
     return value === undefined ? [] : [[name, withoutPassword(name, value)]];
   });

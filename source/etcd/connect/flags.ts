@@ -179,3 +179,14 @@ export function removeOverruled(
   }
   return { ...defaults, values };
 }
+
+/** The flags that name the cluster and the user. */
+export const ofCluster: readonly ConnectionFlagName[] = [
+  'endpoints',
+  'cacert',
+  'cert',
+  'key',
+  'insecure-skip-tls-verify',
+  'insecure-transport',
+  'user',
+];

@@ -35,6 +35,7 @@ import {
   type Environment,
   findSetting,
   type GivenFlags,
+  ofCluster,
 } from './flags.js';
 import { hasGivenEndpoints } from './parse-connection.js';
 
@@ -160,17 +161,6 @@ async function chooseSource(inputs: ResolveInputs): Promise<Resolved> {
   }
   return searchHost(inputs);
 }
-
-/** The flags that name the cluster and the user. */
-export const ofCluster: readonly ConnectionFlagName[] = [
-  'endpoints',
-  'cacert',
-  'cert',
-  'key',
-  'insecure-skip-tls-verify',
-  'insecure-transport',
-  'user',
-];
 
 /**
  * Uses the context that was typed, and ignores the shell's variables, because they belong to another cluster.

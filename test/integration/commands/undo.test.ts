@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { PutRequest, RequestOp } from '../../../proto/generated/etcdserverpb.js';
-import { type KeySelection, selectPrefix } from '../../../source/actions/edit/selection.js';
+import { selectPrefix } from '../../../source/actions/edit/selection.js';
 import { countDeletion, planDeletion } from '../../../source/actions/keys/delete-plan.js';
 import { prepareImport } from '../../../source/actions/keys/import-plan.js';
 import { parseKeyFile } from '../../../source/actions/keys/key-file.js';
@@ -20,6 +20,7 @@ import {
 import type { PlanResult } from '../../../source/actions/plans/plan.js';
 import { runPlan } from '../../../source/actions/plans/run.js';
 import { openUndo, settleUndo } from '../../../source/actions/plans/settle-undo.js';
+import type { KeySelection } from '../../../source/actions/plans/undoable.js';
 import { endOfKeys, fromBytes, toBytes } from '../../../source/base/bytes/byte-string.js';
 import { undoCommand } from '../../../source/commands/change/undo.js';
 import type { CommandIo } from '../../../source/commands/shared/command.js';
