@@ -11,8 +11,10 @@ export { adviseOnCause, describeCorrection } from './rules/start/correction.js';
 export { describeConditionalStart } from './rules/start/first-start.js';
 export {
   adviseNearerLeader,
+  explainDataGap,
   promotionCommand,
   removalCommand,
+  reopenTunnel,
   revokeUnusedAdvice,
 } from './rules/steps/advised-commands.js';
 export { describeWrongClusterRisk, keepOwnDataSteps } from './rules/steps/keep-own-data.js';
@@ -29,5 +31,6 @@ export {
   replacePodCommand,
 } from './rules/steps/pods.js';
 export { planPortForwards } from './rules/steps/port-forwards.js';
+export { explainWipe } from './rules/steps/prevent-wipe.js';
 export { nameSnapshot, saveSideCommand } from './rules/steps/save-side.js';
 export { needsStop } from './rules/steps/stop-first.js';

@@ -8,6 +8,7 @@ import { findFailure } from '../../host/probe-result.js';
 import { message } from '../../messages/message.js';
 import { comment, type Script } from '../../messages/script.js';
 import { onExamined } from '../../messages/typed-command.js';
+import { explainDataGap } from '../../triage/advise.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import {
   describeRefusal,
@@ -23,11 +24,7 @@ import {
   findMemberOnHost,
   findStatefulSet,
 } from '../../triage/evidence/host/own-member.js';
-import {
-  explainDataGap,
-  learnerProgress,
-  listUnreached,
-} from '../../triage/evidence/membership/learner-progress.js';
+import { learnerProgress, listUnreached } from '../../triage/evidence/membership/learner-progress.js';
 import { findNewMember, findQuotaFlag, hostOf, sharePeerUrl } from './new-member.js';
 import type { ClusterStep, NewMember } from './plan.js';
 import { describeForwarding, describeStartedPod } from './pod-start.js';

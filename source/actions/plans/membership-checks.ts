@@ -6,7 +6,7 @@ import { isLoopbackUrl } from '../../host/network/address-syntax.js';
 import { findFailure } from '../../host/probe-result.js';
 import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
-import { promotionCommand } from '../../triage/advise.js';
+import { explainDataGap, promotionCommand } from '../../triage/advise.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { mayRun } from '../../triage/evidence/cluster/margin.js';
 import { findMembersInContact } from '../../triage/evidence/cluster/measured-members.js';
@@ -23,11 +23,7 @@ import {
   memberLabel,
   quorumSize,
 } from '../../triage/evidence/cluster/responding-members.js';
-import {
-  explainDataGap,
-  learnerProgress,
-  listUnreached,
-} from '../../triage/evidence/membership/learner-progress.js';
+import { learnerProgress, listUnreached } from '../../triage/evidence/membership/learner-progress.js';
 import {
   isReadyForRemoval,
   listLeftOverMembers,

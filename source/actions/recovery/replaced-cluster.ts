@@ -7,10 +7,10 @@ import { unknownBackup } from '../../etcd/distributions/procedures/source.js';
 import { message } from '../../messages/message.js';
 import { comment } from '../../messages/script.js';
 import { onExamined, onOtherHost, onThisHost, withoutCluster } from '../../messages/typed-command.js';
+import { explainWipe } from '../../triage/advise.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
 import {
   describeEarlierBackup,
-  explainWipe,
   findEarlierData,
   isRestored,
 } from '../../triage/evidence/data-directories/earlier-data.js';

@@ -1,7 +1,8 @@
 /** The guide for given endpoints at which nothing responds, such as a port forward that has ended. */
 
 import { capitalize } from '../../base/text/sentence.js';
-import { reopenTunnel, type SilentEndpoints } from '../../triage/evidence/cluster/silent-endpoints.js';
+import { reopenTunnel } from '../../triage/advise.js';
+import type { SilentEndpoints } from '../../triage/evidence/cluster/silent-endpoints.js';
 import type { RecoveryGuide } from './outline.js';
 
 /** Has no command, because here it would act on this host's member. */

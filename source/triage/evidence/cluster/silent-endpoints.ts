@@ -18,9 +18,6 @@ export interface SilentEndpoints {
   readonly isLikelyTunnel: boolean;
 }
 
-export const reopenTunnel =
-  'a tunnel or a port forward to the cluster may have ended: if you use one, open it again. A forward of kubectl ends with its pod, so choose a pod that is ready';
-
 /** Undefined if the endpoints' cluster is known, or if they may lead to this host's known member or a remote host. */
 export function findSilentEndpoints(evidence: ClusterEvidence): SilentEndpoints | undefined {
   const { host, members, quorumRead } = evidence;

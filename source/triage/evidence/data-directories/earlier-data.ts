@@ -3,16 +3,12 @@
 import { findRescuedRevision } from '../../../../node-core/formats/membership/rescued-cluster.js';
 import { formatAge } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import { locateInStore, noMarkerMessage } from '../../../etcd/distributions/manager-store.js';
-import { distributionOf } from '../../../etcd/distributions/registry.js';
 import { chooseSide, isFarBelow } from '../../../etcd/identity/choose-side.js';
 import { compareClusters, type Rescue } from '../../../etcd/identity/compare-clusters.js';
 import type { OlderData } from '../../../etcd/snapshots/older-data.js';
-import { findValue } from '../../../host/probe-result.js';
 import type { UploadedBackup } from '../backups/stores.js';
 import type { ClusterEvidence, SeenCluster } from '../cluster/evidence.js';
 import { isFromSnapshot, newestRevision } from '../cluster/responding-members.js';
-import { findHostEtcd, findLocal } from '../host/own-member.js';
 
 /** A cluster that has run without its earlier data for a week was rebuilt on purpose. */
 export const ageOfDataMaxMs = 7 * 86_400_000;
@@ -131,22 +127,6 @@ export function assumeRescue(
   return clusterId === undefined || revision === undefined || (previousId ?? clusterId) === clusterId
     ? []
     : [{ clusterId, revision, previous: { clusterId: previousId, members: [] }, atMs: 0 }];
-}
-
-/** Returns a step that keeps etcd-manager from emptying the cluster again. The text has no final period. */
-export function explainWipe(evidence: ClusterEvidence, seen: SeenCluster): readonly string[] {
-  const [cluster] = distributionOf(findHostEtcd(evidence)?.installation).managedClusters ?? [];
-  const isLogged = findValue(findLocal(evidence)?.log)?.hasLoggedWipe === true;
-  if (cluster === undefined || (!isLogged && isRestored(evidence, seen))) {
-    return [];
-  }
-  const files = `the control files in ${safeText(locateInStore(cluster.store, 'control/'))}`;
-  const cause = isLogged
-    ? `etcd-manager started an empty cluster because ${files} were lost: ${cluster.log} says`
-    : `etcd-manager starts an empty cluster if ${files} are lost. That is not proven here: see whether ${cluster.log} on any control plane host says`;
-  return [
-    `prevent a second wipe: check that no lifecycle rule of the bucket and no cleanup job deletes files in control/. ${cause} "${noMarkerMessage}"`,
-  ];
 }
 
 /** The text has no final period. */

@@ -59,10 +59,3 @@ function describeDataGap(learner: MemberStatus, leader: MemberStatus): string | 
     ? `it is at revision ${formatNumber(learner.revision)}, the leader is at ${formatNumber(leader.revision)}, and the Raft log does not have the writes in between`
     : undefined;
 }
-
-/** A restore begins its log with a Raft snapshot, which each new member then receives. */
-export const dataGapAdvice =
-  'remove the learner, save a snapshot of the leader, and restore the cluster from that snapshot. New members then get all data';
-
-export const explainDataGap = (name: string, dataGap: string): string =>
-  `${name} lacks data, and must not vote: ${dataGap}. To correct this, ${dataGapAdvice}`;

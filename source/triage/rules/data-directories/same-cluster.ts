@@ -14,7 +14,6 @@ import { newestRevision } from '../../evidence/cluster/responding-members.js';
 import {
   describeEarlierBackup,
   type EarlierData,
-  explainWipe,
   findEarlierData,
   findLastDirectory,
   findReplacement,
@@ -26,6 +25,7 @@ import { describeDirectory } from '../../evidence/start/start-doubt.js';
 import { type Advice, joinSteps, listSteps, type Verdict } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule } from '../rule.js';
+import { explainWipe } from '../steps/prevent-wipe.js';
 
 const codes = [
   'cluster-reinitialized',

@@ -82,3 +82,13 @@ export const revokeUnusedAdvice = {
   next: 'stop the client that leaks leases, and revoke the leases without keys',
   commands: [revokeUnusedCommand],
 };
+
+/** A restore begins its log with a Raft snapshot, which each new member then receives. */
+export const dataGapAdvice =
+  'remove the learner, save a snapshot of the leader, and restore the cluster from that snapshot. New members then get all data';
+
+export const explainDataGap = (name: string, dataGap: string): string =>
+  `${name} lacks data, and must not vote: ${dataGap}. To correct this, ${dataGapAdvice}`;
+
+export const reopenTunnel =
+  'a tunnel or a port forward to the cluster may have ended: if you use one, open it again. A forward of kubectl ends with its pod, so choose a pod that is ready';

@@ -2,8 +2,9 @@
 
 import { listFacts } from '../../../evidence/facts.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
-import { findPodFailure } from '../../../evidence/kubernetes/upgrade/pod-failure.js';
+import { findPodFailure, type PodFailure } from '../../../evidence/kubernetes/upgrade/pod-failure.js';
 import { findUpgrade } from '../../../evidence/kubernetes/upgrade/state.js';
+import { hasCauseTrait } from '../../../evidence/start/cause.js';
 import { isUpgradeUnderWay } from '../../../result/consequences.js';
 import { type Judgement, replaceFindings } from '../../../result/diagnosis.js';
 import type { Finding, FindingCode } from '../../../result/finding.js';
@@ -11,7 +12,6 @@ import { rankLink } from '../../../result/links.js';
 import { sortWorstFirst } from '../../../result/severity.js';
 import { toFinding } from '../../rule.js';
 import { explainInterruption, reportUnderWay, upgradeRule } from '../upgrade.js';
-import { isOfFailure } from './failure.js';
 import { isSymptom } from './symptoms.js';
 
 export interface Judgements {
@@ -85,4 +85,13 @@ function nameInterruption(judgements: Judgements, evidence: KubernetesEvidence):
     ofEtcd: replaceFindings(ofEtcd, name),
     ofKubernetes: ofKubernetes && replaceFindings(ofKubernetes, name),
   };
+}
+
+function isOfFailure({ code, program }: Finding, failure: PodFailure): boolean {
+  if (failure.program === 'kube-apiserver') {
+    return code === 'api-server-bad-flag' || code === 'api-server-unhealthy';
+  }
+  return failure.program === 'etcd'
+    ? hasCauseTrait(code, 'follows-new-version')
+    : program === failure.program;
 }
