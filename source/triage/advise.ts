@@ -5,7 +5,7 @@ export { offersRevert } from './rules/changes/finding-text.js';
 export { saveGroupCommand } from './rules/cluster/data.js';
 export { describeFirstStart } from './rules/cluster/silent-members.js';
 export { listBalancerSteps } from './rules/kubernetes/endpoint.js';
-export { listCopyMoves } from './rules/kubernetes/manifest-copies.js';
+export { listCopyMoves } from './rules/kubernetes/host/manifest-copies.js';
 export { adviseOnType, saveBefore } from './rules/kubernetes/storage/versions.js';
 export { adviseOnCause, describeCorrection } from './rules/start/correction.js';
 export { describeConditionalStart } from './rules/start/first-start.js';

@@ -8,7 +8,7 @@ export { findMountFault } from './rules/disk/mount-fault.js';
 export { reportClock } from './rules/host/clock-problem.js';
 export { etcdRules } from './rules/judge-etcd.js';
 export { bypassRule } from './rules/kubernetes/bypass.js';
-export { findWrongEtcdServers } from './rules/kubernetes/etcd-servers.js';
+export { findWrongEtcdServers } from './rules/kubernetes/host/etcd-servers.js';
 export { kubernetesRules } from './rules/kubernetes/judge.js';
 export { judgePeerPaths } from './rules/peers/peer-paths.js';
 export { runRule } from './rules/rule.js';

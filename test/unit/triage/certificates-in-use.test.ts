@@ -4,7 +4,7 @@ import { findClockProblem } from '../../../source/triage/evidence/host/clock.js'
 import { isRemark } from '../../../source/triage/result/finding.js';
 import { isProblem } from '../../../source/triage/result/severity.js';
 import { certificateFilesRule } from '../../../source/triage/rules/configuration/certificate-files.js';
-import { hostCertificatesRule } from '../../../source/triage/rules/kubernetes/host-certificates.js';
+import { hostCertificatesRule } from '../../../source/triage/rules/kubernetes/host/certificates.js';
 import { runRule } from '../../../source/triage/rules/rule.js';
 import { issue, type Shape } from '../../support/etcd/certificate-chains.js';
 import { hostWith, lookAtFake } from '../../support/kubernetes/fake-kubernetes.js';

@@ -3,7 +3,7 @@
 import { findYamlValue, type YamlValue } from '../../../host/yaml/yaml-value.js';
 import { matchesRequest } from '../../evidence/kubernetes/admission.js';
 import type { WebhookEvidence } from '../../evidence/kubernetes/evidence.js';
-import { readWebhooks } from '../../evidence/kubernetes/object-evidence.js';
+import { readWebhooks } from '../kubernetes/parse-objects.js';
 import { mutatingPoliciesKey, mutatingWebhooksKey, systemNamespaceKey } from './context.js';
 import type { ObjectHistory } from './object-history.js';
 

@@ -20,9 +20,21 @@ import {
   type WebhookEvidence,
   type WorkloadEvidence,
 } from '../../evidence/kubernetes/evidence.js';
+import { findKubeletFault } from '../../evidence/kubernetes/host/kubelet-fault.js';
 import { findComponent, findOwnNodeName } from '../../evidence/kubernetes/host-state.js';
-import { findKubeletFault } from '../../evidence/kubernetes/kubelet-fault.js';
 import { identifyWorkload } from '../../evidence/kubernetes/names.js';
+import { awaitUntil } from '../await-until.js';
+import { examineServices } from '../start/supervisor/kubelet.js';
+import { readBackends } from './backends.js';
+import { readEssentials } from './essentials.js';
+import { examineApiServer } from './host/api-server/examine.js';
+import { probeKubelets } from './host/api-server/kubelets.js';
+import { examineThrottling } from './host/api-server/throttling.js';
+import { findFingerprints } from './host/certificates.js';
+import { readKubeletError } from './host/components.js';
+import { type KubernetesHost, readKubernetesHost } from './host/read-host.js';
+import type { LivePorts } from './live-ports.js';
+import { type NotReadyPod, readAllPods, tallyPods } from './not-ready-pods.js';
 import {
   apiServiceFields,
   certificateRequestFields,
@@ -39,19 +51,7 @@ import {
   readPod,
   readWebhooks,
   webhookFields,
-} from '../../evidence/kubernetes/object-evidence.js';
-import { awaitUntil } from '../await-until.js';
-import { examineServices } from '../start/supervisor/kubelet.js';
-import { readBackends } from './backends.js';
-import { readEssentials } from './essentials.js';
-import { examineApiServer } from './host/api-server/examine.js';
-import { probeKubelets } from './host/api-server/kubelets.js';
-import { examineThrottling } from './host/api-server/throttling.js';
-import { findFingerprints } from './host/certificates.js';
-import { readKubeletError } from './host/components.js';
-import { type KubernetesHost, readKubernetesHost } from './host/read-host.js';
-import type { LivePorts } from './live-ports.js';
-import { type NotReadyPod, readAllPods, tallyPods } from './not-ready-pods.js';
+} from './parse-objects.js';
 import { readPendingWork } from './pending-work.js';
 import type { ProbeStorage } from './probe-storage.js';
 import { ObjectReader, rangeOf } from './read-objects.js';

@@ -2,7 +2,7 @@
 
 import { type KubeMap, listAt, mapAt, textAt } from '../../../kubernetes/codec/tree.js';
 import type { AddonProof, EssentialsEvidence } from '../../evidence/kubernetes/evidence.js';
-import { timeAt } from '../../evidence/kubernetes/object-evidence.js';
+import { timeAt } from './parse-objects.js';
 import { type RangeReader, rangeOf } from './read-objects.js';
 import { readClusterConfiguration } from './upgrade/read-objects.js';
 

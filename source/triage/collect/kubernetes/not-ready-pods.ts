@@ -21,8 +21,8 @@ import type {
   ReadObjects,
   WorkloadEvidence,
 } from '../../evidence/kubernetes/evidence.js';
-import { timeAt } from '../../evidence/kubernetes/object-evidence.js';
 import { groupBlockedPods, readBlockedPod } from './blocked-pods.js';
+import { timeAt } from './parse-objects.js';
 import { readPodWork, type WaitingObject } from './pending-work.js';
 import { type ObjectReader, rangeOf } from './read-objects.js';
 

@@ -11,7 +11,7 @@ import {
   type ReadObjects,
   stepMaxMs,
 } from '../../evidence/kubernetes/evidence.js';
-import { readConditions, timeAt } from '../../evidence/kubernetes/object-evidence.js';
+import { readConditions, timeAt } from './parse-objects.js';
 import { eventNamespacesMax, type PodEvent, readPodEvents } from './pod-events.js';
 import type { ObjectReader } from './read-objects.js';
 import { readWorkloads } from './workloads.js';

@@ -5,7 +5,7 @@ import { type KubeMap, textAt } from '../../../kubernetes/codec/tree.js';
 import { readEventTimes } from '../../../kubernetes/objects/tables/events.js';
 import type { ObjectName } from '../../evidence/kubernetes/evidence.js';
 import { isReadInFull } from '../../evidence/kubernetes/evidence.js';
-import { timeAt } from '../../evidence/kubernetes/object-evidence.js';
+import { timeAt } from './parse-objects.js';
 import { type ObjectReader, rangeOf } from './read-objects.js';
 
 export const eventNamespacesMax = 3;

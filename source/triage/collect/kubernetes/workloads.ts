@@ -7,7 +7,7 @@ import type { StoredObject } from '../../../kubernetes/objects/object-source.js'
 import { readEventTimes } from '../../../kubernetes/objects/tables/events.js';
 import { numberAt } from '../../../kubernetes/objects/tables/read-fields.js';
 import type { CreateFailure, WorkloadEvidence } from '../../evidence/kubernetes/evidence.js';
-import { readConditions, timeAt } from '../../evidence/kubernetes/object-evidence.js';
+import { readConditions, timeAt } from './parse-objects.js';
 import { type ObjectReader, rangeOf } from './read-objects.js';
 
 export const workloadKinds = ['Deployment', 'StatefulSet', 'DaemonSet'] as const;

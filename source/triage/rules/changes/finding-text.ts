@@ -4,17 +4,38 @@ import { posix } from 'node:path';
 import { formatAge } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { joinTexts, listParts, message, type Text } from '../../../messages/message.js';
-import { hostCommand, onThisHost, repairCommand, type TypedCommand } from '../../../messages/typed-command.js';
-import { type Change, type Changes, type FileChange, judgeRevert, type ManifestChange, type Part, type UnloadedFile } from '../../evidence/changes/evidence.js';
+import {
+  hostCommand,
+  onThisHost,
+  repairCommand,
+  type TypedCommand,
+} from '../../../messages/typed-command.js';
+import {
+  type Change,
+  type Changes,
+  type FileChange,
+  judgeRevert,
+  type ManifestChange,
+  type Part,
+  type UnloadedFile,
+} from '../../evidence/changes/evidence.js';
 import type { Observed } from '../../evidence/changes/parts.js';
-import { chainFacts, citeFile, type Fact, type Facts, formatFact, listFacts, nameOwnLog } from '../../evidence/facts.js';
+import {
+  chainFacts,
+  citeFile,
+  type Fact,
+  type Facts,
+  formatFact,
+  listFacts,
+  nameOwnLog,
+} from '../../evidence/facts.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findServingOnHost } from '../../evidence/host/own-member.js';
 import { type Advice, type Finding, type FindingChange, joinSteps, listSteps } from '../../result/finding.js';
 import { hasTrait } from '../../result/traits.js';
 import { addNote, joinAdvice } from '../advice.js';
-import { findWrongEtcdServers } from '../kubernetes/etcd-servers.js';
-import { isKubectlDown } from '../kubernetes/api-server-fault.js';
+import { isKubectlDown } from '../kubernetes/host/api-server-fault.js';
+import { findWrongEtcdServers } from '../kubernetes/host/etcd-servers.js';
 import { needsStop, restoreStop } from '../steps/stop-first.js';
 import { adviseOnFile, findCorrection } from './corrections.js';
 

@@ -27,8 +27,8 @@ import type { Verdict } from '../../result/finding.js';
 import { defineRule, reportOk, reportUnknown } from '../rule.js';
 import { adviseFirewall } from '../steps/firewall-advice.js';
 import { describeLastLogLine, showProgram } from '../steps/host-commands.js';
-import { explainMemoryKill, killedForMemory } from './memory-kill.js';
-import { addRestart, adviseOnEnd, describeUnit } from './units.js';
+import { explainMemoryKill, killedForMemory } from './host/memory-kill.js';
+import { addRestart, adviseOnEnd, describeUnit } from './host/units.js';
 
 const codes = ['controller-manager-down', 'scheduler-down', 'cloud-controller-manager-down'] as const;
 type Code = (typeof codes)[number];

@@ -16,10 +16,10 @@ import { type CodeOf, runRule } from '../rule.js';
 import { addKubectlTarget } from '../steps/kubectl-target.js';
 import { stopMemberFirst } from '../steps/stop-first.js';
 import { bypassRule } from './bypass.js';
-import { hostClockRule } from './clock.js';
 import { etcdRule } from './etcd.js';
 import type { KubernetesVerdict } from './finding.js';
-import { hostServicesRule } from './host-services.js';
+import { hostClockRule } from './host/clock.js';
+import { hostServicesRule } from './host/services.js';
 import { apiServerLink } from './links/api-server.js';
 import { controllersLink } from './links/controllers.js';
 import { endpointLink } from './links/endpoint.js';
@@ -28,7 +28,7 @@ import { isUnreadable, readingRule } from './reading.js';
 import { coverageRule } from './storage/coverage.js';
 import { largeObjectsRule } from './storage/large-objects.js';
 import { addSuspects } from './suspects.js';
-import { upgradeRule } from './upgrade.js';
+import { upgradeRule } from './upgrade/judge.js';
 
 const links = [apiServerLink, endpointLink, controllersLink, essentialsLink];
 

@@ -9,8 +9,8 @@ import { thisHost } from '../../evidence/kubernetes/names.js';
 import type { Finding } from '../../result/finding.js';
 import { isKubernetesLink, type LinkId } from '../../result/links.js';
 import { judgeRestarts } from './api-server-restarts.js';
-import { hasOtherApiServer } from './host-api-server.js';
-import { judgeAccess } from './kubeconfigs.js';
+import { hasOtherApiServer } from './host/api-server.js';
+import { judgeAccess } from './host/kubeconfigs.js';
 
 export function addSuspects<Found extends Finding>(finding: Found, evidence: KubernetesEvidence): Found {
   if (!isKubernetesLink(finding.link) || isCutOff(finding, evidence)) {

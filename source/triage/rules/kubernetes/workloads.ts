@@ -12,7 +12,6 @@ import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
 import { isEtcdOut } from '../../evidence/kubernetes/etcd-outage.js';
 import type { BlockedGroup, KubernetesEvidence, PodCount } from '../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
-import { hasAutoscaler, scaleUpMaxMs } from '../../evidence/kubernetes/scale-up.js';
 import type { Verdict } from '../../result/finding.js';
 import { isProblem } from '../../result/severity.js';
 import { buildStep, joinAdvice } from '../advice.js';
@@ -21,6 +20,7 @@ import { showObjects } from '../steps/view-commands.js';
 import { explainClosedNodes } from './closed-nodes.js';
 import { judgeNodes } from './nodes.js';
 import { judgeRejectedPods } from './rejected-pods.js';
+import { hasAutoscaler, scaleUpMaxMs } from './scale-up.js';
 
 const code = 'workloads-blocked';
 type Blockage = Verdict<typeof code>;

@@ -7,7 +7,7 @@ import { collectGaps } from '../../../../source/host/probe-budget.js';
 import { renderPlain } from '../../../../source/messages/render.js';
 import { hostCommand } from '../../../../source/messages/typed-command.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { judgeCopies } from '../../../../source/triage/rules/kubernetes/manifest-copies.js';
+import { judgeCopies } from '../../../../source/triage/rules/kubernetes/host/manifest-copies.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
 import { clusterOf, hostOf, membersOf, silentMember } from '../../../support/triage/cluster-evidence.js';
 import { test } from '../../../support/untimed-test.js';

@@ -3,7 +3,6 @@ import { findYamlValue, itemsOf, textOf, type YamlValue } from '../../../../host
 import { type KubeMap, listAt, mapAt, textAt } from '../../../../kubernetes/codec/tree.js';
 import type { StoredObject } from '../../../../kubernetes/objects/object-source.js';
 import { numberAt } from '../../../../kubernetes/objects/tables/read-fields.js';
-import { readConditions, timeAt } from '../../../evidence/kubernetes/object-evidence.js';
 import {
   type ClusterConfiguration,
   type ControlPlanePod,
@@ -11,6 +10,7 @@ import {
   upgradedPrograms,
 } from '../../../evidence/kubernetes/upgrade/evidence.js';
 import { parseImageVersion, parseVersion } from '../../../evidence/kubernetes/upgrade/versions.js';
+import { readConditions, timeAt } from '../parse-objects.js';
 
 /** Undefined for any other pod, and for an image without a version. */
 export function readControlPlanePod(

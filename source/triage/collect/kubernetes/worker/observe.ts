@@ -2,7 +2,7 @@ import type { Environment } from '../../../../host/credentials/caller-kubeconfig
 import type { HostFiles } from '../../../../host/host-files.js';
 import { observe } from '../../../../host/observe.js';
 import { collectGaps } from '../../../../host/probe-budget.js';
-import type { WorkerEvidence } from '../../../evidence/kubernetes/worker.js';
+import type { WorkerEvidence } from '../../../evidence/kubernetes/worker/evidence.js';
 import { probeKubernetesHost, runFollowUpProbes } from '../collect.js';
 import { createLivePorts } from '../live-ports.js';
 import { omitObjects } from '../observe.js';

@@ -7,7 +7,7 @@ import { listEvictionThresholds } from '../../../../host/kubelet/eviction.js';
 import { readKubeletSettings } from '../../../../host/kubelet/settings.js';
 import { findTomlPath, listRuntimeFiles, readContainerdDirectories } from '../../../../host/runtime-files.js';
 import type { DiskShortage } from '../../../evidence/kubernetes/evidence.js';
-import type { NetworkConfiguration } from '../../../evidence/kubernetes/worker.js';
+import type { NetworkConfiguration } from '../../../evidence/kubernetes/worker/evidence.js';
 import { findRuntimeUnit } from '../../services/kubelet-files.js';
 import { cniDirectory, cniFileName } from '../host/pod-network.js';
 

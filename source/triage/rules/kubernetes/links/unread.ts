@@ -6,7 +6,7 @@ import type { KubernetesEvidence, ReadObjects } from '../../../evidence/kubernet
 import { isHostApiServerDown } from '../../../evidence/kubernetes/host-state.js';
 import type { Proof } from '../../../result/chain.js';
 import { unchecked } from '../../link.js';
-import { hasOtherApiServer } from '../host-api-server.js';
+import { hasOtherApiServer } from '../host/api-server.js';
 
 type Reading = Omit<ReadObjects<unknown>, 'items'>;
 

@@ -17,7 +17,7 @@ import { formatNames } from '../../../evidence/kubernetes/names.js';
 import { formatResource } from '../../../evidence/kubernetes/storage.js';
 import type { Verdict } from '../../../result/finding.js';
 import { defineRule, reportOk } from '../../rule.js';
-import { isHostApiServerWaitingForLists } from '../host-api-server.js';
+import { isHostApiServerWaitingForLists } from '../host/api-server.js';
 
 const codes = ['event-flood', 'object-flood'] as const;
 type Code = (typeof codes)[number];

@@ -11,7 +11,7 @@ import type { Finding, FindingCode } from '../../../result/finding.js';
 import { rankLink } from '../../../result/links.js';
 import { sortWorstFirst } from '../../../result/severity.js';
 import { toFinding } from '../../rule.js';
-import { explainInterruption, reportUnderWay, upgradeRule } from '../upgrade.js';
+import { explainInterruption, reportUnderWay, upgradeRule } from './judge.js';
 import { isSymptom } from './symptoms.js';
 
 export interface Judgements {

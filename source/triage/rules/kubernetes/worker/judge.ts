@@ -5,7 +5,7 @@ import { onExamined } from '../../../../messages/typed-command.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
 import { findComponent } from '../../../evidence/kubernetes/host-state.js';
 import { thisHost } from '../../../evidence/kubernetes/names.js';
-import type { WorkerEvidence } from '../../../evidence/kubernetes/worker.js';
+import type { WorkerEvidence } from '../../../evidence/kubernetes/worker/evidence.js';
 import type { Proof } from '../../../result/chain.js';
 import type { Diagnosis } from '../../../result/diagnosis.js';
 import { type FindingCode, ignoreWarnings, type Verdict } from '../../../result/finding.js';
@@ -14,11 +14,11 @@ import { joinJudgements } from '../../join-judgements.js';
 import { judgeLink, proven, unchecked } from '../../link.js';
 import { reportOk, reportUnknown, runRule, toFinding } from '../../rule.js';
 import { apiServerRule } from '../api-server.js';
-import { hostCertificatesRule } from '../host-certificates.js';
-import { hostServicesRule } from '../host-services.js';
-import { judgeAccess } from '../kubeconfigs.js';
+import { hostCertificatesRule } from '../host/certificates.js';
+import { judgeAccess } from '../host/kubeconfigs.js';
+import { podNetworkRule } from '../host/pod-network.js';
+import { hostServicesRule } from '../host/services.js';
 import { describeShortage, judgeRegistration, nodesRule } from '../nodes.js';
-import { podNetworkRule } from '../pod-network.js';
 import { readingRule } from '../reading.js';
 
 export function diagnoseWorker(worker: WorkerEvidence, ignored: readonly string[]): Diagnosis {

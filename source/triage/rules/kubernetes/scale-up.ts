@@ -1,6 +1,6 @@
 import { minuteMs } from '../../../base/text/quantities.js';
-import { findOldLeases } from './cluster-time.js';
-import type { BlockedGroup, KubernetesEvidence } from './evidence.js';
+import { findOldLeases } from '../../evidence/kubernetes/cluster-time.js';
+import type { BlockedGroup, KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 
 /** The cluster autoscaler and Karpenter both give up on a new node after this time. */
 export const scaleUpMaxMs = 15 * minuteMs;

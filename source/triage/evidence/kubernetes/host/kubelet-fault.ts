@@ -1,18 +1,18 @@
-import { findOldLeases } from './cluster-time.js';
-import { listCutOff } from './endpoint/state.js';
-import { isEtcdOut } from './etcd-outage.js';
-import type { HostComponent, KubernetesEvidence, PendingWork } from './evidence.js';
+import { findOldLeases } from '../cluster-time.js';
+import { listCutOff } from '../endpoint/state.js';
+import { isEtcdOut } from '../etcd-outage.js';
+import type { HostComponent, KubernetesEvidence, PendingWork } from '../evidence.js';
 import {
   findComponent,
   findOwnNodeName,
   hasJustStarted,
   isHostApiServerDown,
   leaseTakeoverMs,
-} from './host-state.js';
+} from '../host-state.js';
+import { hasBeenReady } from '../node-lifecycle.js';
+import { listUnstartedPods } from '../overdue-work.js';
 import type { BrokenKubeconfig } from './kubeconfigs.js';
 import { listBrokenKubeconfigs, listLockedOut } from './kubeconfigs.js';
-import { hasBeenReady } from './node-lifecycle.js';
-import { listUnstartedPods } from './overdue-work.js';
 
 /** A kubelet that reaches the API server, and does not do its work. */
 type KubeletStall =

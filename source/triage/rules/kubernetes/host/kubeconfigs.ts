@@ -1,18 +1,18 @@
-import { safeText } from '../../../base/text/safe-text.js';
-import { endProgramCommand, restartKubeletCommand } from '../../../etcd/distributions/steps/pods.js';
-import { message } from '../../../messages/message.js';
-import { hostCommand, onThisHost } from '../../../messages/typed-command.js';
-import type { KubeconfigEvidence, KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import type { BrokenKubeconfig } from '../../evidence/kubernetes/kubeconfigs.js';
-import { listLockedOut } from '../../evidence/kubernetes/kubeconfigs.js';
-import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
-import type { Advice } from '../../result/finding.js';
-import type { Trait } from '../../result/traits.js';
-import { buildStep, joinAdvice } from '../advice.js';
-import { adviseFirewall } from '../steps/firewall-advice.js';
-import { adviseOnMove } from '../steps/move-obstacle.js';
-import { adviseName, isUnresolved } from './endpoint.js';
-import type { KubernetesVerdict } from './finding.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import { endProgramCommand, restartKubeletCommand } from '../../../../etcd/distributions/steps/pods.js';
+import { message } from '../../../../messages/message.js';
+import { hostCommand, onThisHost } from '../../../../messages/typed-command.js';
+import type { KubeconfigEvidence, KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
+import type { BrokenKubeconfig } from '../../../evidence/kubernetes/host/kubeconfigs.js';
+import { listLockedOut } from '../../../evidence/kubernetes/host/kubeconfigs.js';
+import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
+import type { Advice } from '../../../result/finding.js';
+import type { Trait } from '../../../result/traits.js';
+import { buildStep, joinAdvice } from '../../advice.js';
+import { adviseFirewall } from '../../steps/firewall-advice.js';
+import { adviseOnMove } from '../../steps/move-obstacle.js';
+import { adviseName, isUnresolved } from '../endpoint.js';
+import type { KubernetesVerdict } from '../finding.js';
 
 export const accessCodes = ['api-server-address-unreachable', 'api-server-rejects-clients'] as const;
 

@@ -1,5 +1,11 @@
-import type { HostApiServer, KubernetesEvidence, LogCause, LoggedFault, Readiness } from '../../evidence/kubernetes/evidence.js';
-import { isHostApiServerDown } from '../../evidence/kubernetes/host-state.js';
+import type {
+  HostApiServer,
+  KubernetesEvidence,
+  LogCause,
+  LoggedFault,
+  Readiness,
+} from '../../../evidence/kubernetes/evidence.js';
+import { isHostApiServerDown } from '../../../evidence/kubernetes/host-state.js';
 import { findWrongEtcdServers } from './etcd-servers.js';
 
 /** An API server that dials a wrong port logs a failed handshake, a timeout, or nothing at all. */

@@ -1,15 +1,27 @@
-import { calendarDay, formatCount } from '../../../base/text/quantities.js';
-import { safeText } from '../../../base/text/safe-text.js';
-import type { Renewal } from '../../../etcd/distributions/distribution.js';
-import { controlPlaneOf, distributionOf } from '../../../etcd/distributions/registry.js';
-import { replaceWithRepair } from '../../../etcd/distributions/steps/certificate-commands.js';
-import { validityTraits } from '../../evidence/configuration/validity.js';
-import type { HostCertificate, HostEvidence, KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
-import type { Advice, Verdict } from '../../result/finding.js';
-import { authorityRenewal, customRenewal, type DateProblem, describeTimeLeft, listDateProblems, remarkOnUnused, suggestRenewal } from '../configuration/certificate-dates.js';
-import { defineRule, reportOk, reportUnknown } from '../rule.js';
-import { renewAuthorities, renewKubelet } from '../steps/kubeadm-commands.js';
+import { calendarDay, formatCount } from '../../../../base/text/quantities.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import type { Renewal } from '../../../../etcd/distributions/distribution.js';
+import { controlPlaneOf, distributionOf } from '../../../../etcd/distributions/registry.js';
+import { replaceWithRepair } from '../../../../etcd/distributions/steps/certificate-commands.js';
+import { validityTraits } from '../../../evidence/configuration/validity.js';
+import type {
+  HostCertificate,
+  HostEvidence,
+  KubernetesEvidence,
+} from '../../../evidence/kubernetes/evidence.js';
+import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
+import type { Advice, Verdict } from '../../../result/finding.js';
+import {
+  authorityRenewal,
+  customRenewal,
+  type DateProblem,
+  describeTimeLeft,
+  listDateProblems,
+  remarkOnUnused,
+  suggestRenewal,
+} from '../../configuration/certificate-dates.js';
+import { defineRule, reportOk, reportUnknown } from '../../rule.js';
+import { renewAuthorities, renewKubelet } from '../../steps/kubeadm-commands.js';
 
 const codes = [
   'kube-certificate-expired',

@@ -1,13 +1,13 @@
-import { listGroups } from '../../../base/collections.js';
-import { formatList } from '../../../base/text/format-list.js';
-import { clockTime } from '../../../base/text/quantities.js';
-import { safeText } from '../../../base/text/safe-text.js';
-import { isPlain, isReadWhole } from '../../../keyspace/storage/kind-storage.js';
-import { hostCommand, onExamined, type TypedCommand } from '../../../messages/typed-command.js';
-import { type Fact, quoteOwnLog } from '../../evidence/facts.js';
-import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
-import { findOutage } from '../../evidence/kubernetes/endpoint/state.js';
-import { isEtcdOut } from '../../evidence/kubernetes/etcd-outage.js';
+import { listGroups } from '../../../../base/collections.js';
+import { formatList } from '../../../../base/text/format-list.js';
+import { clockTime } from '../../../../base/text/quantities.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import { isPlain, isReadWhole } from '../../../../keyspace/storage/kind-storage.js';
+import { hostCommand, onExamined, type TypedCommand } from '../../../../messages/typed-command.js';
+import { type Fact, quoteOwnLog } from '../../../evidence/facts.js';
+import { findClusterTime } from '../../../evidence/kubernetes/cluster-time.js';
+import { findOutage } from '../../../evidence/kubernetes/endpoint/state.js';
+import { isEtcdOut } from '../../../evidence/kubernetes/etcd-outage.js';
 import type {
   ComponentUnit,
   HostApiServer,
@@ -15,7 +15,7 @@ import type {
   LogCause,
   LoggedFault,
   Readiness,
-} from '../../evidence/kubernetes/evidence.js';
+} from '../../../evidence/kubernetes/evidence.js';
 import {
   describeRepeatedError,
   describeRestarts,
@@ -23,23 +23,23 @@ import {
   isHostApiServerDown,
   isUnitDown,
   needsOnlyStart,
-} from '../../evidence/kubernetes/host-state.js';
-import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
-import { listLiveKinds } from '../../evidence/kubernetes/storage.js';
-import { type Advice, joinSteps } from '../../result/finding.js';
-import type { Trait } from '../../result/traits.js';
-import { adviseFirewall } from '../steps/firewall-advice.js';
-import { showKubelet, showProgram } from '../steps/host-commands.js';
-import { showDamaged, showMembers } from '../steps/view-commands.js';
+} from '../../../evidence/kubernetes/host-state.js';
+import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
+import { listLiveKinds } from '../../../evidence/kubernetes/storage.js';
+import { type Advice, joinSteps } from '../../../result/finding.js';
+import type { Trait } from '../../../result/traits.js';
+import { adviseFirewall } from '../../steps/firewall-advice.js';
+import { showKubelet, showProgram } from '../../steps/host-commands.js';
+import { showDamaged, showMembers } from '../../steps/view-commands.js';
+import type { KubernetesVerdict } from '../finding.js';
+import { judgeValues } from '../storage/damage.js';
+import { judgeEncryption } from '../storage/encryption.js';
+import { judgeStoredVersions } from '../storage/versions.js';
+import { isConversionReported } from '../webhooks.js';
 import { findCause, findCauseInChecks, findFault, isKubectlDown } from './api-server-fault.js';
 import { findOtherEtcd, findWrongEtcdServers } from './etcd-servers.js';
-import type { KubernetesVerdict } from './finding.js';
 import { explainMemoryKill, killedForMemory } from './memory-kill.js';
-import { judgeValues } from './storage/damage.js';
-import { judgeEncryption } from './storage/encryption.js';
-import { judgeStoredVersions } from './storage/versions.js';
 import { addRestart, adviseOnEnd, describeUnit } from './units.js';
-import { isConversionReported } from './webhooks.js';
 
 const program = 'kube-apiserver';
 

@@ -1,6 +1,6 @@
-import type { Gap } from '../../../host/probe-budget.js';
-import type { ProbeResult } from '../../../host/probe-result.js';
-import type { DiskShortage, KubernetesEvidence } from './evidence.js';
+import type { Gap } from '../../../../host/probe-budget.js';
+import type { ProbeResult } from '../../../../host/probe-result.js';
+import type { DiskShortage, KubernetesEvidence } from '../evidence.js';
 
 export interface WorkerEvidence {
   /** It has no objects. */

@@ -35,7 +35,7 @@ import type {
   ServiceName,
   Taint,
   WebhookEvidence,
-} from './evidence.js';
+} from '../../evidence/kubernetes/evidence.js';
 
 export const leaseFields = ['metadata.creationTimestamp', 'metadata.labels', 'spec'];
 

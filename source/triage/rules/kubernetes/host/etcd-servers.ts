@@ -1,16 +1,16 @@
 /** Compares `--etcd-servers` of this host's API server with the URLs at which etcd serves clients. */
 
-import { safeText } from '../../../base/text/safe-text.js';
-import { parseEndpointUrl } from '../../../etcd/connect/endpoint.js';
-import { plainUrl } from '../../../etcd/connect/members/member-urls.js';
-import { isLoopback } from '../../../host/network/address-syntax.js';
-import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
-import { findHostEtcd, listListenedUrls, mayLeadTo } from '../../evidence/host/own-member.js';
-import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { formatNames } from '../../evidence/kubernetes/names.js';
-import type { Verdict } from '../../result/finding.js';
-import { reportUnknown } from '../rule.js';
-import type { KubernetesVerdict } from './finding.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import { parseEndpointUrl } from '../../../../etcd/connect/endpoint.js';
+import { plainUrl } from '../../../../etcd/connect/members/member-urls.js';
+import { isLoopback } from '../../../../host/network/address-syntax.js';
+import { findRespondingMembers } from '../../../evidence/cluster/responding-members.js';
+import { findHostEtcd, listListenedUrls, mayLeadTo } from '../../../evidence/host/own-member.js';
+import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
+import { formatNames } from '../../../evidence/kubernetes/names.js';
+import type { Verdict } from '../../../result/finding.js';
+import { reportUnknown } from '../../rule.js';
+import type { KubernetesVerdict } from '../finding.js';
 
 export interface WrongEtcdServers extends Pick<Verdict, 'evidence' | 'next'> {
   /** Another port may belong to a proxy, but a peer port never serves an API server. */

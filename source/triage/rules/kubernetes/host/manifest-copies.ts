@@ -1,15 +1,15 @@
-import { safeText } from '../../../base/text/safe-text.js';
-import { parking } from '../../../host/manifests/directory.js';
-import { baseName } from '../../../host/shell-words.js';
-import { type HostCommand, hostCommand } from '../../../messages/typed-command.js';
-import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findRestartCost } from '../../evidence/cluster/restart-cost.js';
-import type { IgnoredManifest, StaticPodEvidence } from '../../evidence/kubernetes/evidence.js';
-import { hasUsualName } from '../../evidence/kubernetes/host/manifest-files.js';
-import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
-import type { Verdict } from '../../result/finding.js';
-import type { Severity } from '../../result/severity.js';
-import { buildStep, joinAdvice } from '../advice.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import { parking } from '../../../../host/manifests/directory.js';
+import { baseName } from '../../../../host/shell-words.js';
+import { type HostCommand, hostCommand } from '../../../../messages/typed-command.js';
+import type { ClusterEvidence } from '../../../evidence/cluster/evidence.js';
+import { findRestartCost } from '../../../evidence/cluster/restart-cost.js';
+import type { IgnoredManifest, StaticPodEvidence } from '../../../evidence/kubernetes/evidence.js';
+import { hasUsualName } from '../../../evidence/kubernetes/host/manifest-files.js';
+import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
+import type { Verdict } from '../../../result/finding.js';
+import type { Severity } from '../../../result/severity.js';
+import { buildStep, joinAdvice } from '../../advice.js';
 
 /** With these flags an API server can be ready, and still read or write the wrong data. */
 const storageFlag =

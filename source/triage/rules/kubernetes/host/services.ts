@@ -1,29 +1,29 @@
-import { safeText } from '../../../base/text/safe-text.js';
-import { restartKubeletCommand } from '../../../etcd/distributions/steps/pods.js';
-import { hostCommand } from '../../../messages/typed-command.js';
-import { listFacts } from '../../evidence/facts.js';
-import { findDownMember } from '../../evidence/host/down-member.js';
-import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import { restartKubeletCommand } from '../../../../etcd/distributions/steps/pods.js';
+import { hostCommand } from '../../../../messages/typed-command.js';
+import { listFacts } from '../../../evidence/facts.js';
+import { findDownMember } from '../../../evidence/host/down-member.js';
+import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
+import type { KubeletFault } from '../../../evidence/kubernetes/host/kubelet-fault.js';
+import { findKubeletFault } from '../../../evidence/kubernetes/host/kubelet-fault.js';
 import {
   componentStates,
   describeRepeatedError,
   describeRestarts,
   findComponent,
-} from '../../evidence/kubernetes/host-state.js';
-import type { KubeletFault } from '../../evidence/kubernetes/kubelet-fault.js';
-import { findKubeletFault } from '../../evidence/kubernetes/kubelet-fault.js';
-import { thisHost } from '../../evidence/kubernetes/names.js';
-import { hasCauseTrait, type StartCause } from '../../evidence/start/cause.js';
-import type { Advice, Verdict } from '../../result/finding.js';
-import { hasTrait } from '../../result/traits.js';
-import { buildStep, joinAdvice } from '../advice.js';
-import { defineRule, reportOk } from '../rule.js';
-import { adviseOnCause } from '../start/correction.js';
-import { showKubelet } from '../steps/host-commands.js';
-import { renewKubelet } from '../steps/kubeadm-commands.js';
-import { describeWaiting, explainSandboxes } from './controller-work.js';
+} from '../../../evidence/kubernetes/host-state.js';
+import { thisHost } from '../../../evidence/kubernetes/names.js';
+import { hasCauseTrait, type StartCause } from '../../../evidence/start/cause.js';
+import type { Advice, Verdict } from '../../../result/finding.js';
+import { hasTrait } from '../../../result/traits.js';
+import { buildStep, joinAdvice } from '../../advice.js';
+import { defineRule, reportOk } from '../../rule.js';
+import { adviseOnCause } from '../../start/correction.js';
+import { showKubelet } from '../../steps/host-commands.js';
+import { renewKubelet } from '../../steps/kubeadm-commands.js';
+import { describeWaiting, explainSandboxes } from '../controller-work.js';
+import { blameNetworkPods } from '../network-pods.js';
 import { explainKubeconfig } from './kubeconfigs.js';
-import { blameNetworkPods } from './network-pods.js';
 
 const codes = ['host-kubelet-down', 'host-runtime-down', 'host-kubelet-failing'] as const;
 type Code = (typeof codes)[number];

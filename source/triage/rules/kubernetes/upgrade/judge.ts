@@ -1,29 +1,29 @@
-import { listGroups } from '../../../base/collections.js';
-import { formatList } from '../../../base/text/format-list.js';
-import { formatAge } from '../../../base/text/quantities.js';
-import { safeText } from '../../../base/text/safe-text.js';
-import { hostCommand } from '../../../messages/typed-command.js';
-import { type Facts, formatFacts, listFacts } from '../../evidence/facts.js';
-import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { findOwnNodeName } from '../../evidence/kubernetes/host-state.js';
-import { formatNames } from '../../evidence/kubernetes/names.js';
+import { listGroups } from '../../../../base/collections.js';
+import { formatList } from '../../../../base/text/format-list.js';
+import { formatAge } from '../../../../base/text/quantities.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import { hostCommand } from '../../../../messages/typed-command.js';
+import { type Facts, formatFacts, listFacts } from '../../../evidence/facts.js';
+import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
+import { findOwnNodeName } from '../../../evidence/kubernetes/host-state.js';
+import { formatNames } from '../../../evidence/kubernetes/names.js';
 import {
   configurationFields,
   controlPlane,
   type KubeadmRun,
   upgradedPrograms,
   type Version,
-} from '../../evidence/kubernetes/upgrade/evidence.js';
-import { findPodFailure, type PodFailure } from '../../evidence/kubernetes/upgrade/pod-failure.js';
+} from '../../../evidence/kubernetes/upgrade/evidence.js';
+import { findPodFailure, type PodFailure } from '../../../evidence/kubernetes/upgrade/pod-failure.js';
 import {
   type Activity,
   findUpgrade,
   type Part,
   type Upgrade,
-} from '../../evidence/kubernetes/upgrade/state.js';
-import { formatMinor, formatVersion } from '../../evidence/kubernetes/upgrade/versions.js';
-import { type Advice, type Finding, listSteps, type Verdict } from '../../result/finding.js';
-import { defineRule } from '../rule.js';
+} from '../../../evidence/kubernetes/upgrade/state.js';
+import { formatMinor, formatVersion } from '../../../evidence/kubernetes/upgrade/versions.js';
+import { type Advice, type Finding, listSteps, type Verdict } from '../../../result/finding.js';
+import { defineRule } from '../../rule.js';
 
 const codes = ['upgrade-under-way', 'kube-version-skew'] as const;
 type Code = (typeof codes)[number];

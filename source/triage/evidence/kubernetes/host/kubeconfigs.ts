@@ -1,9 +1,9 @@
 /** Distinguishes the fault of a single kubeconfig from a fault of the API server, which affects all kubeconfigs. */
 
-import { cacheLast } from '../../../base/cache-last.js';
-import { listCutOff } from './endpoint/state.js';
-import { isEtcdOut } from './etcd-outage.js';
-import type { KubeconfigEvidence, KubernetesEvidence } from './evidence.js';
+import { cacheLast } from '../../../../base/cache-last.js';
+import { listCutOff } from '../endpoint/state.js';
+import { isEtcdOut } from '../etcd-outage.js';
+import type { KubeconfigEvidence, KubernetesEvidence } from '../evidence.js';
 
 /**
  * Lists the kubeconfigs whose request is conclusive. An API server that is starting or failing rejects valid

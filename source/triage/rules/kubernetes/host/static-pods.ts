@@ -1,26 +1,26 @@
-import { safeText } from '../../../base/text/safe-text.js';
-import type { ManifestProof } from '../../../host/last-run/last-run.js';
-import { manifestDirectory } from '../../../host/manifests/directory.js';
-import { hostCommand, repairCommand } from '../../../messages/typed-command.js';
-import { findDownMember } from '../../evidence/host/down-member.js';
-import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
-import { isEtcdOut } from '../../evidence/kubernetes/etcd-outage.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import type { ManifestProof } from '../../../../host/last-run/last-run.js';
+import { manifestDirectory } from '../../../../host/manifests/directory.js';
+import { hostCommand, repairCommand } from '../../../../messages/typed-command.js';
+import { findDownMember } from '../../../evidence/host/down-member.js';
+import { findClusterTime } from '../../../evidence/kubernetes/cluster-time.js';
+import { isEtcdOut } from '../../../evidence/kubernetes/etcd-outage.js';
 import type {
   KubeadmNode,
   KubernetesEvidence,
   MissingFile,
   StaticPodEvidence,
-} from '../../evidence/kubernetes/evidence.js';
-import { findComponent, isHostApiServerDown } from '../../evidence/kubernetes/host-state.js';
-import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
-import { describeManifestDoubt, mayAdviseMove } from '../../evidence/start/manifest-doubt.js';
-import type { Advice, Verdict } from '../../result/finding.js';
-import type { Severity } from '../../result/severity.js';
-import { defineRule, reportOk } from '../rule.js';
-import { rewriteKubeconfig, rewriteManifest } from '../steps/kubeadm-commands.js';
-import { isControllerDown } from './controllers.js';
-import type { KubernetesVerdict } from './finding.js';
-import { hasOtherApiServer } from './host-api-server.js';
+} from '../../../evidence/kubernetes/evidence.js';
+import { findComponent, isHostApiServerDown } from '../../../evidence/kubernetes/host-state.js';
+import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
+import { describeManifestDoubt, mayAdviseMove } from '../../../evidence/start/manifest-doubt.js';
+import type { Advice, Verdict } from '../../../result/finding.js';
+import type { Severity } from '../../../result/severity.js';
+import { defineRule, reportOk } from '../../rule.js';
+import { rewriteKubeconfig, rewriteManifest } from '../../steps/kubeadm-commands.js';
+import { isControllerDown } from '../controllers.js';
+import type { KubernetesVerdict } from '../finding.js';
+import { hasOtherApiServer } from './api-server.js';
 import { judgeCopies } from './manifest-copies.js';
 
 const codes = [

@@ -1,16 +1,16 @@
-import { safeText } from '../../../base/text/safe-text.js';
-import { message } from '../../../messages/message.js';
-import { hostCommand, onThisHost, shellCommand } from '../../../messages/typed-command.js';
-import type { KeyFault, KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { findComponent, isHostApiServerDown } from '../../evidence/kubernetes/host-state.js';
-import { listBrokenKubeconfigs, listLockedOut } from '../../evidence/kubernetes/kubeconfigs.js';
-import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
-import { listOverdueWork } from '../../evidence/kubernetes/overdue-work.js';
-import { isControllerSilent } from '../../evidence/kubernetes/silent-controllers.js';
-import { joinSteps, type Verdict } from '../../result/finding.js';
-import { defineRule, reportOk } from '../rule.js';
-import { rewriteKubeconfig } from '../steps/kubeadm-commands.js';
-import type { KubernetesVerdict } from './finding.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import { message } from '../../../../messages/message.js';
+import { hostCommand, onThisHost, shellCommand } from '../../../../messages/typed-command.js';
+import type { KeyFault, KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
+import { listBrokenKubeconfigs, listLockedOut } from '../../../evidence/kubernetes/host/kubeconfigs.js';
+import { findComponent, isHostApiServerDown } from '../../../evidence/kubernetes/host-state.js';
+import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
+import { listOverdueWork } from '../../../evidence/kubernetes/overdue-work.js';
+import { isControllerSilent } from '../../../evidence/kubernetes/silent-controllers.js';
+import { joinSteps, type Verdict } from '../../../result/finding.js';
+import { defineRule, reportOk } from '../../rule.js';
+import { rewriteKubeconfig } from '../../steps/kubeadm-commands.js';
+import type { KubernetesVerdict } from '../finding.js';
 import { explainKubeconfig, type KubeconfigFault, listRejectionTraits } from './kubeconfigs.js';
 
 const codes = [

@@ -1,12 +1,12 @@
 /** The evidence and the advice for a program of the control plane that runs as a systemd unit. */
 
-import { safeText } from '../../../base/text/safe-text.js';
-import { reloadUnits, showService } from '../../../etcd/distributions/supervisors/unit.js';
-import { hostCommand } from '../../../messages/typed-command.js';
-import type { ComponentUnit } from '../../evidence/kubernetes/evidence.js';
-import { isUnitDown, needsOnlyStart } from '../../evidence/kubernetes/host-state.js';
-import type { Advice } from '../../result/finding.js';
-import { buildStep, joinAdvice } from '../advice.js';
+import { safeText } from '../../../../base/text/safe-text.js';
+import { reloadUnits, showService } from '../../../../etcd/distributions/supervisors/unit.js';
+import { hostCommand } from '../../../../messages/typed-command.js';
+import type { ComponentUnit } from '../../../evidence/kubernetes/evidence.js';
+import { isUnitDown, needsOnlyStart } from '../../../evidence/kubernetes/host-state.js';
+import type { Advice } from '../../../result/finding.js';
+import { buildStep, joinAdvice } from '../../advice.js';
 import { adviseOnHostMemory } from './memory-kill.js';
 
 /** Parts of the evidence. */

@@ -1,7 +1,7 @@
-import { findClockProblem, isClockWrong } from '../../evidence/host/clock.js';
-import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
-import { reportClock } from '../host/clock-problem.js';
-import { defineRule } from '../rule.js';
+import { findClockProblem, isClockWrong } from '../../../evidence/host/clock.js';
+import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
+import { reportClock } from '../../host/clock-problem.js';
+import { defineRule } from '../../rule.js';
 
 export const hostClockRule = defineRule(
   'host-clock',
