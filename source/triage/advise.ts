@@ -19,6 +19,7 @@ export {
 } from './rules/steps/advised-commands.js';
 export { describeWrongClusterRisk, keepOwnDataSteps } from './rules/steps/keep-own-data.js';
 export { renewAuthorities } from './rules/steps/kubeadm-commands.js';
+export { commandsOf, listSafeStartCommands, listWalMoveCommands } from './rules/steps/member-commands.js';
 export { adviseUnmount, explainAbsentMounts } from './rules/steps/mounts.js';
 export { adviseOnMove } from './rules/steps/move-obstacle.js';
 export {

@@ -11,6 +11,7 @@ import { editProse, message, setting, type Text } from '../../messages/message.j
 import { placeSettings } from '../../messages/render.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
 import {
+  commandsOf,
   describeCorrection,
   describeWrongClusterRisk,
   explainAbsentMounts,
@@ -43,7 +44,6 @@ import {
   listBrokenVoterPaths,
 } from '../../triage/evidence/host/down-member.js';
 import {
-  commandsOf,
   findHostEtcd,
   findLocal,
   findMemberOnHost,

@@ -7,18 +7,32 @@ import { capitalize } from '../../base/text/sentence.js';
 import type { MemberAddress } from '../../etcd/distributions/etcd-settings.js';
 import type { HostEtcd } from '../../etcd/distributions/installation.js';
 import { createRescueCommand } from '../../etcd/distributions/printed-steps.js';
-import { beginWith, type LostQuorum, type ProcedureStep } from '../../etcd/distributions/procedures/script.js';
+import {
+  beginWith,
+  type LostQuorum,
+  type ProcedureStep,
+} from '../../etcd/distributions/procedures/script.js';
 import { unknownBackup } from '../../etcd/distributions/procedures/source.js';
 import { distributionOf, findRecoveryProcedure } from '../../etcd/distributions/registry.js';
 import { warnOfEarlierRevision } from '../../etcd/snapshots/revision-bump.js';
 import { message } from '../../messages/message.js';
 import { comment, type Script } from '../../messages/script.js';
 import { onExamined, onOtherHost } from '../../messages/typed-command.js';
+import { listSafeStartCommands, listWalMoveCommands } from '../../triage/advise.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findVoters, memberLabel } from '../../triage/evidence/cluster/responding-members.js';
-import { findDownMember, isAlone, isDamaged, listRejoinFlags } from '../../triage/evidence/host/down-member.js';
-import { listSafeStartCommands, listWalMoveCommands } from '../../triage/rules/steps/member-commands.js';
-import { findHostEtcd, findLocal, findMemberOnHost, listAbsentMembers } from '../../triage/evidence/host/own-member.js';
+import {
+  findDownMember,
+  isAlone,
+  isDamaged,
+  listRejoinFlags,
+} from '../../triage/evidence/host/down-member.js';
+import {
+  findHostEtcd,
+  findLocal,
+  findMemberOnHost,
+  listAbsentMembers,
+} from '../../triage/evidence/host/own-member.js';
 import { findRivalOfData } from '../../triage/evidence/split-brain/sides.js';
 import { hasCorrection } from '../../triage/evidence/start/cause.js';
 import { listStartDoubts } from '../../triage/evidence/start/start-doubt.js';
