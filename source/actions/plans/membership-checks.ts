@@ -11,7 +11,7 @@ import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/clus
 import { mayRun } from '../../triage/evidence/cluster/margin.js';
 import { findMembersInContact } from '../../triage/evidence/cluster/measured-members.js';
 import { raftLag, raftLagWarning } from '../../triage/evidence/cluster/raft-lag.js';
-import {
+import {mayVoteUnpublished, 
   describeRefusal,
   findCutOffVoters,
   findRespondingLeader,
@@ -211,6 +211,9 @@ export function findPlanned(
     : findNewMember(evidence, planned);
 }
 
+export const describeStarting = (member: MemberEvidence): string =>
+  `${memberLabel(member)} is probably starting, and the quorum may need its vote: check again in a few seconds`;
+
 /** etcd accepts one learner at a time by default, and no new member while another has not started. */
 export function checkOtherNewMembers(evidence: ClusterEvidence, planned: NewMember): PlanCheck {
   const own = findNewMember(evidence, planned);
@@ -221,6 +224,9 @@ export function checkOtherNewMembers(evidence: ClusterEvidence, planned: NewMemb
     return passCheck('no other member is being added');
   }
   const name = memberLabel(waiting);
+  if (mayVoteUnpublished(evidence, waiting)) {
+    return failCheck(describeStarting(waiting));
+  }
   return failCheck(
     isUnstarted(waiting)
       ? `${name} is being added: start or remove it first`

@@ -7,7 +7,7 @@ import { message, setting } from '../../messages/message.js';
 import { placeSettings } from '../../messages/render.js';
 import { onExamined, type TypedCommand } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
-import {
+import {isListedAsNew, mayVoteUnpublished, 
   describeMissingMembers,
   describeRefusal,
   findRespondingLeader,
@@ -21,7 +21,7 @@ import { omitLeftOverMembers } from '../../triage/evidence/membership/left-over-
 import { confirmationFor } from './confirmation.js';
 import { findSuccessor } from './defragment-plan.js';
 import { describeStart, findNewPod, planJoining } from './joining.js';
-import { checkLeaderMove, checkMembership } from './membership-checks.js';
+import {describeStarting,  checkLeaderMove, checkMembership } from './membership-checks.js';
 import { findNewMember, guessClientUrls, sharePeerUrl } from './new-member.js';
 import type { RememberedMember } from './new-member-log.js';
 import {
@@ -154,9 +154,12 @@ export function planAddition(facts: MembershipFacts, member: NewMember, waits = 
   const { evidence } = facts;
   const { name, peerUrls } = member;
   const taken = findNewMember(evidence, member);
-  if (taken !== undefined && waits && (taken.name === '' || taken.name === name)) {
+  if (taken !== undefined && waits && (isListedAsNew(taken) || taken.name === name)) {
     // An earlier run has added it.
     return planPromotion(facts, taken, true);
+  }
+  if (taken !== undefined && mayVoteUnpublished(evidence, taken)) {
+    return refusePlan(describeStarting(taken));
   }
   if (taken !== undefined) {
     const isWaiting = taken.isLearner && taken.id !== undefined;

@@ -11,14 +11,14 @@ import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findMeasuredMembers } from '../../triage/evidence/cluster/measured-members.js';
-import {
+import {mayVoteUnpublished, 
   isRunning,
   isUnstarted,
   mayBeHealthy,
   memberLabel,
 } from '../../triage/evidence/cluster/responding-members.js';
 import { findNewPod, planJoining } from './joining.js';
-import {
+import {describeStarting, 
   checkMembership,
   checkOtherNewMembers,
   describeContact,
@@ -62,6 +62,9 @@ export function planReplacement(
   if (lost.isLearner && (by === undefined || sharePeerUrl(by, lost))) {
     const { member, clientUrls } = recallMember(facts, lost);
     return resumeReplacement(facts, { old: { id: 0n, name: member.name }, member, clientUrls });
+  }
+  if (!isRunning(lost) && mayVoteUnpublished(facts.evidence, lost)) {
+    return refusePlan(describeStarting(lost));
   }
   const member = by ?? { name: lost.name, peerUrls };
   if (member.name === '') {

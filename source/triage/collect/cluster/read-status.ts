@@ -13,7 +13,7 @@ import type {
   UnlistedMember,
 } from '../../evidence/cluster/evidence.js';
 import { extendHistory } from '../../evidence/cluster/history.js';
-import {
+import {isListedAsNew, 
   advertisesLoopback,
   isInconclusive,
   mayBeHealthy,
@@ -289,7 +289,7 @@ function buildNotProbedResult(
   if (id === undefined) {
     return skip('its client URL is not known on this host: name it with --endpoints');
   }
-  return name === ''
+  return isListedAsNew({ name })
     ? buildProbeFailure('not-started', 'it has no name and no client URL')
     : skip('it has published no client URL, so it may never have started');
 }

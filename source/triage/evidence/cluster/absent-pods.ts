@@ -1,6 +1,6 @@
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { mayRun } from './margin.js';
-import { isRunning, isUnpublished, isUnstarted } from './responding-members.js';
+import {hasNeverRun, mayVoteUnpublished,  isRunning, isUnpublished,  } from './responding-members.js';
 
 export const isDown = ({ status }: MemberEvidence): boolean =>
   !status.known && ['unreachable', 'timeout'].includes(status.why.reason);
@@ -9,9 +9,10 @@ export const isDown = ({ status }: MemberEvidence): boolean =>
 export const listAbsentPods = (evidence: ClusterEvidence): readonly MemberEvidence[] =>
   evidence.members.filter(
     (member) =>
-      isUnstarted(member) ||
+      hasNeverRun(evidence, member) ||
       (!member.isLearner &&
         (isDown(member) || isUnpublished(member)) &&
         !isRunning(member) &&
+        !mayVoteUnpublished(evidence, member) &&
         !mayRun(evidence, member)),
   );

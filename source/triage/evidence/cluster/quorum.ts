@@ -5,7 +5,7 @@ import { type DownMember, findDownMember, isDamaged, isListComplete } from '../h
 import { findHostEtcd, findMemberOnHost, findPeerPaths } from '../host/own-member.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { countUnseenVoters, measureMargin } from './margin.js';
-import {
+import {isListedAsNew, 
   findRespondingMembers,
   findVoters,
   isRunning,
@@ -109,6 +109,6 @@ export function listRequiredUnstartedVoters(evidence: ClusterEvidence): readonly
   const hasNames = evidence.membership.known || !isDamaged(findDownMember(evidence));
   const voters = hasNames && isListComplete(evidence) ? findVoters(evidence) : [];
   const own = findMemberOnHost(evidence);
-  const awaited = voters.filter((each) => each.name === '' && each !== own && !isRunning(each));
+  const awaited = voters.filter((each) => isListedAsNew(each) && each !== own && !isRunning(each));
   return voters.length - awaited.length < quorumSize(voters.length) ? awaited : [];
 }

@@ -145,7 +145,13 @@ export function advertisesLoopback(member: Advertised, all: readonly Advertised[
   return peerUrls.some((url) => !isLoopbackUrl(url)) || clientUrls.some((url) => others.includes(url));
 }
 
-/** True for a member that was added and has never started. One rule reports it, and the others skip it. */
+/** etcd lists an added member without a name until the end of its first start. */
+export const isListedAsNew = ({ name }: Pick<MemberEvidence, 'name'>): boolean => name === '';
+
+/**
+ * True for a silent member that was added and has not finished a start. One rule reports it, and the others skip it.
+ * Only `hasNeverRun` permits the advice to remove it.
+ */
 export function isUnstarted({ status }: MemberEvidence): boolean {
   return !status.known && status.why.reason === 'not-started';
 }
@@ -156,6 +162,25 @@ export function isUnstarted({ status }: MemberEvidence): boolean {
  */
 export const isUnpublished = ({ id, clientUrls, status }: MemberEvidence): boolean =>
   id !== undefined && clientUrls.length === 0 && !status.known;
+
+/**
+ * True for a voter that has not published itself, if the quorum may have its vote. A new member votes for some seconds
+ * before it publishes its name, and a read that the other voters are too few for shows that.
+ */
+export function mayVoteUnpublished(evidence: ClusterEvidence, member: MemberEvidence): boolean {
+  if (member.isLearner || !isUnpublished(member)) {
+    return false;
+  }
+  const voters = findVoters(evidence);
+  const others = voters.filter(
+    (each) => isRunning(each) || (!isUnpublished(each) && !each.status.known && mayBeHealthy(each.status.why)),
+  );
+  return isRunning(member) || (evidence.quorumRead.known && others.length < quorumSize(voters.length));
+}
+
+/** Decides for the other members what `judgeMemberPast` decides for this host's member. */
+export const hasNeverRun = (evidence: ClusterEvidence, member: MemberEvidence): boolean =>
+  isUnstarted(member) && !mayVoteUnpublished(evidence, member);
 
 /** `m2 at https://10.0.0.2:2379 and m3 at https://10.0.0.3:2379`. */
 export const formatAddresses = (members: readonly MemberEvidence[]): string =>

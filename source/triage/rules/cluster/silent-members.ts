@@ -11,7 +11,7 @@ import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evi
 import { mayRun, measureMargin } from '../../evidence/cluster/margin.js';
 import { findMembersInContact } from '../../evidence/cluster/measured-members.js';
 import { isLoginImpossible, isQuorumLost, listRequiredUnstartedVoters } from '../../evidence/cluster/quorum.js';
-import { describeOutOfReach, findVoters, formatAddresses, isInconclusive, isOutOfReach, isRunning, isUnpublished, isUnstarted, memberLabel, namesOf, quorumSize } from '../../evidence/cluster/responding-members.js';
+import {hasNeverRun,  describeOutOfReach, findVoters, formatAddresses, isInconclusive, isOutOfReach, isRunning, isUnpublished, isUnstarted, memberLabel, namesOf, quorumSize } from '../../evidence/cluster/responding-members.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findHostEtcd, findPeerPaths } from '../../evidence/host/own-member.js';
 import { type Advice, joinSteps, type Verdict } from '../../result/finding.js';
@@ -221,20 +221,18 @@ function judgeUnprobed(evidence: ClusterEvidence, members: Group<MemberEvidence>
   );
 }
 
-/** A new member votes for some seconds before it publishes its name. A read that needs such a vote shows that. */
 function judgeAdded(evidence: ClusterEvidence, member: MemberEvidence): Verdict<Code> {
-  const voters = findVoters(evidence);
-  const isNeeded = voters.filter((each) => !isUnstarted(each)).length < quorumSize(voters.length);
-  if (member.isLearner || !isNeeded || !evidence.quorumRead.known) {
+  if (hasNeverRun(evidence, member)) {
     return {
       ...judgeUnstarted(member, measureMargin(evidence).spare === 0),
       ...blameAddress(evidence, member),
     };
   }
   const name = memberLabel(member);
+  const isOtherSilent = findVoters(evidence).some((each) => !isUnstarted(each) && !isRunning(each));
   return reportUnknown(
     `${name}: status`,
-    'it has no name and no client URL yet, but linearizable reads work, which they could not without a new member',
+    `it has no name and no client URL yet, but linearizable reads work, ${isOtherSilent ? 'although too few of the other voters respond' : 'which they could not without a new member'}`,
     'it is probably starting: check again in a few seconds',
     name,
   );

@@ -14,7 +14,7 @@ import { message, type Text } from '../../../messages/message.js';
 import { onExamined, onThisHost } from '../../../messages/typed-command.js';
 import { isDefragmenting, waitForDefragmentation } from '../../evidence/cluster/defragmentation.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findRespondingMembers, findVoters, memberLabel, namesOf, newestRevision, quorumSize } from '../../evidence/cluster/responding-members.js';
+import {isListedAsNew,  findRespondingMembers, findVoters, memberLabel, namesOf, newestRevision, quorumSize } from '../../evidence/cluster/responding-members.js';
 import { weighOwnData } from '../../evidence/data-directories/own-data.js';
 import { type DownMember, describeData, findDownMember, hasCompetingCluster, isListComplete, listBrokenVoterPaths, listRejoinFlags, nameOf } from '../../evidence/host/down-member.js';
 import { describeRepeatedError, findHostEtcd, findLocal, isManagedCluster, listOwnPeerUrls } from '../../evidence/host/own-member.js';
@@ -167,7 +167,7 @@ function suggestStart(evidence: ClusterEvidence, down: DownMember): Advice {
   const commands = listSafeStartCommands(down);
   const { member } = down;
   // A new member votes only once it is promoted.
-  const isNew = commands.length > 0 && member?.isLearner === true && member.name === '';
+  const isNew = commands.length > 0 && member?.isLearner === true && isListedAsNew(member);
   return {
     next: addNote(
       [...listStartDoubts(evidence, down), describeStart(evidence, down)],

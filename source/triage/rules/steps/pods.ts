@@ -18,7 +18,7 @@ import {
 import { isDown, listAbsentPods } from '../../evidence/cluster/absent-pods.js';
 import { nameSnapshot } from '../../evidence/cluster/default-arguments.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
-import {
+import {hasNeverRun, 
   findRespondingMembers,
   findVoters,
   isUnpublished,
@@ -74,7 +74,7 @@ export function listAbsentPodSteps(
     others.length === 0 &&
     absent.includes(only) &&
     (isUnstarted(only) || isDown(only));
-  const unneeded = absent.filter(isUnstarted).map((member) => ({
+  const unneeded = absent.filter((member) => hasNeverRun(evidence, member)).map((member) => ({
     next: `if ${namePods([member]).join()} is not needed, remove its member instead`,
     commands: [removalCommand(member.id ?? 0n)],
   }));
