@@ -11,7 +11,7 @@ import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/clus
 import { mayRun } from '../../triage/evidence/cluster/margin.js';
 import { findMembersInContact } from '../../triage/evidence/cluster/measured-members.js';
 import { raftLag, raftLagWarning } from '../../triage/evidence/cluster/raft-lag.js';
-import {mayVoteUnpublished, 
+import {
   describeRefusal,
   findCutOffVoters,
   findRespondingLeader,
@@ -20,6 +20,7 @@ import {mayVoteUnpublished,
   isRunning,
   isUnstarted,
   mayBeHealthy,
+  mayVoteUnpublished,
   memberLabel,
   quorumSize,
 } from '../../triage/evidence/cluster/responding-members.js';

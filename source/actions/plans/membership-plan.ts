@@ -7,12 +7,14 @@ import { message, setting } from '../../messages/message.js';
 import { placeSettings } from '../../messages/render.js';
 import { onExamined, type TypedCommand } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
-import {isListedAsNew, mayVoteUnpublished, 
+import {
   describeMissingMembers,
   describeRefusal,
   findRespondingLeader,
   findRole,
   findVoters,
+  isListedAsNew,
+  mayVoteUnpublished,
   memberLabel,
 } from '../../triage/evidence/cluster/responding-members.js';
 import { findHostEtcd } from '../../triage/evidence/host/own-member.js';
@@ -21,7 +23,7 @@ import { omitLeftOverMembers } from '../../triage/evidence/membership/left-over-
 import { confirmationFor } from './confirmation.js';
 import { findSuccessor } from './defragment-plan.js';
 import { describeStart, findNewPod, planJoining } from './joining.js';
-import {describeStarting,  checkLeaderMove, checkMembership } from './membership-checks.js';
+import { checkLeaderMove, checkMembership, describeStarting } from './membership-checks.js';
 import { findNewMember, guessClientUrls, sharePeerUrl } from './new-member.js';
 import type { RememberedMember } from './new-member-log.js';
 import {

@@ -11,17 +11,19 @@ import { message } from '../../messages/message.js';
 import { onExamined } from '../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { findMeasuredMembers } from '../../triage/evidence/cluster/measured-members.js';
-import {mayVoteUnpublished, 
+import {
   isRunning,
   isUnstarted,
   mayBeHealthy,
+  mayVoteUnpublished,
   memberLabel,
 } from '../../triage/evidence/cluster/responding-members.js';
 import { findNewPod, planJoining } from './joining.js';
-import {describeStarting, 
+import {
   checkMembership,
   checkOtherNewMembers,
   describeContact,
+  describeStarting,
   findSilentVoter,
 } from './membership-checks.js';
 import {

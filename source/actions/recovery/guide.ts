@@ -21,10 +21,11 @@ import { isDefragmenting } from '../../triage/evidence/cluster/defragmentation.j
 import type { ClusterEvidence, MemberEvidence } from '../../triage/evidence/cluster/evidence.js';
 import { mayRun, measureMargin } from '../../triage/evidence/cluster/margin.js';
 import { describeTunnelView, isLoginImpossible, isQuorumLost } from '../../triage/evidence/cluster/quorum.js';
-import {hasNeverRun, 
+import {
   findCutOffVoters,
   findRespondingMembers,
   findVoters,
+  hasNeverRun,
   isOutOfReach,
   isRunning,
   isUnpublished,
@@ -442,7 +443,9 @@ function describeMembers(evidence: ClusterEvidence, best: RespondingMember | und
     const name = `${memberLabel(member)}${member.isLearner ? ', a learner' : ''}`;
     if (!status.known) {
       const isOwn = stored !== undefined && member === findMemberOnHost(evidence);
-      const reason = hasNeverRun(evidence, member) ? 'it was added, and has never started.' : findFailure(status);
+      const reason = hasNeverRun(evidence, member)
+        ? 'it was added, and has never started.'
+        : findFailure(status);
       return `${name}: ${reason}${isOwn ? ` Its database here has revision ${formatNumber(stored)}.` : ''}`;
     }
     const { revision, raftIndex, term } = status.value;

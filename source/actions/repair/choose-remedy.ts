@@ -3,7 +3,7 @@ import { findValue } from '../../host/probe-result.js';
 import { needsStop, offersRevert } from '../../triage/advise.js';
 import { isDefragmenting } from '../../triage/evidence/cluster/defragmentation.js';
 import type { ClusterEvidence } from '../../triage/evidence/cluster/evidence.js';
-import { findHostEtcd, findLocal } from '../../triage/evidence/host/own-member.js';
+import { findHostEtcd, findLocal, listLocalViews } from '../../triage/evidence/host/own-member.js';
 import { findKubernetes } from '../../triage/evidence/observations.js';
 import type { Examined } from '../../triage/result/diagnosis.js';
 import type { Finding } from '../../triage/result/finding.js';
@@ -133,6 +133,10 @@ export function explainNoRepair({ etcd, kubernetes }: RemedyContext): string | u
   }
   if (sqlStore !== undefined || distributionOf(kubernetes?.host).isManaged) {
     return 'a distribution manages the store of this host';
+  }
+  // A remedy acts on the installation of `findLocal`, but a finding may be about any of them.
+  if (listLocalViews(etcd).length > 1) {
+    return 'this host runs several members';
   }
   if (local?.hungDisk !== undefined) {
     return 'no step can help while the disk of this host’s member does not respond';

@@ -17,7 +17,7 @@ import {
   isRunning,
   labelOf,
 } from '../../triage/evidence/cluster/responding-members.js';
-import { findLocal } from '../../triage/evidence/host/own-member.js';
+import { findLocal, hasFailedStart } from '../../triage/evidence/host/own-member.js';
 import { nameStore } from '../../triage/evidence/sql-store/store.js';
 import type { Judge } from '../../triage/judge.js';
 import type { Finding } from '../../triage/result/finding.js';
@@ -382,7 +382,7 @@ export function findOverdueProbe(
 
 /** The first screen is the triage if this host's member does not serve. */
 const chooseFirstScreen = (evidence: ClusterEvidence): readonly Intent[] =>
-  findLocal(evidence)?.start === undefined ? [] : [{ type: 'focus', pane: 'triage', isUnasked: true }];
+  hasFailedStart(evidence) ? [{ type: 'focus', pane: 'triage', isUnasked: true }] : [];
 
 function refineEvidence(state: MembersState, more: Partial<ClusterEvidence>): MembersStep {
   if (state.evidence === undefined) {

@@ -2,7 +2,7 @@
 
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
 import { findRespondingMembers, isSilent } from '../evidence/cluster/responding-members.js';
-import { findLocal } from '../evidence/host/own-member.js';
+import { hasFailedStart } from '../evidence/host/own-member.js';
 import { findKubernetes } from '../evidence/observations.js';
 import type { Examined } from './diagnosis.js';
 import type { Finding } from './finding.js';
@@ -68,7 +68,7 @@ export function triageExitCode(evidence: ClusterEvidence, findings: readonly Fin
     link === 'peers' ||
     rule === 'clock' ||
     (link === 'host' && explainsSlowness === true) ||
-    (findLocal(evidence)?.start !== undefined && rule === 'certificates' && severity === 'critical');
+    (hasFailedStart(evidence) && rule === 'certificates' && severity === 'critical');
   const isKnown = findRespondingMembers(evidence).length > 0 || findings.some(isCause);
   return exitCodes[isKnown ? worstSeverity(findings) : 'unknown'];
 }

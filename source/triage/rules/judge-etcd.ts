@@ -2,7 +2,7 @@ import { findValue } from '../../host/probe-result.js';
 import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
 import { findRespondingMembers, memberLabel } from '../evidence/cluster/responding-members.js';
 import { findClockProblem } from '../evidence/host/clock.js';
-import { findHostEtcd, findServingOnHost } from '../evidence/host/own-member.js';
+import { findHostEtcd, findServingOnHost, listLocalViews } from '../evidence/host/own-member.js';
 import { omitLeftOverMembers } from '../evidence/membership/left-over-members.js';
 import { omitOtherSides } from '../evidence/split-brain/sides.js';
 import type { Chain } from '../result/chain.js';
@@ -27,6 +27,7 @@ import { diskSpaceRule } from './disk/disk-space.js';
 import { diskSpeedRule } from './disk/disk-speed.js';
 import { putMountFirst } from './disk/mount-fault.js';
 import { adviseClockFirst } from './host/clock-problem.js';
+import { chooseLink, joinLocalFindings } from './host/local-members.js';
 import { findFaults, judgeLink } from './link.js';
 import { consensusLink } from './links/consensus.js';
 import { hostLink } from './links/host.js';
@@ -113,6 +114,18 @@ export function judgeCluster(evidence: ClusterEvidence): readonly Finding<EtcdRu
       sqlStoreRules.flatMap((rule) => runRule<ClusterEvidence, EtcdRule>(rule, evidence)),
     );
   }
+  const views = listLocalViews(evidence);
+  if (views.length === 1) {
+    return judgeView(evidence);
+  }
+  const joined = joinLocalFindings(views.map((view) => ({ view, findings: judgeView(view) })));
+  return putMountFirst(
+    sortWorstFirst(joined.toSorted((a, b) => rankFinding(a, joined) - rankFinding(b, joined))),
+  );
+}
+
+/** Judges the cluster as it looks from one local member. */
+function judgeView(evidence: ClusterEvidence): readonly Finding<EtcdRule>[] {
   const hasResponse = findRespondingMembers(evidence).length > 0;
   const ofRaft = omitOtherSides(omitLeftOverMembers(evidence));
   const clock = findClockProblem(ofRaft);
@@ -158,7 +171,7 @@ function rankFinding(finding: Finding, all: readonly Finding[]): number {
 /** A store without Raft has no links, and the links of a replaced cluster cannot be observed. */
 export const buildEtcdChain = (evidence: ClusterEvidence, findings: readonly Finding[]): Chain =>
   (evidence.sqlStore ?? evidence.replacedBy) === undefined
-    ? links.map((link) => judgeLink(link, evidence, findings))
+    ? links.map((link) => chooseLink(listLocalViews(evidence).map((view) => judgeLink(link, view, findings))))
     : [];
 
 /**

@@ -4,9 +4,17 @@ import { isS3Url, parseS3Url, type S3Location } from '../../../etcd/s3/location.
 import type { Gap } from '../../../host/probe-budget.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { isMeasurable } from '../../../triage/evidence/cluster/measured-members.js';
+import { hasFailedStart } from '../../../triage/evidence/host/own-member.js';
 import { showsRefusals } from '../../../triage/evidence/refusals/lasting.js';
 import { judge } from '../../../triage/judge.js';
-import { addResults, MetricsReader, type Probe, probeCluster, probes, type ProbeFields } from '../../../triage/probe.js';
+import {
+  addResults,
+  MetricsReader,
+  type Probe,
+  type ProbeFields,
+  probeCluster,
+  probes,
+} from '../../../triage/probe.js';
 import { LocalEvidence, StoreChecks } from '../../../triage/probe-backups.js';
 import { perSession } from '../../effects/per-session.js';
 import { runProbe } from '../../effects/probe-timeouts.js';
@@ -14,7 +22,6 @@ import type { Services } from '../../effects/services.js';
 import { createSleep } from '../../effects/sleep.js';
 import type { RunEffect } from '../../state/step.js';
 import type { MembersEffect, MembersEvent, ProbeEffect } from '../reduce.js';
-import { findLocal } from '../../../triage/evidence/host/own-member.js';
 
 type Dispatch = (event: MembersEvent) => void;
 
@@ -129,7 +136,7 @@ async function observe(
 ): Promise<ClusterEvidence> {
   const { read, local, stores, metrics } = getProbing(services);
   const probed = await probeCluster({ ...services, signal }, previous, {
-    start: findLocal(previous)?.start === undefined ? 'quick' : 'thorough',
+    start: hasFailedStart(previous) ? 'thorough' : 'quick',
     ...(previous === undefined && { split: 'suspected' }),
     isFresh,
   });

@@ -13,9 +13,10 @@ import type {
   UnlistedMember,
 } from '../../evidence/cluster/evidence.js';
 import { extendHistory } from '../../evidence/cluster/history.js';
-import {isListedAsNew, 
+import {
   advertisesLoopback,
   isInconclusive,
+  isListedAsNew,
   mayBeHealthy,
 } from '../../evidence/cluster/responding-members.js';
 import { addPeerContact } from '../peers/peer-contact.js';

@@ -12,6 +12,7 @@ import {
   findHostEtcd,
   findLocal,
   findServingOnHost,
+  hasFailedStart,
   isSilentAtAdvertisedUrl,
   listOutdatedPeerUrls,
 } from '../../evidence/host/own-member.js';
@@ -56,15 +57,14 @@ export async function checkHost(
  * @param checked has the latest results of `checkHost` and `readFromEachMember`
  */
 export function showsTrouble(evidence: ClusterEvidence, checked?: ClusterEvidence): boolean {
-  const { hasReadTimeout, installations = [] } = evidence;
   const faults = (checked?.installations ?? []).flatMap(({ checks }) => [
     findValue(checks?.services)?.causes,
     checks?.setup?.causes,
     checks?.paths?.broken,
   ]);
   return (
-    hasReadTimeout === true ||
-    installations.some(({ start }) => start !== undefined) ||
+    evidence.hasReadTimeout === true ||
+    hasFailedStart(evidence) ||
     faults.some((each) => each?.length) ||
     checked?.memberReads?.some(({ result }) => !result.known) === true
   );

@@ -8,7 +8,7 @@ import type { MetricsReading } from '../../../etcd/metrics/reading.js';
 import { buildProbeFailure, findValue, type ProbeResult } from '../../../host/probe-result.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { advertisesLoopback, isUnpublished, isUnstarted } from '../../evidence/cluster/responding-members.js';
-import { findMemberOnHost } from '../../evidence/host/own-member.js';
+import { findLocalOf } from '../../evidence/host/own-member.js';
 import type { EndpointResult, ProbeContext } from '../cluster/probe-context.js';
 import { requestMetrics } from '../requests.js';
 import { findSilentPeers, type SilentPeers } from './silent-peers.js';
@@ -180,12 +180,15 @@ function judgeContact(
  */
 export function addOwnFailure(evidence: ClusterEvidence): ClusterEvidence {
   const { membership, members, host } = evidence;
-  const own = host?.isSource === true ? findMemberOnHost(evidence) : undefined;
-  if (membership.known || own === undefined || own.route !== 'none' || !advertisesLoopback(own, members)) {
+  if (membership.known || host?.isSource !== true) {
     return evidence;
   }
+  const isUnprobed = (member: MemberEvidence): boolean =>
+    findLocalOf(evidence, member) !== undefined &&
+    member.route === 'none' &&
+    advertisesLoopback(member, members);
   return {
     ...evidence,
-    members: members.map((each) => (each === own ? { ...own, status: membership } : each)),
+    members: members.map((each) => (isUnprobed(each) ? { ...each, status: membership } : each)),
   };
 }

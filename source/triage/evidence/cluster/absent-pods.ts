@@ -1,6 +1,6 @@
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { mayRun } from './margin.js';
-import {hasNeverRun, mayVoteUnpublished,  isRunning, isUnpublished,  } from './responding-members.js';
+import { hasNeverRun, isRunning, isUnpublished, mayVoteUnpublished } from './responding-members.js';
 
 export const isDown = ({ status }: MemberEvidence): boolean =>
   !status.known && ['unreachable', 'timeout'].includes(status.why.reason);

@@ -5,9 +5,10 @@ import { type DownMember, findDownMember, isDamaged, isListComplete } from '../h
 import { findHostEtcd, findMemberOnHost, findPeerPaths } from '../host/own-member.js';
 import type { ClusterEvidence, MemberEvidence } from './evidence.js';
 import { countUnseenVoters, measureMargin } from './margin.js';
-import {isListedAsNew, 
+import {
   findRespondingMembers,
   findVoters,
+  isListedAsNew,
   isRunning,
   isSilent,
   namesOf,

@@ -173,7 +173,8 @@ export function mayVoteUnpublished(evidence: ClusterEvidence, member: MemberEvid
   }
   const voters = findVoters(evidence);
   const others = voters.filter(
-    (each) => isRunning(each) || (!isUnpublished(each) && !each.status.known && mayBeHealthy(each.status.why)),
+    (each) =>
+      isRunning(each) || (!isUnpublished(each) && !each.status.known && mayBeHealthy(each.status.why)),
   );
   return isRunning(member) || (evidence.quorumRead.known && others.length < quorumSize(voters.length));
 }

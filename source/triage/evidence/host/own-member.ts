@@ -11,7 +11,12 @@ import { findCommonSet } from '../../../etcd/distributions/pod-names.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import { findUrlHost, isLoopbackUrl, isWildcard } from '../../../host/network/address-syntax.js';
 import { findValue } from '../../../host/probe-result.js';
-import type { ClusterEvidence, LocalInstallation, MemberEvidence, QuotaEvidence } from '../cluster/evidence.js';
+import type {
+  ClusterEvidence,
+  LocalInstallation,
+  MemberEvidence,
+  QuotaEvidence,
+} from '../cluster/evidence.js';
 import type { PeerPaths } from '../peers/evidence.js';
 
 /**
@@ -20,6 +25,10 @@ import type { PeerPaths } from '../peers/evidence.js';
  */
 export const findLocal = (evidence: ClusterEvidence | undefined): LocalInstallation | undefined =>
   evidence?.installations?.[evidence.focus ?? 0];
+
+/** True if the start of any local member was examined, because it does not serve. */
+export const hasFailedStart = (evidence: ClusterEvidence | undefined): boolean =>
+  evidence?.installations?.some(({ start }) => start !== undefined) === true;
 
 /** Replaces fields of the installation that `findLocal` returns. */
 export const changeLocal = (

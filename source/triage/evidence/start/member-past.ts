@@ -4,7 +4,7 @@ import { sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import type { KnownMember } from '../../../etcd/distributions/known-members.js';
 import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
-import {isListedAsNew,  quorumSize } from '../cluster/responding-members.js';
+import { isListedAsNew, quorumSize } from '../cluster/responding-members.js';
 import { hasNoWrites } from '../data-directories/own-data.js';
 import { findHostEtcd, findLocal, findMemberOnHost } from '../host/own-member.js';
 import type { PeerList } from '../peers/evidence.js';
@@ -82,7 +82,8 @@ export function findAddition(evidence: ClusterEvidence): Addition | undefined {
   const entries = lists.map((members) => members.find(({ peerUrls }) => sharesUrl(peerUrls, urls)));
   const [[members], [own]] = [lists, entries];
   const isNew = entries.every(
-    (each) => each !== undefined && each.id === own?.id && isListedAsNew(each) && each.clientUrls.length === 0,
+    (each) =>
+      each !== undefined && each.id === own?.id && isListedAsNew(each) && each.clientUrls.length === 0,
   );
   return members && own && isNew ? { members, own } : undefined;
 }

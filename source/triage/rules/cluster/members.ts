@@ -6,25 +6,13 @@ import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import type { ProbeFailure } from '../../../host/probe-result.js';
 import { message, setting, type Text } from '../../../messages/message.js';
 import { onOtherHost } from '../../../messages/typed-command.js';
-import type {
-  ClusterEvidence,
-  DeadEndpoint,
-  MemberEvidence,
-  UnlistedMember,
-} from '../../evidence/cluster/evidence.js';
+import type { ClusterEvidence, DeadEndpoint, MemberEvidence, UnlistedMember } from '../../evidence/cluster/evidence.js';
 import { measureMargin } from '../../evidence/cluster/margin.js';
 import { hasQuorum, isQuorumLost } from '../../evidence/cluster/quorum.js';
-import {
-  advertisesLoopback,
-  describeDetour,
-  findRespondingMembers,
-  isInconclusive,
-  memberLabel,
-  namesOf,
-} from '../../evidence/cluster/responding-members.js';
+import { advertisesLoopback, describeDetour, findRespondingMembers, isInconclusive, memberLabel, namesOf } from '../../evidence/cluster/responding-members.js';
 import { findSilentEndpoints } from '../../evidence/cluster/silent-endpoints.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
-import { findHostEtcd, findLocal } from '../../evidence/host/own-member.js';
+import { findHostEtcd, findLocal, listLocalViews } from '../../evidence/host/own-member.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';
 import { joinSteps, type Verdict } from '../../result/finding.js';
 import { explainMissedListener } from '../host/missed-listener.js';
@@ -33,13 +21,7 @@ import { judgeDownMember, judgeUnknownMembers, suggestWithoutQuorum } from '../s
 import { reopenTunnel } from '../steps/advised-commands.js';
 import { commandsOf, describeFirstChecks } from '../steps/member-commands.js';
 import { clusterCodes, judgeClusters } from './other-clusters.js';
-import {
-  describeFailures,
-  hasBadDates,
-  judgeRequiredUnstartedVoters,
-  judgeSilentMembers,
-  silentCodes,
-} from './silent-members.js';
+import { describeFailures, hasBadDates, judgeRequiredUnstartedVoters, judgeSilentMembers, silentCodes } from './silent-members.js';
 
 const responseCodes = [
   ...silentCodes,
@@ -73,8 +55,13 @@ function judgeMemberResponses(evidence: ClusterEvidence): readonly ResponseVerdi
     return isExplained ? [] : reportNoResponses(evidence);
   }
   const down = findDownMember(evidence);
+  // The view of each local member reports it.
+  const localDown = listLocalViews(evidence).flatMap((view) => findDownMember(view) ?? []);
   const silent = members.filter(
-    (member) => !member.status.known && !isOfOtherCluster(member.status.why) && member !== down?.member,
+    (member) =>
+      !member.status.known &&
+      !isOfOtherCluster(member.status.why) &&
+      !localDown.some((each) => each.member === member),
   );
   // The findings about a lost quorum, several clusters and a failed start say what to do on this host.
   const isReported =
@@ -83,7 +70,7 @@ function judgeMemberResponses(evidence: ClusterEvidence): readonly ResponseVerdi
     (down?.causes.length ?? 0) > 0 ||
     (down?.member?.status.known === false && isOfOtherCluster(down.member.status.why));
   const margin = { hasQuorum: hasQuorum(evidence), isLast: measureMargin(evidence).spare === 0 };
-  return silent.length > 0 || down !== undefined
+  return silent.length + localDown.length > 0
     ? [
         ...(down === undefined || isReported ? [] : [judgeDownMember(evidence, down, margin)]),
         ...judgeRequiredUnstartedVoters(evidence),

@@ -10,14 +10,36 @@ import { onExamined, onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { mayRun, measureMargin } from '../../evidence/cluster/margin.js';
 import { findMembersInContact } from '../../evidence/cluster/measured-members.js';
-import { isLoginImpossible, isQuorumLost, listRequiredUnstartedVoters } from '../../evidence/cluster/quorum.js';
-import {hasNeverRun,  describeOutOfReach, findVoters, formatAddresses, isInconclusive, isOutOfReach, isRunning, isUnpublished, isUnstarted, memberLabel, namesOf, quorumSize } from '../../evidence/cluster/responding-members.js';
+import {
+  isLoginImpossible,
+  isQuorumLost,
+  listRequiredUnstartedVoters,
+} from '../../evidence/cluster/quorum.js';
+import {
+  describeOutOfReach,
+  findVoters,
+  formatAddresses,
+  hasNeverRun,
+  isInconclusive,
+  isOutOfReach,
+  isRunning,
+  isUnpublished,
+  isUnstarted,
+  memberLabel,
+  namesOf,
+  quorumSize,
+} from '../../evidence/cluster/responding-members.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findHostEtcd, findPeerPaths } from '../../evidence/host/own-member.js';
 import { type Advice, joinSteps, type Verdict } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { buildSubject, reportUnknown } from '../rule.js';
-import { describeReplacement, removalCommand, replacementCommand, suggestRecover } from '../steps/advised-commands.js';
+import {
+  describeReplacement,
+  removalCommand,
+  replacementCommand,
+  suggestRecover,
+} from '../steps/advised-commands.js';
 import { commandsOf, describeFirstChecks } from '../steps/member-commands.js';
 
 export const silentCodes = [

@@ -14,10 +14,33 @@ import { message, type Text } from '../../../messages/message.js';
 import { onExamined, onThisHost } from '../../../messages/typed-command.js';
 import { isDefragmenting, waitForDefragmentation } from '../../evidence/cluster/defragmentation.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import {isListedAsNew,  findRespondingMembers, findVoters, memberLabel, namesOf, newestRevision, quorumSize } from '../../evidence/cluster/responding-members.js';
+import {
+  findRespondingMembers,
+  findVoters,
+  isListedAsNew,
+  memberLabel,
+  namesOf,
+  newestRevision,
+  quorumSize,
+} from '../../evidence/cluster/responding-members.js';
 import { weighOwnData } from '../../evidence/data-directories/own-data.js';
-import { type DownMember, describeData, findDownMember, hasCompetingCluster, isListComplete, listBrokenVoterPaths, listRejoinFlags, nameOf } from '../../evidence/host/down-member.js';
-import { describeRepeatedError, findHostEtcd, findLocal, isManagedCluster, listOwnPeerUrls } from '../../evidence/host/own-member.js';
+import {
+  type DownMember,
+  describeData,
+  findDownMember,
+  hasCompetingCluster,
+  isListComplete,
+  listBrokenVoterPaths,
+  listRejoinFlags,
+  nameOf,
+} from '../../evidence/host/down-member.js';
+import {
+  describeRepeatedError,
+  findHostEtcd,
+  findLocal,
+  isManagedCluster,
+  listOwnPeerUrls,
+} from '../../evidence/host/own-member.js';
 import { isPending } from '../../evidence/start/cause.js';
 import { awaitsFirstStart } from '../../evidence/start/first-start.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';
@@ -27,8 +50,8 @@ import { type Advice, joinSteps, listSteps, type Verdict } from '../../result/fi
 import { addNote } from '../advice.js';
 import { describeReplacement, replacementCommand, suggestRecover } from '../steps/advised-commands.js';
 import { describeWrongClusterRisk } from '../steps/keep-own-data.js';
+import { describeFirstChecks, listSafeStartCommands } from '../steps/member-commands.js';
 import { describeConditionalStart } from './first-start.js';
-import { listSafeStartCommands, describeFirstChecks } from '../steps/member-commands.js';
 
 const directoryOf = ({ etcd }: DownMember): string => safeText(etcd.dataDirectory ?? '');
 

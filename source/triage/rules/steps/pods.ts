@@ -18,9 +18,10 @@ import {
 import { isDown, listAbsentPods } from '../../evidence/cluster/absent-pods.js';
 import { nameSnapshot } from '../../evidence/cluster/default-arguments.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
-import {hasNeverRun, 
+import {
   findRespondingMembers,
   findVoters,
+  hasNeverRun,
   isUnpublished,
   isUnstarted,
   memberLabel,
@@ -74,10 +75,12 @@ export function listAbsentPodSteps(
     others.length === 0 &&
     absent.includes(only) &&
     (isUnstarted(only) || isDown(only));
-  const unneeded = absent.filter((member) => hasNeverRun(evidence, member)).map((member) => ({
-    next: `if ${namePods([member]).join()} is not needed, remove its member instead`,
-    commands: [removalCommand(member.id ?? 0n)],
-  }));
+  const unneeded = absent
+    .filter((member) => hasNeverRun(evidence, member))
+    .map((member) => ({
+      next: `if ${namePods([member]).join()} is not needed, remove its member instead`,
+      commands: [removalCommand(member.id ?? 0n)],
+    }));
   return [
     inspectPods(set, absent),
     ...(isReplaceable ? listReplacementSteps(evidence, only) : []),

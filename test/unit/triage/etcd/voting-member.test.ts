@@ -7,7 +7,14 @@ import type { MemberEvidence } from '../../../../source/triage/evidence/cluster/
 import { hasNeverRun } from '../../../../source/triage/evidence/cluster/responding-members.js';
 import { nextText } from '../../../../source/triage/result/finding.js';
 import { judgeCluster } from '../../../../source/triage/rules/judge-etcd.js';
-import { clusterOf, memberId, memberOf, notRead, silentMember, unstartedMember } from '../../../support/triage/cluster-evidence.js';
+import {
+  clusterOf,
+  memberId,
+  memberOf,
+  notRead,
+  silentMember,
+  unstartedMember,
+} from '../../../support/triage/cluster-evidence.js';
 import { test } from '../../../support/untimed-test.js';
 
 const added = unstartedMember(4);
@@ -24,7 +31,11 @@ const states = [
   ['the third voter next to one that is down', [memberOf(1), silentMember(2), added], true],
   ['one of two new voters', [memberOf(1), unstartedMember(2), added], true],
   ['the third voter next to two that respond', [memberOf(1), memberOf(2), added], false],
-  ['the third voter next to one behind a tunnel', [memberOf(1), silentMember(2, 'out-of-reach'), added], false],
+  [
+    'the third voter next to one behind a tunnel',
+    [memberOf(1), silentMember(2, 'out-of-reach'), added],
+    false,
+  ],
   ['a learner', [memberOf(1), { ...added, isLearner: true }], false],
 ] as const;
 
@@ -44,11 +55,17 @@ for (const [state, members, mayVote] of states) {
         planReplacement(facts, member, undefined),
       ].map((plan) => JSON.stringify(plan, (_, value) => (typeof value === 'bigint' ? '' : value)));
       assert.equal(/remove it/u.test(plans.join()), !mayVote);
-      assert.deepEqual(plans.map((plan) => plan.includes('is probably starting')), [mayVote, mayVote, mayVote]);
+      assert.deepEqual(
+        plans.map((plan) => plan.includes('is probably starting')),
+        [mayVote, mayVote, mayVote],
+      );
     }
   });
 }
 
 test('without a quorum, nothing shows the vote of a member without a name', () => {
-  assert.equal(hasNeverRun(clusterOf([memberOf(1), added], { quorumRead: notRead('timed out') }), added), true);
+  assert.equal(
+    hasNeverRun(clusterOf([memberOf(1), added], { quorumRead: notRead('timed out') }), added),
+    true,
+  );
 });
