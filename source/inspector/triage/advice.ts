@@ -40,7 +40,7 @@ export function renewAdvice(
   state: Advised,
   nowMs?: number,
 ): { readonly advice: AdviceState | undefined; readonly request?: Examined } {
-  const examined = selectDiagnosis(state.advice?.changes ? { ...state, advice: undefined } : state);
+  const examined = selectDiagnosis(state);
   const { headline } = examined;
   if (headline === undefined || examined.observations === undefined || !needsRepairAdvice(examined)) {
     return { advice: undefined };
@@ -50,9 +50,11 @@ export function renewAdvice(
   if ((advice !== undefined && !isOld) || awaitsHost(state.kubernetes)) {
     return { advice };
   }
+  // The request looks for changes again, so its findings must not have them yet.
+  const plain = examined.observations.changes ? selectDiagnosis({ ...state, advice: undefined }) : examined;
   return {
     advice: { found: undefined, ...advice, headline: identifyFault(headline), respondedAtMs: undefined },
-    request: examined,
+    ...(plain.observations && { request: plain }),
   };
 }
 

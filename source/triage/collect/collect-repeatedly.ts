@@ -15,7 +15,7 @@ import { type Probe, type ProbeSession, probes } from './probe-list.js';
 import { measureRefusals } from './refusals/measure-refusals.js';
 import type { WritePorts } from './writes/recent-writes.js';
 
-export interface RepeatPorts extends WritePorts {
+interface RepeatPorts extends WritePorts {
   /** The opened host, if other checks share it. */
   readonly host?: HostFiles;
   /** True for the check of a monitor, which may have only 10 s. Refusals are then counted for a shorter time. */

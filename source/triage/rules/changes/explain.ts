@@ -1,13 +1,12 @@
 /** Puts each change next to the finding that it may have caused. The finding keeps its code. */
 
 import { safeText } from '../../../base/text/safe-text.js';
-import { findFailure, findValue, type ProbeResult } from '../../../host/probe-result.js';
+import { findFailure, findValue } from '../../../host/probe-result.js';
 import { type Change, type Changes, isStaticPod } from '../../evidence/changes/evidence.js';
 import type { Observed } from '../../evidence/changes/parts.js';
-import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { listFacts, quoteLog } from '../../evidence/facts.js';
 import { listConsequences } from '../../result/consequences.js';
-import { type Diagnosis, type Judgement, replaceFindings } from '../../result/diagnosis.js';
+import { type Diagnosis, type Examined, replaceFindings } from '../../result/diagnosis.js';
 import type { Finding } from '../../result/finding.js';
 import { hasTrait } from '../../result/traits.js';
 import { listPartsToCompare } from './failing-parts.js';
@@ -32,18 +31,8 @@ export function listExplainable(
   return all.filter(({ parts }) => parts.length > 0);
 }
 
-interface Judged extends Diagnosis {
-  readonly observations: {
-    readonly etcd: ClusterEvidence;
-    readonly kubernetes: ProbeResult<Observed['kubernetes']>;
-    readonly changes?: ProbeResult<Changes | undefined>;
-  };
-  readonly ofEtcd: Judgement;
-  readonly ofKubernetes: Judgement | undefined;
-}
-
 /** Applies the changes of the observations to a diagnosis that does not have them yet. */
-export function explainDiagnosis<T extends Judged>(examined: T): T {
+export function explainDiagnosis(examined: Examined): Examined {
   const { observations, ofEtcd, ofKubernetes } = examined;
   if (observations.changes === undefined) {
     return examined;

@@ -14,7 +14,7 @@ import { toFinding } from '../../rule.js';
 import { explainInterruption, reportUnderWay, upgradeRule } from './judge.js';
 import { isSymptom } from './symptoms.js';
 
-export interface Judgements {
+interface Judgements {
   readonly ofEtcd: Judgement;
   readonly ofKubernetes: Judgement | undefined;
 }
