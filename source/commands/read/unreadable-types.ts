@@ -11,7 +11,7 @@ import {
   readValueType,
   type TypeFault,
 } from '../../kubernetes/objects/versions/readable-types.js';
-import { adviseOnType } from '../../triage/advise.js';
+import type { adviseOnType } from '../../triage/advise.js';
 import { readApiServerImage } from '../shared/api-server-image.js';
 import type { CommandIo } from '../shared/command.js';
 import type { ConnectionTarget } from '../shared/connection.js';
@@ -40,8 +40,9 @@ export async function prepareTypeCheck(
       const ports = { ...reads, root, signal, apiServerImage, keyring: createKeyring({ kind: 'none' }) };
       const types = await readTypes(await countKinds(ports), ports);
       const stamp = Math.floor(io.now() / 1000);
+      const advise = (await import('../../triage/advise.js')).adviseOnType;
       return (key, value) =>
-        key.startsWith(root) ? findUnreadableType({ types, root, stamp }, key, value) : undefined;
+        key.startsWith(root) ? findUnreadableType({ types, root, stamp, advise }, key, value) : undefined;
     }
   } catch (error) {
     if (signal.aborted || !(error instanceof EtcdError || error instanceof UnreadableRangeError)) {
@@ -52,12 +53,15 @@ export async function prepareTypeCheck(
   return () => undefined;
 }
 
+interface TypeCheck {
+  readonly types: ReadableTypes;
+  readonly root: ByteString;
+  readonly stamp: number;
+  readonly advise: typeof adviseOnType;
+}
+
 function findUnreadableType(
-  {
-    types,
-    root,
-    stamp,
-  }: { readonly types: ReadableTypes; readonly root: ByteString; readonly stamp: number },
+  { types, root, stamp, advise }: TypeCheck,
   key: ByteString,
   value: Uint8Array,
 ): UnreadableType | undefined {
@@ -69,5 +73,5 @@ function findUnreadableType(
     return undefined;
   }
   const place = { resource: resourceName(kindParts), key, path: parts.join('/') };
-  return { problem: fault.problem, ...adviseOnType(fault, place, stamp) };
+  return { problem: fault.problem, ...advise(fault, place, stamp) };
 }
