@@ -7,6 +7,18 @@ export class YamlError extends ExpectedError {
   override readonly name = 'YamlError';
 }
 
+/** Undefined if the text is not valid YAML. */
+export function parseValidYaml(text: string): YamlValue | undefined {
+  try {
+    return parseYaml(text);
+  } catch (error) {
+    if (error instanceof YamlError) {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
 /**
  * Parses the first document that is not empty, as etcd and the kubelet do. Scalars stay text. When a key is
  * repeated, its last value counts, as it does for them. Takes linear time.

@@ -7,7 +7,7 @@ import type { Manifest } from '../../../host/manifests/manifest.js';
 import { findMountWithoutVolume, listContainers, listVolumes } from '../../../host/manifests/pod.js';
 import { isWithin } from '../../../host/resolve-links.js';
 import { nameItem } from '../../../host/yaml/differences.js';
-import { parseYaml, YamlError } from '../../../host/yaml/read-yaml.js';
+import { parseValidYaml, parseYaml } from '../../../host/yaml/read-yaml.js';
 import { formatYaml } from '../../../host/yaml/restore-text.js';
 import { findYamlValue, itemsOf, textOf, type YamlValue } from '../../../host/yaml/yaml-value.js';
 import { type DiffLine, listDiffLines } from '../../evidence/changes/diff-lines.js';
@@ -109,17 +109,10 @@ function isVariant(one: string, other: string): boolean {
 
 /** Parses the lines as the program's manifest. Undefined if they are not a valid pod of the program. */
 function reread({ manifest, program }: PodFile, lines: readonly string[]): ManifestProgram | undefined {
-  try {
-    const document = parseYaml(lines.join('\n'));
-    return findMountWithoutVolume(document) === undefined
-      ? describeProgram({ ...manifest, document, containers: listContainers(document) }, program)
-      : undefined;
-  } catch (error) {
-    if (error instanceof YamlError) {
-      return undefined;
-    }
-    throw error;
-  }
+  const document = parseValidYaml(lines.join('\n'));
+  return document !== undefined && findMountWithoutVolume(document) === undefined
+    ? describeProgram({ ...manifest, document, containers: listContainers(document) }, program)
+    : undefined;
 }
 
 /**

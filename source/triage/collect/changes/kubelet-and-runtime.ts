@@ -15,7 +15,7 @@ import {
   type Schema,
   type YamlDifference,
 } from '../../../host/yaml/differences.js';
-import { parseYaml, YamlError } from '../../../host/yaml/read-yaml.js';
+import { parseValidYaml } from '../../../host/yaml/read-yaml.js';
 import { restoreText } from '../../../host/yaml/restore-text.js';
 import { loadYamlFile } from '../../../host/yaml/yaml-file.js';
 import {
@@ -82,15 +82,8 @@ export async function compareKubeletConfig(
 }
 
 function parseSettings(text: string): YamlMap | undefined {
-  try {
-    const document = parseYaml(text);
-    return document instanceof Map ? document : undefined;
-  } catch (error) {
-    if (error instanceof YamlError) {
-      return undefined;
-    }
-    throw error;
-  }
+  const document = parseValidYaml(text);
+  return document instanceof Map ? document : undefined;
 }
 
 /** Each attempt parses the file again. */

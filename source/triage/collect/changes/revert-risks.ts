@@ -145,19 +145,15 @@ function changesEncryption(
   { text }: Manifest,
 ): boolean {
   const flag = 'encryption-provider-config';
-  const locate = (program: ManifestProgram | undefined): string | undefined => {
-    const path = program?.settings.get(flag);
-    return path && program?.hostPath(path);
-  };
   if (present !== undefined) {
-    return locate(earlier) !== locate(present);
+    return locateFlag(earlier, flag) !== locateFlag(present, flag);
   }
   return (
     text !== '' && earlier.settings.get(flag) !== /--encryption-provider-config=([^\s"']+)/u.exec(text)?.[1]
   );
 }
 
-const locateData = (program: ManifestProgram | undefined, flag: string): string | undefined => {
+const locateFlag = (program: ManifestProgram | undefined, flag: string): string | undefined => {
   const path = program?.settings.get(flag);
   return path && program?.hostPath(path);
 };
@@ -171,8 +167,8 @@ async function compareData(
 ): Promise<DataRisks | undefined> {
   const { host } = comparison;
   const { manifest, changedAtMs } = file;
-  const directory = locateData(earlier, 'data-dir');
-  const wal = locateWal(directory ?? '', locateData(earlier, 'wal-dir'));
+  const directory = locateFlag(earlier, 'data-dir');
+  const wal = locateWal(directory ?? '', locateFlag(earlier, 'wal-dir'));
   // Without its data, etcd would bootstrap a new cluster.
   if (directory === undefined || !(await listNames(host, wal)).some((name) => name.endsWith('.wal'))) {
     return undefined;
@@ -193,13 +189,13 @@ async function compareData(
     // With a misspelt `command`, the pod has no flags, but the file still names the directory.
     present?.settings.get('data-dir') === undefined
       ? words.includes(directory) && words.includes(`--data-dir=${earlier.settings.get('data-dir')}`)
-      : ['data-dir', 'wal-dir'].every((flag) => locateData(present, flag) === locateData(earlier, flag)) &&
+      : ['data-dir', 'wal-dir'].every((flag) => locateFlag(present, flag) === locateFlag(earlier, flag)) &&
         present.isMounted(present.settings.get('data-dir') ?? '');
   return isSame
     ? { risks: [], data: { earlier: directory } }
     : {
         risks: [`etcd goes back to its data in ${directory}, which lacks all writes since the edit`],
-        data: { earlier: directory, present: locateData(present, 'data-dir') ?? '' },
+        data: { earlier: directory, present: locateFlag(present, 'data-dir') ?? '' },
         finished: present && (await finishRestore(comparison, manifest, earlier, present)),
       };
 }

@@ -26,7 +26,7 @@ import type { Verdict } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { defineRule, reportOk, reportUnknown } from '../rule.js';
 import { showKubelet, showProgram } from '../steps/host-commands.js';
-import { isAwaitingLease, isControllerDown } from './controllers.js';
+import { isAwaitingLease, isControllerDown, nameHolder } from './controllers.js';
 import { judgeDeletions } from './deletions.js';
 import { blameNetworkPods } from './network-pods.js';
 
@@ -200,7 +200,7 @@ function judgeController(evidence: KubernetesEvidence, step: keyof typeof stalls
   if ((isNew && waitedMs < takeoverMaxMs) || isReconnecting(evidence, program)) {
     return reportStarting(program, describeWaiting(overdue, evidence));
   }
-  const leader = safeText(lease?.holder.replace(/_[^_]*$/u, '') || 'each master');
+  const leader = (lease && nameHolder(lease)) || 'each master';
   return {
     ...stalls[step],
     severity: 'warning',

@@ -148,7 +148,9 @@ export function isAwaitingLease(program: string, evidence: KubernetesEvidence): 
   );
 }
 
-/** The holder has the form `HOST_UUID`. */
+/** Returns the host of the holder, which has the form `HOST_UUID`. Empty without a holder. */
+export const nameHolder = ({ holder }: LeaseEvidence): string => safeText(holder.replace(/_[^_]*$/u, ''));
+
 const hasOtherLeader = (program: string, { systemLeases, host }: KubernetesEvidence): boolean =>
   systemLeases.items.some(
     ({ name, holder }) =>
@@ -226,8 +228,7 @@ function reportSilent(lease: LeaseEvidence, evidence: KubernetesEvidence): Verdi
   }
   const { judgedAtMs, halt } = findClusterTime(evidence);
   const { code, severity, what, why } = controller;
-  // The holder has the form `HOST_UUID`.
-  const holder = safeText(lease.holder.replace(/_[^_]*$/u, ''));
+  const holder = nameHolder(lease);
   const own = findComponent(evidence, lease.name);
   const silence = formatAge(judgedAtMs - lease.renewedAtMs);
   return {

@@ -1,5 +1,5 @@
-import { parseYaml, YamlError } from '../../../../host/yaml/read-yaml.js';
-import { findYamlValue, itemsOf, textOf, type YamlValue } from '../../../../host/yaml/yaml-value.js';
+import { parseValidYaml } from '../../../../host/yaml/read-yaml.js';
+import { findYamlValue, itemsOf, textOf } from '../../../../host/yaml/yaml-value.js';
 import { type KubeMap, listAt, mapAt, textAt } from '../../../../kubernetes/codec/tree.js';
 import type { StoredObject } from '../../../../kubernetes/objects/object-source.js';
 import { numberAt } from '../../../../kubernetes/objects/tables/read-fields.js';
@@ -46,7 +46,7 @@ export function readControlPlanePod(
 
 /** It keeps no value of a flag, because values may be secret. */
 export function readClusterConfiguration(text: string): ClusterConfiguration {
-  const document = text.includes('extraArgs') ? parseOrNull(text) : null;
+  const document = text.includes('extraArgs') ? parseValidYaml(text) : undefined;
   const listFlags = (field: string): readonly string[] => {
     const args = findYamlValue(document, ...field.split('.'));
     // They are a map up to v1beta3, and a list since v1beta4.
@@ -58,15 +58,4 @@ export function readClusterConfiguration(text: string): ClusterConfiguration {
     version: parseVersion(/^kubernetesVersion: ["']?([^\s"']+)/mu.exec(text)?.[1] ?? ''),
     flags: Object.fromEntries(upgradedPrograms.map((each) => [each, listFlags(configurationFields[each])])),
   };
-}
-
-function parseOrNull(text: string): YamlValue {
-  try {
-    return parseYaml(text);
-  } catch (error) {
-    if (error instanceof YamlError) {
-      return null;
-    }
-    throw error;
-  }
 }
