@@ -58,8 +58,17 @@ function splitHost(host: MemberHost | undefined) {
     return { machine: undefined, files: { etcd: undefined } };
   }
   const { sqlStore, isSource, missedListener, repair, clock, memoryBytes, readAtMs, ...files } = host;
-  const machine = { sqlStore, isSource, missedListener, repair, clock, readAtMs };
-  return { machine: memoryBytes === undefined ? machine : { ...machine, memoryBytes }, files };
+  // An undefined field would hide the field of another host when a test merges the two.
+  const machine = {
+    ...(sqlStore && { sqlStore }),
+    ...(missedListener && { missedListener }),
+    ...(repair && { repair }),
+    ...(clock && { clock }),
+    ...(memoryBytes !== undefined && { memoryBytes }),
+    isSource,
+    readAtMs,
+  };
+  return { machine, files };
 }
 
 /** The result of `examineHost` on a host with one member. */

@@ -21,24 +21,17 @@ export const hostLink = {
 
 function proveHost(evidence: ClusterEvidence): Proof {
   const { host } = evidence;
-  const local = findLocal(evidence);
+  const { etcd, start, log, checks, disks, absentMounts } = findLocal(evidence) ?? {};
   if (host === undefined || findHostEtcd(evidence) === undefined) {
     return explainMissingMember(evidence);
   }
-  // If the member is down, the log of its last run was read instead of `hostLog`.
-  const log = local?.start?.lastRun === undefined ? [local?.log] : [];
-  const needed = [
-    local?.checks?.services,
-    local?.disks,
-    local?.absentMounts,
-    host.clock,
-    host.repair,
-    ...log,
-  ];
+  // If the member is down, the log of its last run was read instead of `log`.
+  const logs = start?.lastRun === undefined ? [log] : [];
+  const needed = [checks?.services, disks, absentMounts, host.clock, host.repair, ...logs];
   if (!needed.every((each) => each?.known)) {
     return unchecked(findFailure(...needed) ?? 'not all of its checks have run');
   }
-  const { running = [], inactiveUnit } = findValue(local?.checks?.services) ?? {};
+  const { running = [], inactiveUnit } = findValue(checks?.services) ?? {};
   if (inactiveUnit !== undefined) {
     // The finding about the member reports a stopped etcd, at a later link.
     return findDownMember(evidence)?.isRunning === false
@@ -46,7 +39,7 @@ function proveHost(evidence: ClusterEvidence): Proof {
       : unchecked(`${inactiveUnit} is not active`);
   }
   const hasContainer =
-    distributionOf(local?.etcd?.installation).isContainer && findServingOnHost(evidence) !== undefined;
+    distributionOf(etcd?.installation).isContainer && findServingOnHost(evidence) !== undefined;
   const parts = [...running, ...(hasContainer ? ["etcd's container"] : [])];
   return parts.length === 0
     ? unchecked('the state of its services is not known')

@@ -111,7 +111,7 @@ test('a certificate that triage blames gets the addresses of its URLs, and keeps
   const { ask, type, read, path, directory, authority } = await createHost(t, { hosts: ['etcd.example'] });
   const blame = (blamed: string | undefined) =>
     ({
-      hostChecks: { setup: { causes: [causeOf('certificate-names', { path: blamed })] } },
+      installations: [{ checks: { setup: { causes: [causeOf('certificate-names', { path: blamed })] } } }],
     }) as unknown as ClusterEvidence;
   assert.equal((await ask([misnamed], {}, blame(undefined))).proposal, undefined, 'a log blames a peer');
 
