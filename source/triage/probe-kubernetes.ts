@@ -4,6 +4,5 @@ export { readApiAccess } from './collect/kubernetes/host/api-server/access.js';
 export { readApiServerLog } from './collect/kubernetes/host/api-server/log.js';
 export { openApiServer, type ReadPage } from './collect/kubernetes/host/api-server/read-pages.js';
 export { probeReadiness } from './collect/kubernetes/host/api-server/readiness.js';
-export { addKubeletRenewal } from './collect/kubernetes/host/kubelet-renewal.js';
 export { type KubernetesHost, readKubernetesHost } from './collect/kubernetes/host/read-host.js';
 export { tryKubeconfigs } from './collect/kubernetes/host/try-kubeconfigs.js';

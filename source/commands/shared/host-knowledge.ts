@@ -7,7 +7,7 @@ import type { KnownMembers } from '../../etcd/distributions/known-members.js';
 import { type HostFiles, openHost } from '../../host/host-files.js';
 import { observe } from '../../host/observe.js';
 import { collectGaps, describeGaps } from '../../host/probe-budget.js';
-import { isOfCertificate, type StartCause } from '../../triage/evidence/start/cause.js';
+import { isOfCertificate } from '../../triage/evidence/start/cause.js';
 import type { ReadHost } from '../../triage/probe.js';
 import type { CommandIo } from './command.js';
 import { writeHint } from './output/hint.js';
@@ -29,7 +29,7 @@ export function addHostKnowledge(
     async readHost(host = openHost(io.env)) {
       const { createHostProbes, readSqlStore } = await import('../../triage/probe.js');
       const { readUnfinishedRepair } = await import('../../actions/repair/unfinished.js');
-      const ports = { acceptsConnections, isSwapInterrupted, addRenewal };
+      const ports = { acceptsConnections, isSwapInterrupted };
       const found = await readHost(host);
       return {
         ...found,
@@ -44,11 +44,6 @@ export function addHostKnowledge(
 
 const isSwapInterrupted = async (host: HostFiles, etcd: HostEtcd): Promise<boolean> =>
   (await import('../../actions/rescue/local-member.js')).isHostSwapInterrupted(host, etcd);
-
-const addRenewal = async (host: HostFiles, cause: StartCause): Promise<StartCause> =>
-  cause.id === 'kubelet-certificate'
-    ? (await import('../../triage/probe-kubernetes.js')).addKubeletRenewal(host, cause)
-    : cause;
 
 /**
  * A member that listens has started, and only its certificates can keep every client out. Late checks are repeated,

@@ -7,14 +7,16 @@ import { renderText } from '../../messages/render.js';
 import type { TypedCommand } from '../../messages/typed-command.js';
 import type { DiffLine } from '../evidence/changes/diff-lines.js';
 import { type Facts, formatFacts } from '../evidence/facts.js';
+import type { CauseId } from '../evidence/start/cause-ids.js';
 import type { LinkId } from './links.js';
 import type { RuleId } from './rule-id.js';
 import { isProblem, type Severity, sortWorstFirst } from './severity.js';
 import type { Trait } from './traits.js';
 
 /** Each list of rules adds its codes here by declaration merging, because this file must not import the rules. */
-// biome-ignore lint/suspicious/noEmptyInterface: the lists of rules augment it
-export interface CodeLists {}
+export interface CodeLists {
+  readonly causes: CauseId;
+}
 
 export type FindingCode = CodeLists[keyof CodeLists];
 
@@ -60,7 +62,7 @@ export interface Finding<Rule extends RuleId = RuleId> {
   /** The file whose change explains it. */
   readonly change?: FindingChange | undefined;
   /** The id of a `StartCause`. */
-  readonly cause?: CodeLists['causes'];
+  readonly cause?: CauseId;
   readonly title: string;
   /** Replaces the title in the inspector's top line. It is not in the JSON. */
   readonly shortTitle?: string;

@@ -80,8 +80,13 @@ export const withOtherCluster = (evidence: ClusterEvidence): ClusterEvidence => 
   otherClusters: [{ clusterId: 5n } as ClusterEvidence['otherClusters'][number]],
 });
 
-export const causeOf = (id: CauseId, change: Partial<StartCause> = {}): StartCause =>
-  ({ id, concerns: 'host', title: id, evidence: '', next: '', ...change }) as StartCause;
+export const causeOf = (id: CauseId, change: Partial<StartCause> = {}): StartCause => ({
+  id,
+  concerns: 'host',
+  title: id,
+  evidence: '',
+  ...change,
+});
 
 /** The title is the code. */
 export const problemOf = (code: string, change: Partial<Finding> = {}): Finding =>

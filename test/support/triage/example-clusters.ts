@@ -15,6 +15,7 @@ import type {
 import type { LogEvidence } from '../../../source/triage/evidence/logs/evidence.js';
 import type { PathFault } from '../../../source/triage/evidence/peers/evidence.js';
 import type { StartCause } from '../../../source/triage/evidence/start/cause.js';
+import type { CauseDetails } from '../../../source/triage/evidence/start/details.js';
 import type { EtcdRule } from '../../../source/triage/rules/judge-etcd.js';
 import { foughtOverObject, largeHotKey, withBusyKey } from './busy-keys.js';
 import {
@@ -127,7 +128,17 @@ export const exampleClusters: Readonly<Record<EtcdRule, readonly ClusterEvidence
             concerns: 'configuration',
             title: 'etcd ignores the key max_wals',
             evidence: 'max_wals in /etc/etcd/etcd.yml:4',
-            next: 'rename max_wals to max-wals',
+            details: {
+              kind: 'ignored-key',
+              key: {
+                key: 'max_wals',
+                section: undefined,
+                nearest: { key: 'max-wals', flag: 'max-wals', section: undefined },
+                problem: undefined,
+              },
+              isDuplicate: false,
+              movesData: false,
+            },
           },
         ],
       },
@@ -227,34 +238,28 @@ export const exampleClusters: Readonly<Record<EtcdRule, readonly ClusterEvidence
             concerns: 'host',
             title: 'the kubelet is frozen',
             evidence: 'process 812 has the state T: a signal has stopped it',
-            next: 'let the process continue',
-            commands: [hostCommand('kill', '-CONT', '812')],
+            details: { kind: 'stopped-process', pid: 812, name: 'the kubelet' },
           },
         ],
       }),
     }),
   ],
   'member-setup': [
-    withSetupFault(
-      'port-blocked',
-      'a firewall on this host blocks 10.0.0.241:2379',
-      'find the rule that blocks TCP port 2379, and remove it',
-    ),
-    withSetupFault(
-      'certificate-names',
-      'its server certificate lacks 10.0.0.241',
-      'regenerate the certificate and its key for 10.0.0.241',
-    ),
-    withSetupFault(
-      'missing-file',
-      'its data files were deleted while it runs',
-      'do not restart etcd. Save a snapshot now',
-    ),
-    withSetupFault(
-      'duplicate-manifest',
-      'it runs on /var/lib/etcd, but etcd.yaml names /var/data/etcd',
-      'save a snapshot now. Then decide which data is to continue, and keep only its manifest in the directory',
-    ),
+    withSetupFault('port-blocked', 'a firewall on this host blocks 10.0.0.241:2379', {
+      kind: 'blocked-ports',
+      ports: '2379',
+      tools: [],
+    }),
+    withSetupFault('certificate-names', 'its server certificate lacks 10.0.0.241', {
+      kind: 'lacking-names',
+      needed: ['10.0.0.241'],
+      canKubeadmSign: false,
+    }),
+    withSetupFault('missing-file', 'its data files were deleted while it runs', { kind: 'deleted-data' }),
+    withSetupFault('duplicate-manifest', 'it runs on /var/lib/etcd, but etcd.yaml names /var/data/etcd', {
+      kind: 'running-copy',
+      manifestName: 'etcd.yaml',
+    }),
   ],
   membership: [
     {
@@ -723,8 +728,8 @@ export function withHostChecks(checks: Partial<HostChecks>): ClusterEvidence {
   });
 }
 
-function withSetupFault(id: StartCause['id'], title: string, next: string): ClusterEvidence {
+function withSetupFault(id: StartCause['id'], title: string, details: CauseDetails): ClusterEvidence {
   return withHostChecks({
-    setup: { causes: [{ id, concerns: 'host', title, evidence: title, next }], unchecked: [] },
+    setup: { causes: [{ id, concerns: 'host', title, evidence: title, details }], unchecked: [] },
   });
 }

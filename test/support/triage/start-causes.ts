@@ -1,8 +1,7 @@
 /** Evidence of a host whose member m1 does not start. */
 
-import { hostCommand } from '../../../source/messages/typed-command.js';
 import type { ClusterEvidence } from '../../../source/triage/evidence/cluster/evidence.js';
-import { correctBy, type StartCause } from '../../../source/triage/evidence/start/cause.js';
+import type { StartCause } from '../../../source/triage/evidence/start/cause.js';
 import {
   clusterId,
   clusterOf,
@@ -45,10 +44,15 @@ export const wrongOwner: StartCause = {
   concerns: 'host',
   title: 'its data belongs to root, and etcd runs as etcd',
   evidence: '/var/lib/etcd has mode 700',
-  next: 'give the data to the user of etcd',
-  ...correctBy([
-    { text: 'Correct the owner of the data', command: hostCommand('chown', '-R', 'etcd:', '/var/lib/etcd') },
-  ]),
+  details: {
+    kind: 'denied-data',
+    user: 'etcd:',
+    trees: ['/var/lib/etcd'],
+    separatePaths: [],
+    hasWrongOwner: true,
+    hasWrongMode: false,
+    hasWal: true,
+  },
 };
 
 export const withStartCause = (

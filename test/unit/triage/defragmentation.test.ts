@@ -80,7 +80,6 @@ test('a start in the log means nothing if the member serves, is down or is froze
     concerns: 'host',
     title: 'frozen',
     evidence: '',
-    next: 'resume it',
   } as const;
   const start = {
     causes: [frozen],

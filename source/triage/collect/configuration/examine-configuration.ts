@@ -8,7 +8,7 @@ import { observeOrDefault } from '../../../host/observe.js';
 import { noteFailure, scaleTimeout } from '../../../host/probe-budget.js';
 import { mapObservations } from '../../evidence/facts.js';
 import type { SetupUrls } from '../../evidence/host/evidence.js';
-import { type Correction, type Examination, isFailingDisk } from '../../evidence/start/cause.js';
+import { type Examination, isFailingDisk, type StartCause } from '../../evidence/start/cause.js';
 import { checkCertificates } from './certificates/check-certificates.js';
 import { checkMounts, checkVolumes } from './files/mounts.js';
 import { checkOwner } from './files/owner.js';
@@ -175,7 +175,7 @@ async function runCheck(subject: string, check: () => Promise<Outcome>, limitMs:
   return [await observeOrDefault(gap, checking, late, limitMs)].flat();
 }
 
-const makeSafe = (cause: Correction): Correction => ({
+const makeSafe = (cause: StartCause): StartCause => ({
   ...cause,
   title: safeText(cause.title),
   evidence: mapObservations(cause.evidence, safeText),

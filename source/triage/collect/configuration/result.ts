@@ -1,7 +1,7 @@
-import type { Correction } from '../../evidence/start/cause.js';
+import type { StartCause } from '../../evidence/start/cause.js';
 
 /** A cause, or a text that says what was not checked and why. */
-export type Result = Correction | string;
+export type Result = StartCause | string;
 
 /** Undefined stands for a part of a check that has found nothing. */
 export type Results = readonly (Result | undefined)[];
@@ -10,8 +10,8 @@ export const isResult = (value: Result | object | undefined): value is Result =>
   typeof value === 'string' || (value !== undefined && 'concerns' in value);
 
 const defineCause =
-  (concerns: Correction['concerns']) =>
-  (id: Correction['id'], parts: Omit<Correction, 'id' | 'concerns'>): Correction => ({
+  (concerns: StartCause['concerns']) =>
+  (id: StartCause['id'], parts: Omit<StartCause, 'id' | 'concerns'>): StartCause => ({
     id,
     concerns,
     ...parts,

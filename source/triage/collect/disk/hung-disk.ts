@@ -11,8 +11,7 @@ import { readKernelFile } from '../../../host/kernel-files.js';
 import { readThreads } from '../../../host/load/resources.js';
 import { observe } from '../../../host/observe.js';
 import { findValue } from '../../../host/probe-result.js';
-import { hostCommand } from '../../../messages/typed-command.js';
-import type { Correction } from '../../evidence/start/cause.js';
+import type { StartCause } from '../../evidence/start/cause.js';
 import { findMemberProcess } from '../load/host-load.js';
 import { listFreezers } from '../services/frozen-processes.js';
 
@@ -21,14 +20,17 @@ export async function findHungDisk(
   host: HostFiles,
   etcd: HostEtcd,
   isSilent: boolean,
-): Promise<Correction | undefined> {
+): Promise<StartCause | undefined> {
   const { dataDirectory, walDirectory } = etcd;
   if (dataDirectory === undefined) {
     return undefined;
   }
   const directories = [dataDirectory, walDirectory ?? []].flat().join(' or ');
   if ((await host.actualPath(dataDirectory).then(() => undefined, errorCode)) === hungDiskCode) {
-    return reportHang(`a read of one block in ${directories} has not returned in ${duration(hangMs)}`);
+    return reportHang(
+      `a read of one block in ${directories} has not returned in ${duration(hangMs)}`,
+      'stuck-read',
+    );
   }
   const found = isSilent
     ? await observe('the search for its process', findMemberProcess(host, etcd))
@@ -38,21 +40,17 @@ export async function findHungDisk(
   return typeof wait === 'string'
     ? reportHang(
         `reads of ${directories} return, but a thread of process ${pid} has waited in the kernel for ${duration(hangMs)} (state D${/\D/u.test(wait) ? `, ${wait}` : ''})`,
-        '. Look for a full thin pool, and for a backup that has left the file system frozen (fsfreeze)',
+        'stuck-thread',
       )
     : undefined;
 }
 
-const reportHang = (evidence: string, hint = ''): Correction => ({
+const reportHang = (evidence: string, kind: 'stuck-read' | 'stuck-thread'): StartCause => ({
   id: 'disk-hung',
   concerns: 'host',
   title: 'its disk does not respond',
   evidence: safeText(evidence),
-  next: [
-    'leave etcd and its data as they are. A restart cannot help, because no signal ends a process that waits for a disk',
-    `find the volume or the storage path that is stuck, and bring it back. etcd then continues by itself${hint}`,
-  ],
-  commands: [hostCommand('dmesg', '--level=err,warn'), hostCommand('lsblk', '-o', 'NAME,STATE,MOUNTPOINT')],
+  details: { kind },
 });
 
 const pollMs = 200;

@@ -14,7 +14,6 @@ import type { HostProbes } from './host-report.js';
 /** The caller passes these functions in, because triage may not import their folders. */
 interface HostPorts extends ExaminationPorts {
   readonly options: ConnectOptions;
-  addRenewal(host: HostFiles, cause: StartCause): Promise<StartCause>;
 }
 
 /** Longer than `journalctl` and the socket of the runtime may take together. */
@@ -25,9 +24,9 @@ export function createHostProbes(host: HostFiles, ports: HostPorts): HostProbes 
   const { environment, options, nowMs } = ports;
   // Another probe may have read the log already, so the ages of its lines count from here.
   const openedAtMs = nowMs();
-  const addRenewals = async <T extends { readonly causes: readonly StartCause[] }>(found: T): Promise<T> => ({
+  const addNodes = async <T extends { readonly causes: readonly StartCause[] }>(found: T): Promise<T> => ({
     ...found,
-    causes: await Promise.all(found.causes.map((cause) => ports.addRenewal(host, cause))),
+    causes: await Promise.all(found.causes.map((cause) => addKubeletNode(host, cause))),
   });
   return {
     examineHost: (evidence, configured) => examineHost(host, { ...evidence, ...configured }, ports),
@@ -56,13 +55,24 @@ export function createHostProbes(host: HostFiles, ports: HostPorts): HostProbes 
       const examining = examineServices({ host, nowMs: nowMs() }, installation);
       const gap = { probe: 'the examination of the services that start etcd', hides: 'host' } as const;
       const found = await observe(gap, examining, programsTimeoutMs);
-      return found.known ? { known: true, value: await addRenewals(found.value) } : found;
+      return found.known ? { known: true, value: await addNodes(found.value) } : found;
     },
     async examineStart(etcd, task) {
       const { examineStart } = await import('../start/examine-start.js');
-      return addRenewals(await examineStart(host, etcd, nowMs(), task));
+      return addNodes(await examineStart(host, etcd, nowMs(), task));
     },
   };
+}
+
+/** The renewal of a kubelet's certificate depends on its node. `kube triage` reads it too, but cannot run without etcd. */
+async function addKubeletNode(host: HostFiles, cause: StartCause): Promise<StartCause> {
+  if (cause.id !== 'kubelet-certificate') {
+    return cause;
+  }
+  const { readKubernetesHost } = await import('../kubernetes/host/read-host.js');
+  const gap = { probe: 'reading the files of Kubernetes', hides: 'host' } as const;
+  const node = (await observeOrDefault(gap, readKubernetesHost(host), undefined))?.evidence.node;
+  return { ...cause, details: { kind: 'expired-kubelet', node } };
 }
 
 /**

@@ -60,7 +60,7 @@ export function explainFailure(run: Run, fatal: Entry): StartCause {
       title: 'it exits with an error that etcdscope does not know',
       evidence: citeLine(run.source, fatal),
       concerns: 'unknown',
-      next: 'read the lines before it in the log, and copy the data directory before you change anything in it',
+      details: { kind: 'unknown-message' },
     }
   );
 }

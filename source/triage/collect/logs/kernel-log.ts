@@ -13,11 +13,9 @@ import type { Run } from '../../../host/logs/runs.js';
 import { findMountOf, listMounts } from '../../../host/mount-tables.js';
 import { resolveLinks } from '../../../host/resolve-links.js';
 import { findUnitSetting } from '../../../host/systemd/find-setting.js';
-import { hostCommand } from '../../../messages/typed-command.js';
 import { citeLine, listFacts } from '../../evidence/facts.js';
-import { type Correction, findCause, type StartCause } from '../../evidence/start/cause.js';
+import { findCause, type StartCause } from '../../evidence/start/cause.js';
 import { kernelMessages } from '../../evidence/start/messages/host.js';
-import { buildStep, joinAdvice } from '../../rules/advice.js';
 
 const slackMs = 2_000;
 
@@ -77,7 +75,7 @@ const mountPattern = /mounted filesystem|Mounting V\d Filesystem|first mount of 
 export async function findAbortedFileSystem(
   host: HostFiles,
   { dataDirectory, walDirectory }: HostEtcd,
-): Promise<Pick<Correction, 'title' | 'evidence' | 'next' | 'commands'> | undefined> {
+): Promise<Pick<StartCause, 'title' | 'evidence' | 'details'> | undefined> {
   const mounts = await listMounts(await readHostView(host, dataDirectory));
   const { parts } = await readKernelJournal(host, 1_500);
   const lines = parts.flatMap(({ source, lines }) => lines.map((line) => ({ source, line })));
@@ -101,15 +99,7 @@ export async function findAbortedFileSystem(
       return {
         title: 'the kernel has stopped its file system after an error',
         evidence: citeLine(abort.source, parseEntry(abort.line)),
-        ...joinAdvice(
-          buildStep(
-            'find the fault of the disk in the kernel’s log, and correct it. Copy the data directory to a healthy disk while it can be read',
-            hostCommand('dmesg', '--level=crit,err,warn'),
-          ),
-          safeText(
-            `${point === '/' ? 'reboot with a check of the root file system' : `stop etcd, unmount ${point}, check ${device} with fsck or xfs_repair, and mount it again`}. A remount does not help`,
-          ),
-        ),
+        details: { kind: 'aborted-file-system', point, device },
       };
     }
   }

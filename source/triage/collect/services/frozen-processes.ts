@@ -2,19 +2,19 @@
 
 import { readEnvironment } from '../../../base/current-run.js';
 import { safeText } from '../../../base/text/safe-text.js';
-import type { RemedyStep } from '../../../etcd/distributions/steps/remedy-step.js';
 import { findCgroupUnit, listCgroups } from '../../../host/cgroups.js';
 import type { HostFiles } from '../../../host/host-files.js';
 import { findProcesses, readKernelFile } from '../../../host/kernel-files.js';
 import { isInstalled } from '../../../host/programs.js';
-import { hostCommand } from '../../../messages/typed-command.js';
-import { correctBy } from '../../evidence/start/cause.js';
-
-/** The part of a cause that says how a process is frozen. */
-type Freeze = Awaited<ReturnType<typeof findFreeze>>;
+import type { StartCause } from '../../evidence/start/cause.js';
+import type { FrozenCgroup } from '../../evidence/start/details.js';
 
 /** Examines the main process of a service. Other processes of its cgroup, such as shims, have other names. */
-export async function findFrozenService(host: HostFiles, unit: string, name: string): Promise<Freeze> {
+export async function findFrozenService(
+  host: HostFiles,
+  unit: string,
+  name: string,
+): Promise<StartCause | undefined> {
   const root = (await host.actualPath('/')).replace(/\/$/u, '');
   const groups = ['', '/systemd'].map(
     (at) => `${root}/sys/fs/cgroup${at}/system.slice/${unit}.service/cgroup.procs`,
@@ -33,8 +33,8 @@ export async function findFreeze(
   root: string,
   { pid, isFrozen }: { readonly pid: number; readonly isFrozen: boolean },
   name: string,
-) {
-  const cause = { concerns: 'host', title: `${name} is frozen`, next: 'let the process continue' } as const;
+): Promise<StartCause | undefined> {
+  const cause = { concerns: 'host', title: `${name} is frozen` } as const;
   const freezers = await listFreezers(root, pid);
   if (freezers.length > 0) {
     const states = freezers.map(({ file, frozen }) => `${file} is ${frozen}`);
@@ -42,16 +42,16 @@ export async function findFreeze(
       ...cause,
       id: 'cgroup-frozen',
       evidence: safeText(`the cgroup freezer holds process ${pid}: ${states.join(', and ')}`),
-      ...correctBy((await Promise.all(freezers.map(planThaw))).flat()),
-    } as const;
+      details: { kind: 'frozen-cgroups', cgroups: await Promise.all(freezers.map(describeCgroup)) },
+    };
   }
   return isFrozen
-    ? ({
+    ? {
         ...cause,
         id: 'process-frozen',
         evidence: `process ${pid} has the state T: a signal has stopped it`,
-        ...correctBy([{ text: `Resume ${name}`, command: hostCommand('kill', '-CONT', String(pid)) }]),
-      } as const)
+        details: { kind: 'stopped-process', pid, name },
+      }
     : undefined;
 }
 
@@ -75,26 +75,19 @@ export async function listFreezers(root: string, pid: number) {
   return (await Promise.all(candidates)).flat();
 }
 
-/** The names of a container's cgroup, and the command that ends a pause. */
+/** The client of each runtime, and the name of a container's cgroup. */
 const runtimes = [
-  [/\/cri-containerd-([\da-f]{64})\.scope$/u, ['ctr', '-n', 'k8s.io', 'tasks', 'resume']],
-  [/\/docker[-/]([\da-f]{64})(?:\.scope)?$/u, ['docker', 'unpause']],
+  ['ctr', /\/cri-containerd-([\da-f]{64})\.scope$/u],
+  ['docker', /\/docker[-/]([\da-f]{64})(?:\.scope)?$/u],
 ] as const;
 
-/** systemd and the runtimes remember that they have frozen a cgroup, so they are asked first. */
-async function planThaw({ version, directory, file, thawed }: Freezer): Promise<readonly RemedyStep[]> {
-  const unit = version === 2 ? findCgroupUnit(directory) : undefined;
-  if (unit !== undefined) {
-    return [{ text: `Thaw ${safeText(unit)}`, command: hostCommand('systemctl', 'thaw', unit) }];
-  }
-  const steps: RemedyStep[] = [];
-  for (const [pattern, args] of runtimes) {
+async function describeCgroup({ version, directory, file, thawed }: Freezer): Promise<FrozenCgroup> {
+  const cgroup = { file, thawed, unit: version === 2 ? findCgroupUnit(directory) : undefined };
+  for (const [client, pattern] of runtimes) {
     const id = pattern.exec(directory)?.[1];
-    if (id !== undefined && (await isInstalled(args[0], readEnvironment()))) {
-      const text = 'Resume the container, if the runtime has paused it';
-      steps.push({ text, command: hostCommand(...args, id), acceptedCodes: [1] });
+    if (id !== undefined && (await isInstalled(client, readEnvironment()))) {
+      return { ...cgroup, container: { client, id } };
     }
   }
-  const command = hostCommand('sh', '-c', `echo ${thawed} > "$0"`, file);
-  return [...steps, { text: 'Thaw the cgroup', command }];
+  return { ...cgroup, container: undefined };
 }

@@ -5,8 +5,7 @@ import { type HostFiles, oncePerHost } from '../../../host/host-files.js';
 import { connectPort } from '../../../host/network/connect-port.js';
 import { isRepeatedProbe, noteGap } from '../../../host/probe-budget.js';
 import { listUnitFiles } from '../../../host/systemd/read-unit.js';
-import { hostCommand } from '../../../messages/typed-command.js';
-import { correctBy, type StartCause } from '../../evidence/start/cause.js';
+import type { StartCause } from '../../evidence/start/cause.js';
 import { findFrozenService } from './frozen-processes.js';
 import { findRuntimeSocket } from './kubelet-files.js';
 
@@ -34,7 +33,7 @@ export const findHungRuntime = oncePerHost(async (host, unit: string): Promise<S
   if (outcome === 'timeout') {
     noteGap({ probe: 'the request to the container runtime', hides: 'host', isTentative: true });
   }
-  const command = hostCommand('systemctl', 'restart', await findSocketUnit(host, unit));
+  const socketUnit = await findSocketUnit(host, unit);
   const problem = outcome && (outcome !== 'timeout' || isRepeatedProbe()) && problems[outcome];
   return socket && problem
     ? {
@@ -42,8 +41,7 @@ export const findHungRuntime = oncePerHost(async (host, unit: string): Promise<S
         concerns: 'host',
         title: `the socket of the container runtime ${problem}`,
         evidence: `${unit}.service runs, but ${safeText(socket)} ${problem}`,
-        next: 'restart the container runtime',
-        ...correctBy([{ text: 'Restart the container runtime', command }]),
+        details: { kind: 'silent-runtime', unit: socketUnit },
       }
     : undefined;
 });

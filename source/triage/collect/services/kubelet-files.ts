@@ -3,7 +3,6 @@
  * kubelet that already runs.
  */
 
-import { formatList } from '../../../base/text/format-list.js';
 import { formatDay } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { isExpired, validityOf } from '../../../host/credentials/certificates.js';
@@ -14,9 +13,8 @@ import { HostReader } from '../../../host/host-reader.js';
 import { flagsFile } from '../../../host/kubelet/kubeadm-paths.js';
 import { findKubeletKubeconfig, parseBoolean, readKubeletSettings } from '../../../host/kubelet/settings.js';
 import { readContainerdFiles } from '../../../host/runtime-files.js';
-import { buildCause, hasCorrection, type StartCause } from '../../evidence/start/cause.js';
+import { buildCause, type StartCause } from '../../evidence/start/cause.js';
 import { kubeletMessages } from '../../evidence/start/messages/host.js';
-import { addNote } from '../../rules/advice.js';
 
 /** The path of the socket at which the kubelet expects the container runtime. */
 export async function findRuntimeSocket(host: HostFiles): Promise<string | undefined> {
@@ -63,9 +61,7 @@ export async function nameKubeletFiles(host: HostFiles, cause: StartCause): Prom
     'kubelet-cgroup-v1': files,
   };
   const paths = byCause[cause.id] ?? [];
-  return hasCorrection(cause) && paths.length > 0
-    ? { ...cause, next: addNote(cause.next ?? '', `the kubelet reads ${safeText(formatList(paths))}`) }
-    : cause;
+  return paths.length > 0 ? { ...cause, details: { kind: 'kubelet-files', paths } } : cause;
 }
 
 async function findSwap(host: HostFiles): Promise<string | undefined> {

@@ -1,6 +1,6 @@
 import { dropPeriod } from '../../../base/text/sentence.js';
 import { chainFacts, findLogLine, mapObservations } from '../../evidence/facts.js';
-import type { Correction, Examination, StartCause } from '../../evidence/start/cause.js';
+import type { Examination, StartCause } from '../../evidence/start/cause.js';
 import type { CauseId } from '../../evidence/start/cause-ids.js';
 
 /** The failures that follow if a flag, or a section of the configuration file, is not set. */
@@ -12,7 +12,7 @@ const consequences: readonly (readonly [flags: RegExp, ids: readonly CauseId[]])
   [/^listen-peer-urls$/u, ['no-quorum']],
 ];
 
-function explains({ remark }: Correction, { id, path, flags: cited, evidence }: StartCause): boolean {
+function explains({ remark }: StartCause, { id, path, flags: cited, evidence }: StartCause): boolean {
   const flag = remark?.unsetFlag;
   if (flag === undefined) {
     return false;
@@ -28,7 +28,7 @@ function explains({ remark }: Correction, { id, path, flags: cited, evidence }: 
 /** Puts an ignored key in the place of the causes that it explains. The other keys stay remarks. */
 export function blameIgnoredKeys(
   causes: readonly StartCause[],
-  remarks: readonly Correction[] = [],
+  remarks: readonly StartCause[] = [],
 ): Pick<Examination, 'causes' | 'remarks'> {
   const blamed = remarks.flatMap((key) => {
     const cause = causes.find((each) => explains(key, each));

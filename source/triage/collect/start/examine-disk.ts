@@ -9,9 +9,8 @@ import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { type HostFiles, statFile } from '../../../host/host-files.js';
 import { observeOrDefault } from '../../../host/observe.js';
 import type { DiskEvidence } from '../../evidence/cluster/evidence.js';
-import { isAlmostFull, usableBytes } from '../../evidence/disk/disk-space.js';
+import { describeFreeSpace, isAlmostFull, usableBytes } from '../../evidence/disk/disk-space.js';
 import type { Examination, StartCause } from '../../evidence/start/cause.js';
-import { describeShortage } from '../../rules/disk/disk-space.js';
 import { explainFullDisks, readDisks } from '../disk/data-disk.js';
 
 /** A write that fails leaves less than this. One request may have 1.5 MiB. */
@@ -49,10 +48,16 @@ function findCause(disk: DiskEvidence, walBytes: number, hasRunOut: boolean): St
   if (!isFull && disk.inodes?.free !== 0) {
     return undefined;
   }
-  const { evidence, next } = describeShortage(disk, isFull ? 'bytes' : 'inodes');
+  const of = isFull ? 'bytes' : 'inodes';
   const subject = disk.holds === 'log' ? 'the disk of its WAL' : 'its disk';
   const title = isFull ? `${subject} is full` : `${subject} has no free inodes`;
-  return { id: 'disk-full', concerns: 'host', title, evidence, next };
+  return {
+    id: 'disk-full',
+    concerns: 'host',
+    title,
+    evidence: describeFreeSpace(disk, of),
+    details: { kind: 'disk-shortage', of },
+  };
 }
 
 /** Returns the bytes that the WAL needs at once: a segment, if the newest segment is full and none is prepared. */

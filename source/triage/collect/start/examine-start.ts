@@ -3,14 +3,18 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { dropPeriod } from '../../../base/text/sentence.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
-import { reloadUnits } from '../../../etcd/distributions/supervisors/unit.js';
 import { type HostFiles, machineHostFiles } from '../../../host/host-files.js';
 import { findSecondWal } from '../../../host/member-data/second-wal.js';
 import { chainFacts, mapObservations } from '../../evidence/facts.js';
-import { correctBy, type Examination, hasCorrection, isOfCertificate, needsNoRestart, needsReplacementData, type StartCause } from '../../evidence/start/cause.js';
+import {
+  type Examination,
+  isOfCertificate,
+  needsNoRestart,
+  needsReplacementData,
+  type StartCause,
+} from '../../evidence/start/cause.js';
 import { createUnknownCause } from '../../evidence/start/last-lines.js';
 import { checkWitnesses, type Dismissal, describeDismissal } from '../../evidence/start/witness.js';
-import { prefixSteps } from '../../rules/advice.js';
 import { examineConfiguration } from '../configuration/examine-configuration.js';
 import type { ExaminationTask, ExaminedStart } from '../host/host-report.js';
 import { findAbortedFileSystem } from '../logs/kernel-log.js';
@@ -138,8 +142,7 @@ function replaceDismissed(
         concerns: 'configuration',
         title: 'systemd has not loaded the edit of its unit',
         evidence: describeDismissal(ofOldUnit),
-        next: 'reload the units',
-        ...correctBy([reloadUnits]),
+        details: { kind: 'unloaded-unit' },
         ...(needsNoRestart(ofOldUnit.claim) && { needsNoRestart: true }),
       },
     ];
@@ -163,7 +166,7 @@ async function addKernelLine(
     ? causes
     : causes
         .filter((cause) => !repeated.includes(cause))
-        .map((cause) => (cause === first ? { ...cause, ...aborted } : cause));
+        .map((cause) => (cause === first ? { ...cause, ...aborted, isUnconfirmed: false } : cause));
 }
 
 /**
@@ -206,11 +209,11 @@ const lastingCauses = [
  * cause.
  */
 function noteUnconfirmed(line: StartCause): StartCause {
-  return hasCorrection(line) && lastingCauses.includes(line.id)
+  return lastingCauses.includes(line.id)
     ? {
         ...line,
         evidence: chainFacts(line.evidence, '. Only the log shows it, so it may have been corrected since'),
-        next: prefixSteps('unless it is corrected already, ', line.next ?? ''),
+        isUnconfirmed: true,
       }
     : line;
 }

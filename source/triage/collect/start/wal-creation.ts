@@ -9,6 +9,6 @@ export function explainWalCreation(logged: StartCause): StartCause {
     : {
         ...logged,
         title: 'it may not write to the parent of its wal-dir',
-        next: `set wal-dir to a subdirectory of a directory that the user of etcd owns, such as ${wal}/wal. etcd creates ${wal}.tmp and renames it, so wal-dir cannot be a mount point`,
+        details: { kind: 'wal-parent', wal },
       };
 }

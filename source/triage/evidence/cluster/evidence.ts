@@ -22,7 +22,7 @@ import type { LogEvidence } from '../logs/evidence.js';
 import type { RunRecord } from '../logs/runs.js';
 import type { PeerPaths } from '../peers/evidence.js';
 import type { SplitEvidence } from '../split-brain/evidence.js';
-import type { Correction, Examination, StartEvidence } from '../start/cause.js';
+import type { Examination, StartCause, StartEvidence } from '../start/cause.js';
 import type { DatabaseSize, RecentWrites } from '../writes/evidence.js';
 
 /**
@@ -240,7 +240,7 @@ export interface LocalInstallation {
    */
   readonly stored?: ProbeResult<StoredCluster | undefined> | undefined;
   /** Set while the member's disk completes no I/O. Nothing else on it is read then. */
-  readonly hungDisk?: Correction | undefined;
+  readonly hungDisk?: StartCause | undefined;
   /** Data directories next to the member's that somebody may be about to use. Searched when `stored` is read. */
   readonly newerData?: ProbeResult<readonly NewerData[]> | undefined;
   /**

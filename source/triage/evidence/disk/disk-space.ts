@@ -1,6 +1,9 @@
 import { walSegmentBytes } from '../../../../node-core/formats/wal/segment-size.js';
+import { byteSize, formatNumber } from '../../../base/text/quantities.js';
+import { safeText } from '../../../base/text/safe-text.js';
 import { databaseStepBytes, inodesMin } from '../../../etcd/files/reserve.js';
 import type { DiskEvidence, MemberEvidence } from '../cluster/evidence.js';
+import type { Facts } from '../facts.js';
 
 /** The bytes that etcd can write. */
 export const usableBytes = ({ freeBytes, reservedBytes }: DiskEvidence): number => freeBytes + reservedBytes;
@@ -26,4 +29,17 @@ export function measureDefragmentBytes({ status }: MemberEvidence, disk: DiskEvi
   // etcd fills the pages of the copy to 90 %.
   const copyBytes = disk.holds === 'log' ? 0 : usedBytes / 0.9;
   return copyBytes + measureHeadroomBytes(disk, copyBytes);
+}
+
+export function describeFreeSpace(disk: DiskEvidence, of: 'bytes' | 'inodes'): Facts {
+  const { directory, freeBytes, reservedBytes, inodes, largestFiles } = disk;
+  if (of === 'inodes' && inodes !== undefined) {
+    return `${formatNumber(inodes.free)} of ${formatNumber(inodes.total)} inodes free for ${safeText(directory)}`;
+  }
+  const reserve = reservedBytes > 0 ? `, and ${byteSize(reservedBytes)} more for root` : '';
+  return [
+    `${byteSize(freeBytes)} free for ${safeText(directory)}${reserve}`,
+    isAlmostFull(disk) ? `etcd needs ${byteSize(2 * growthBytes(disk))} to grow` : [],
+    largestFiles ?? [],
+  ].flat();
 }

@@ -1,6 +1,7 @@
 import { stripUrls } from '../../../base/credentials/urls.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { PlannedMount } from '../../../host/mount-tables.js';
+import type { StartCause } from '../start/cause.js';
 
 export const describeAbsentMounts = (absent: readonly PlannedMount[]): readonly string[] =>
   absent.map(({ place, device, point, volume }) =>
@@ -21,3 +22,17 @@ export function describeObsoleteMounts(absent: readonly PlannedMount[]): string 
     );
   return safeText(`If that volume is no longer used, ${ways.join(', and ')}`);
 }
+
+/** @param sign the evidence that the directory does not have the member's own data */
+export const createMountCause = (absent: readonly PlannedMount[], sign: string): StartCause => ({
+  id: 'unmounted-directory',
+  concerns: 'host',
+  title: safeText(`the disk for ${absent[0]?.point} is not mounted`),
+  evidence: [...describeAbsentMounts(absent), safeText(sign)],
+  details: { kind: 'absent-mounts', mounts: absent },
+  ...(absent.every(isOfContainer) && {
+    isNoFailure: true,
+    title: 'its volume is not mounted, so its data is unknown',
+    evidence: describeAbsentMounts(absent),
+  }),
+});

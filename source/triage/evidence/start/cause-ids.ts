@@ -34,10 +34,11 @@ const unloggedCauseIds = [
 
 export type CauseId = keyof typeof logged | (typeof unloggedCauseIds)[number];
 
-declare module '../../result/finding.js' {
-  interface CodeLists {
-    readonly causes: CauseId;
-  }
-}
+type Logged = typeof logged;
+
+/** The causes in the catalogues that have a correction of their own. */
+export type CorrectableMessageId = {
+  [Id in keyof Logged]: Logged[Id]['concerns'] extends 'configuration' | 'host' ? Id : never;
+}[keyof Logged];
 
 export const causeIds = [...Object.keys(logged), ...unloggedCauseIds] as readonly CauseId[];

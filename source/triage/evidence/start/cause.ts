@@ -1,10 +1,6 @@
-import type { RemedyStep } from '../../../etcd/distributions/steps/remedy-step.js';
 import type { ManifestProof } from '../../../host/last-run/last-run.js';
 import type { Entry } from '../../../host/logs/entry.js';
 import { quoteLine } from '../../../host/logs/quote.js';
-import type { TypedCommand } from '../../../messages/typed-command.js';
-import type { FindingCode, Steps } from '../../result/finding.js';
-import type { Trait, TraitTable } from '../../result/traits.js';
 import { validityTraits } from '../configuration/validity.js';
 import { citeLine, type Facts } from '../facts.js';
 import type { PeerPaths } from '../peers/evidence.js';
@@ -13,7 +9,7 @@ import type { CauseDetails } from './details.js';
 import { type Catalogue, type KnownMessage, matchesMessage } from './messages/message.js';
 import type { Dismissal, RequiredFact, Witness } from './witness.js';
 
-export const causeTraits: TraitTable<CauseId> = {
+export const causeTraits = {
   'certificate-expired': validityTraits.expired,
   'certificate-file': ['about-certificate', 'about-credentials'],
   'certificate-authority': ['about-certificate', 'about-credentials'],
@@ -66,16 +62,26 @@ export const causeTraits: TraitTable<CauseId> = {
   'cluster-version': ['follows-new-version'],
   'leftover-learners': ['follows-new-version'],
   'unknown-failure': ['follows-new-version'],
-};
+} as const satisfies Partial<Record<CauseId, readonly string[]>>;
+
+type CauseTrait = (typeof causeTraits)[keyof typeof causeTraits][number];
+
+const traitsByCode: Partial<Record<string, readonly CauseTrait[]>> = causeTraits;
 
 /** Takes any finding code, and is false for a code that is no start cause. */
-export const hasCauseTrait = (id: FindingCode | undefined, trait: Trait): boolean =>
-  causeTraits[id as CauseId]?.includes(trait) === true;
+export const hasCauseTrait = (code: string | undefined, trait: CauseTrait): boolean =>
+  traitsByCode[code ?? '']?.includes(trait) === true;
 
 /** A reason why this host's member does not start, or does not serve. */
-export type StartCause = {
+export interface StartCause {
   /** Names the kind of cause, such as `stale-database`. A file and a log line that show the same kind are one cause. */
   readonly id: CauseId;
+  /**
+   * `configuration` and `host`: the correction leaves the data unchanged. `unknown`: a fatal log line without a known
+   * cause. `data`: the data is damaged. `membership`: the data is missing, or the cluster does not accept it.
+   * `self-repair`: etcd repairs the damage at its next start.
+   */
+  readonly concerns: 'configuration' | 'host' | 'unknown' | 'data' | 'membership' | 'self-repair';
   /** Follows "m1 does not start: ". Lower case, at most about 60 characters. */
   readonly title: string;
   /** The facts that were read, with the file, and the line or offset. */
@@ -88,66 +94,32 @@ export type StartCause = {
   readonly isNoFailure?: true;
   /** Set if only a log line shows it. */
   readonly witness?: Witness;
+  /** Set if only the log shows a cause that the other checks also find while it exists. */
+  readonly isUnconfirmed?: boolean;
   /** Missing if the advice follows from the id. */
   readonly details?: CauseDetails;
-} & (
-  | {
-      /**
-       * For `configuration` and `host`, the correction leaves the data unchanged. `unknown` is a fatal log line without
-       * a known cause.
-       */
-      readonly concerns: 'configuration' | 'host' | 'unknown';
-      /** The correction in words, without the start that follows it. */
-      readonly next?: Steps;
-      /** The correction as commands, if one is certainly right. The start that follows is not among them. */
-      readonly commands?: readonly TypedCommand[];
-      /** Set by `correctBy` if `repair` may run the commands. */
-      readonly steps?: readonly RemedyStep[];
-      /** Set if the correction also starts the member. */
-      readonly isLastStep?: true;
-      /** Set if an etcd that runs continues its start after the correction. */
-      readonly needsNoRestart?: true;
-      /** Set if the files only suggest it, as behind a script, so that a log line must confirm it. */
-      readonly needsWitness?: true;
-      /** Set if etcd runs, and has as many connections as it accepts. */
-      readonly isOutOfConnections?: true;
-      /** Set if etcd finds existing data after the correction, although its present directory has none. */
-      readonly leadsToData?: true;
-      /** Moves the other manifests of etcd's pod out of the kubelet's directory. */
-      readonly copyMoves?: readonly TypedCommand[];
-      /** Set for an ignored key. It is a cause only if a failure follows from the flag that it leaves unset. */
-      readonly remark?: { readonly unsetFlag: string | undefined; readonly key?: string };
-    }
-  | {
-      /**
-       * These causes have no correction of their own, because the remedy depends on the other members. `data`: the data
-       * is damaged. `membership`: the data is missing, or the cluster does not accept it. `self-repair`: etcd repairs
-       * the damage at its next start.
-       */
-      readonly concerns: 'data' | 'membership' | 'self-repair';
-      /** Moves a WAL that was found elsewhere to the directory in which etcd looks for it. */
-      readonly walMove?: TypedCommand;
-    }
-);
+  /** Set if an etcd that runs continues its start after the correction. */
+  readonly needsNoRestart?: true;
+  /** Set if the files only suggest it, as behind a script, so that a log line must confirm it. */
+  readonly needsWitness?: true;
+  /** Set if etcd runs, and has as many connections as it accepts. */
+  readonly isOutOfConnections?: true;
+  /** Set if etcd finds existing data after the correction, although its present directory has none. */
+  readonly leadsToData?: true;
+  /** Set for an ignored key. It is a cause only if a failure follows from the flag that it leaves unset. */
+  readonly remark?: { readonly unsetFlag: string | undefined; readonly key?: string };
+}
 
-/** A cause that comes with its correction, and needs no replacement of the member's data. */
-export type Correction = Extract<StartCause, { readonly concerns: 'configuration' | 'host' | 'unknown' }>;
-
-export const hasCorrection = (cause: StartCause): cause is Correction =>
-  cause.concerns === 'configuration' || cause.concerns === 'host' || cause.concerns === 'unknown';
-
-/** Returns the fields of a correction that `repair` can run. The advice then prints the same commands. */
-export const correctBy = (steps: readonly RemedyStep[]) => ({
-  steps,
-  commands: steps.map(({ command }) => command),
-});
+/** False if the remedy depends on the other members, or if etcd repairs the damage itself. */
+export const hasCorrection = ({ concerns }: StartCause): boolean =>
+  concerns === 'configuration' || concerns === 'host' || concerns === 'unknown';
 
 /** The result of one examination of this host. */
 export interface Examination {
   /** The most decisive first. */
   readonly causes: readonly StartCause[];
   /** The ignored keys of the configuration file that explain no fault. */
-  readonly remarks?: readonly Correction[];
+  readonly remarks?: readonly StartCause[];
   /** The subjects that could not be examined, each with its reason. */
   readonly unchecked: readonly string[];
 }
@@ -224,12 +196,12 @@ export function findCause(
 }
 
 /** @param key a key of one of the catalogues */
-export function buildCause(key: string, known: KnownMessage, evidence: Facts): StartCause {
-  const [id, { title }] = [key as CauseId, known];
-  return 'next' in known
-    ? { id, title, evidence, concerns: known.concerns, next: known.next }
-    : { id, title, evidence, concerns: known.concerns };
-}
+export const buildCause = (key: string, { title, concerns }: KnownMessage, evidence: Facts): StartCause => ({
+  id: key as CauseId,
+  title,
+  evidence,
+  concerns,
+});
 
 /** True if a mistake in the settings sends etcd to another directory, which says nothing about the member's data. */
 export const isMisdirected = ({ id }: StartCause): boolean => id === 'ignored-directory';
@@ -243,9 +215,8 @@ export const isFrozenOrBlocked = ({ id }: StartCause): boolean =>
 
 export const needsNoRestart = (cause: StartCause): boolean => 'needsNoRestart' in cause;
 
-export const isOutOfConnections = (cause: StartCause): cause is Correction & { isOutOfConnections: true } =>
-  'isOutOfConnections' in cause;
+export const isOutOfConnections = (cause: StartCause): boolean => 'isOutOfConnections' in cause;
 
 /** True for the causes that make reads of the disk fail. */
-export const isFailingDisk = (id: FindingCode | undefined): boolean =>
+export const isFailingDisk = (id: CauseId | undefined): boolean =>
   id === 'disk-error' || id === 'disk-hung' || id === 'read-only-directory';

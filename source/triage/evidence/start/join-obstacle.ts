@@ -1,7 +1,9 @@
+import { distributionOf } from '../../../etcd/distributions/registry.js';
 import type { ClusterEvidence, MemberEvidence } from '../cluster/evidence.js';
 import { findVoters, namesOf } from '../cluster/responding-members.js';
-import { findLocal, findMemberOnHost } from '../host/own-member.js';
+import { findHostEtcd, findLocal, findMemberOnHost } from '../host/own-member.js';
 import type { OwnCalls } from '../peers/evidence.js';
+import type { StartCause } from './cause.js';
 
 export const listWorkingVoters = (evidence: ClusterEvidence): readonly MemberEvidence[] =>
   findVoters(evidence).filter((each) => each.status.known && each !== findMemberOnHost(evidence));
@@ -23,7 +25,33 @@ export function describeJoinObstacle(evidence: ClusterEvidence): string | undefi
     : undefined;
 }
 
-export const describeRejection = (voters: readonly MemberEvidence[], calls: OwnCalls): string =>
+const describeRejection = (voters: readonly MemberEvidence[], calls: OwnCalls): string =>
   calls.isReached
     ? `${namesOf(voters)} ${voters.length === 1 ? 'rejects' : 'reject'} its calls from ${calls.source}`
     : `${namesOf(voters)} cannot reach its address ${calls.advertised}`;
+
+/**
+ * Returns the cause if the peers reject this host's connections, because their source address is not the advertised
+ * address. A "call" is a connection to a peer port.
+ */
+export function findRejection(evidence: ClusterEvidence, isNew: boolean): StartCause | undefined {
+  const calls = findLocal(evidence)?.start?.paths?.calls;
+  if (calls?.isRejected !== true) {
+    return undefined;
+  }
+  const { advertised, source, isReached } = calls;
+  const voters = listWorkingVoters(evidence);
+  const isJoinOfMaster = isNew && distributionOf(findHostEtcd(evidence)?.installation).canIssueCertificates;
+  return {
+    id: 'peers-unreachable',
+    concerns: 'configuration',
+    title: describeRejection(voters, calls),
+    evidence: [
+      ...(isReached ? [] : [`a connection from ${advertised} gets no response`]),
+      `calls from ${source} are closed, because the peer certificate lacks that address`,
+    ],
+    details: isJoinOfMaster
+      ? { kind: 'rejected-join', source, memberId: findMemberOnHost(evidence)?.id, voter: voters[0]?.name }
+      : { kind: 'rejected-calls', calls },
+  };
+}

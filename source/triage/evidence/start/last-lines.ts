@@ -28,5 +28,4 @@ export const createUnknownCause = (
   title: 'the cause is unknown',
   evidence: describeLog(lastRun, dismissed),
   concerns: 'unknown',
-  next: 'read its log, and copy the data directory before you change anything in it',
 });

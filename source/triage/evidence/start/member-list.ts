@@ -5,11 +5,9 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { parseInitialCluster, sharesUrl } from '../../../etcd/connect/members/member-urls.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { findValue } from '../../../host/probe-result.js';
-import { message, setting } from '../../../messages/message.js';
-import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
 import { findHostEtcd, findLocal, isManagedCluster } from '../host/own-member.js';
-import type { Correction, StartCause } from './cause.js';
+import type { StartCause } from './cause.js';
 import {
   type Addition,
   findAddition,
@@ -26,7 +24,7 @@ export const isSetToJoin = ({ settings }: HostEtcd): boolean =>
 export function findJoinMismatch(
   evidence: ClusterEvidence,
   causes: readonly StartCause[],
-): Correction | undefined {
+): StartCause | undefined {
   const [etcd, addition] = [findHostEtcd(evidence), findAddition(evidence)];
   if (
     etcd === undefined ||
@@ -48,26 +46,18 @@ export function findJoinMismatch(
     return undefined;
   }
   const { wanted, differences } = compareLists(addition, etcd);
-  const edit = message`set ${setting('initial-cluster')} to ${wanted}`;
-  const cause = {
+  const isEqual = differences.length === 0;
+  return {
     id: 'member-list',
     concerns: 'configuration',
     title: fatalMessages['member-list'].title,
-    evidence: differences.length > 0 ? differences : 'its log says so, but the lists agree now',
-  } as const;
-  if (!canRejoin) {
-    return { ...cause, next: edit };
-  }
-  return {
-    ...cause,
-    next: message`${differences.length === 0 ? '' : message`${edit} and `}start the member. Or join it with the rejoin command, which needs no edit`,
-    commands: [onExamined('rejoin')],
-    isLastStep: true,
+    evidence: isEqual ? 'its log says so, but the lists agree now' : differences,
+    details: { kind: 'other-members', listed: wanted, isEqual, hasQuorum: canRejoin },
   };
 }
 
 /** etcd derives the cluster id from `--initial-cluster`, so new members with different lists reject each other. */
-export function findBootstrapMismatch(evidence: ClusterEvidence): Correction | undefined {
+export function findBootstrapMismatch(evidence: ClusterEvidence): StartCause | undefined {
   const peer = findOtherInitialList(evidence);
   if (
     peer !== undefined &&
@@ -81,11 +71,7 @@ export function findBootstrapMismatch(evidence: ClusterEvidence): Correction | u
         `${safeText(peer.peerUrls.join())} has the same members with other ids`,
         'neither has had a leader, and this host has no keys',
       ],
-      next: [
-        message`if the cluster should have data, find it first. If it is new, use the same ${setting('initial-cluster-token')} on every host`,
-        'etcd keeps the token of its first start. So on each host that had another token at that start and has no keys, stop etcd, move the directory "member" out of its data directory, and start etcd',
-      ],
-      isLastStep: true,
+      details: { kind: 'other-first-token' },
     };
   }
   const format = (members: Addition['members'] = []): string =>
@@ -105,21 +91,17 @@ export function findBootstrapMismatch(evidence: ClusterEvidence): Correction | u
         `${safeText(peer.peerUrls.join())} has ${format(peer.members)}`,
         'this host has no keys',
       ],
-      next: [
-        message`if the cluster should have data, find it first. If it is new, use the same ${setting('initial-cluster')} on every host`,
-        'etcd keeps the members of its first start. So on each host that had a wrong list and has no keys, stop etcd, move the directory "member" out of its data directory, and start etcd',
-      ],
-      isLastStep: true,
+      details: { kind: 'other-first-members' },
     }
   );
 }
 
-const wrongState: Correction = {
+const wrongState: StartCause = {
   id: 'member-list',
   concerns: 'configuration',
   title: 'it was added, but is set to create a new cluster',
   evidence: 'the other members list it as unstarted',
-  next: message`set ${setting('initial-cluster-state', 'existing')}`,
+  details: { kind: 'new-cluster-state' },
   isNoFailure: true,
 };
 

@@ -1,12 +1,11 @@
 import { findValue } from '../../../host/probe-result.js';
-import { findRejection } from '../../rules/steps/join-obstacle.js';
-import { createMountCause } from '../../rules/steps/mounts.js';
 import type { ClusterEvidence } from '../cluster/evidence.js';
+import { createMountCause } from '../disk/mounts.js';
 import { chainFacts } from '../facts.js';
 import { findLocal, findMemberOnHost } from '../host/own-member.js';
 import { hasCorrection, isMisdirected, isPending, needsReplacementData, type StartCause } from './cause.js';
 import { checkAgainstCluster } from './cluster-facts.js';
-import { describeJoinObstacle } from './join-obstacle.js';
+import { describeJoinObstacle, findRejection } from './join-obstacle.js';
 import { createUnknownCause } from './last-lines.js';
 import { findBootstrapMismatch, findJoinMismatch } from './member-list.js';
 import { findAddition, judgeMemberPast } from './member-past.js';
@@ -140,7 +139,7 @@ function explainRunning(evidence: ClusterEvidence, dismissed: readonly Dismissal
       concerns: 'host',
       title: 'it is still receiving a snapshot from the leader',
       evidence: transfer,
-      next: 'wait until the transfer has ended, then run triage again',
+      details: { kind: 'snapshot-transfer' },
       needsNoRestart: true,
     },
   ];

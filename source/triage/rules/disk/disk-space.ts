@@ -1,11 +1,11 @@
 /** Judges the free space under this host's member. etcd does not report it, so it is not known for other members. */
 
-import { byteSize, formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { hostCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, DiskEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import {
+  describeFreeSpace,
   growthBytes,
   isAlmostFull,
   lacksInodes,
@@ -55,7 +55,9 @@ function judgeDisk(member: MemberEvidence, disk: DiskEvidence): Verdict<Code> {
     subject,
     title: `${name} ${lack}`,
     why: 'etcd exits when a write fails, and does not start until there is free space',
-    ...describeShortage(disk, of),
+    evidence: describeFreeSpace(disk, of),
+    next: shortageAdvice[of],
+    commands: [hostCommand('df', of === 'inodes' ? '-i' : '-h', disk.directory)],
   });
   if (isAlmostFull(disk)) {
     return report('critical', 'disk-almost-full', 'is almost full');
@@ -75,26 +77,9 @@ function judgeDisk(member: MemberEvidence, disk: DiskEvidence): Verdict<Code> {
     : reportOk(`free space on ${name}`);
 }
 
-export function describeShortage(
-  disk: DiskEvidence,
-  of: 'bytes' | 'inodes',
-): Pick<Verdict, 'evidence' | 'next' | 'commands'> {
-  const { directory, freeBytes, reservedBytes, inodes, largestFiles } = disk;
-  if (of === 'inodes' && inodes !== undefined) {
-    return {
-      evidence: `${formatNumber(inodes.free)} of ${formatNumber(inodes.total)} inodes free for ${safeText(directory)}`,
-      next: 'remove other files from that file system: each takes an inode, however small it is. Do not remove anything below member/, or any *.wal file',
-      commands: [hostCommand('df', '-i', directory)],
-    };
-  }
-  const reserve = reservedBytes > 0 ? `, and ${byteSize(reservedBytes)} more for root` : '';
-  return {
-    evidence: [
-      `${byteSize(freeBytes)} free for ${safeText(directory)}${reserve}`,
-      isAlmostFull(disk) ? `etcd needs ${byteSize(2 * growthBytes(disk))} to grow` : [],
-      largestFiles ?? [],
-    ].flat(),
-    next: 'enlarge the file system, or remove other files from it, such as logs and old backups. Do not remove anything below member/, or any *.wal file',
-    commands: [hostCommand('df', '-h', directory)],
-  };
-}
+export const shortageAdvice = {
+  inodes:
+    'remove other files from that file system: each takes an inode, however small it is. Do not remove anything below member/, or any *.wal file',
+  bytes:
+    'enlarge the file system, or remove other files from it, such as logs and old backups. Do not remove anything below member/, or any *.wal file',
+};

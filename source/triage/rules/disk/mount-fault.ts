@@ -3,13 +3,12 @@
 import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findReplacement } from '../../evidence/data-directories/earlier-data.js';
-import { isOfContainer } from '../../evidence/disk/mounts.js';
+import { createMountCause, isOfContainer } from '../../evidence/disk/mounts.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findLocal, findServingOnHost } from '../../evidence/host/own-member.js';
 import type { StartCause } from '../../evidence/start/cause.js';
 import type { Finding } from '../../result/finding.js';
 import type { RuleId } from '../../result/rule-id.js';
-import { createMountCause } from '../steps/mounts.js';
 
 /**
  * Undefined if nothing suggests that the member has the wrong data, because the entry in fstab may then be obsolete.

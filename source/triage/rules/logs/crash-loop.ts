@@ -5,13 +5,13 @@ import { hostCommand, shellCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { chainFacts, type Facts } from '../../evidence/facts.js';
-import { commandsOf } from '../steps/member-commands.js';
 import { findLocal, findServingOnHost } from '../../evidence/host/own-member.js';
 import { type FailedRun, failureWindowMs, type LogEvidence } from '../../evidence/logs/evidence.js';
 import { findEndingLimit } from '../../evidence/logs/unit-limit.js';
-import { kernelMessages } from '../../evidence/start/messages/host.js';
 import type { Verdict } from '../../result/finding.js';
 import { defineRule } from '../rule.js';
+import { messageAdvice } from '../start/message-advice.js';
+import { commandsOf } from '../steps/member-commands.js';
 
 const loopLength = 3;
 /** Reboots and operators also stop etcd. So without a known cause, only this many stops count as a loop. */
@@ -145,7 +145,7 @@ function suggestReading(
   { oomKill }: LogEvidence,
 ): Text {
   if (fatal === undefined && oomKill !== undefined) {
-    return kernelMessages['oom-killed'].next;
+    return messageAdvice['oom-killed'];
   }
   return fatal === undefined && ending === undefined
     ? message`see whether it ran out of memory: ${shellCommand('journalctl -k -g "Killed process"')}`

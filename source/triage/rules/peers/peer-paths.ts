@@ -8,12 +8,18 @@ import { hostCommand, onExamined, onOtherHost } from '../../../messages/typed-co
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { quoteOwnLog } from '../../evidence/facts.js';
-import { findHostEtcd, findLocal, findMemberOnHost, findPeerPaths, isManagedCluster } from '../../evidence/host/own-member.js';
+import {
+  findHostEtcd,
+  findLocal,
+  findMemberOnHost,
+  findPeerPaths,
+  isManagedCluster,
+} from '../../evidence/host/own-member.js';
 import type { BrokenPath, PathFault } from '../../evidence/peers/evidence.js';
-import { waitingMessages } from '../../evidence/start/messages/etcd.js';
 import type { Verdict } from '../../result/finding.js';
 import { joinAdvice } from '../advice.js';
 import { buildSubject, defineRule, reportOk, reportUnknown } from '../rule.js';
+import { messageAdvice } from '../start/message-advice.js';
 import { adviseOpening, formatPorts } from '../steps/firewall-advice.js';
 import { commandsOf } from '../steps/member-commands.js';
 import { isStarting } from './peer-connections.js';
@@ -248,7 +254,7 @@ function advise(
         title: `the member list has another scheme than the peer port of ${names}`,
         next: hasQuorum(evidence)
           ? message`one member at a time, restart ${names} with the listed scheme in ${setting('listen-peer-urls')}, or change the list with ${updatePeerUrl}. For https, all members need their peer certificates first`
-          : waitingMessages['peer-scheme'].next,
+          : messageAdvice['peer-scheme'],
       };
     case 'dial':
       return {

@@ -11,3 +11,9 @@ export interface CauseAdvice extends Advice {
   /** Moves the other manifests of etcd's pod out of the kubelet's directory. */
   readonly copyMoves?: readonly TypedCommand[];
 }
+
+/** Returns the fields of a correction that `repair` can run. The advice then prints the same commands. */
+export const correctBy = (steps: readonly RemedyStep[]) => ({
+  steps,
+  commands: steps.map(({ command }) => command),
+});

@@ -1,18 +1,21 @@
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { isRepairCommand } from '../../../messages/typed-command.js';
 import type { StartCause } from '../../evidence/start/cause.js';
-import { adviseOnConfiguration } from '../configuration/corrections.js';
+import { prefixSteps } from '../advice.js';
 import type { CauseAdvice } from './cause-advice.js';
+import { adviseById } from './message-advice.js';
+import { adviseOnDetails } from './service-corrections.js';
 
 /**
  * Returns the correction of a cause. It is empty unless the cause `hasCorrection`.
  * @param etcd the installation that was examined. Undefined if this host's files name no member
  */
 export function adviseOnCause(cause: StartCause, etcd: HostEtcd | undefined): CauseAdvice {
-  if ('next' in cause) {
-    return { ...cause, next: cause.next ?? '' };
-  }
-  return cause.details === undefined ? { next: '' } : adviseOnConfiguration(cause.details, etcd);
+  const advice =
+    cause.details === undefined ? adviseById(cause) : adviseOnDetails(cause.details, cause, etcd);
+  return cause.isUnconfirmed
+    ? { ...advice, next: prefixSteps('unless it is corrected already, ', advice.next) }
+    : advice;
 }
 
 /** The fields of a finding that have the correction. */

@@ -4,11 +4,20 @@ import type { Distribution } from '../../../etcd/distributions/distribution.js';
 import { listStartCommands, listStopCommands } from '../../../etcd/distributions/printed-steps.js';
 import { distributionOf, supervisorOf } from '../../../etcd/distributions/registry.js';
 import type { Supervisor } from '../../../etcd/distributions/supervisors/supervisor.js';
-import { isCommand, joinTexts, listParts, mapProse, message, setting, type Text } from '../../../messages/message.js';
-import { repairCommand, type TypedCommand } from '../../../messages/typed-command.js';
+import {
+  isCommand,
+  joinTexts,
+  listParts,
+  mapProse,
+  message,
+  setting,
+  type Text,
+} from '../../../messages/message.js';
+import { hostCommand, repairCommand, type TypedCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import type { DownMember } from '../../evidence/host/down-member.js';
 import { findHostEtcd, findStatefulSet } from '../../evidence/host/own-member.js';
+import type { StartCause } from '../../evidence/start/cause.js';
 import { mayAdviseMove } from '../../evidence/start/manifest-doubt.js';
 
 /** Commands to type on the hosts of this cluster's members. */
@@ -48,9 +57,23 @@ export function describeFirstChecks(evidence: ClusterEvidence): Text {
 
 /** The commands that stop etcd, and move a misplaced WAL to where etcd looks for it. Empty for any other fault. */
 export const listWalMoveCommands = (down: DownMember | undefined): readonly TypedCommand[] =>
-  down?.causes.flatMap((cause) =>
-    'walMove' in cause ? [...listStopCommands(down.etcd), cause.walMove] : [],
-  ) ?? [];
+  down?.causes.flatMap((cause) => {
+    const move = findWalMove(cause);
+    return move === undefined ? [] : [...listStopCommands(down.etcd), move];
+  }) ?? [];
+
+export function findWalMove({ details }: StartCause): TypedCommand | undefined {
+  if (details?.kind === 'misplaced-wal') {
+    const { found, expected, segments } = details;
+    return hostCommand('mv', ...(segments ? ['-n', ...segments] : ['-T', found]), expected);
+  }
+  // `ls` stops a repeated command before it moves the right WAL aside.
+  const script =
+    'ls "$1"/*.wal && kept=$(mktemp -d "$2/unused-XXXXXX") && mv "$2"/*.wal "$kept" && mv "$1"/*.wal "$2"';
+  return details?.kind === 'second-wal'
+    ? hostCommand('sh', '-c', script, 'sh', details.found, details.expected)
+    : undefined;
+}
 
 /**
  * The commands that start the member, or restart it if it runs. Empty if the start is known to fail, or could bootstrap

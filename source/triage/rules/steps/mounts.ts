@@ -1,7 +1,6 @@
 /** Texts about volumes that are configured but not mounted. Findings, `recover` and the checks of plans share them. */
 
 import { stripUrls } from '../../../base/credentials/urls.js';
-import { safeText } from '../../../base/text/safe-text.js';
 import type { PlannedMount } from '../../../host/mount-tables.js';
 import { joinTexts, message, type Text } from '../../../messages/message.js';
 import {
@@ -12,7 +11,7 @@ import {
 } from '../../../messages/typed-command.js';
 import { describeAbsentMounts, describeObsoleteMounts, isOfContainer } from '../../evidence/disk/mounts.js';
 import { formatFacts } from '../../evidence/facts.js';
-import type { Correction } from '../../evidence/start/cause.js';
+import type { Advice } from '../../result/finding.js';
 
 function buildMountCommand({ point, unit, device, volume }: PlannedMount): TypedCommand {
   if (unit !== undefined) {
@@ -38,18 +37,9 @@ export const explainAbsentMounts = (absent: readonly PlannedMount[]): Text =>
     ? message`${formatFacts(describeAbsentMounts(absent))}. Mount the volume: ${joinTexts(absent.map(buildMountCommand), '; ')}. Then repeat this command, and ${adviseUnmount(absent)}`
     : message`${formatFacts(describeAbsentMounts(absent))}. The member’s data may be intact on that volume, and a later mount would hide the new data. Stop etcd, mount the volume, and run ${onExamined('triage')}. ${describeObsoleteMounts(absent)}`;
 
-/** @param sign the evidence that the directory does not have the member's own data */
-export const createMountCause = (absent: readonly PlannedMount[], sign: string): Correction => ({
-  id: 'unmounted-directory',
-  concerns: 'host',
-  title: safeText(`the disk for ${absent[0]?.point} is not mounted`),
-  evidence: [...describeAbsentMounts(absent), safeText(sign)],
-  next: `mount the disk, which probably has the data. Do not start etcd without it, and do not replace any data. ${describeObsoleteMounts(absent)}`,
+export const adviseMount = (absent: readonly PlannedMount[]): Advice => ({
+  next: absent.every(isOfContainer)
+    ? message`a start of the container mounts the volume again. To check or replace the data first, mount the volume by hand, and ${adviseUnmount(absent)}`
+    : `mount the disk, which probably has the data. Do not start etcd without it, and do not replace any data. ${describeObsoleteMounts(absent)}`,
   commands: absent.map(buildMountCommand),
-  ...(absent.every(isOfContainer) && {
-    isNoFailure: true,
-    title: 'its volume is not mounted, so its data is unknown',
-    evidence: describeAbsentMounts(absent),
-    next: message`a start of the container mounts the volume again. To check or replace the data first, mount the volume by hand, and ${adviseUnmount(absent)}`,
-  }),
 });

@@ -245,7 +245,7 @@ test('after a move, nothing is rescued or joined at the old address', () => {
     knownFrom: ['data'],
     host: { ...host, etcd },
   });
-  const lost = { id: 'address-missing', concerns: 'host', title: '', evidence: '', next: '' } as const;
+  const lost = { id: 'address-missing', concerns: 'host', title: '', evidence: '' } as const;
   assert.deepEqual(commandsOf(withStartCause(down, lost)), ['etcdscope repair --dry-run']);
 
   const edited = { ...host, etcd: { ...etcd, peerUrls: ['https://10.0.0.51:2380'] } };

@@ -106,7 +106,7 @@ async function createMaster(t: TestContext, links = [`eth0 ${moved}/24`]) {
     change = (diagnosis: RemedyContext) => diagnosis,
   ) => {
     const host = open();
-    const cause = { id: 'address-missing', concerns: 'host', title: '', evidence: '', next: '' } as const;
+    const cause = { id: 'address-missing', concerns: 'host', title: '', evidence: '' } as const;
     const [own, ...others] = given.members;
     const etcd = withLocal({
       ...withStartCause(given, cause),

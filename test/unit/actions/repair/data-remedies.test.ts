@@ -4,10 +4,11 @@ import { recoveryLines } from '../../../../source/actions/recovery/render-guide.
 import { chooseRemedy } from '../../../../source/actions/repair/choose-remedy.js';
 import type { Choices } from '../../../../source/actions/repair/remedy.js';
 import { explainUnverified } from '../../../../source/actions/repair/verification.js';
+import { endProgramCommand } from '../../../../source/etcd/distributions/steps/pods.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
-import { hostCommand } from '../../../../source/messages/typed-command.js';
+import { renderPlain } from '../../../../source/messages/render.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import type { StartCause } from '../../../../source/triage/evidence/start/cause.js';
 import {
@@ -120,7 +121,6 @@ test('no choice replaces the data below a disk that is not mounted', async () =>
     concerns: 'host',
     title: '',
     evidence: '',
-    next: '',
   };
   const evidence = withStartCause(wiped, unmounted);
   assert.equal(await ask(evidence), undefined);
@@ -255,11 +255,10 @@ test('while the kubelet is only slow, neither triage nor recover stops, starts o
     concerns: 'host',
     title: '',
     evidence: '',
-    next: 'wait',
   };
   const evidence = withStartCause(aloneAndDown, pending);
   assert.equal(judgeCluster(evidence)[0]?.code, 'start-pending');
-  assert.deepEqual(listCommands(evidence), []);
+  assert.deepEqual(listCommands(evidence), [renderPlain(endProgramCommand('kube-apiserver'))]);
   assert.deepEqual(printGuide(evidence, noCommandFlags).ways, []);
 });
 
@@ -269,11 +268,11 @@ test('a misplaced WAL is moved, before any choice that loses writes is offered',
     concerns: 'data',
     title: '',
     evidence: '',
-    walMove: hostCommand('mv', 'a', 'b'),
+    details: { kind: 'misplaced-wal', found: 'a', expected: 'b' },
   } as const;
   const evidence = withStartCause(aloneAndDown, misplaced);
-  assert.match((await ask(evidence))?.options?.join() ?? '', /stop.*,mv a b,repair$/u);
+  assert.match((await ask(evidence))?.options?.join() ?? '', /stop.*,mv -T a b,repair$/u);
   assert.ok(judgeCluster(evidence).some(({ commands }) => commands?.some(({ words }) => words[0] === 'mv')));
-  assert.ok(recoveryLines(printGuide(evidence, noCommandFlags)).includes('mv a b'));
+  assert.ok(recoveryLines(printGuide(evidence, noCommandFlags)).includes('mv -T a b'));
   assert.ok((await ask(evidence, { backup: '/b.db' }))?.steps);
 });

@@ -16,7 +16,6 @@ import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { renderPlain } from '../../../../source/messages/render.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import type { KubernetesEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
-import type { Correction } from '../../../../source/triage/evidence/start/cause.js';
 import type { Examined } from '../../../../source/triage/result/diagnosis.js';
 import type { Finding } from '../../../../source/triage/result/finding.js';
 import { createHostTree } from '../../../support/hosts/host-tree.js';
@@ -74,7 +73,7 @@ test('no remedy applies to the store of a distribution, or to a disk that hangs'
   assert.equal(explain(withHost(healthy, { etcd: undefined })), undefined);
   assert.ok(explain(healthy, masterOf({}, { kind: 'k3s' })));
   assert.ok(explain({ ...healthy, sqlStore: { name: 'kine' } }));
-  assert.ok(explain(withHost(healthy, { hungDisk: causeOf('disk-hung') as Correction })));
+  assert.ok(explain(withHost(healthy, { hungDisk: causeOf('disk-hung') })));
   assert.deepEqual(
     [undefined, '', '/', '/mnt'].map((root) => hasOtherRoot({ ETCDSCOPE_ROOT: root })),
     [false, false, false, true],

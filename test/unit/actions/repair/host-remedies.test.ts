@@ -113,7 +113,6 @@ test('a valid certificate is regenerated only if a cause blames it, whatever the
       concerns: 'configuration',
       title: '',
       evidence,
-      next: '',
       path,
     } as const;
     const start = { causes: [cause], unchecked: [], lastRun: undefined, isThorough: true, examinedAtMs: 0 };

@@ -2,9 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findServiceRemedy } from '../../../../source/actions/repair/remedies/services.js';
 import type { RemedyContext } from '../../../../source/actions/repair/remedy.js';
-import { hostCommand } from '../../../../source/messages/typed-command.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
-import { correctBy } from '../../../../source/triage/evidence/start/cause.js';
 import type { CauseId } from '../../../../source/triage/evidence/start/cause-ids.js';
 import {
   allDown,
@@ -37,8 +35,8 @@ import { stepsText } from '../../../support/triage/steps-text.js';
 
 const noQuorum = problemOf('quorum-lost', { link: 'consensus' });
 const kubeletDown = problemOf('kubelet-down', { link: 'host', cause: 'kubelet-down' });
-const correctable = (id: CauseId) =>
-  causeOf(id, correctBy([{ text: id, command: hostCommand('correct', id) }]));
+/** Whatever its id, the cause gets one step, whose command names that id. */
+const correctable = (id: CauseId) => causeOf(id, { details: { kind: 'silent-runtime', unit: id } });
 const stoppedKubelet = { kubernetes: masterOf({ downServices: [correctable('kubelet-down')] }) };
 const startUnit = (until: string) => [
   'systemctl reset-failed etcd',
@@ -107,9 +105,9 @@ test('the data is corrected before the runtime, and the runtime before the kubel
   const causes = (['kubelet-down', 'runtime-down', 'wrong-owner'] as const).map(correctable);
   const remedy = toRemedy(await ask(withStartCause(aloneAndDown, ...causes)));
   assert.deepEqual(outline(remedy), [
-    'correct wrong-owner',
-    'correct runtime-down',
-    'correct kubelet-down',
+    'systemctl restart wrong-owner',
+    'systemctl restart runtime-down',
+    'systemctl restart kubelet-down',
     ...startUnit('member-serves'),
   ]);
   assert.deepEqual(
@@ -122,7 +120,7 @@ test('a frozen member is resumed and not restarted, and only a stopped unit is e
   const host = filesOf({ '/run/systemd/system/x': '' });
   const frozen = withStartCause(withHost(aloneAndDown, { isListening: true }), correctable('process-frozen'));
   const resumed = toRemedy(await ask(frozen, noQuorum, { host }));
-  assert.deepEqual(outline(resumed), ['correct process-frozen, until member-serves']);
+  assert.deepEqual(outline(resumed), ['systemctl restart process-frozen, until member-serves']);
   assert.match(resumed.title, /^Resume/u);
   const started = toRemedy(await ask(aloneAndDown, noQuorum, { host }));
   assert.deepEqual(outline(started), ['systemctl enable etcd', ...startUnit('member-serves')]);
@@ -158,7 +156,7 @@ test('the kubelet is not started while it would start an etcd that has another f
   const remedy = toRemedy(await ask(wiped, kubeletDown, stoppedKubelet));
   assert.deepEqual(outline(remedy), [
     'mv etcd.yaml etcd.yaml.stopped, until etcd-stopped',
-    'correct kubelet-down',
+    'systemctl restart kubelet-down',
   ]);
   assert.equal(remedy.cautions?.length, 1);
   assert.deepEqual(listEffects(remedy), ['starts-kubelet']);
@@ -168,7 +166,9 @@ test('the kubelet is not started while it would start an etcd that has another f
     withHost(wiped, { isListening: true }),
     withData(aloneAndDown, undefined),
   ]) {
-    assert.deepEqual(outline(await ask(outOfReach, kubeletDown, withPods)), ['correct kubelet-down']);
+    assert.deepEqual(outline(await ask(outOfReach, kubeletDown, withPods)), [
+      'systemctl restart kubelet-down',
+    ]);
   }
   assert.equal(await ask(wiped, noQuorum, stoppedKubelet), undefined);
 });
@@ -179,10 +179,10 @@ test('before the kubelet starts, the programs that still run get their manifests
   assert.deepEqual(outline(await ask(withEtcd(healthy, parkedPod), kubeletDown, { kubernetes })), [
     moveScheduler,
     moveEtcd,
-    'correct kubelet-down',
+    'systemctl restart kubelet-down',
   ]);
   assert.deepEqual(outline(await ask(withEtcd(healthy, staticPod), kubeletDown, stoppedKubelet)), [
-    'correct kubelet-down',
+    'systemctl restart kubelet-down',
   ]);
   const withoutSteps = masterOf({ downServices: [causeOf('kubelet-down')] });
   assert.equal(await ask(healthy, kubeletDown, { kubernetes: withoutSteps }), undefined);

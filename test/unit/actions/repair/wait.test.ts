@@ -79,7 +79,7 @@ test('examinations leave a quick start alone, get a quarter of the time, and do 
 });
 
 const sinceMs = 1_000_000;
-const causeOf = (id: CauseId): StartCause => ({ id, concerns: 'host', title: '', evidence: '', next: '' });
+const causeOf = (id: CauseId): StartCause => ({ id, concerns: 'host', title: '', evidence: '' });
 const nothing = { start: undefined, isUnit: false, nowMs: sinceMs, services: [], apiServer: undefined };
 const judge = (evidence: Partial<WaitEvidence>, ...planned: readonly CauseId[]) =>
   findWaitObstacle({ ...nothing, ...evidence }, sinceMs, {

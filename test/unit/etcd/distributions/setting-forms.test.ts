@@ -64,11 +64,21 @@ test('findings use the form of the host, unless they are about the command line'
     ...downWithQuorum,
     host: { ...(hostIn(downWithQuorum) ?? assert.fail()), etcd },
   });
-  for (const [id, next, expected] of [
-    ['invalid-flag', message`use ${setting('max-wals')}`, /ETCD_MAX_WALS/u],
-    ['unknown-flag', 'use --max-wals', /--max-wals/u],
+  const superseded = { kind: 'flag-with-successor', flag: 'max-wals' } as const;
+  const refused = [
+    {
+      spelling: '--max-wals',
+      hasBlank: false,
+      problem: { kind: 'unknown' },
+      isSuccessorSet: false,
+      occurrence: undefined,
+    },
+  ] as const;
+  for (const [id, details, expected] of [
+    ['invalid-flag', superseded, /ETCD_MAX_WALS/u],
+    ['unknown-flag', { kind: 'refused-flags', refused, isPod: false }, /--max-wals/u],
   ] as const) {
-    const cause = { id, concerns: 'configuration', title: '', evidence: '', next } as const;
+    const cause = { id, concerns: 'configuration', title: '', evidence: '', details } as const;
     const finding = judgeCluster(withStartCause(evidence, cause)).find(({ code }) => code === id);
     assert.match(stepsText(finding?.next), expected);
   }

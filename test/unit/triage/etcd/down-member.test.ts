@@ -7,7 +7,6 @@ import type { HostEtcd } from '../../../../source/etcd/distributions/installatio
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { commandText } from '../../../../source/messages/command-text.js';
-import { hostCommand, repairCommand } from '../../../../source/messages/typed-command.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { findReplacement } from '../../../../source/triage/evidence/data-directories/earlier-data.js';
 import type { KubernetesEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
@@ -125,7 +124,11 @@ test('in no state of this host’s member does triage print a command that can l
 const logged = (id: CauseId) =>
   ({ id, concerns: 'membership', title: id, evidence: 'a line of its log' }) as const;
 const torn = { ...staleDatabase, id: 'torn-wal', concerns: 'self-repair' } as const;
-const unmounted = { ...wrongOwner, id: 'unmounted-directory', commands: [], steps: [] } as const;
+const unmounted = {
+  ...wrongOwner,
+  id: 'unmounted-directory',
+  details: { kind: 'absent-mounts', mounts: [] },
+} as const;
 const examinations: readonly (readonly StartCause[])[] = [
   [staleDatabase],
   [wrongOwner],
@@ -221,7 +224,7 @@ test('triage and recover print the commands with which repair starts the member'
 });
 
 test('an unknown cause suggests no restart that would force a new cluster', () => {
-  const unknown = { id: 'unknown-failure', concerns: 'unknown', title: '', evidence: '', next: '' } as const;
+  const unknown = { id: 'unknown-failure', concerns: 'unknown', title: '', evidence: '' } as const;
   const adviseOn = (name: string): string => {
     const host = { ...hostOf(hosts[name]), stored: directories['intact'], isListening: true };
     const findings = judgeCluster(withStartCause(withLocal({ ...downWithQuorum, host }), unknown));
@@ -232,20 +235,22 @@ test('an unknown cause suggests no restart that would force a new cluster', () =
 });
 
 test('a start limit is reset once, and no start follows a repair', () => {
-  const commands = [hostCommand('systemctl', 'reset-failed', 'etcd')];
   assert.deepEqual(
     listCommands(
       withStartCause(aloneAndDown, {
         ...wrongOwner,
         id: 'start-limit',
         concerns: 'host',
-        next: 'reset it',
-        commands,
+        details: { kind: 'start-limit', unit: 'etcd' },
       }),
     ),
     ['systemctl reset-failed etcd', 'systemctl restart --no-block etcd'],
   );
-  const mismatch = { ...wrongOwner, id: 'key-mismatch', commands: [repairCommand] } as const;
+  const mismatch = {
+    ...wrongOwner,
+    id: 'key-mismatch',
+    details: { kind: 'no-key', canKubeadmSign: true },
+  } as const;
   assert.deepEqual(listCommands(withStartCause(aloneAndDown, mismatch)), ['etcdscope repair']);
 });
 

@@ -5,11 +5,12 @@ import { chooseRemedy, prepareRepair } from '../../../../source/actions/repair/c
 import type { HostEtcd, Installation } from '../../../../source/etcd/distributions/installation.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { renderPlain } from '../../../../source/messages/render.js';
-import { commandUnless, hostCommand } from '../../../../source/messages/typed-command.js';
+import { hostCommand } from '../../../../source/messages/typed-command.js';
 import type { Change } from '../../../../source/triage/evidence/changes/evidence.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import type { StaticPodEvidence } from '../../../../source/triage/evidence/kubernetes/evidence.js';
 import type { StartCause } from '../../../../source/triage/evidence/start/cause.js';
+import { buildCause, hasCorrection } from '../../../../source/triage/evidence/start/cause.js';
 import { fatalMessages } from '../../../../source/triage/evidence/start/messages/etcd.js';
 import {
   kernelMessages,
@@ -66,29 +67,40 @@ const catalogue = {
   ...systemdMessages,
   ...kernelMessages,
 };
-const corrections = Object.entries(catalogue).flatMap(([id, known]) =>
-  'next' in known
-    ? ({
-        id,
-        concerns: known.concerns,
-        title: known.title,
-        evidence: 'a line',
-        next: known.next,
-        commands: [hostCommand('fix', id)],
-      } as StartCause)
-    : [],
-);
+/** Whatever its id, each cause gets the same command, which stands for any correction. */
+const corrections = Object.entries(catalogue)
+  .map(
+    ([id, known]): StartCause => ({
+      ...buildCause(id, known, 'a line'),
+      details: { kind: 'stopped-process', pid: 7, name: id },
+    }),
+  )
+  .filter(hasCorrection);
 
 const badFlag: StartCause = {
   id: 'unknown-flag',
   concerns: 'configuration',
   title: '--enable-v2 was removed',
   evidence: 'a line',
-  next: `remove --enable-v2 from ${manifest}.`,
-  commands: [
-    commandUnless(['test', '-e', '/copy'], ['cp', manifest, '/copy']),
-    hostCommand('sed', '-i', '/--enable-v2/d', manifest),
-  ],
+  details: {
+    kind: 'refused-flags',
+    isPod: true,
+    refused: [
+      {
+        spelling: '--enable-v2',
+        hasBlank: false,
+        problem: { kind: 'removed', since: '3.6' },
+        isSuccessorSet: false,
+        occurrence: {
+          path: manifest,
+          word: '--enable-v2',
+          value: undefined,
+          isQuoted: false,
+          isListItem: true,
+        },
+      },
+    ],
+  },
 };
 
 interface State {
@@ -119,7 +131,12 @@ const dangers: Readonly<Record<string, State>> = {
         concerns: 'configuration',
         title: '',
         evidence: '',
-        next: 'fix it',
+        details: {
+          kind: 'ignored-directories',
+          mistakes: [{ kind: 'variable', real: 'ETCD_DATA_DIR' }],
+          meant: '/data',
+          hasDataInBoth: false,
+        },
         leadsToData: true,
       },
     ],
@@ -151,9 +168,9 @@ test('no correction precedes the stop of a member that must not start, whatever 
         const evidence = build(index % 2 ? aloneAndDown : downWithQuorum, installation, state, cause, second);
         const all = judgeCluster(evidence).map(printSteps);
         const label = `${installation.kind}, ${danger}, ${cause.id}:\n${all.flat().join('\n')}`;
-        const fixing = all.filter((steps) => steps.join('\n').includes('\nfix '));
+        const fixing = all.filter((steps) => steps.join('\n').includes('\nkill -CONT 7'));
         for (const [first = ''] of fixing) {
-          assert.ok(first.includes(stop) && !first.includes('\nfix '), label);
+          assert.ok(first.includes(stop) && !first.includes('\nkill -CONT 7'), label);
           count += 1;
         }
         const commands = all.flat().flatMap((step) => step.split('\n').slice(1));
@@ -195,7 +212,7 @@ test('the steps after the stop edit the parked manifest, and the start brings it
     assert.ok(finding);
     const [, ...later] = printSteps(finding);
     assert.ok(later.at(-1)?.includes(back), later.join('\n'));
-    assert.ok(later.join('\n').includes(`sed -i /--enable-v2/d ${parked}`));
+    assert.ok(later.join('\n').includes(`sed -i --follow-symlinks -e /--enable-v2/d ${parked}`));
     assert.ok(!later.join('\n').replace(back, '').includes(manifest), later.join('\n'));
   }
   const next = printAll(build(aloneAndDown, pod, { ...empty, etcd: { parkedManifest: parked } }));
@@ -222,10 +239,15 @@ test('the findings about Kubernetes do not let the member start either', () => {
 });
 
 test('a copy of the manifest leaves the directory before the manifest is parked', () => {
-  const copyMoves = [hostCommand('mv', `${manifest}.bak`, '/etc/kubernetes/etcd.yaml.bak.copy')];
-  const copy = { ...badFlag, id: 'duplicate-manifest', copyMoves, commands: copyMoves } as const;
-  const moves = printAll(build(aloneAndDown, pod, empty, copy)).match(/^mv \S+/gmu);
-  assert.deepEqual(moves, [`mv ${manifest}.bak`, `mv ${manifest}`]);
+  const details = {
+    kind: 'manifest-copies',
+    own: manifest,
+    copies: [`${manifest}.bak`],
+    hasSameData: true,
+  } as const;
+  const copy = { ...badFlag, id: 'duplicate-manifest', details } as const;
+  const moves = printAll(build(aloneAndDown, pod, empty, copy)).match(/^mv (?:--backup=numbered )?\S+/gmu);
+  assert.deepEqual(moves, [`mv --backup=numbered ${manifest}.bak`, `mv ${manifest}`]);
 });
 
 test('the advice about an edited file keeps the stop, and offers no correction in place', () => {

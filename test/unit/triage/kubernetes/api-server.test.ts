@@ -411,7 +411,7 @@ test('a fault in the configuration of etcd that its own triage names gets no sec
   const title = `${key} does not exist`;
   assert.deepEqual(await codesWith(staleDatabase), ['manifest-file-missing']);
   assert.deepEqual(
-    await codesWith({ id: 'key-mismatch', concerns: 'configuration', title, evidence: '', next: 'renew it' }),
+    await codesWith({ id: 'key-mismatch', concerns: 'configuration', title, evidence: '' }),
     [],
   );
 });

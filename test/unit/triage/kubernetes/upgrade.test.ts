@@ -287,7 +287,6 @@ test('etcd’s rejected flag is named, also if its name sounds like a transient 
     id: 'invalid-flag',
     concerns: 'configuration',
     title: 'a value is invalid',
-    next: 'correct it',
   } as const;
   const readTitle = async (parts: { evidence: Facts; flags?: string[] }) => {
     const etcd = withStartCause(aloneAndDown, { ...cause, ...parts });

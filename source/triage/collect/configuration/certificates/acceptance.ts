@@ -13,7 +13,7 @@ import { isWildcard } from '../../../../host/network/address-syntax.js';
 import { type FlagUrl, parseUrls } from '../../../../host/network/flag-urls.js';
 import { describeSetting } from '../../../../host/setting-sources.js';
 import { formatValidity } from '../../../evidence/configuration/validity.js';
-import type { Correction } from '../../../evidence/start/cause.js';
+import type { StartCause } from '../../../evidence/start/cause.js';
 import { hasPeers, isEnabled, listUrls, type Member, readOwnEntry } from '../member.js';
 import { configurationCause, type Results } from '../result.js';
 import { examineAuthority, examinePair } from './renewal.js';
@@ -63,7 +63,7 @@ function describeInvalidity(certificate: X509Certificate, nowMs: number): string
   }[findValidityState(validity, nowMs)];
 }
 
-async function checkValidity({ member, role, leaf, path, flag }: Subject): Promise<Correction | undefined> {
+async function checkValidity({ member, role, leaf, path, flag }: Subject): Promise<StartCause | undefined> {
   const { nowMs } = member;
   const invalidity = describeInvalidity(leaf, nowMs);
   if (invalidity === undefined) {
@@ -88,7 +88,7 @@ async function checkValidity({ member, role, leaf, path, flag }: Subject): Promi
  * Members trust the same CA for peers. Clients may trust a different CA than the CA of their own
  * certificates, except with kubeadm.
  */
-async function checkAuthority(subject: Subject, trusted: Authorities): Promise<Correction | undefined> {
+async function checkAuthority(subject: Subject, trusted: Authorities): Promise<StartCause | undefined> {
   const { member, role, chain, leaf, path } = subject;
   const { certificates } = trusted;
   const setting = describeSetting(
@@ -128,7 +128,7 @@ async function checkAuthority(subject: Subject, trusted: Authorities): Promise<C
   });
 }
 
-async function checkUsages({ member, role, leaf, path, flag }: Subject): Promise<Correction | undefined> {
+async function checkUsages({ member, role, leaf, path, flag }: Subject): Promise<StartCause | undefined> {
   const { settings } = member;
   const isVerifiedAsClient =
     role === 'peer' &&
@@ -146,7 +146,7 @@ async function checkUsages({ member, role, leaf, path, flag }: Subject): Promise
       });
 }
 
-async function checkNames({ member, role, leaf, path, flag }: Subject): Promise<Correction | undefined> {
+async function checkNames({ member, role, leaf, path, flag }: Subject): Promise<StartCause | undefined> {
   const lacking =
     role === 'peer' ? await listLackingPeerUrls(member, leaf) : listLackingClientUrls(member, leaf);
   const [first] = lacking;

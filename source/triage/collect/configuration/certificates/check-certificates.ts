@@ -5,7 +5,7 @@ import { findMatchingKey } from '../../../../host/credentials/keys.js';
 import type { FlagUrl } from '../../../../host/network/flag-urls.js';
 import { describeSetting } from '../../../../host/setting-sources.js';
 import type { CertificateDetails, PairFault } from '../../../evidence/configuration/details.js';
-import type { Correction } from '../../../evidence/start/cause.js';
+import type { StartCause } from '../../../evidence/start/cause.js';
 import { isEnabled, listListeners, type Member } from '../member.js';
 import { configurationCause, isResult, type Result, type Results } from '../result.js';
 import { type Authorities, checkAcceptance, type Identity, type Role } from './acceptance.js';
@@ -45,7 +45,7 @@ export async function checkRole(member: Member, role: Role): Promise<Results> {
   return [...problems, ...(await checkAcceptance({ ...identity, member, role }, trusted))];
 }
 
-function reportMissingPair({ sources }: Member, prefix: string, { flag }: FlagUrl): Correction {
+function reportMissingPair({ sources }: Member, prefix: string, { flag }: FlagUrl): StartCause {
   return configurationCause('certificate-file', {
     title: `--${flag} has https, but no certificate`,
     evidence: [describeSetting(sources, flag), `--${prefix}cert-file is not set`],
@@ -56,7 +56,7 @@ function reportMissingPair({ sources }: Member, prefix: string, { flag }: FlagUr
 async function readIdentity(member: Member, prefix: string): Promise<Identity | Result | undefined> {
   const { settings, sources, isComplete } = member;
   const [flag, keyFlag] = [`${prefix}cert-file`, `${prefix}key-file`];
-  const report = (id: Correction['id'], title: string, details: CertificateDetails): Correction =>
+  const report = (id: StartCause['id'], title: string, details: CertificateDetails): StartCause =>
     configurationCause(id, {
       title,
       path: member.hostPath(settings.get(flag) ?? ''),
@@ -64,7 +64,7 @@ async function readIdentity(member: Member, prefix: string): Promise<Identity | 
       evidence: [describeSetting(sources, flag), describeSetting(sources, keyFlag)],
       details,
     });
-  const reportUnusable = async (id: Correction['id'], title: string, fault: PairFault): Promise<Correction> =>
+  const reportUnusable = async (id: StartCause['id'], title: string, fault: PairFault): Promise<StartCause> =>
     report(id, title, await examinePair(member, flag, fault));
   if (!settings.get(flag) || !settings.get(keyFlag)) {
     return isComplete

@@ -4,10 +4,9 @@ import { maskQuote } from '../../../../base/credentials/mask-text.js';
 import { findAbsentMounts } from '../../../../host/absent-mounts.js';
 import { findMountOf, listMounts, type Mount, type PlannedMount } from '../../../../host/mount-tables.js';
 import { describeSetting, locateWord } from '../../../../host/setting-sources.js';
-import { describeAbsentMounts } from '../../../evidence/disk/mounts.js';
+import { createMountCause, describeAbsentMounts } from '../../../evidence/disk/mounts.js';
 import { formatFacts } from '../../../evidence/facts.js';
-import type { Correction } from '../../../evidence/start/cause.js';
-import { createMountCause } from '../../../rules/steps/mounts.js';
+import type { StartCause } from '../../../evidence/start/cause.js';
 import { hasName, type Member } from '../member.js';
 import { configurationCause, hostCause, type Result } from '../result.js';
 import { findVolume, lacksVolume, resolvePaths } from './volumes.js';
@@ -43,7 +42,7 @@ async function reportAbsent(member: Member, absent: readonly PlannedMount[]): Pr
     : createMountCause(absent, lack);
 }
 
-function findReadOnly(directories: readonly string[], mounts: readonly Mount[]): readonly Correction[] {
+function findReadOnly(directories: readonly string[], mounts: readonly Mount[]): readonly StartCause[] {
   const holding = directories.map((directory) => findMountOf(directory, mounts));
   return [...new Set(holding)].flatMap((mount) =>
     mount?.isReadOnly
@@ -56,7 +55,7 @@ function findReadOnly(directories: readonly string[], mounts: readonly Mount[]):
   );
 }
 
-export function checkVolumes(member: Member): readonly Correction[] {
+export function checkVolumes(member: Member): readonly StartCause[] {
   const { settings, sources, hasWal, isLiteral } = member;
   return ['data-dir', 'wal-dir'].flatMap((flag) => {
     const path = isLiteral ? settings.get(flag) : undefined;

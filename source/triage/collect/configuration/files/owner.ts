@@ -6,7 +6,7 @@ import { listAncestors } from '../../../../base/files/real-path.js';
 import { isKeptData } from '../../../../etcd/files/kept-data.js';
 import { listNames } from '../../../../host/host-files.js';
 import { isWithin } from '../../../../host/resolve-links.js';
-import type { Correction } from '../../../evidence/start/cause.js';
+import type { StartCause } from '../../../evidence/start/cause.js';
 import type { Member } from '../member.js';
 import { hostCause, type Results } from '../result.js';
 import {
@@ -72,7 +72,7 @@ async function reportData(
   first: Denial,
   denials: readonly Denial[],
   roots: readonly string[],
-): Promise<Correction> {
+): Promise<StartCause> {
   const isForeign = ({ stats }: Denial) => stats.uid !== user.uid;
   const lacksMode = ({ stats }: Denial) => (stats.mode & 0o700) < (stats.isDirectory() ? 0o700 : 0o600);
   // A denied directory hides the denials below it, such as in a WAL directory within the data directory.
@@ -127,7 +127,7 @@ async function listOwnTrees(
   return paths.every(isOwn) ? [directory] : paths.filter(isUsed);
 }
 
-async function reportParent(member: Member, user: EtcdUser, denial: Denial): Promise<Correction> {
+async function reportParent(member: Member, user: EtcdUser, denial: Denial): Promise<StartCause> {
   return hostCause('wrong-owner', {
     title: `${user.name} may not enter ${denial.path}`,
     evidence: [
@@ -139,7 +139,7 @@ async function reportParent(member: Member, user: EtcdUser, denial: Denial): Pro
 }
 
 /** etcd creates a data directory that is missing. In a pod the kubelet does. */
-async function checkCreation(member: Member, user: EtcdUser, data: string): Promise<Correction | undefined> {
+async function checkCreation(member: Member, user: EtcdUser, data: string): Promise<StartCause | undefined> {
   let existing = data;
   while (existing !== '/' && (await statOnHost(member, existing).catch(() => true)) === undefined) {
     existing = posix.dirname(existing);

@@ -22,7 +22,7 @@ import { isValid, type Manifest } from '../../../../host/manifests/manifest.js';
 import { findProgram } from '../../../../host/manifests/pod.js';
 import { baseName } from '../../../../host/shell-words.js';
 import { loadYamlFile } from '../../../../host/yaml/yaml-file.js';
-import type { Correction } from '../../../evidence/start/cause.js';
+import type { StartCause } from '../../../evidence/start/cause.js';
 import type { Member } from '../member.js';
 import { configurationCause, type Result, type Results } from '../result.js';
 import { statOnHost } from './permissions.js';
@@ -56,7 +56,7 @@ async function findUnreadManifest(
   host: HostFiles,
   manifest: string,
   directory: string,
-): Promise<Correction | undefined> {
+): Promise<StartCause | undefined> {
   const isUnread = directory !== manifestDirectory && manifest.startsWith(`${manifestDirectory}/`);
   const named = (await readKubeletSettings(host)).get('staticPodPath');
   const file = named.kind === 'set' ? named.file : undefined;
@@ -71,7 +71,7 @@ async function findUnreadManifest(
 }
 
 /** kubeadm makes a peer certificate only for a member on this host, and `kubeadm reset` deletes it. */
-async function findMissingManifest(host: HostFiles, path: string): Promise<Correction | undefined> {
+async function findMissingManifest(host: HostFiles, path: string): Promise<StartCause | undefined> {
   const certificate = pairPath(await findCertificateDirectory(host), 'etcd-peer');
   return (await host.exists(certificate)) && (await host.exists('/var/lib/kubelet'))
     ? configurationCause('missing-file', {
@@ -82,7 +82,7 @@ async function findMissingManifest(host: HostFiles, path: string): Promise<Corre
     : undefined;
 }
 
-function checkSyntax({ path, problem, rejection }: Manifest): Correction | undefined {
+function checkSyntax({ path, problem, rejection }: Manifest): StartCause | undefined {
   return rejection === undefined || rejection.kind === 'lacks-volume'
     ? undefined
     : configurationCause('invalid-manifest', {
@@ -93,7 +93,7 @@ function checkSyntax({ path, problem, rejection }: Manifest): Correction | undef
 }
 
 /** A copy that the kubelet rejects does no harm. */
-function findCopies(own: Manifest, files: readonly Manifest[]): Correction | undefined {
+function findCopies(own: Manifest, files: readonly Manifest[]): StartCause | undefined {
   const copies = files
     .filter((file) => own.id !== undefined && file.id === own.id && isValid(file) && file.text !== own.text)
     .map(({ path }) => path);
@@ -139,7 +139,7 @@ export async function checkNamedFiles(member: Member): Promise<Results> {
   ];
 }
 
-async function findMissingVolumes(member: Member, launch: Launch): Promise<readonly Correction[]> {
+async function findMissingVolumes(member: Member, launch: Launch): Promise<readonly StartCause[]> {
   const required = (launch.mounts ?? []).flatMap(({ outside, mustExist }) => (mustExist && outside) || []);
   const stats = await Promise.all(required.map((path) => statOnHost(member, path)));
   return required
@@ -148,12 +148,12 @@ async function findMissingVolumes(member: Member, launch: Launch): Promise<reado
 }
 
 /** Other units write the files in `/run` while the host boots. */
-const findMissingEnvironment = (launch: Launch): readonly Correction[] =>
+const findMissingEnvironment = (launch: Launch): readonly StartCause[] =>
   launch.missingFiles
     .filter((path) => !path.startsWith('/run/'))
     .map((path) => reportMissingFile('its environment file', path, launch));
 
-const reportMissingFile = (what: string, path: string, { files }: Launch): Correction =>
+const reportMissingFile = (what: string, path: string, { files }: Launch): StartCause =>
   configurationCause('missing-file', {
     title: `${what} does not exist`,
     evidence: `${files[0]} names ${path}`,

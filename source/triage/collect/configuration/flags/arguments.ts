@@ -11,7 +11,7 @@ import {
   parseCommandLine,
 } from '../../../evidence/configuration/command-line.js';
 import type { FlagOccurrence, RefusedFlag } from '../../../evidence/configuration/details.js';
-import type { Correction } from '../../../evidence/start/cause.js';
+import type { StartCause } from '../../../evidence/start/cause.js';
 import type { Member } from '../member.js';
 import { configurationCause, type Result, type Results } from '../result.js';
 
@@ -111,7 +111,7 @@ function findOccurrence(
   return { path: line.path, word, value, isQuoted, isListItem };
 }
 
-function checkSyntax(member: Member, { flags, hasOperand }: CommandLine): Correction | undefined {
+function checkSyntax(member: Member, { flags, hasOperand }: CommandLine): StartCause | undefined {
   const last = flags.at(-1);
   if (hasOperand) {
     return configurationCause('invalid-flag', {

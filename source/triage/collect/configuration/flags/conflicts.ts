@@ -5,7 +5,7 @@ import { type FlagUrl, formatAddress, isSameSocket } from '../../../../host/netw
 import { describeSetting, locateWord, variableName } from '../../../../host/setting-sources.js';
 import { electionMaxMs, parseCommandLine } from '../../../evidence/configuration/command-line.js';
 import type { FlagDetails } from '../../../evidence/configuration/details.js';
-import type { Correction } from '../../../evidence/start/cause.js';
+import type { StartCause } from '../../../evidence/start/cause.js';
 import { isEnabled, listListeners, type Member } from '../member.js';
 import { configurationCause, type Results } from '../result.js';
 import { isKnownFlag } from './values.js';
@@ -31,13 +31,13 @@ function reportConflict(
   flags: readonly string[],
   title: string,
   details: FlagDetails,
-): Correction {
+): StartCause {
   const evidence = [...new Set(flags)].map((flag) => describeSetting(sources, flag));
   return configurationCause('conflicting-flags', { title, evidence, flags, details });
 }
 
 /** etcd also refuses an empty variable, and a variable with the flag's own value. */
-async function findShadowedVariables(member: Member): Promise<Correction | undefined> {
+async function findShadowedVariables(member: Member): Promise<StartCause | undefined> {
   const { launch, sources } = member;
   const flags = sources.configFile === undefined ? parseCommandLine(launch?.args ?? []).flags : [];
   const shadowed = [];
@@ -65,7 +65,7 @@ async function findShadowedVariables(member: Member): Promise<Correction | undef
 }
 
 /** etcd 3.6 has both the experimental flags and their successors, and refuses both together. */
-async function findFlagsWithSuccessor(member: Member): Promise<readonly Correction[]> {
+async function findFlagsWithSuccessor(member: Member): Promise<readonly StartCause[]> {
   const { settings, sources } = member;
   const causes = [...settings.keys()].flatMap((flag) => {
     const replacement = flag.startsWith('experimental-')
@@ -83,7 +83,7 @@ async function findFlagsWithSuccessor(member: Member): Promise<readonly Correcti
   return canConflict && /^3\.6\b/u.test((await member.readVersion()) ?? '') ? causes : [];
 }
 
-function checkTimeouts(member: Member): Correction | undefined {
+function checkTimeouts(member: Member): StartCause | undefined {
   const read = (flag: string, fallback: number): number => {
     const text = member.settings.get(flag) ?? (member.isComplete ? String(fallback) : '');
     return /^(?:0|[1-9]\d*)$/u.test(text) ? Number(text) : Number.NaN;
@@ -99,7 +99,7 @@ function checkTimeouts(member: Member): Correction | undefined {
 }
 
 /** etcd checks this also when the member has data. */
-function checkBootstrapMethods(member: Member): Correction | undefined {
+function checkBootstrapMethods(member: Member): StartCause | undefined {
   const methods = ['initial-cluster', 'discovery-srv'];
   return methods.every((flag) => member.settings.get(flag))
     ? reportConflict(member, methods, '--initial-cluster and --discovery-srv are both set', {
@@ -108,7 +108,7 @@ function checkBootstrapMethods(member: Member): Correction | undefined {
     : undefined;
 }
 
-function checkAdvertisedUrls(member: Member): Correction | undefined {
+function checkAdvertisedUrls(member: Member): StartCause | undefined {
   const { settings, sources, isComplete } = member;
   const isMissing = settings.has('listen-client-urls') && !settings.has('advertise-client-urls');
   const mayBeProxy = settings.has('proxy') || settings.has('discovery');
@@ -119,7 +119,7 @@ function checkAdvertisedUrls(member: Member): Correction | undefined {
     : undefined;
 }
 
-function findOverlappingListeners(member: Member): Correction | undefined {
+function findOverlappingListeners(member: Member): StartCause | undefined {
   const listeners = isEnabled(member, 'socket-reuse-port') ? [] : listListeners(member);
   // etcd binds an address only once if one flag repeats it, and serves clients with and without TLS on it.
   const isRepeated = (one: FlagUrl, other: FlagUrl) => one.flag === other.flag && one.host === other.host;

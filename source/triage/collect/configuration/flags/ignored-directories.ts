@@ -9,7 +9,7 @@ import { parseEnvironmentFile } from '../../../../host/systemd/environment-file.
 import { textOf } from '../../../../host/yaml/yaml-value.js';
 import type { DirectoryMistake } from '../../../evidence/configuration/details.js';
 import type { Facts } from '../../../evidence/facts.js';
-import type { Correction } from '../../../evidence/start/cause.js';
+import type { StartCause } from '../../../evidence/start/cause.js';
 import { hasName, type Member } from '../member.js';
 import { configurationCause } from '../result.js';
 import { describeKey, readIgnoredKeys } from './ignored-keys.js';
@@ -39,7 +39,7 @@ interface Fault extends Mistake {
 export async function checkIgnoredDirectories(
   member: Member,
   needsData = member.isServing,
-): Promise<Correction | undefined> {
+): Promise<StartCause | undefined> {
   const found = await Promise.all((member.isLiteral ? flags : []).map((flag) => findFault(member, flag)));
   const faults = found
     .filter((fault) => fault !== undefined)

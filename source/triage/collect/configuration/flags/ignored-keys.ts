@@ -8,7 +8,7 @@ import { loadYamlFile } from '../../../../host/yaml/yaml-file.js';
 import type { KeyName } from '../../../evidence/configuration/details.js';
 import { isProtection } from '../../../evidence/configuration/ignored-keys.js';
 import { listFacts } from '../../../evidence/facts.js';
-import type { Correction } from '../../../evidence/start/cause.js';
+import type { StartCause } from '../../../evidence/start/cause.js';
 import { hasPeers, type Member } from '../member.js';
 import { configurationCause } from '../result.js';
 
@@ -28,7 +28,7 @@ export const describeKey = ({ sources }: Member, { key, section }: KeyName): str
   `${key} in ${locateKey(sources, key, section)}`;
 
 /** Returns a remark for each key, or a cause if the key keeps others from reaching a member that runs. */
-export async function checkIgnoredKeys(member: Member): Promise<readonly Correction[]> {
+export async function checkIgnoredKeys(member: Member): Promise<readonly StartCause[]> {
   // Protections come first, because a title names only the first keys.
   const keys = (await readIgnoredKeys(member)).toSorted(
     (one, other) => Number(isProtection(other)) - Number(isProtection(one)),

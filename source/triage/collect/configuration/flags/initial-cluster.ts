@@ -4,7 +4,7 @@ import { type FlagUrl, formatUrl, isValidUrl, parseUrls } from '../../../../host
 import { describeSetting } from '../../../../host/setting-sources.js';
 import type { FirstStartFault } from '../../../evidence/configuration/details.js';
 import { listFacts } from '../../../evidence/facts.js';
-import type { Correction } from '../../../evidence/start/cause.js';
+import type { StartCause } from '../../../evidence/start/cause.js';
 import type { Member } from '../member.js';
 import { configurationCause } from '../result.js';
 
@@ -21,7 +21,7 @@ export const reportFirstStart = (
     observed,
     details,
   }: { readonly title: string; readonly observed?: string; readonly details: FirstStartFault },
-): Correction =>
+): StartCause =>
   configurationCause('initial-cluster', {
     title,
     evidence: listFacts(
@@ -43,7 +43,7 @@ export const listInitialEntries = ({ settings }: Member) =>
     });
 
 /** etcd reads `--initial-cluster` only at the first start of a member, when it has no WAL. */
-export function checkInitialCluster(member: Member): Correction | undefined {
+export function checkInitialCluster(member: Member): StartCause | undefined {
   const { settings, hasWal, isComplete } = member;
   const text = settings.get(flag);
   const usesDiscovery = ['discovery', 'discovery-srv', 'discovery-endpoints'].some((name) =>

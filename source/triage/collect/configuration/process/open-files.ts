@@ -18,7 +18,7 @@ import { readManifests } from '../../../../host/manifests/directory.js';
 import { selectRunning } from '../../../../host/manifests/manifest.js';
 import { findProgram } from '../../../../host/manifests/pod.js';
 import { listDescriptors } from '../../../../host/network/sockets.js';
-import type { Correction } from '../../../evidence/start/cause.js';
+import type { StartCause } from '../../../evidence/start/cause.js';
 import { findVolume } from '../files/volumes.js';
 import type { Member } from '../member.js';
 import { hostCause, type Result } from '../result.js';
@@ -64,7 +64,7 @@ export async function checkOpenFiles(member: Member): Promise<Result | undefined
  * Finds a copy of the manifest that the kubelet runs, and that names the open database. The data directory was then not
  * replaced.
  */
-async function findManifestCopy({ host, etcd }: Member, openId: string): Promise<Correction | undefined> {
+async function findManifestCopy({ host, etcd }: Member, openId: string): Promise<StartCause | undefined> {
   const { dataDirectory } = etcd;
   const { manifest } = supervisorOf(etcd);
   const manifests = manifest === undefined ? [] : await readManifests(host);
@@ -113,7 +113,7 @@ async function locateData(
   return (await readDataDirectories(host, places)).find(({ fileId }) => fileId === openId)?.path;
 }
 
-const reportDeleted = (pid: number, deleted: string): Correction =>
+const reportDeleted = (pid: number, deleted: string): StartCause =>
   hostCause('missing-file', {
     title: 'its data files were deleted while it runs',
     evidence: `process ${pid} has ${deleted} open`,
@@ -124,7 +124,7 @@ function reportReplaced(
   { etcd: { dataDirectory } }: Member,
   pid: number,
   live: string | undefined,
-): Correction {
+): StartCause {
   const where =
     live ?? `a directory that was moved away, or that a later mount at or above ${dataDirectory} hides`;
   return hostCause('missing-file', {

@@ -8,7 +8,6 @@ import { hexId } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { MemberFiles } from '../../../../host/member-data/member-files.js';
 import type { OldWal } from '../../../../host/member-data/old-wal.js';
-import { hostCommand, onThisHost } from '../../../../messages/typed-command.js';
 import { type Facts, mapObservations } from '../../../evidence/facts.js';
 import type { StartCause } from '../../../evidence/start/cause.js';
 import type { DatabaseScan } from './database-scan.js';
@@ -136,7 +135,7 @@ function findMissingWal({ files, database }: DataScans): StartCause | undefined 
     : undefined;
 }
 
-/** @param exists true if `expected` exists. It may then be a mount point, which no directory can replace */
+/** @param exists true if `expected` exists */
 export function reportMisplacedWal(
   { walDirectory, segments }: MemberFiles,
   expected: string,
@@ -149,9 +148,12 @@ export function reportMisplacedWal(
     evidence: safeText(
       `${expected} has no .wal file, but ${walDirectory} has a WAL, as after a restore without --wal-dir.`,
     ),
-    walMove: exists
-      ? hostCommand('mv', '-n', ...segments.map(({ path }) => path), expected)
-      : hostCommand('mv', '-T', walDirectory, expected),
+    details: {
+      kind: 'misplaced-wal',
+      found: walDirectory,
+      expected,
+      ...(exists && { segments: segments.map(({ path }) => path) }),
+    },
   };
 }
 
@@ -172,9 +174,6 @@ export function reportSecondWal(scans: DataScans, expected: string): StartCause 
     (newest === undefined ||
       wal.snapshots.some(({ index, term }) => index === newest.index && term === newest.term)) &&
     findDataCauses(scans).every(({ concerns }) => concerns === 'self-repair');
-  // `ls` stops a repeated command before it moves the right WAL aside.
-  const script =
-    'ls "$1"/*.wal && kept=$(mktemp -d "$2/unused-XXXXXX") && mv "$2"/*.wal "$kept" && mv "$1"/*.wal "$2"';
   return isFitting
     ? {
         id: 'missing-wal',
@@ -184,7 +183,7 @@ export function reportSecondWal(scans: DataScans, expected: string): StartCause 
           `the WAL in ${files.walDirectory} fits, and the WAL in ${expected} does not, as after a restore without --wal-dir, or after wal-dir was added. ` +
             `The move keeps the latter in ${expected}/unused-*, and its writes are not applied.`,
         ),
-        walMove: hostCommand('sh', '-c', script, 'sh', files.walDirectory, expected),
+        details: { kind: 'second-wal', found: files.walDirectory, expected },
       }
     : undefined;
 }
@@ -196,9 +195,7 @@ export function reportOldWal({ directory }: OldWal, fitting: StartCause | undefi
       id: 'missing-wal',
       concerns: 'host',
       evidence: `its database was restored, and the WAL in ${safeText(directory)} is not from that restore. etcd would apply its writes again.`,
-      next: 'do not start etcd. Restore the backup again with the rescue command, which also replaces the WAL',
-      commands: [onThisHost('rescue', 'SNAPSHOT')],
-      isLastStep: true,
+      details: { kind: 'old-wal' },
     }),
     title: 'an old WAL in its wal-dir would undo the restore',
     isNoFailure: true,

@@ -3,7 +3,6 @@
 import { minuteMs } from '../../../../base/text/quantities.js';
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
 import type { Run } from '../../../../host/logs/runs.js';
-import { hostCommand } from '../../../../messages/typed-command.js';
 import { type Examination, findCause, type StartCause } from '../../../evidence/start/cause.js';
 import { systemdMessages } from '../../../evidence/start/messages/host.js';
 import { findOomKill } from '../../logs/kernel-log.js';
@@ -38,13 +37,7 @@ function findSystemdCauses({ etcd, runs }: SupervisorContext): readonly StartCau
     .slice(last.entries.findLastIndex(({ kind }) => kind !== 'systemd') + 1)
     .flatMap((entry) => findCause(systemdMessages, last.source, entry) ?? []);
   return [...new Map(causes.map((cause) => [cause.id, cause])).values()].map((cause) =>
-    cause.id === 'start-limit' && cause.concerns === 'host'
-      ? {
-          ...cause,
-          next: 'reset its start limit',
-          commands: [hostCommand('systemctl', 'reset-failed', unit)],
-        }
-      : cause,
+    cause.id === 'start-limit' ? { ...cause, details: { kind: 'start-limit', unit } } : cause,
   );
 }
 

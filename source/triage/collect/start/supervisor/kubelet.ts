@@ -4,17 +4,14 @@ import { formatAge, minuteMs } from '../../../../base/text/quantities.js';
 import { safeText } from '../../../../base/text/safe-text.js';
 import type { HostEtcd, Installation } from '../../../../etcd/distributions/installation.js';
 import { controlPlaneOf, supervisorOf } from '../../../../etcd/distributions/registry.js';
-import { endProgramCommand } from '../../../../etcd/distributions/steps/pods.js';
-import { enableUnit } from '../../../../etcd/distributions/supervisors/unit.js';
 import { type HostFiles, statFile } from '../../../../host/host-files.js';
 import { findProcesses } from '../../../../host/kernel-files.js';
 import { readUnitJournal } from '../../../../host/logs/journal.js';
 import { findFailedRun, findRuns, type Run } from '../../../../host/logs/runs.js';
 import { isUnitDisabled, readUnitActivity } from '../../../../host/units.js';
-import { hostCommand } from '../../../../messages/typed-command.js';
 import { citeLine } from '../../../evidence/facts.js';
 import type { Services } from '../../../evidence/host/evidence.js';
-import { correctBy, type Examination, findCause, type StartCause } from '../../../evidence/start/cause.js';
+import { type Examination, findCause, type StartCause } from '../../../evidence/start/cause.js';
 import { fatalMessages, waitingMessages } from '../../../evidence/start/messages/etcd.js';
 import { kubeletMessages } from '../../../evidence/start/messages/host.js';
 import { matchesMessage } from '../../../evidence/start/messages/message.js';
@@ -182,19 +179,13 @@ function explainKubeletFailure({ unit, failed }: Service): StartCause | undefine
 
 function reportDown({ unit, failed, isDisabled }: Service, id: StartCause['id'], name: string): StartCause {
   const cause = { id, title: `${safeText(name)} is down`, concerns: 'host' } as const;
-  const start = { text: `Start ${safeText(name)}`, command: hostCommand('systemctl', 'start', unit) };
   return failed?.fatal === undefined
     ? {
         ...cause,
         evidence: `${safeText(unit)}.service does not run${isDisabled ? ', and is disabled' : ''}`,
-        next: `${isDisabled ? 'enable and ' : ''}start ${safeText(name)}`,
-        ...correctBy([...(isDisabled ? [enableUnit(unit)] : []), start]),
+        details: { kind: 'stopped-service', unit, name, isDisabled },
       }
-    : {
-        ...cause,
-        evidence: citeLine(failed.source, failed.fatal),
-        next: 'correct the error in its log message',
-      };
+    : { ...cause, evidence: citeLine(failed.source, failed.fatal), details: { kind: 'failed-service' } };
 }
 
 /** Real kubelets have needed up to 124 s. */
@@ -218,8 +209,6 @@ async function findPendingStart(context: SupervisorContext): Promise<StartCause 
     concerns: 'host',
     title: 'the kubelet has not started it yet',
     evidence: `${safeText(manifest)} was put in place ${formatAge(nowMs - placedMs)} ago, etcd has not started since, and an API server runs on this host`,
-    next: 'wait up to two minutes, because the kubelet is slow while the API server hangs without etcd. Or end the API server, which the kubelet starts again',
-    commands: [endProgramCommand('kube-apiserver')],
   };
 }
 

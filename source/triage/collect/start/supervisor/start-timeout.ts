@@ -1,12 +1,10 @@
 /** Finds out whether systemd ends etcd before it can finish its start. */
 
 import { supervisorOf } from '../../../../etcd/distributions/registry.js';
-import { addDropIn } from '../../../../etcd/distributions/supervisors/unit.js';
 import { isSnapshotStart, isWaiting } from '../../../../host/logs/runs.js';
 import { readLoadedState } from '../../../../host/systemd/loaded-state.js';
 import { citeLine } from '../../../evidence/facts.js';
 import { createWitness, type StartCause } from '../../../evidence/start/cause.js';
-import { buildStep, joinAdvice } from '../../../rules/advice.js';
 import type { SupervisorContext } from './context.js';
 
 /**
@@ -39,11 +37,6 @@ export async function findStartTimeout({
     witness: createWitness(['same-settings'], run.end.entry),
     // systemd applies the new limit to a start that is under way.
     needsNoRestart: true,
-    ...joinAdvice(
-      buildStep(
-        'give the start unlimited time, with TimeoutStartSec=0',
-        ...addDropIn(unit, 'start-timeout', ['TimeoutStartSec=0']),
-      ),
-    ),
+    details: { kind: 'start-timeout', unit },
   };
 }

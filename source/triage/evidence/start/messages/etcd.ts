@@ -1,7 +1,5 @@
 /** The messages of etcd 3.4 to 3.7, of its bbolt and Raft, and of k3s and RKE2. */
 
-import { message, setting } from '../../../../messages/message.js';
-import { hostCommand, onExamined } from '../../../../messages/typed-command.js';
 import type { Catalogue } from './message.js';
 
 /**
@@ -13,77 +11,66 @@ const hostMessages = {
     requires: ['same-settings'],
     title: 'the sandbox of its unit lacks or denies a path',
     concerns: 'configuration',
-    next: message`check that each path in ReadWritePaths=, BindPaths= and similar settings of the unit exists, and run "${hostCommand('systemctl', 'daemon-reload')}"`,
   },
   'disk-full': {
     texts: ['no space left on device', 'disk quota exceeded'],
     requires: ['path-is-data'],
     title: 'its disk is full',
     concerns: 'host',
-    next: 'free space or inodes on the file system of the data directory. Do not remove anything below member/',
   },
   'read-only-directory': {
     texts: ['read-only file system'],
     requires: ['path-is-data'],
     title: 'its data directory is read-only',
     concerns: 'host',
-    next: 'look for disk errors in dmesg, check the file system, and mount it read-write',
   },
   'disk-error': {
     texts: ['input/output error', 'structure needs cleaning'],
     requires: [],
     title: 'its disk or file system fails',
     concerns: 'host',
-    next: 'read dmesg, and copy the data directory to a healthy disk before you repair the file system',
   },
   'out-of-memory': {
     texts: ['cannot allocate memory', 'fatal error: …out of memory'],
     requires: [],
     title: 'it cannot allocate more memory',
     concerns: 'host',
-    next: 'free memory on this host, or raise the memory limit of etcd',
   },
   'open-files': {
     texts: ['too many open files', 'file descriptor limit…of etcd process is too low'],
     requires: ['same-settings'],
     title: 'its limit on open files is too low',
     concerns: 'host',
-    next: 'raise LimitNOFILE in the unit of etcd, or of the container runtime',
   },
   'address-missing': {
     texts: ['bind: cannot assign requested address'],
     requires: ['same-settings'],
     title: 'this host does not have the address that it listens on',
     concerns: 'configuration',
-    next: 'give the host its address back; or change the flags, the certificates and the peer URL of the member',
   },
   'port-in-use': {
     texts: ['bind: address already in use'],
     requires: ['same-settings'],
     title: 'another process uses its port',
     concerns: 'host',
-    next: message`find that process with "${hostCommand('ss', '-ltnp')}", and stop it or give it another port`,
   },
   'port-forbidden': {
     texts: ['bind: permission denied'],
     requires: ['same-settings'],
     title: 'it is not allowed to listen on its port',
     concerns: 'host',
-    next: 'allow the port in SELinux or AppArmor, or use a port above 1023',
   },
   'data-locked': {
     texts: ['file already locked'],
     requires: [],
     title: 'another process has locked its data',
     concerns: 'host',
-    next: 'stop the other etcd that uses this data directory',
   },
   'key-mismatch': {
     texts: ['private key does not match public key', 'private key type does not match public key type'],
     requires: ['same-settings'],
     title: 'a private key does not belong to its certificate',
     concerns: 'configuration',
-    next: 'put the matching key in place, or issue the certificate again',
   },
   'certificate-file': {
     texts: [
@@ -101,7 +88,6 @@ const hostMessages = {
     requires: ['same-settings'],
     title: 'a certificate or key file cannot be used',
     concerns: 'configuration',
-    next: 'put the file in place, readable for the user of etcd and mounted into its container; or correct the flag that names it',
   },
   'config-file': {
     texts: [
@@ -114,14 +100,12 @@ const hostMessages = {
     requires: ['same-settings'],
     title: 'its configuration file cannot be read',
     concerns: 'configuration',
-    next: 'correct the file that --config-file names',
   },
   'wrong-owner': {
     texts: ['cannot access data directory', 'error listing data dir', 'permission denied'],
     requires: ['path-is-data'],
     title: 'it has no permission to use its data directory',
     concerns: 'host',
-    next: 'make the user of etcd the owner of the data directory, with mode 700. If the owner is right, check SELinux and the mount',
   },
 } as const satisfies Catalogue;
 
@@ -137,14 +121,12 @@ const versionMessages = {
     requires: ['same-settings'],
     title: 'its data was written by a newer version of etcd',
     concerns: 'configuration',
-    next: 'start the version that wrote the data. To return to the older version, then follow the downgrade procedure of etcd',
   },
   'cluster-version': {
     texts: ['incompatible with current running cluster'],
     requires: ['same-settings'],
     title: 'its version is not compatible with the cluster',
     concerns: 'configuration',
-    next: 'start the minor version of etcd that the other members run',
   },
   'v2-data': {
     texts: [
@@ -155,14 +137,12 @@ const versionMessages = {
     requires: ['same-settings'],
     title: 'it has v2 data, which this version refuses',
     concerns: 'configuration',
-    next: message`go back to etcd 3.5, with ${setting('enable-v2')}. "${onExamined('check', 'upgrade', '3.6')}" then shows how to remove the v2 data`,
   },
   'leftover-learners': {
     texts: ['too many learner members in cluster'],
     requires: ['same-settings'],
     title: 'its database lists more learners than are allowed',
     concerns: 'configuration',
-    next: message`after an upgrade to 3.6: go back to 3.5.26 or later, which repairs the member list, then upgrade again. Otherwise raise ${setting('max-learners')}`,
   },
 } as const satisfies Catalogue;
 
@@ -300,14 +280,12 @@ const flagMessages = {
     requires: ['same-settings'],
     title: '--initial-cluster differs from the member list',
     concerns: 'configuration',
-    next: message`add this member to the cluster if it is not listed, and set ${setting('initial-cluster')} to exactly the listed members`,
   },
   'peers-unreachable': {
     texts: ['cannot fetch cluster info from peer urls'],
     requires: ['same-settings'],
     title: 'it wants to join, and no peer responds',
     concerns: 'configuration',
-    next: message`check that the members in ${setting('initial-cluster')} run, the network to their peer ports, and the peer certificates`,
   },
   'initial-cluster': {
     texts: [
@@ -321,21 +299,18 @@ const flagMessages = {
     requires: ['same-settings'],
     title: '--initial-cluster does not match its name or peer URL',
     concerns: 'configuration',
-    next: message`list the member in ${setting('initial-cluster')} once, with its ${setting('name')} and its ${setting('initial-advertise-peer-urls')}`,
   },
   'duplicate-name': {
     texts: ['member with duplicated name has'],
     requires: ['same-settings'],
     title: 'the discovery service has another member with the same name',
     concerns: 'configuration',
-    next: message`give each member a unique ${setting('name')}, and all members a new discovery token`,
   },
   'unknown-flag': {
     texts: ['flag provided but not defined', 'unrecognized feature gate'],
     requires: ['same-settings', 'flag-is-set'],
     title: 'it is given a flag that its version does not have',
     concerns: 'configuration',
-    next: 'remove or correct the flag. 3.6 has dropped --enable-v2 and --proxy*, and 3.7 all --experimental-* flags',
   },
   'conflicting-flags': {
     texts: [
@@ -347,7 +322,6 @@ const flagMessages = {
     requires: ['same-settings', 'flag-is-set'],
     title: 'two of its settings contradict each other',
     concerns: 'configuration',
-    next: 'keep only one of the two settings. Remove each flag that is also set as an ETCD_* variable, and keep its value in the variable',
   },
   'invalid-flag': {
     texts: [
@@ -361,28 +335,24 @@ const flagMessages = {
     requires: ['same-settings', 'flag-is-set'],
     title: 'one of its settings is not valid',
     concerns: 'configuration',
-    next: 'correct the setting that the message names',
   },
   'other-token': {
     texts: ['bootstrap data already found and encrypted with different token'],
     requires: [],
     title: 'its token does not belong to its data',
     concerns: 'configuration',
-    next: 'give k3s or RKE2 the token with which the cluster was created. It is the file server/token in the data directory of another server, or in a backup',
   },
   'missing-file': {
     texts: ['open …: no such file or directory'],
     requires: ['same-settings'],
     title: 'a file that it needs is missing',
     concerns: 'configuration',
-    next: 'put the file in place, or correct the setting that names it',
   },
   'cannot-execute': {
     texts: ['Failed at step … spawning', 'exec format error'],
     requires: ['same-settings'],
     title: 'its program cannot be started',
     concerns: 'host',
-    next: 'check that the program exists and is built for this CPU, and that the user and the directories of its unit exist',
   },
 } as const satisfies Catalogue;
 
@@ -402,7 +372,6 @@ export const waitingMessages = {
     requires: ['fault-is-local'],
     title: 'a peer certificate has expired, or a clock is wrong',
     concerns: 'configuration',
-    next: 'check the clocks of the members, and renew the peer certificates that have expired',
   },
   'certificate-authority': {
     texts: [
@@ -412,7 +381,6 @@ export const waitingMessages = {
     requires: ['fault-is-local'],
     title: 'it and its peers do not trust the same CA',
     concerns: 'configuration',
-    next: message`sign the peer certificates of all members with a CA that is in the ${setting('peer-trusted-ca-file')} of every member`,
   },
   'certificate-names': {
     texts: [
@@ -423,21 +391,18 @@ export const waitingMessages = {
     requires: ['fault-is-local'],
     title: 'a peer certificate lacks the address of its member',
     concerns: 'configuration',
-    next: 'issue a new peer certificate for the member with that address, and include the address in its SANs',
   },
   'certificate-rejected': {
     texts: ['remote error: tls: bad certificate', 'x509: certificate specifies an incompatible key usage'],
     requires: ['fault-is-local'],
     title: 'a peer certificate is rejected',
     concerns: 'configuration',
-    next: 'check the dates, the SANs and the CA of the peer certificate, and that it allows both server and client use. The log of a peer says which check failed',
   },
   'peer-scheme': {
     texts: ['first record does not look like a TLS handshake', 'server gave HTTP response to HTTPS client'],
     requires: [],
     title: 'it and its peers disagree about TLS',
     concerns: 'configuration',
-    next: message`on each member, set ${setting('listen-peer-urls')} back to the scheme in the member list, and restart it. To switch the scheme once there is a quorum, run "${onExamined('member', 'update', 'NAME', 'PEER_URL')}" and restart, one member at a time`,
   },
   'database-locked': {
     texts: [
@@ -448,14 +413,12 @@ export const waitingMessages = {
     requires: [],
     title: 'its database is locked, or takes long to open',
     concerns: 'host',
-    next: 'stop any other process that has member/snap/db open. If there is none, wait: a large database takes minutes on a slow disk',
   },
   'not-a-member': {
     texts: ['this server is a not a member of the etcd cluster'],
     requires: [],
     title: 'its name or address is not in the member list',
     concerns: 'configuration',
-    next: 'give the host its former name and address back. Otherwise let it join again, or run the only server once with --cluster-reset',
   },
   'no-quorum': {
     texts: [
@@ -465,6 +428,5 @@ export const waitingMessages = {
     requires: ['no-quorum'],
     title: 'it runs, and waits for a quorum',
     concerns: 'host',
-    next: 'start the other members. If they run, check the network to their peer ports, and the peer certificates',
   },
 } as const satisfies Catalogue;

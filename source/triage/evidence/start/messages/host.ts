@@ -1,7 +1,5 @@
 /** The messages of the programs that start etcd: the kubelet, the container runtime, systemd and the kernel. */
 
-import { message, setting } from '../../../../messages/message.js';
-import { hostCommand } from '../../../../messages/typed-command.js';
 import type { Catalogue } from './message.js';
 
 /** Messages with which the kubelet exits. While it is down, no static pod is started. */
@@ -11,28 +9,24 @@ export const kubeletMessages = {
     requires: [],
     title: 'the kubelet is down, because swap is on',
     concerns: 'host',
-    next: message`turn swap off with "${hostCommand('swapoff', '-a')}", and in /etc/fstab; or set failSwapOn: false in the configuration of the kubelet`,
   },
   'kubelet-certificate': {
     texts: ['part of the existing bootstrap client certificate…expired'],
     requires: [],
     title: 'the kubelet is down: its client certificate has expired',
     concerns: 'host',
-    next: message`make a new kubelet.conf with "${hostCommand('kubeadm', 'kubeconfig', 'user')}": kubeadm’s "certs renew" does not renew it. "Kubelet client certificate rotation fails" in Kubernetes’ page "Troubleshooting kubeadm" has the steps`,
   },
   'kubelet-kubeconfig': {
     texts: ['unable to load bootstrap kubeconfig', 'invalid kubeconfig'],
     requires: [],
     title: 'the kubelet is down: its kubeconfig cannot be used',
     concerns: 'host',
-    next: message`restore its kubeconfig and the certificate that it names, or create a new kubelet.conf with "${hostCommand('kubeadm', 'kubeconfig', 'user')}". It is normal that bootstrap-kubelet.conf is missing`,
   },
   'runtime-without-cri': {
     texts: ['unknown service runtime.v1'],
     requires: [],
     title: 'the container runtime does not offer the CRI',
     concerns: 'host',
-    next: 'remove "cri" from disabled_plugins in /etc/containerd/config.toml, correct what containerd logs about that plugin, and restart containerd. It must be 1.6 or later',
   },
   'runtime-down': {
     texts: [
@@ -44,21 +38,18 @@ export const kubeletMessages = {
     requires: ['runtime-is-down'],
     title: 'the container runtime is down',
     concerns: 'host',
-    next: 'start the container runtime, or give the kubelet the socket on which it listens',
   },
   'kubelet-flag': {
     texts: ['unknown flag', 'unrecognized feature gate'],
     requires: [],
     title: 'the kubelet is down: it is given an unknown flag',
     concerns: 'host',
-    next: 'remove the flag from the unit, the environment files or the configuration of the kubelet',
   },
   'kubelet-cgroup-v1': {
     texts: ['kubelet is configured to not run on a host using cgroup v1'],
     requires: [],
     title: 'the kubelet is down: this host uses cgroup v1',
     concerns: 'host',
-    next: 'boot with cgroup v2, or set failCgroupV1: false in the configuration of the kubelet',
   },
   // The kubelet wraps the messages about feature gates and cgroup v1 in these.
   'kubelet-config': {
@@ -70,14 +61,12 @@ export const kubeletMessages = {
     requires: [],
     title: 'the kubelet is down: its configuration cannot be used',
     concerns: 'host',
-    next: 'correct or restore its configuration file. You can copy it from another node',
   },
   'kubelet-checkpoint': {
     texts: ['could not restore state from checkpoint'],
     requires: [],
     title: 'the kubelet is down: it cannot use one of its checkpoint files',
     concerns: 'host',
-    next: 'move the file that the message names out of /var/lib/kubelet, and restart the kubelet. It writes a new file; pods with pinned CPUs or devices need a restart afterwards',
   },
   'kubelet-cgroups': {
     texts: [
@@ -88,7 +77,6 @@ export const kubeletMessages = {
     requires: [],
     title: 'the kubelet is down: it cannot set up its cgroups',
     concerns: 'host',
-    next: 'if the message names a reserved cgroup, create it or correct the kubelet’s setting. If it names drivers or controllers, give the kubelet and the container runtime the same cgroup driver, and enable those controllers',
   },
 } as const satisfies Catalogue;
 
@@ -99,14 +87,12 @@ export const podMessages = {
     requires: [],
     title: 'the kubelet rejects its manifest',
     concerns: 'configuration',
-    next: 'correct the manifest',
   },
   'image-missing': {
     texts: ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName'],
     requires: ['no-later-run'],
     title: 'its image cannot be pulled',
     concerns: 'host',
-    next: 'correct the image in the manifest, make the registry reachable, or import the image on this host',
   },
   'pod-not-created': {
     texts: [
@@ -122,7 +108,6 @@ export const podMessages = {
     requires: ['no-later-run'],
     title: 'the kubelet cannot create its container',
     concerns: 'host',
-    next: 'correct the error in the message, in the manifest or in the container runtime',
   },
   'probe-failed': {
     texts: [
@@ -133,14 +118,12 @@ export const podMessages = {
     requires: ['stopped-then'],
     title: 'the kubelet stops it, because its probe fails',
     concerns: 'configuration',
-    next: message`compare the address of the probe in the manifest with ${setting('listen-metrics-urls')}. If they agree, etcd was unhealthy or too slow: check the disk, or raise failureThreshold`,
   },
   'stopped-repeatedly': {
     texts: ['CrashLoopBackOff'],
     requires: ['stopped-twice'],
     title: 'the kubelet keeps stopping it, although it logs no error',
     concerns: 'host',
-    next: 'give the kubelet and the container runtime the same cgroup driver (SystemdCgroup in /etc/containerd/config.toml), and check the probes in the manifest',
   },
 } as const satisfies Catalogue;
 
@@ -151,24 +134,18 @@ export const systemdMessages = {
     requires: ['same-settings'],
     title: 'an environment file of its unit is missing',
     concerns: 'configuration',
-    next: 'restore the file that EnvironmentFile= names in the unit',
   },
   'unit-dependency': {
     texts: ['Dependency failed for'],
     requires: [],
     title: 'a unit that it depends on has failed',
     concerns: 'host',
-    next: message`find that unit with "${hostCommand('systemctl', '--failed')}". It is often the mount of the data disk`,
   },
   'start-limit': {
     texts: ['Start request repeated too quickly'],
     requires: [],
     title: 'systemd has given up restarting it',
     concerns: 'host',
-    next: [
-      'correct the cause of the failures',
-      message`reset the start limit with "${hostCommand('systemctl', 'reset-failed')}"`,
-    ],
   },
 } as const satisfies Catalogue;
 
@@ -183,6 +160,5 @@ export const kernelMessages = {
     requires: [],
     title: 'the kernel killed it for lack of memory',
     concerns: 'host',
-    next: 'raise the memory limit of etcd, or free memory on this host. Large range requests are the usual reason',
   },
 } as const satisfies Catalogue;

@@ -1,17 +1,14 @@
-import type { Steps } from '../../../result/finding.js';
 import type { RequiredFact } from '../witness.js';
 
 /** A kind of cause, with the messages that show it. docs/reference/start-failures.md is made from these. */
-export type KnownMessage = {
+export interface KnownMessage {
   /** Verbatim parts of messages. `…` stands for any text. */
   readonly texts: readonly string[];
   /** The message is no cause if one of these facts is known to be false. Empty if no fact at hand could contradict it. */
   readonly requires: readonly RequiredFact[];
   readonly title: string;
-} & (
-  | { readonly concerns: 'configuration' | 'host'; readonly next: Steps }
-  | { readonly concerns: 'data' | 'membership' }
-);
+  readonly concerns: 'configuration' | 'host' | 'data' | 'membership';
+}
 
 /** By the id of the cause. The first that matches wins, so the particular comes before the general. */
 export type Catalogue = Readonly<Record<string, KnownMessage>>;

@@ -13,10 +13,9 @@ import type {
   ManifestCopies,
   SandboxFault,
 } from '../../../evidence/configuration/details.js';
-import { correctBy } from '../../../evidence/start/cause.js';
 import type { Advice } from '../../../result/finding.js';
 import { buildStep, joinAdvice } from '../../advice.js';
-import type { CauseAdvice } from '../../start/cause-advice.js';
+import { type CauseAdvice, correctBy } from '../../start/cause-advice.js';
 import type { CorrectionTable } from './table.js';
 
 export const fileCorrections: CorrectionTable<FileDetails> = {

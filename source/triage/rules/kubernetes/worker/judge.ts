@@ -1,7 +1,6 @@
 /** Judges the two links that a worker can check: its host, and the cluster's endpoint. */
 
 import { safeText } from '../../../../base/text/safe-text.js';
-import { onExamined } from '../../../../messages/typed-command.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
 import { findComponent } from '../../../evidence/kubernetes/host-state.js';
 import { thisHost } from '../../../evidence/kubernetes/names.js';
@@ -49,12 +48,6 @@ export function diagnoseWorker(worker: WorkerEvidence, ignored: readonly string[
   return joinJudgements(undefined, { findings, chain }, worker.gaps);
 }
 
-/** Refers to the renewal commands in place of printing them, because they would push the headline off the screen. */
-const renewal = {
-  next: 'get a new kubelet.conf from a master. The finding kube-certificate-expired has the commands',
-  commands: [onExamined('triage', '--all')],
-};
-
 /** `repair` issues no certificate on a worker, so the steps are for a host without the CA's key. */
 function adviseRenewal(evidence: KubernetesEvidence): KubernetesEvidence {
   const { host, downServices = [], probedAtMs } = evidence;
@@ -66,7 +59,9 @@ function adviseRenewal(evidence: KubernetesEvidence): KubernetesEvidence {
     ...evidence,
     host: { ...host, node: { ...host.node, hasAuthorityKey: false } },
     downServices: downServices.map((cause) =>
-      cause.id === 'kubelet-certificate' && hasExpired ? { ...cause, ...renewal } : cause,
+      cause.id === 'kubelet-certificate' && hasExpired
+        ? { ...cause, details: { kind: 'expired-worker' } }
+        : cause,
     ),
   };
 }

@@ -3,8 +3,8 @@ import { randomBytes } from 'node:crypto';
 import { truncate } from 'node:fs/promises';
 import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { addLargestFiles } from '../../../../../source/triage/collect/disk/largest-files.js';
+import { describeFreeSpace } from '../../../../../source/triage/evidence/disk/disk-space.js';
 import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
-import { describeShortage } from '../../../../../source/triage/rules/disk/disk-space.js';
 import { tree } from '../../../../support/hosts/searching.js';
 import { dataMountInfo } from '../../../../support/triage/kernel-files.js';
 import { test } from '../../../../support/untimed-test.js';
@@ -23,7 +23,7 @@ test('a full disk names its largest files, but no file of etcd and no sparse fil
   await truncate(`${root}/var/lib/etcd/sparse`, 1e9);
   const disk = { directory: '/var/lib/etcd', holds: 'both', freeBytes: 64e6, reservedBytes: 0 } as const;
   const explained = await addLargestFiles(machineHostFiles(root), { ...disk, device: 1, inodes: undefined });
-  const { evidence } = describeShortage(explained, 'bytes');
+  const evidence = describeFreeSpace(explained, 'bytes');
   assert.match(
     formatFacts(evidence),
     /^64\.0 MB free.*128 MB.*: \/var\/lib\/etcd\/backups\/\S+old\.db \(.*\) and \/var\/lib\/etcd\/a\.log \([^)]*\)$/u,

@@ -16,7 +16,9 @@ import {
   findFrozenService,
 } from '../../../../../source/triage/collect/services/frozen-processes.js';
 import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
+import type { StartCause } from '../../../../../source/triage/evidence/start/cause.js';
 import { nextText } from '../../../../../source/triage/result/finding.js';
+import { describeCorrection } from '../../../../../source/triage/rules/start/correction.js';
 import { tree } from '../../../../support/hosts/searching.js';
 import { hostOf, silentMember, withMetrics } from '../../../../support/triage/cluster-evidence.js';
 import { diagnoseEvidence } from '../../../../support/triage/diagnosis.js';
@@ -37,6 +39,9 @@ async function freeze(t: TestContext, files: Files) {
   const { root } = await tree(t, { ...etcdProcess, ...files });
   return { root, cause: await findFreeze(root, { pid: 297, isFrozen: false }, 'the etcd process') };
 }
+
+const listCommands = (cause: StartCause | undefined) =>
+  describeCorrection(cause ?? assert.fail(), undefined).commands;
 
 test('repair thaws a frozen unit and its frozen slice, and restarts nothing', async (t) => {
   assert.equal((await freeze(t, { [`${unitCgroup}/cgroup.freeze`]: '0\n' })).cause, undefined);
@@ -66,7 +71,7 @@ test('in cgroup v1 the frozen parent is thawed, and its name stays text', async 
     [`${parent}/etcd.service/freezer.self_freezing`]: '0\n',
     [`${parent}/etcd.service/freezer.state`]: 'FROZEN\n',
   });
-  const [command = assert.fail(), ...others] = cause?.commands ?? [];
+  const [command = assert.fail(), ...others] = listCommands(cause);
   assert.deepEqual(others, []);
   execFileSync('sh', ['-c', formatForRoot(command).replace('/sys/', `${root}/sys/`)]);
   assert.equal(await readFile(`${root}${parent}/freezer.state`, 'utf8'), 'THAWED\n');
@@ -79,7 +84,7 @@ test('the freezer of the kubelet is found too', async (t) => {
     '/sys/fs/cgroup/system.slice/kubelet.service/cgroup.freeze': '1\n',
   });
   const cause = await findFrozenService(machineHostFiles(root), 'kubelet', 'the kubelet');
-  assert.deepEqual(cause?.commands[0]?.words, ['systemctl', 'thaw', 'kubelet.service']);
+  assert.deepEqual(listCommands(cause)[0]?.words, ['systemctl', 'thaw', 'kubelet.service']);
 });
 
 /** Measures two seconds, between these two states of the files. */

@@ -5,6 +5,7 @@ import { findAbortedFileSystem } from '../../../../../source/triage/collect/logs
 import { readLogEvidence } from '../../../../../source/triage/collect/logs/running-member.js';
 import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
 import { judgeCluster } from '../../../../../source/triage/rules/judge-etcd.js';
+import { adviseOnCause } from '../../../../../source/triage/rules/start/correction.js';
 import { tree } from '../../../../support/hosts/searching.js';
 import { clusterOf, hostOf, membersOf, probedAtMs } from '../../../../support/triage/cluster-evidence.js';
 import {
@@ -52,7 +53,8 @@ for (const [what, lines, isFound] of [
     assert.equal(found !== undefined, isFound);
     if (found !== undefined) {
       assert.match(formatFacts(found.evidence), /^"Aborting journal on device dm-0-8\."/u);
-      assert.match(stepsText(found.next), /unmount \/var\/lib\/etcd, check \/dev\/mapper\/data/u);
+      const { next } = adviseOnCause({ id: 'disk-error', concerns: 'host', ...found }, etcd);
+      assert.match(stepsText(next), /unmount \/var\/lib\/etcd, check \/dev\/mapper\/data/u);
     }
   });
 }

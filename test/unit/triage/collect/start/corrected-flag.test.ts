@@ -26,7 +26,6 @@ test('a flag that was removed right after the last failed start makes that failu
       title: '',
       evidence: line,
       concerns: 'unknown',
-      next: '',
       witness,
     };
     const { checks } = await readFileFacts(host, etcd, [cause], Date.now() + 60_000);

@@ -35,6 +35,7 @@ import { findOldWal } from '../../../../../source/host/member-data/old-wal.js';
 import { examineData } from '../../../../../source/triage/collect/start/data/examine-data.js';
 import type { ReadOptions } from '../../../../../source/triage/collect/start/data/file-access.js';
 import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
+import { findWalMove } from '../../../../../source/triage/rules/steps/member-commands.js';
 import { damages } from '../../../../support/etcd/damage.js';
 import { scaleRounds } from '../../../../support/rounds.js';
 import { seededRandom, testSeed } from '../../../../support/seeded-random.js';
@@ -339,9 +340,10 @@ test('a WAL outside the wal-dir is moved there, unless it does not fit the datab
     }
     const [cause] = await examine();
     assert.equal(cause?.id, 'missing-wal');
-    assert.equal('walMove' in cause, state !== 'old WAL');
-    if ('walMove' in cause) {
-      execFileSync('env', cause.walMove.words);
+    const move = findWalMove(cause);
+    assert.equal(move !== undefined, state !== 'old WAL');
+    if (move !== undefined) {
+      execFileSync('env', move.words);
       assert.deepEqual(await examine(), [], state);
     }
   }
@@ -355,12 +357,11 @@ test('of two WALs, the WAL that fits the database is moved in, and the other is 
   rmSync(member.segment(2));
   cpSync(join(member.directory, 'member/wal'), directories.walDirectory, { recursive: true });
   const [neither] = await examine();
-  assert.ok(neither && !('walMove' in neither));
+  assert.ok(neither && findWalMove(neither) === undefined);
   assert.match(formatFacts(neither.evidence), /member\/wal has a second WAL/u);
   member.writeLog();
   const [cause] = await examine();
-  assert.ok(cause && 'walMove' in cause);
-  const { words } = cause.walMove;
+  const { words } = (cause && findWalMove(cause)) ?? assert.fail();
   execFileSync('env', words);
   assert.throws(() => execFileSync('env', words, { stdio: 'ignore' }));
   assert.deepEqual(await examine(), []);
@@ -421,9 +422,10 @@ for (const [state, isRestored, isEarlier, remedy] of [
 
     await member.writeDatabase({ index: 1 });
     const [cause] = await examine();
-    assert.equal(cause && ('walMove' in cause ? 'move' : 'rescue'), remedy);
-    if (cause && 'walMove' in cause) {
-      execFileSync('env', cause.walMove.words);
+    const move = cause && findWalMove(cause);
+    assert.equal(cause && (move ? 'move' : 'rescue'), remedy);
+    if (move !== undefined) {
+      execFileSync('env', move.words);
       assert.deepEqual(await examine(), []);
     }
   });

@@ -8,6 +8,7 @@ import { machineHostFiles } from '../../../../../source/host/host-files.js';
 import { examineLogs } from '../../../../../source/triage/collect/start/examine-logs.js';
 import { examineServices } from '../../../../../source/triage/collect/start/supervisor/kubelet.js';
 import { formatFacts } from '../../../../../source/triage/evidence/facts.js';
+import { adviseOnCause } from '../../../../../source/triage/rules/start/correction.js';
 import { createAuthority } from '../../../../support/etcd/certificates.js';
 import type { HostTree } from '../../../../support/hosts/host-tree.js';
 import { tree } from '../../../../support/hosts/searching.js';
@@ -282,8 +283,8 @@ test('a stopped kubelet is also enabled if it is disabled, in the advice and in 
   });
   const assertCommands = async (expected: readonly string[]) => {
     const [cause] = (await examineServices({ host: machineHostFiles(host.root), nowMs })).causes;
-    assert.ok(cause !== undefined && 'next' in cause);
-    for (const commands of [cause.commands, cause.steps?.map(({ command }) => command)]) {
+    const advice = adviseOnCause(cause ?? assert.fail(), undefined);
+    for (const commands of [advice.commands, advice.steps?.map(({ command }) => command)]) {
       assert.deepEqual(
         commands?.map(({ words }) => words.join(' ')),
         expected,
@@ -319,6 +320,7 @@ test('the advice names the files that the unit of the kubelet names, and not the
   assert.deepEqual(await idsOn(await tree(t, { ...files, [config]: 'failSwapOn: false' })), ['kubelet-down']);
   const [cause] = await causesOn(await tree(t, { ...files, [config]: 'kind: x' }));
   assert.equal(cause?.id, 'kubelet-swap');
-  assert.ok(cause !== undefined && 'next' in cause && stepsText(cause.next).includes(config));
-  assert.doesNotMatch(JSON.stringify(cause), /\/var\/lib\/kubelet/u);
+  const advice = adviseOnCause(cause, undefined);
+  assert.ok(stepsText(advice.next).includes(config));
+  assert.doesNotMatch(JSON.stringify([cause, advice]), /\/var\/lib\/kubelet/u);
 });

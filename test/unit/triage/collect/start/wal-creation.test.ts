@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { explainWalCreation } from '../../../../../source/triage/collect/start/wal-creation.js';
 import { quoteOwnLog } from '../../../../../source/triage/evidence/facts.js';
+import { adviseOnCause } from '../../../../../source/triage/rules/start/correction.js';
+import { messageAdvice } from '../../../../../source/triage/rules/start/message-advice.js';
 import { stepsText } from '../../../../support/triage/steps-text.js';
 import { test } from '../../../../support/untimed-test.js';
 
@@ -12,10 +14,9 @@ test('a denial next to the wal-dir leads to a subdirectory, and a denial in the 
       concerns: 'host',
       title: '',
       evidence,
-      next: 'chown',
     });
-    return 'next' in cause ? stepsText(cause.next) : '';
+    return stepsText(adviseOnCause(cause, undefined).next);
   };
   assert.match(advise('/mnt/fast.tmp'), /subdirectory.* \/mnt\/fast\/wal\b/u);
-  assert.equal(advise('/var/lib/etcd/member/wal.tmp'), 'chown');
+  assert.equal(advise('/var/lib/etcd/member/wal.tmp'), messageAdvice['wrong-owner']);
 });
