@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RangeResponse } from '../../../../proto/generated/etcdserverpb.js';
+import { type RangeRequest, RangeResponse } from '../../../../proto/generated/etcdserverpb.js';
 import { KeyValue } from '../../../../proto/generated/mvccpb.js';
 import { RunWitnesses } from '../../../../source/actions/keys/run-witnesses.js';
 import { fromBytes } from '../../../../source/base/bytes/byte-string.js';
@@ -28,7 +28,7 @@ test('after a reconnection, one key at another revision stops a deletion, althou
 
 test('witnesses that prove nothing are read once for a reconnection, and each batch is still checked', async () => {
   const read: string[] = [];
-  const range = async ({ key = new Uint8Array(), revision = 0 }) => {
+  const range = async ({ key = new Uint8Array(), revision = 0 }: Partial<RangeRequest>) => {
     if (revision > 0) {
       throw new EtcdError('compacted', 'the revision is compacted', 'compacted');
     }
