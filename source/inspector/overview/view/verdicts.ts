@@ -2,7 +2,7 @@ import { formatList } from '../../../base/text/format-list.js';
 import { clockTime, formatCount, formatNumber, formatProgress } from '../../../base/text/quantities.js';
 import { describeSnapshotAge } from '../../../triage/evidence/backups/backups.js';
 import { nameStore } from '../../../triage/evidence/sql-store/store.js';
-import { type Diagnosis, noDiagnosis } from '../../../triage/result/diagnosis.js';
+import { type Diagnosis, type Examined, noDiagnosis } from '../../../triage/result/diagnosis.js';
 import { type Finding, findExplained } from '../../../triage/result/finding.js';
 import { describeUnchecked } from '../../../triage/result/format-chain.js';
 import { isKubernetesLink } from '../../../triage/result/links.js';
@@ -40,11 +40,12 @@ export interface Judged extends Required<Statement> {
   readonly isFaultless?: boolean;
 }
 
-/** Leaves out the evidence of an upgrade, because `listJudged` needs the findings as the rules have made them. */
-export function diagnoseOverview(state: OverviewState): Diagnosis {
+type OverviewDiagnosis = Omit<Examined, 'observations'>;
+
+export function diagnoseOverview(state: OverviewState): OverviewDiagnosis {
   const { judge, evidence, findings, chain } = state;
   if (judge === undefined || evidence === undefined) {
-    return noDiagnosis;
+    return { ...noDiagnosis, ofEtcd: { findings, chain }, ofKubernetes: undefined };
   }
   const kubernetes = selectKubernetes(state);
   const judged = kubernetes.kind === 'judged' ? kubernetes : undefined;
@@ -52,11 +53,11 @@ export function diagnoseOverview(state: OverviewState): Diagnosis {
   return judge.concludeDiagnosis(
     { etcd: evidence, kubernetes: { known: true, value: judged?.evidence }, gaps },
     { findings, chain },
-    judged && { findings: judged.findings, chain: judged.chain },
+    judged,
   );
 }
 
-export function listJudged(state: OverviewState, diagnosis: Diagnosis): readonly Judged[] {
+export function listJudged(state: OverviewState, diagnosis: OverviewDiagnosis): readonly Judged[] {
   const { file, explained } = state;
   const { consequences } = diagnosis;
   const subjects =
@@ -99,8 +100,8 @@ function explainPartly({ text }: Statement, { chain }: Diagnosis, name: Judged['
   return [text, describeUnchecked(own) ?? []].flat().join(' ');
 }
 
-function judgeEtcd({ findings: all, downSinceMs, evidence }: OverviewState, diagnosis: Diagnosis): Judged {
-  const findings = all.filter((finding) => !isAboutBackups(finding));
+function judgeEtcd({ downSinceMs, evidence }: OverviewState, diagnosis: OverviewDiagnosis): Judged {
+  const findings = diagnosis.ofEtcd.findings.filter((finding) => !isAboutBackups(finding));
   const found = summarizeEtcd(findings);
   const verdict = (found.severity === 'ok' && summarizeUnproven(diagnosis, evidence)) || found;
   const { severity } = verdict;
@@ -125,7 +126,7 @@ function judgeEtcd({ findings: all, downSinceMs, evidence }: OverviewState, diag
   };
 }
 
-function judgeKubernetes(state: OverviewState, diagnosis: Diagnosis): readonly Judged[] {
+function judgeKubernetes(state: OverviewState, diagnosis: OverviewDiagnosis): readonly Judged[] {
   const check = selectKubernetes(state);
   const verdict = summarizeKubernetes(check, { ...diagnosis, consequences: [] });
   if (verdict === undefined) {
@@ -136,7 +137,7 @@ function judgeKubernetes(state: OverviewState, diagnosis: Diagnosis): readonly J
   if (check.kind !== 'judged') {
     return [{ name, severity, text, findings: [] }];
   }
-  const { findings } = check;
+  const { findings } = diagnosis.ofKubernetes ?? check;
   const ageMs = findAge(state.staleness, ['watch']);
   // Without a root, the findings come from this host alone. While etcd responds, a problem keeps its advice.
   if (ageMs !== undefined && check.root !== undefined && (isCutOff(state) || !isProblem(severity))) {

@@ -6,13 +6,17 @@ import { noChoices } from '../../../../source/actions/repair/choices.js';
 import { chooseRemedy, prepareRepair } from '../../../../source/actions/repair/choose-remedy.js';
 import { machineHostFiles } from '../../../../source/host/host-files.js';
 import { buildProbeFailure } from '../../../../source/host/probe-result.js';
+import { initialOverview } from '../../../../source/inspector/overview/state.js';
+import { diagnoseOverview, listJudged } from '../../../../source/inspector/overview/view/verdicts.js';
 import { noCommandFlags } from '../../../../source/messages/command-flags.js';
 import { readKubernetesHost } from '../../../../source/triage/collect/kubernetes/host/read-host.js';
 import { readHostUpgrade } from '../../../../source/triage/collect/kubernetes/upgrade/read-host.js';
-import { diagnose } from '../../../../source/triage/diagnose.js';
+import { buildKubernetesJudgement, diagnose } from '../../../../source/triage/diagnose.js';
 import type { ClusterEvidence } from '../../../../source/triage/evidence/cluster/evidence.js';
 import { type Facts, formatFacts, quoteOwnLog } from '../../../../source/triage/evidence/facts.js';
 import type { HostUpgrade } from '../../../../source/triage/evidence/kubernetes/upgrade/evidence.js';
+import { findKubernetes } from '../../../../source/triage/evidence/observations.js';
+import { judge } from '../../../../source/triage/judge.js';
 import { type Finding, nextText } from '../../../../source/triage/result/finding.js';
 import { isProblem } from '../../../../source/triage/result/severity.js';
 import { emptyFolder } from '../../../support/empty-folder.js';
@@ -280,6 +284,40 @@ test('the last kubelet restarts its pods when no versions differ any more', asyn
     assert.equal(await countConsequences(upgrade, 20 * minuteMs), 1);
     assert.equal(await countConsequences(upgrade, 600 * minuteMs), 0);
   }
+});
+
+test('Overview folds the restarts of an upgrade, and withholds their steps, as triage does', async () => {
+  const etcd = clusterOf([memberOf(1), memberOf(2), silentMember(3)], { host: hostOf() });
+  const objects = [
+    ...configurationOf(newVersion),
+    ...controlPlaneOf('master-1', newVersion),
+    mirrorPod('kube-apiserver', 'master-3', newVersion, 10_000, 'False'),
+  ];
+  const { observations } = await diagnoseWith(
+    etcd,
+    { ...newKubelet, upgradedAtMs: nowMs - minuteMs },
+    { objects },
+  );
+  const ofKubernetes = buildKubernetesJudgement(findKubernetes(observations) ?? assert.fail(), []);
+  const uncounted = { root: undefined, nodes: undefined, pods: undefined, isReading: false };
+  const kubernetes = { kind: 'judged', ...ofKubernetes, ...uncounted, gaps: [] } as const;
+  const state = {
+    ...initialOverview,
+    ...judge.buildEtcdJudgement(etcd, []),
+    judge,
+    evidence: etcd,
+    kubernetes,
+  };
+  const judged = listJudged(state, diagnoseOverview(state));
+  const problems = judged.flatMap(({ findings }) => findings).filter(({ severity }) => isProblem(severity));
+  assert.deepEqual(
+    problems.map(({ code }) => code),
+    ['upgrade-under-way'],
+  );
+  assert.deepEqual(
+    judged.flatMap(({ consequences = [] }) => consequences.map(({ commands }) => commands)),
+    [[]],
+  );
 });
 
 test('etcd’s rejected flag is named, also if its name sounds like a transient error', async () => {
