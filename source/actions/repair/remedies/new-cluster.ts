@@ -8,18 +8,50 @@ import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { editProse, message } from '../../../messages/message.js';
 import { placeSettings } from '../../../messages/render.js';
 import { onExamined, onOtherHost, onThisHost } from '../../../messages/typed-command.js';
-import { describeConditionalStart, describeFirstStart, removalCommand, listWalMoveCommands } from '../../../triage/advise.js';
+import {
+  describeConditionalStart,
+  describeFirstStart,
+  listWalMoveCommands,
+  removalCommand,
+} from '../../../triage/advise.js';
 import type { ClusterEvidence, MemberEvidence } from '../../../triage/evidence/cluster/evidence.js';
-import { findLoginRefusal, hasQuorum, isQuorumLost, listRequiredUnstartedVoters } from '../../../triage/evidence/cluster/quorum.js';
+import {
+  findLoginRefusal,
+  hasQuorum,
+  isQuorumLost,
+  listRequiredUnstartedVoters,
+} from '../../../triage/evidence/cluster/quorum.js';
 import { isRunning, memberLabel } from '../../../triage/evidence/cluster/responding-members.js';
-import { type DownMember, findDownMember, hasCompetingCluster, isAlone, isDamaged, isListComplete, listBrokenVoterPaths } from '../../../triage/evidence/host/down-member.js';
+import {
+  type DownMember,
+  findDownMember,
+  hasCompetingCluster,
+  isAlone,
+  isDamaged,
+  isListComplete,
+  listBrokenVoterPaths,
+} from '../../../triage/evidence/host/down-member.js';
 import { findLocal, findMemberOnHost, findServingOnHost } from '../../../triage/evidence/host/own-member.js';
 import { needsReplacementData } from '../../../triage/evidence/start/cause.js';
 import { awaitsFirstStart } from '../../../triage/evidence/start/first-start.js';
 import { describeDataElsewhere } from '../../../triage/evidence/start/start-doubt.js';
 import { readJournal } from '../journal.js';
-import { type FindRemedy, type Refusal, type Remedy, type RemedyContext, type RemedyStep, refuse } from '../remedy.js';
-import { buildJoinCommand, findReplaceableEtcd, mayConcernData, refuseOtherFault, restartWithControlPlane, swapData } from './data-steps.js';
+import {
+  type FindRemedy,
+  type Refusal,
+  type Remedy,
+  type RemedyContext,
+  type RemedyStep,
+  refuse,
+} from '../remedy.js';
+import {
+  buildJoinCommand,
+  findReplaceableEtcd,
+  mayConcernData,
+  refuseOtherFault,
+  restartWithControlPlane,
+  swapData,
+} from './data-steps.js';
 
 export const findNewClusterRemedy: FindRemedy = (finding, context) => {
   const { etcd: evidence, choices } = context;

@@ -10,8 +10,19 @@ import { onOtherHost } from '../../../messages/typed-command.js';
 import { adviseOnCause, listBalancerSteps } from '../../../triage/advise.js';
 import type { ClusterEvidence } from '../../../triage/evidence/cluster/evidence.js';
 import { hasQuorum } from '../../../triage/evidence/cluster/quorum.js';
-import { findVoters, isUnstarted, namesOf, quorumSize } from '../../../triage/evidence/cluster/responding-members.js';
-import { type DownMember, findDownMember, hasCompetingCluster, listBrokenVoterPaths, nameOf } from '../../../triage/evidence/host/down-member.js';
+import {
+  findVoters,
+  isUnstarted,
+  namesOf,
+  quorumSize,
+} from '../../../triage/evidence/cluster/responding-members.js';
+import {
+  type DownMember,
+  findDownMember,
+  hasCompetingCluster,
+  listBrokenVoterPaths,
+  nameOf,
+} from '../../../triage/evidence/host/down-member.js';
 import { findHostEtcd, findLocal } from '../../../triage/evidence/host/own-member.js';
 import { isFrozenOrBlocked, type StartCause } from '../../../triage/evidence/start/cause.js';
 import type { CauseId } from '../../../triage/evidence/start/cause-ids.js';

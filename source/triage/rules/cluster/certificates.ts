@@ -7,7 +7,14 @@ import { isUnstarted, memberLabel } from '../../evidence/cluster/responding-memb
 import { formatValidity, validityTraits } from '../../evidence/configuration/validity.js';
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { Verdict } from '../../result/finding.js';
-import { type DateProblem, describeTimeLeft, judgeDates, listDateProblems, suggestKubeadmRenewal, suggestRenewal } from '../configuration/certificate-dates.js';
+import {
+  type DateProblem,
+  describeTimeLeft,
+  judgeDates,
+  listDateProblems,
+  suggestKubeadmRenewal,
+  suggestRenewal,
+} from '../configuration/certificate-dates.js';
 import { buildSubject, defineRule, reportNeutral, reportOk, reportUnknown } from '../rule.js';
 import { commandsOf } from '../steps/member-commands.js';
 

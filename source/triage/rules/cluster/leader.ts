@@ -5,7 +5,14 @@ import type { ClusterEvidence, ClusterHistory, LeaderChange } from '../../eviden
 import { measureMargin } from '../../evidence/cluster/margin.js';
 import { findMeasuredMembers, presentUptimeMs } from '../../evidence/cluster/measured-members.js';
 import { isQuorumLost } from '../../evidence/cluster/quorum.js';
-import { findLeader, findRespondingMembers, findVoters, isInconclusive, labelOf, memberLabel } from '../../evidence/cluster/responding-members.js';
+import {
+  findLeader,
+  findRespondingMembers,
+  findVoters,
+  isInconclusive,
+  labelOf,
+  memberLabel,
+} from '../../evidence/cluster/responding-members.js';
 import type { Verdict } from '../../result/finding.js';
 import { defineRule, reportOk, reportUnknown } from '../rule.js';
 import { commandsOf } from '../steps/member-commands.js';

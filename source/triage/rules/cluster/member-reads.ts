@@ -3,7 +3,12 @@ import { formatCount } from '../../../base/text/quantities.js';
 import { findFailure } from '../../../host/probe-result.js';
 import { message } from '../../../messages/message.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
-import { findCutOffVoters, findVoters, isInconclusive, memberLabel } from '../../evidence/cluster/responding-members.js';
+import {
+  findCutOffVoters,
+  findVoters,
+  isInconclusive,
+  memberLabel,
+} from '../../evidence/cluster/responding-members.js';
 import { describeRepeatedError, findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { Verdict } from '../../result/finding.js';
 import { buildSubject, defineRule, reportOk } from '../rule.js';

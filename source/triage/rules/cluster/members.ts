@@ -6,10 +6,22 @@ import { isLoopbackUrl } from '../../../host/network/address-syntax.js';
 import type { ProbeFailure } from '../../../host/probe-result.js';
 import { message, setting, type Text } from '../../../messages/message.js';
 import { onOtherHost } from '../../../messages/typed-command.js';
-import type { ClusterEvidence, DeadEndpoint, MemberEvidence, UnlistedMember } from '../../evidence/cluster/evidence.js';
+import type {
+  ClusterEvidence,
+  DeadEndpoint,
+  MemberEvidence,
+  UnlistedMember,
+} from '../../evidence/cluster/evidence.js';
 import { measureMargin } from '../../evidence/cluster/margin.js';
 import { hasQuorum, isQuorumLost } from '../../evidence/cluster/quorum.js';
-import { advertisesLoopback, describeDetour, findRespondingMembers, isInconclusive, memberLabel, namesOf } from '../../evidence/cluster/responding-members.js';
+import {
+  advertisesLoopback,
+  describeDetour,
+  findRespondingMembers,
+  isInconclusive,
+  memberLabel,
+  namesOf,
+} from '../../evidence/cluster/responding-members.js';
 import { findSilentEndpoints } from '../../evidence/cluster/silent-endpoints.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findHostEtcd, findLocal, listLocalViews } from '../../evidence/host/own-member.js';
@@ -21,7 +33,13 @@ import { judgeDownMember, judgeUnknownMembers, suggestWithoutQuorum } from '../s
 import { reopenTunnel } from '../steps/advised-commands.js';
 import { commandsOf, describeFirstChecks } from '../steps/member-commands.js';
 import { clusterCodes, judgeClusters } from './other-clusters.js';
-import { describeFailures, hasBadDates, judgeRequiredUnstartedVoters, judgeSilentMembers, silentCodes } from './silent-members.js';
+import {
+  describeFailures,
+  hasBadDates,
+  judgeRequiredUnstartedVoters,
+  judgeSilentMembers,
+  silentCodes,
+} from './silent-members.js';
 
 const responseCodes = [
   ...silentCodes,

@@ -7,8 +7,23 @@ import { joinTexts, message, setting } from '../../../messages/message.js';
 import { onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { countUnseenVoters, type Margin, measureMargin } from '../../evidence/cluster/margin.js';
-import { cannotServe, describeTunnelView, findLossByPeerPorts, hasQuorum, isLoginImpossible, isReadUnconfirmed } from '../../evidence/cluster/quorum.js';
-import { findVoters, isRunning, isSilent, isUnstarted, memberLabel, namesOf, quorumSize } from '../../evidence/cluster/responding-members.js';
+import {
+  cannotServe,
+  describeTunnelView,
+  findLossByPeerPorts,
+  hasQuorum,
+  isLoginImpossible,
+  isReadUnconfirmed,
+} from '../../evidence/cluster/quorum.js';
+import {
+  findVoters,
+  isRunning,
+  isSilent,
+  isUnstarted,
+  memberLabel,
+  namesOf,
+  quorumSize,
+} from '../../evidence/cluster/responding-members.js';
 import { findDownMember, nameOf } from '../../evidence/host/down-member.js';
 import { findHostEtcd, isManagedCluster } from '../../evidence/host/own-member.js';
 import { learnerProgress } from '../../evidence/membership/learner-progress.js';

@@ -5,8 +5,19 @@ import { defaultQuotaBytes } from '../../../etcd/distributions/installation.js';
 import { message } from '../../../messages/message.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
-import { findRespondingMembers, memberLabel, type RespondingMember } from '../../evidence/cluster/responding-members.js';
-import { fullRatio, measureKnownUse, measureQuotaUse, type QuotaUse, quotaWarning, reclaimableBytes } from '../../evidence/cluster/storage.js';
+import {
+  findRespondingMembers,
+  memberLabel,
+  type RespondingMember,
+} from '../../evidence/cluster/responding-members.js';
+import {
+  fullRatio,
+  measureKnownUse,
+  measureQuotaUse,
+  type QuotaUse,
+  quotaWarning,
+  reclaimableBytes,
+} from '../../evidence/cluster/storage.js';
 import { forecastFastFill, forecastFull, type Growth, roughTime } from '../../evidence/writes/forecast.js';
 import type { Verdict } from '../../result/finding.js';
 import { buildSubject, defineRule, reportNeutral, reportOk, reportUnknown } from '../rule.js';

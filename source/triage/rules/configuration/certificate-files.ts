@@ -9,7 +9,16 @@ import { formatValidity, validityTraits } from '../../evidence/configuration/val
 import { findHostEtcd, findLocal } from '../../evidence/host/own-member.js';
 import type { Advice, Verdict } from '../../result/finding.js';
 import { defineRule, reportNeutral, reportOk, reportUnknown } from '../rule.js';
-import { authorityRenewal, customRenewal, type DateProblem, describeTimeLeft, listDateProblems, remarkOnUnused, suggestKubeadmRenewal, suggestRenewal } from './certificate-dates.js';
+import {
+  authorityRenewal,
+  customRenewal,
+  type DateProblem,
+  describeTimeLeft,
+  listDateProblems,
+  remarkOnUnused,
+  suggestKubeadmRenewal,
+  suggestRenewal,
+} from './certificate-dates.js';
 
 const subject = 'this host';
 const kubeadmLeaf = /\/(?:etcd\/(?:server|peer|healthcheck-client)|apiserver-etcd-client)\.crt$/u;

@@ -13,10 +13,38 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { hasQuorum, listRequiredUnstartedVoters } from '../../evidence/cluster/quorum.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { chainFacts, type Facts, listFacts } from '../../evidence/facts.js';
-import { type DownMember, findDownMember, hasCompetingCluster, isAlone, isDamaged, isListComplete, listBrokenVoterPaths, nameOf } from '../../evidence/host/down-member.js';
-import { listSafeStartCommands, listWalMoveCommands, commandsOf } from '../steps/member-commands.js';
-import { describeRepeatedError, findHostEtcd, findLocal, findMemberOnHost, findServingOnHost, isManagedCluster } from '../../evidence/host/own-member.js';
-import { causeTraits, hasCauseTrait, hasCorrection, isFrozenOrBlocked, isMisdirected, isOfCertificate, isOutOfConnections, isPending, needsNoRestart, needsReplacementData, type StartCause, type StartEvidence } from '../../evidence/start/cause.js';
+import {
+  type DownMember,
+  findDownMember,
+  hasCompetingCluster,
+  isAlone,
+  isDamaged,
+  isListComplete,
+  listBrokenVoterPaths,
+  nameOf,
+} from '../../evidence/host/down-member.js';
+import {
+  describeRepeatedError,
+  findHostEtcd,
+  findLocal,
+  findMemberOnHost,
+  findServingOnHost,
+  isManagedCluster,
+} from '../../evidence/host/own-member.js';
+import {
+  causeTraits,
+  hasCauseTrait,
+  hasCorrection,
+  isFrozenOrBlocked,
+  isMisdirected,
+  isOfCertificate,
+  isOutOfConnections,
+  isPending,
+  needsNoRestart,
+  needsReplacementData,
+  type StartCause,
+  type StartEvidence,
+} from '../../evidence/start/cause.js';
 import { type CauseId, causeIds } from '../../evidence/start/cause-ids.js';
 import { checkAgainstCluster } from '../../evidence/start/cluster-facts.js';
 import { canJoinByStart } from '../../evidence/start/first-start.js';
@@ -31,10 +59,17 @@ import { findMountFault } from '../disk/mount-fault.js';
 import { judgePeerPaths } from '../peers/peer-paths.js';
 import { defineRule, reportOk, reportUnknown } from '../rule.js';
 import { suggestRecover } from '../steps/advised-commands.js';
+import { commandsOf, listSafeStartCommands, listWalMoveCommands } from '../steps/member-commands.js';
 import { afterStop, findMemberToStop } from '../steps/stop-first.js';
 import { findCauseLink } from './cause-link.js';
 import { adviseOnCause, describeCorrection, includesStart } from './correction.js';
-import { describeImpact, describeStart, repairPathFirst, suggestRejoin, suggestWithoutQuorum } from './down-member.js';
+import {
+  describeImpact,
+  describeStart,
+  repairPathFirst,
+  suggestRejoin,
+  suggestWithoutQuorum,
+} from './down-member.js';
 import { describeConditionalStart } from './first-start.js';
 
 export const startFailureRule = defineRule(
