@@ -7,13 +7,13 @@ import { openHost } from '../../host/host-files.js';
 import {
   type ApiCounters,
   type ApiLoad,
-  type ApiRequest,
   dumpPath,
   hasRunningRequests,
   measureApiLoad,
   parseRequestDump,
   readApiCounters,
 } from '../../triage/evidence/kubernetes/api-load.js';
+import type { ApiRequest } from '../../triage/evidence/kubernetes/evidence.js';
 import { openApiServer, type ReadPage } from '../../triage/probe-kubernetes.js';
 import type { CommandIo } from '../shared/command.js';
 import { linesText } from '../shared/output/write.js';

@@ -1,11 +1,11 @@
 import { responseTimeoutMs } from '../../etcd/client/capture-result.js';
 import type { HostFiles } from '../../host/host-files.js';
-import type { ClusterEvidence, LatencyRound } from '../evidence/cluster/evidence.js';
+import type { ClusterEvidence } from '../evidence/cluster/evidence.js';
 import { findMeasuredMembers } from '../evidence/cluster/measured-members.js';
 import { findRespondingMembers } from '../evidence/cluster/responding-members.js';
 import { findDownMember } from '../evidence/host/down-member.js';
 import { showsSlowness } from '../evidence/load/plan-measurement.js';
-import { hasStall, isEvenRound } from '../evidence/load/stalls.js';
+import { hasStall, isEvenRound, type LatencyRound } from '../evidence/load/stalls.js';
 import { MetricsReader } from './cluster/metrics-reader.js';
 import { addResults } from './host/each-installation.js';
 import { showsTrouble } from './host/host-checks.js';

@@ -1,5 +1,6 @@
-import type { ClusterEvidence, LatencyRound } from '../../evidence/cluster/evidence.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
+import type { LatencyRound } from '../../evidence/load/stalls.js';
 import type { ObservePorts } from '../probe-cluster.js';
 import { requestStatus } from '../requests.js';
 

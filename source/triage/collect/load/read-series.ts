@@ -1,6 +1,6 @@
 import { captureResult, responseTimeoutMs } from '../../../etcd/client/capture-result.js';
 import { findValue } from '../../../host/probe-result.js';
-import type { ClusterEvidence, LatencyRound } from '../../evidence/cluster/evidence.js';
+import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findVoters, listStatuses } from '../../evidence/cluster/responding-members.js';
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import {
@@ -11,7 +11,7 @@ import {
   stallMinMs,
   suggestsLoss,
 } from '../../evidence/load/read-stalls.js';
-import type { ReadSeries, TimedRead, TimedRequest } from '../../evidence/load/stalls.js';
+import type { LatencyRound, ReadSeries, TimedRead, TimedRequest } from '../../evidence/load/stalls.js';
 import { readWithQuorum } from '../cluster/read-status.js';
 import type { WritePorts } from '../writes/recent-writes.js';
 import { readMetrics } from './measure-load.js';

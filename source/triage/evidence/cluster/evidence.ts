@@ -17,7 +17,7 @@ import type { LeaseCount } from '../../../keyspace/leases/pile.js';
 import type { StoreEvidence } from '../backups/stores.js';
 import type { MissedListener, RepairJournal, Services } from '../host/evidence.js';
 import type { LoadEvidence } from '../load/evidence.js';
-import type { ReadSeries, Stall } from '../load/stalls.js';
+import type { LatencyRound, MemberSample, ReadSeries, Stall } from '../load/stalls.js';
 import type { LogEvidence } from '../logs/evidence.js';
 import type { RunRecord } from '../logs/runs.js';
 import type { PeerPaths } from '../peers/evidence.js';
@@ -556,19 +556,4 @@ export interface Sample {
   /** The newest revision that any member reported. */
   readonly revision: number;
   readonly members: readonly MemberSample[];
-}
-
-/** The latencies of requests that were sent to all members at `atMs`. */
-export interface LatencyRound {
-  readonly atMs: number;
-  readonly members: readonly Pick<MemberSample, 'id' | 'latencyMs'>[];
-}
-
-export interface MemberSample {
-  readonly id: bigint;
-  readonly atMs: number;
-  /** The member's response time. */
-  readonly latencyMs: number;
-  readonly raftIndex: number;
-  readonly dbSize: number;
 }

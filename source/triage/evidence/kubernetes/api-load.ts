@@ -6,7 +6,7 @@
 import { sumOf } from '../../../base/collections.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import { createSeriesParser, type Series } from '../../../etcd/metrics/parse-series.js';
-import type { KubeconfigEvidence, KubernetesEvidence } from './evidence.js';
+import type { ApiRequest, KubeconfigEvidence, KubernetesEvidence } from './evidence.js';
 
 /** Counters since the start of the API server. Each key is a verb or an operation, a space, and a resource. */
 export interface ApiCounters {
@@ -14,13 +14,6 @@ export interface ApiCounters {
   readonly startedAt: number | undefined;
   readonly toEtcd: ReadonlyMap<string, number>;
   readonly fromUsers: ReadonlyMap<string, number>;
-}
-
-export interface ApiRequest {
-  readonly user: string;
-  readonly verb: string;
-  /** With its group, such as `deployments.apps`. */
-  readonly resource: string;
 }
 
 interface SampledUser extends ApiRequest {

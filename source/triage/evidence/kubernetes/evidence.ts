@@ -10,7 +10,6 @@ import type { RepeatedError } from '../logs/evidence.js';
 import type { Firewall } from '../network/firewall.js';
 import type { MoveObstacle } from '../network/move.js';
 import type { StartCause } from '../start/cause.js';
-import type { ApiRequest } from './api-load.js';
 import type { EndpointEvidence } from './endpoint/evidence.js';
 import type { ClusterConfiguration, ControlPlanePod, HostUpgrade } from './upgrade/evidence.js';
 
@@ -726,4 +725,11 @@ export interface HostCertificate extends Validity {
   readonly isUnused?: boolean;
   /** True for a file on a kubeadm host that kubeadm does not manage. */
   readonly isCustom?: boolean;
+}
+
+export interface ApiRequest {
+  readonly user: string;
+  readonly verb: string;
+  /** With its group, such as `deployments.apps`. */
+  readonly resource: string;
 }

@@ -1,5 +1,4 @@
 import type { MemberMetrics } from '../../../etcd/metrics/member-metrics.js';
-import type { LatencyRound } from '../cluster/evidence.js';
 
 /** A request to the member `id` that was sent at the wall time `atMs`. */
 export interface TimedRequest {
@@ -104,4 +103,19 @@ export function hasStall(rounds: readonly LatencyRound[]): boolean {
 export function isEvenRound({ members }: LatencyRound): boolean {
   const latenciesMs = members.map(({ latencyMs }) => latencyMs);
   return Math.max(...latenciesMs) - Math.min(...latenciesMs) < heartbeatMs / 2;
+}
+
+/** The latencies of requests that were sent to all members at `atMs`. */
+export interface LatencyRound {
+  readonly atMs: number;
+  readonly members: readonly Pick<MemberSample, 'id' | 'latencyMs'>[];
+}
+
+export interface MemberSample {
+  readonly id: bigint;
+  readonly atMs: number;
+  /** The member's response time. */
+  readonly latencyMs: number;
+  readonly raftIndex: number;
+  readonly dbSize: number;
 }
