@@ -58,6 +58,14 @@ const orders = {
   ],
 };
 
+/** What each stage of triage may import of triage, apart from itself. No stage imports an entrance. */
+const stages = {
+  evidence: [],
+  collect: ['evidence'],
+  result: ['evidence'],
+  rules: ['evidence', 'result'],
+};
+
 /** The domains of the inspector: state and reducers at the root of each, and `effects/` and `view/`. */
 const domains = '(overview|keys|value|watch|members|triage|actions|objects|contexts|time|undelete|access)';
 
@@ -75,9 +83,19 @@ const orderRules = Object.entries(orders).flatMap(([root, folders]) =>
     ),
 );
 
+const stageRules = Object.entries(stages).map(([stage, imported]) => {
+  const allowed = [stage, ...imported];
+  return forbid(
+    `of triage, ${stage}/ imports only ${allowed.map((name) => `${name}/`).join(', ')}`,
+    { path: `^source/triage/${stage}/` },
+    { path: '^source/triage/', pathNot: `^source/triage/(${allowed.join('|')})/` },
+  );
+});
+
 module.exports = {
   forbidden: [
     ...orderRules,
+    ...stageRules,
     forbid('no cycles', {}, { circular: true }),
     forbid('the server never imports source/', { path: '^node-core/' }, { path: '^source/' }),
     forbid(
@@ -99,9 +117,32 @@ module.exports = {
       { path: '^node-core/(?!raft/)' },
     ),
     forbid(
-      'rules judge evidence, and send no requests',
+      'probes and rules are reached through the entrances at the top of source/triage/',
+      { path: '^source/', pathNot: '^source/triage/([^/]+$|(evidence|collect|result|rules)/)' },
+      { path: '^source/triage/(collect|rules)/' },
+    ),
+    forbid(
+      'probes and evidence give no advice: the rules do',
+      { path: '^source/triage/(collect|evidence)/' },
+      {
+        path: '^source/(messages/(message|typed-command)\\.ts$|etcd/distributions/(steps/|procedures/|printed-steps))',
+        pathNot: '/steps/key-check\\.ts$',
+      },
+    ),
+    forbid(
+      'rules judge evidence: they send no requests, and read nothing of this host',
       { path: '^source/triage/(evidence|result|rules)/' },
-      { path: '^source/etcd/client/' },
+      {
+        path: [
+          '^source/etcd/client/',
+          '^source/host/(host-files|host-reader|observe|programs|read-file|network/(connect-port|http-get))\\.ts$',
+        ],
+      },
+    ),
+    forbid(
+      'rules judge evidence: of Node they use only the syntax of paths',
+      { path: '^source/triage/(evidence|result|rules)/' },
+      { dependencyTypes: ['core'], pathNot: '^path$' },
     ),
     forbid(
       'triage decodes no record of the WAL and no page: node-core/formats/ does',
@@ -122,7 +163,7 @@ module.exports = {
       {
         path: '^source/',
         pathNot:
-          '^source/base/credentials/|/(command-flags|mount-cause|shown-settings|proxy-variables|diff-lines)\\.ts$',
+          '^source/base/credentials/|/(command-flags|(evidence/disk|steps)/mounts|shown-settings|proxy-variables|diff-lines)\\.ts$',
       },
       { path: '^source/base/credentials/urls\\.ts$' },
     ),
@@ -154,7 +195,6 @@ module.exports = {
       {
         path: [
           '^source/(base/text|etcd/metrics|kubernetes/(codec|objects|tail)|keyspace/(tree|search|history|values))/',
-          '^source/triage/(evidence|result|rules)/',
           `^source/inspector/(state|ui|keymap|${domains}/view)/|^source/inspector/${domains}/[^/]+\\.ts$`,
           '^node-core/(raft|formats/schema)/',
         ],
