@@ -11,6 +11,6 @@ export { bypassRule } from './rules/kubernetes/bypass.js';
 export { findWrongEtcdServers } from './rules/kubernetes/host/etcd-servers.js';
 export { kubernetesRules } from './rules/kubernetes/judge.js';
 export { judgePeerPaths } from './rules/peers/peer-paths.js';
-export { runRule } from './rules/rule.js';
+export { runRule, type Verdict } from './rules/rule.js';
 export { judgeSplitBrain } from './rules/split-brain/split-brain.js';
 export { upgradeRules } from './rules/upgrade/judge.js';

@@ -59,9 +59,9 @@ import {
 } from '../../triage/evidence/split-brain/sides.js';
 import { hasCorrection, isMisdirected, isPending } from '../../triage/evidence/start/cause.js';
 import { describeDataElsewhere } from '../../triage/evidence/start/start-doubt.js';
-import { joinSteps, type Verdict } from '../../triage/result/finding.js';
+import { joinSteps } from '../../triage/result/finding.js';
 import type { RepairAdvice } from '../../triage/result/repair-advice.js';
-import { findMountFault, judgePeerPaths } from '../../triage/single-rules.js';
+import { findMountFault, judgePeerPaths, type Verdict } from '../../triage/single-rules.js';
 import { describeDataDoubt, describeDifferentData, type KeyCounts } from './different-data.js';
 import { hasForeignMember, protectForeignMember } from './foreign-member.js';
 import { describeLeftCluster, describeManagedRejoin } from './left-cluster.js';

@@ -6,8 +6,12 @@ import { omitOtherSides } from '../../triage/evidence/split-brain/sides.js';
 import { MetricsReader, probeCluster, type ReadHost } from '../../triage/probe.js';
 import { LocalEvidence } from '../../triage/probe-backups.js';
 import { listStatusColumns, memberJson, statusRow } from '../../triage/report/member-status.js';
-import type { Verdict } from '../../triage/result/finding.js';
-import { judgeEndpoints, judgeSameCluster, judgeSplitBrain } from '../../triage/single-rules.js';
+import {
+  judgeEndpoints,
+  judgeSameCluster,
+  judgeSplitBrain,
+  type Verdict,
+} from '../../triage/single-rules.js';
 import type { Command, Invocation } from '../shared/command.js';
 import { withClient } from '../shared/connection.js';
 import { formatFlag } from '../shared/output/format.js';

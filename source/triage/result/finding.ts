@@ -195,25 +195,6 @@ export function joinUnknown<Rule extends RuleId>(
   });
 }
 
-/**
- * A finding as a rule returns it, before `toFinding` adds the rule's id, link and traits. A warning or a critical
- * verdict needs a `Code`. Other verdicts get `RULE-ok` or `RULE-unknown` unless they have a code.
- */
-export type Verdict<Code extends string = string> = Omit<
-  Finding,
-  'rule' | 'code' | 'group' | 'link' | 'subject'
-> & {
-  /** Without it, the verdict is about the whole cluster. */
-  readonly subject?: string;
-  /** The link that a problem breaks, if it is not the link of its rule. `none` is a risk. */
-  readonly link?: LinkId | 'none' | undefined;
-} & ({ readonly code: Code } | NonProblem<Code>);
-
-export interface NonProblem<Code> {
-  readonly severity: 'ok' | 'unknown';
-  readonly code?: Code;
-}
-
 /** The heading under which the passed checks of a rule are listed. */
 export type RuleSubject =
   | ('store' | 'members' | 'Raft' | 'storage' | 'latency' | 'processes' | 'TLS')
@@ -222,7 +203,7 @@ export type RuleSubject =
 export const wholeCluster = 'cluster';
 
 /** A remark is an `ok` finding that is worth showing, because it has an explanation in `why`. */
-export function isRemark({ severity, why }: Verdict): boolean {
+export function isRemark({ severity, why }: Finding): boolean {
   return severity === 'ok' && why !== '';
 }
 

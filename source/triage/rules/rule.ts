@@ -4,18 +4,30 @@ import { formatList } from '../../base/text/format-list.js';
 import { formatAge } from '../../base/text/quantities.js';
 import type { Text } from '../../messages/message.js';
 import type { Facts } from '../evidence/facts.js';
-import {
-  type Finding,
-  type FindingCode,
-  type NonProblem,
-  type RuleSubject,
-  type Verdict,
-  wholeCluster,
-} from '../result/finding.js';
+import { type Finding, type FindingCode, type RuleSubject, wholeCluster } from '../result/finding.js';
 import type { LinkId } from '../result/links.js';
 import type { RuleId } from '../result/rule-id.js';
 import { isProblem } from '../result/severity.js';
 import type { TraitTable } from '../result/traits.js';
+
+/**
+ * A finding as a rule returns it, before `toFinding` adds the rule's id, link and traits. A warning or a critical
+ * verdict needs a `Code`. Other verdicts get `RULE-ok` or `RULE-unknown` unless they have a code.
+ */
+export type Verdict<Code extends string = string> = Omit<
+  Finding,
+  'rule' | 'code' | 'group' | 'link' | 'subject'
+> & {
+  /** Without it, the verdict is about the whole cluster. */
+  readonly subject?: string;
+  /** The link that a problem breaks, if it is not the link of its rule. `none` is a risk. */
+  readonly link?: LinkId | 'none' | undefined;
+} & ({ readonly code: Code } | NonProblem<Code>);
+
+interface NonProblem<Code> {
+  readonly severity: 'ok' | 'unknown';
+  readonly code?: Code;
+}
 
 export type CodeOf<Rules extends readonly { readonly id: string; readonly codes: readonly string[] }[]> =
   Rules[number]['codes'][number] | `${Rules[number]['id']}-${'ok' | 'unknown'}`;

@@ -13,8 +13,7 @@ import {
 import { findNewestStored } from '../../evidence/backups/stores.js';
 import type { BackupDirectory, ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { formatFacts, listFacts } from '../../evidence/facts.js';
-import type { Verdict } from '../../result/finding.js';
-import { defineRule, reportOk, reportUnknown } from '../rule.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 
 const codes = ['backup-dated-in-future', 'backup-too-old', 'no-good-backup'] as const;
 type Code = (typeof codes)[number];

@@ -12,9 +12,9 @@ import {
 import { fullRatio, measureKnownUse } from '../../evidence/cluster/storage.js';
 import type { Facts } from '../../evidence/facts.js';
 import { describeFillingLeases } from '../../evidence/writes/lease-space.js';
-import { type Verdict, wholeCluster } from '../../result/finding.js';
+import { wholeCluster } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
-import { buildSubject, defineRule, reportOk, reportUnknown } from '../rule.js';
+import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import {
   adviseMissingVoters,
   freeSpaceCommands,

@@ -6,7 +6,6 @@ import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evi
 import { isUnstarted, memberLabel } from '../../evidence/cluster/responding-members.js';
 import { formatValidity, validityTraits } from '../../evidence/configuration/validity.js';
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
-import type { Verdict } from '../../result/finding.js';
 import {
   type DateProblem,
   describeTimeLeft,
@@ -15,7 +14,7 @@ import {
   suggestKubeadmRenewal,
   suggestRenewal,
 } from '../configuration/certificate-dates.js';
-import { buildSubject, defineRule, reportNeutral, reportOk, reportUnknown } from '../rule.js';
+import { buildSubject, defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { commandsOf } from '../steps/member-commands.js';
 
 const codes = [

@@ -14,9 +14,8 @@ import {
 import { nameSnapshot } from '../../evidence/cluster/default-arguments.js';
 import type { ClusterEvidence, DataCheck, HashedMember } from '../../evidence/cluster/evidence.js';
 import { labelOf } from '../../evidence/cluster/responding-members.js';
-import type { Verdict } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
-import { defineRule, reportOk, reportUnknown } from '../rule.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 
 export const dataRule = defineRule('data', 'storage', ['data-differs'], judgeData, {
   all: ['independent', 'blames-no-file'],

@@ -12,8 +12,7 @@ import {
   memberLabel,
   type RespondingMember,
 } from '../../evidence/cluster/responding-members.js';
-import type { Verdict } from '../../result/finding.js';
-import { defineRule, reportNeutral, reportOk, reportUnknown } from '../rule.js';
+import { defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../rule.js';
 
 /** Shows the I/O wait, in column wa. `iostat` is missing on many hosts. */
 export const diskCheck = hostCommand('vmstat', '1', '5');

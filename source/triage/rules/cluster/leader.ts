@@ -13,8 +13,7 @@ import {
   labelOf,
   memberLabel,
 } from '../../evidence/cluster/responding-members.js';
-import type { Verdict } from '../../result/finding.js';
-import { defineRule, reportOk, reportUnknown } from '../rule.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { commandsOf } from '../steps/member-commands.js';
 import { diskCheck } from './lag.js';
 

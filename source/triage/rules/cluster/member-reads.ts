@@ -10,8 +10,7 @@ import {
   memberLabel,
 } from '../../evidence/cluster/responding-members.js';
 import { describeRepeatedError, findMemberOnHost } from '../../evidence/host/own-member.js';
-import type { Verdict } from '../../result/finding.js';
-import { buildSubject, defineRule, reportOk } from '../rule.js';
+import { buildSubject, defineRule, reportOk, type Verdict } from '../rule.js';
 import { commandsOf } from '../steps/member-commands.js';
 
 export const memberReadsRule = defineRule('member-reads', 'Raft', ['member-cannot-read'], judgeMemberReads, {

@@ -26,9 +26,9 @@ import { findSilentEndpoints } from '../../evidence/cluster/silent-endpoints.js'
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findHostEtcd, findLocal, listLocalViews } from '../../evidence/host/own-member.js';
 import { describeEnding } from '../../evidence/start/last-lines.js';
-import { joinSteps, type Verdict } from '../../result/finding.js';
+import { joinSteps } from '../../result/finding.js';
 import { explainMissedListener } from '../host/missed-listener.js';
-import { buildSubject, defineRule, reportOk, reportUnknown } from '../rule.js';
+import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { judgeDownMember, judgeUnknownMembers, suggestWithoutQuorum } from '../start/down-member.js';
 import { reopenTunnel } from '../steps/advised-commands.js';
 import { commandsOf, describeFirstChecks } from '../steps/member-commands.js';

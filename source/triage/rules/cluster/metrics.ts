@@ -5,8 +5,7 @@ import { findMeasuredMembers } from '../../evidence/cluster/measured-members.js'
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { chainFacts } from '../../evidence/facts.js';
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
-import type { Verdict } from '../../result/finding.js';
-import { buildSubject, defineRule, reportOk, reportUnknown } from '../rule.js';
+import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 
 export const metricsRule = defineRule('metrics', 'processes', [], judgeMetrics);
 

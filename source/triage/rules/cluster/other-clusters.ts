@@ -13,7 +13,8 @@ import {
   newestRevision,
 } from '../../evidence/cluster/responding-members.js';
 import { findHostEtcd, findMemberOnHost } from '../../evidence/host/own-member.js';
-import { type Advice, type Verdict, wholeCluster } from '../../result/finding.js';
+import { type Advice, wholeCluster } from '../../result/finding.js';
+import type { Verdict } from '../rule.js';
 import { describeReplacement, replacementCommand, suggestRecover } from '../steps/advised-commands.js';
 
 export const clusterCodes = [

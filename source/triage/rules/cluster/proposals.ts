@@ -2,8 +2,7 @@ import { sumOf } from '../../../base/collections.js';
 import { formatAge, formatCount, formatNumber } from '../../../base/text/quantities.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findMeasuredMembers } from '../../evidence/cluster/measured-members.js';
-import type { Verdict } from '../../result/finding.js';
-import { buildSubject, defineRule, reportOk } from '../rule.js';
+import { buildSubject, defineRule, reportOk, type Verdict } from '../rule.js';
 
 /** The limit of etcd's own alert rules. */
 const failedPerSecondMax = 5;

@@ -27,8 +27,8 @@ import {
 import { findDownMember, nameOf } from '../../evidence/host/down-member.js';
 import { findHostEtcd, isManagedCluster } from '../../evidence/host/own-member.js';
 import { learnerProgress } from '../../evidence/membership/learner-progress.js';
-import type { Advice, Verdict } from '../../result/finding.js';
-import { defineRule, reportNeutral, reportOk, reportUnknown } from '../rule.js';
+import type { Advice } from '../../result/finding.js';
+import { defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { suggestWithoutQuorum } from '../start/down-member.js';
 import { promotionCommand } from '../steps/advised-commands.js';
 import { commandsOf, describeFirstChecks } from '../steps/member-commands.js';

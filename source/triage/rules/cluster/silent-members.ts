@@ -31,9 +31,9 @@ import {
 } from '../../evidence/cluster/responding-members.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findHostEtcd, findPeerPaths } from '../../evidence/host/own-member.js';
-import { type Advice, joinSteps, type Verdict } from '../../result/finding.js';
+import { type Advice, joinSteps } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
-import { buildSubject, reportUnknown } from '../rule.js';
+import { buildSubject, reportUnknown, type Verdict } from '../rule.js';
 import {
   describeReplacement,
   removalCommand,

@@ -19,8 +19,7 @@ import {
   reclaimableBytes,
 } from '../../evidence/cluster/storage.js';
 import { forecastFastFill, forecastFull, type Growth, roughTime } from '../../evidence/writes/forecast.js';
-import type { Verdict } from '../../result/finding.js';
-import { buildSubject, defineRule, reportNeutral, reportOk, reportUnknown } from '../rule.js';
+import { buildSubject, defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { adviseMissingVoters, freeSpaceCommands } from '../steps/advised-commands.js';
 import { commandsOf } from '../steps/member-commands.js';
 

@@ -9,8 +9,7 @@ import {
   memberLabel,
   type RespondingMember,
 } from '../../evidence/cluster/responding-members.js';
-import type { Verdict } from '../../result/finding.js';
-import { buildSubject, defineRule, reportOk, reportUnknown } from '../rule.js';
+import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 
 /** The newest minor version of etcd 3 that gets no more fixes. */
 const endOfLifeMinor = 4;

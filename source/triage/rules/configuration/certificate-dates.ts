@@ -10,8 +10,8 @@ import { joinTexts, mapProse } from '../../../messages/message.js';
 import { shellCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findHostEtcd } from '../../evidence/host/own-member.js';
-import type { Advice, Verdict } from '../../result/finding.js';
-import { reportOk } from '../rule.js';
+import type { Advice } from '../../result/finding.js';
+import { reportOk, type Verdict } from '../rule.js';
 
 const criticalMs = 7 * dayMs;
 

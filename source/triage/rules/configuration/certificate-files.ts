@@ -7,8 +7,8 @@ import { findValidityState } from '../../../host/credentials/validity.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { formatValidity, validityTraits } from '../../evidence/configuration/validity.js';
 import { findHostEtcd, findLocal } from '../../evidence/host/own-member.js';
-import type { Advice, Verdict } from '../../result/finding.js';
-import { defineRule, reportNeutral, reportOk, reportUnknown } from '../rule.js';
+import type { Advice } from '../../result/finding.js';
+import { defineRule, reportNeutral, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import {
   authorityRenewal,
   customRenewal,

@@ -20,9 +20,9 @@ import {
   listListenedUrls,
 } from '../../evidence/host/own-member.js';
 import { findSplitBrain } from '../../evidence/split-brain/sides.js';
-import { type Verdict, wholeCluster } from '../../result/finding.js';
+import { wholeCluster } from '../../result/finding.js';
 import { findMountFault } from '../disk/mount-fault.js';
-import { defineRule, reportOk } from '../rule.js';
+import { defineRule, reportOk, type Verdict } from '../rule.js';
 import { adviseOnCause } from '../start/correction.js';
 
 const codes = [

@@ -13,8 +13,7 @@ import {
   listOutdatedPeerUrls,
 } from '../../evidence/host/own-member.js';
 import { isOfCertificate, isOutOfConnections, type StartCause } from '../../evidence/start/cause.js';
-import type { Verdict } from '../../result/finding.js';
-import { defineRule, reportOk, reportUnknown } from '../rule.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { describeCorrection } from '../start/correction.js';
 
 const consequences = {

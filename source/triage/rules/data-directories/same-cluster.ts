@@ -22,9 +22,9 @@ import {
 import { findHostEtcd, findLocal } from '../../evidence/host/own-member.js';
 import { findSurvivingSide, nameSide } from '../../evidence/split-brain/sides.js';
 import { describeDirectory } from '../../evidence/start/start-doubt.js';
-import { type Advice, joinSteps, listSteps, type Verdict } from '../../result/finding.js';
+import { type Advice, joinSteps, listSteps } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
-import { defineRule } from '../rule.js';
+import { defineRule, type Verdict } from '../rule.js';
 import { explainWipe } from '../steps/prevent-wipe.js';
 
 const codes = [

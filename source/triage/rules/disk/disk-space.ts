@@ -14,9 +14,8 @@ import {
 } from '../../evidence/disk/disk-space.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
-import type { Verdict } from '../../result/finding.js';
 import type { Severity } from '../../result/severity.js';
-import { defineRule, reportOk, reportUnknown } from '../rule.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 
 /** The kubelet begins to evict pods at this share of free inodes. */
 const inodeShareMin = 0.05;

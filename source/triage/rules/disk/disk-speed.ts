@@ -17,11 +17,10 @@ import {
 } from '../../evidence/load/disk-delay.js';
 import { ioPressureMin } from '../../evidence/load/plan-measurement.js';
 import { findHostLoad } from '../../evidence/load/shortage.js';
-import type { Verdict } from '../../result/finding.js';
 import type { Severity } from '../../result/severity.js';
 import { diskCheck } from '../cluster/lag.js';
 import { describeCompetitors, describeUnmeasuredHosts, suggestLifting } from '../load/culprits.js';
-import { buildSubject, defineRule, reportOk, reportUnknown } from '../rule.js';
+import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 
 const severities: Readonly<Record<DiskGrade, Severity>> = {
   stalled: 'critical',

@@ -6,8 +6,7 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers, memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findClockProblem, isClockWrong } from '../../evidence/host/clock.js';
 import { findLocal } from '../../evidence/host/own-member.js';
-import type { Verdict } from '../../result/finding.js';
-import { defineRule } from '../rule.js';
+import { defineRule, type Verdict } from '../rule.js';
 import { reportClock } from './clock-problem.js';
 
 export const clockRule = defineRule(

@@ -13,8 +13,9 @@ import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import type { MissedListener } from '../../evidence/host/evidence.js';
 import { findLocal } from '../../evidence/host/own-member.js';
-import type { Advice, Verdict } from '../../result/finding.js';
+import type { Advice } from '../../result/finding.js';
 import { buildStep, joinAdvice, placeAdvice } from '../advice.js';
+import type { Verdict } from '../rule.js';
 
 /** Undefined unless one of the endpoints is refused for this reason. */
 export function explainMissedListener(

@@ -3,8 +3,7 @@ import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { isHostOfCluster } from '../../evidence/host/repairable-host.js';
-import type { Verdict } from '../../result/finding.js';
-import { defineRule, reportUnknown } from '../rule.js';
+import { defineRule, reportUnknown, type Verdict } from '../rule.js';
 
 export const repairRule = defineRule('repair', 'processes', ['repair-unfinished'], judgeRepair, {
   all: ['blames-no-file'],

@@ -7,7 +7,7 @@ import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { findOwnNodeName } from '../../evidence/kubernetes/host-state.js';
 import { thisHost } from '../../evidence/kubernetes/names.js';
-import type { Verdict } from '../../result/finding.js';
+import type { Verdict } from '../rule.js';
 import { showKubelet, showProgram } from '../steps/host-commands.js';
 import { isControllerDown } from './controllers.js';
 import { findInManifest } from './kubelet-access.js';

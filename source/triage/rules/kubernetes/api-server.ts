@@ -15,8 +15,7 @@ import {
 } from '../../evidence/kubernetes/host-state.js';
 import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
 import { findRemovedNodes } from '../../evidence/kubernetes/node-lifecycle.js';
-import type { Verdict } from '../../result/finding.js';
-import { defineRule, reportOk, reportUnknown } from '../rule.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { describeLastLogLine, showProgram } from '../steps/host-commands.js';
 import { judgeRestarts } from './api-server-restarts.js';
 import { judgeEndpoint } from './endpoint.js';

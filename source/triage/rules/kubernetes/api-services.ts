@@ -5,8 +5,7 @@ import { changeWithKubectl } from '../../../messages/kubectl.js';
 import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
 import type { ApiServiceEvidence, KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { formatNames, serviceText } from '../../evidence/kubernetes/names.js';
-import type { Verdict } from '../../result/finding.js';
-import { defineRule, reportInGrace, reportOk } from '../rule.js';
+import { defineRule, reportInGrace, reportOk, type Verdict } from '../rule.js';
 import { findBundleFault, renewBundle } from './ca-bundle.js';
 import {
   correctReference,

@@ -5,8 +5,7 @@ import type { Bypass, WritersCheck } from '../../../keyspace/history/timeline/ti
 import { onExamined } from '../../../messages/typed-command.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
-import type { Verdict } from '../../result/finding.js';
-import { defineRule, reportOk, reportUnknown } from '../rule.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 
 export const bypassRule = defineRule('bypass', 'objects', ['api-server-bypassed'], judgeBypass);
 

@@ -11,8 +11,8 @@ import type {
 } from '../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
 import { cordonTaint, isLeaving, isNodeReady } from '../../evidence/kubernetes/node-lifecycle.js';
-import type { Verdict } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
+import type { Verdict } from '../rule.js';
 import { hasAutoscaler } from './scale-up.js';
 
 type Explanation = Pick<Verdict, 'subject' | 'title' | 'next' | 'commands'>;

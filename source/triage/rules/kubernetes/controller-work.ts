@@ -22,9 +22,8 @@ import {
 import { formatNames } from '../../evidence/kubernetes/names.js';
 import { findJoiningNodes, isLeaving, isNodeReady } from '../../evidence/kubernetes/node-lifecycle.js';
 import { listOverdueWork, listUnstartedPods } from '../../evidence/kubernetes/overdue-work.js';
-import type { Verdict } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
-import { defineRule, reportOk, reportUnknown } from '../rule.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { showKubelet, showProgram } from '../steps/host-commands.js';
 import { isAwaitingLease, isControllerDown, nameHolder } from './controllers.js';
 import { judgeDeletions } from './deletions.js';

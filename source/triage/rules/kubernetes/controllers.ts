@@ -23,8 +23,7 @@ import {
   isRetired,
   listUsedLeases,
 } from '../../evidence/kubernetes/silent-controllers.js';
-import type { Verdict } from '../../result/finding.js';
-import { defineRule, reportOk, reportUnknown } from '../rule.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { adviseFirewall } from '../steps/firewall-advice.js';
 import { describeLastLogLine, showProgram } from '../steps/host-commands.js';
 import { explainMemoryKill, killedForMemory } from './host/memory-kill.js';

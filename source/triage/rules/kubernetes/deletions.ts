@@ -8,8 +8,7 @@ import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
 import { isLeaving, isNodeReady } from '../../evidence/kubernetes/node-lifecycle.js';
 import { listLiveKinds } from '../../evidence/kubernetes/storage.js';
-import type { Verdict } from '../../result/finding.js';
-import { reportOk } from '../rule.js';
+import { reportOk, type Verdict } from '../rule.js';
 import { showObjects } from '../steps/view-commands.js';
 import { isControllerDown } from './controllers.js';
 

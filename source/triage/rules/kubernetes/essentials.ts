@@ -10,10 +10,9 @@ import {
 } from '../../evidence/kubernetes/evidence.js';
 import { findRecentStart, hasJustStarted } from '../../evidence/kubernetes/host-state.js';
 import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
-import type { Verdict } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
 import { listJoining } from '../membership/joining.js';
-import { defineRule, reportOk } from '../rule.js';
+import { defineRule, reportOk, type Verdict } from '../rule.js';
 import { showProgram } from '../steps/host-commands.js';
 import { showMembers, showObjects } from '../steps/view-commands.js';
 import { isControllerDown } from './controllers.js';

@@ -3,8 +3,7 @@ import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findEtcdOutage } from '../../evidence/kubernetes/etcd-outage.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
 import { nameStore } from '../../evidence/sql-store/store.js';
-import type { Verdict } from '../../result/finding.js';
-import { defineRule } from '../rule.js';
+import { defineRule, type Verdict } from '../rule.js';
 
 const codes = ['kube-etcd-down', 'kube-etcd-no-quorum', 'kube-etcd-alarm'] as const;
 type Code = (typeof codes)[number];

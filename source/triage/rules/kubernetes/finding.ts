@@ -1,4 +1,4 @@
-import type { Verdict } from '../../result/finding.js';
+import type { Verdict } from '../rule.js';
 
 export type KubernetesVerdict<Code extends string = string> = Verdict<Code> & {
   /**

@@ -14,8 +14,8 @@ import {
 import { formatNames, thisHost } from '../../evidence/kubernetes/names.js';
 import { isLeaving } from '../../evidence/kubernetes/node-lifecycle.js';
 import { findServingRequest, listSettledNodes } from '../../evidence/kubernetes/settled-nodes.js';
-import type { Advice, Verdict } from '../../result/finding.js';
-import { reportOk } from '../rule.js';
+import type { Advice } from '../../result/finding.js';
+import { reportOk, type Verdict } from '../rule.js';
 import { showObjects } from '../steps/view-commands.js';
 
 export const kubeletAccessCodes = ['api-server-cannot-reach-kubelet'] as const;

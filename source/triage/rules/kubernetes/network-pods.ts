@@ -1,7 +1,7 @@
 /** Links the pods and nodes that wait for a network to the network add-on's pod on their node. */
 
 import type { KubernetesEvidence, PodEvidence } from '../../evidence/kubernetes/evidence.js';
-import type { Verdict } from '../../result/finding.js';
+import type { Verdict } from '../rule.js';
 
 /** The pods of the common add-ons' DaemonSets. */
 const networkPod =

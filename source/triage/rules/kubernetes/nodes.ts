@@ -26,9 +26,8 @@ import {
   hasBeenReady,
   nodeStartMs,
 } from '../../evidence/kubernetes/node-lifecycle.js';
-import type { Verdict } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
-import { defineRule, reportInGrace, reportOk } from '../rule.js';
+import { defineRule, reportInGrace, reportOk, type Verdict } from '../rule.js';
 import { showKubelet } from '../steps/host-commands.js';
 import { showObjects } from '../steps/view-commands.js';
 import { blameNetworkPods } from './network-pods.js';

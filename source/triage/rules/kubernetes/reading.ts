@@ -2,8 +2,7 @@ import { formatNumber } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
 import type { KubernetesEvidence, ReadObjects } from '../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
-import type { Verdict } from '../../result/finding.js';
-import { defineRule, reportUnknown } from '../rule.js';
+import { defineRule, reportUnknown, type Verdict } from '../rule.js';
 import { judgeEncryption } from './storage/encryption.js';
 
 export const readingRule = defineRule('reading', 'objects', [], judgeReading);

@@ -8,8 +8,8 @@ import { findClusterTime } from '../../evidence/kubernetes/cluster-time.js';
 import { isEtcdOut } from '../../evidence/kubernetes/etcd-outage.js';
 import type { KubernetesEvidence, WorkloadEvidence } from '../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../evidence/kubernetes/names.js';
-import type { Verdict } from '../../result/finding.js';
 import { isProblem } from '../../result/severity.js';
+import type { Verdict } from '../rule.js';
 import { showObjects } from '../steps/view-commands.js';
 import { judgeWebhooks } from './webhooks.js';
 

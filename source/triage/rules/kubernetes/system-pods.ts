@@ -18,9 +18,9 @@ import {
   isLeaving,
 } from '../../evidence/kubernetes/node-lifecycle.js';
 import { isControllerSilent } from '../../evidence/kubernetes/silent-controllers.js';
-import type { Advice, Verdict } from '../../result/finding.js';
+import type { Advice } from '../../result/finding.js';
 import { isProblem } from '../../result/severity.js';
-import { defineRule, reportOk } from '../rule.js';
+import { defineRule, reportOk, type Verdict } from '../rule.js';
 import { isThisNode } from '../steps/host-commands.js';
 import { showObjects } from '../steps/view-commands.js';
 import { explainLostLease } from './controllers.js';

@@ -4,7 +4,8 @@ import { hostCommand, onExamined } from '../../../messages/typed-command.js';
 import { listFacts } from '../../evidence/facts.js';
 import { findThrottled } from '../../evidence/kubernetes/api-load.js';
 import type { KubernetesEvidence, Throttling } from '../../evidence/kubernetes/evidence.js';
-import type { Advice, Verdict } from '../../result/finding.js';
+import type { Advice } from '../../result/finding.js';
+import type { Verdict } from '../rule.js';
 
 /**
  * Only a request that was rejected now is a fault. The counters and the running requests explain it. Throttling that

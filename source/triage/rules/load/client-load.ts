@@ -5,8 +5,7 @@ import { onExamined } from '../../../messages/typed-command.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { type BusyLoad, busyCoresMin, measureBusyLoad } from '../../evidence/load/busy-members.js';
-import type { Verdict } from '../../result/finding.js';
-import { defineRule } from '../rule.js';
+import { defineRule, type Verdict } from '../rule.js';
 import { describeClients, formatCores } from './culprits.js';
 
 export const clientLoadRule = defineRule('clients', 'latency', ['client-load'], judgeClientLoad);

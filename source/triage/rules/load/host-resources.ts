@@ -9,8 +9,8 @@ import { lastingWindowMs } from '../../evidence/load/plan-measurement.js';
 import { exceedsMemoryLimit, findShortage, type Shortage } from '../../evidence/load/shortage.js';
 import type { PathFault } from '../../evidence/peers/evidence.js';
 import { needsReplacementData, type StartCause } from '../../evidence/start/cause.js';
-import type { Advice, Verdict } from '../../result/finding.js';
-import { defineRule } from '../rule.js';
+import type { Advice } from '../../result/finding.js';
+import { defineRule, type Verdict } from '../rule.js';
 import { describeCompetitors, formatCores, suggestLifting } from './culprits.js';
 
 const codes = ['cpu-shortage', 'memory-shortage'] as const;

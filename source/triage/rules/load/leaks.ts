@@ -10,9 +10,8 @@ import { findRespondingMembers } from '../../evidence/cluster/responding-members
 import { measureQuotaUse, quotaWarning } from '../../evidence/cluster/storage.js';
 import { findGrowth, type Growth, manyWatchers, readCount } from '../../evidence/load/growth.js';
 import { describeFillingLeases, measureUsedBytes } from '../../evidence/writes/lease-space.js';
-import type { Verdict } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
-import { defineRule } from '../rule.js';
+import { defineRule, type Verdict } from '../rule.js';
 import { describeClients } from './culprits.js';
 
 const codes = ['watchers-growing', 'many-watchers', 'leases-growing'] as const;

@@ -7,9 +7,8 @@ import {
   memberLabel,
 } from '../../evidence/cluster/responding-members.js';
 import { measureMember } from '../../evidence/load/stalls.js';
-import type { Verdict } from '../../result/finding.js';
 import { diskCheck } from '../cluster/lag.js';
-import { buildSubject, defineRule, reportOk, reportUnknown } from '../rule.js';
+import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 
 /** The number of the latest samples that count, when there are no latency probes. */
 const samplesMax = 9;

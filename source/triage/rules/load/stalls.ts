@@ -8,9 +8,8 @@ import { hasQuorum } from '../../evidence/cluster/quorum.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
 import type { Stall } from '../../evidence/load/stalls.js';
-import type { Verdict } from '../../result/finding.js';
 import { adviseOnDefragmentations, defragmentationImpact } from '../logs/slow-requests.js';
-import { defineRule } from '../rule.js';
+import { defineRule, type Verdict } from '../rule.js';
 import { commandsOf } from '../steps/member-commands.js';
 
 /** The default timeout of etcdctl, and of etcd's own writes. */

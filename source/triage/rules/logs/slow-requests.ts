@@ -23,9 +23,8 @@ import {
   type SlowRequests,
   slowWindowMs,
 } from '../../evidence/logs/evidence.js';
-import type { Verdict } from '../../result/finding.js';
 import { describeUnmeasuredHosts } from '../load/culprits.js';
-import { defineRule } from '../rule.js';
+import { defineRule, type Verdict } from '../rule.js';
 
 const groupsShown = 3;
 

@@ -10,9 +10,8 @@ import { findRestartCost } from '../../evidence/cluster/restart-cost.js';
 import { findLocal, findServingOnHost } from '../../evidence/host/own-member.js';
 import type { RecordedUnit } from '../../evidence/logs/runs.js';
 import { findEndedRun, findEndingLimit } from '../../evidence/logs/unit-limit.js';
-import type { Verdict } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
-import { defineRule } from '../rule.js';
+import { defineRule, type Verdict } from '../rule.js';
 
 export const unitLimitRule = defineRule('unit-limit', 'processes', ['unit-ends-member'], judgeUnitLimit, {
   all: ['about-unit-limit', 'blames-no-file'],

@@ -11,8 +11,7 @@ import {
 } from '../../evidence/cluster/responding-members.js';
 import { findDownMember, needsClusterData } from '../../evidence/host/down-member.js';
 import { learnerProgress } from '../../evidence/membership/learner-progress.js';
-import type { Verdict } from '../../result/finding.js';
-import { defineRule, reportOk, reportUnknown } from '../rule.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { dataGapAdvice, promotionCommand, removalCommand } from '../steps/advised-commands.js';
 
 /** A learner that is behind and has not moved for this long does not catch up by itself. */

@@ -9,8 +9,8 @@ import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evi
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
 import { isReadyForRemoval, listLeftOverMembers } from '../../evidence/membership/left-over-members.js';
-import type { Advice, Verdict } from '../../result/finding.js';
-import { defineRule } from '../rule.js';
+import type { Advice } from '../../result/finding.js';
+import { defineRule, type Verdict } from '../rule.js';
 import { removalCommand } from '../steps/advised-commands.js';
 
 export const leftOverMembersRule = defineRule(

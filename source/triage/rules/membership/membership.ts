@@ -5,8 +5,7 @@ import { hostCommand, onOtherHost } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findLocal, findServingOnHost } from '../../evidence/host/own-member.js';
-import type { Verdict } from '../../result/finding.js';
-import { defineRule, reportOk, reportUnknown } from '../rule.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 
 export const membershipRule = defineRule('membership', 'members', ['other-cluster-calls'], judgeMembership);
 

@@ -5,8 +5,7 @@ import { hostCommand } from '../../../messages/typed-command.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findVoters, memberLabel, namesOf } from '../../evidence/cluster/responding-members.js';
 import { findPacketLoss, hasFailedRead, type PacketLoss } from '../../evidence/load/read-stalls.js';
-import type { Verdict } from '../../result/finding.js';
-import { buildSubject, defineRule } from '../rule.js';
+import { buildSubject, defineRule, type Verdict } from '../rule.js';
 
 export const packetLossRule = defineRule('packet-loss', 'latency', ['lossy-peer-network'], judgePacketLoss);
 

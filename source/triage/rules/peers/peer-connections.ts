@@ -1,8 +1,7 @@
 import { formatList } from '../../../base/text/format-list.js';
 import type { ClusterEvidence, MemberEvidence } from '../../evidence/cluster/evidence.js';
 import { findRespondingMembers, memberLabel } from '../../evidence/cluster/responding-members.js';
-import type { Verdict } from '../../result/finding.js';
-import { buildSubject, defineRule, reportOk } from '../rule.js';
+import { buildSubject, defineRule, reportOk, type Verdict } from '../rule.js';
 
 /** A member connects to the others within seconds of its start. */
 const startingMs = 30_000;

@@ -16,9 +16,8 @@ import {
   isManagedCluster,
 } from '../../evidence/host/own-member.js';
 import type { BrokenPath, PathFault } from '../../evidence/peers/evidence.js';
-import type { Verdict } from '../../result/finding.js';
 import { joinAdvice } from '../advice.js';
-import { buildSubject, defineRule, reportOk, reportUnknown } from '../rule.js';
+import { buildSubject, defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { messageAdvice } from '../start/message-advice.js';
 import { adviseOpening, formatPorts } from '../steps/firewall-advice.js';
 import { commandsOf } from '../steps/member-commands.js';

@@ -19,9 +19,9 @@ import {
   quorumSize,
 } from '../../evidence/cluster/responding-members.js';
 import { findSlowReads, roundTripGuidanceMs, type SlowLink } from '../../evidence/load/slow-reads.js';
-import { listSteps, type Verdict } from '../../result/finding.js';
+import { listSteps } from '../../result/finding.js';
 import { describeUnmeasuredHosts } from '../load/culprits.js';
-import { buildSubject, defineRule, reportOk } from '../rule.js';
+import { buildSubject, defineRule, reportOk, type Verdict } from '../rule.js';
 import { adviseNearerLeader } from '../steps/advised-commands.js';
 
 /**

@@ -9,9 +9,8 @@ import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
 import { isHarmful, type Refusal } from '../../evidence/refusals/count.js';
 import { findLastingRefusals, hasOutage } from '../../evidence/refusals/lasting.js';
-import type { Verdict } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
-import { buildSubject, defineRule } from '../rule.js';
+import { buildSubject, defineRule, type Verdict } from '../rule.js';
 import { judgeRefusedWatches } from './watches.js';
 
 export const refusalsRule = defineRule('refusals', 'members', ['requests-refused'], judgeRefusals, {

@@ -6,7 +6,7 @@ import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findMeasuredMembers, type MeasuredMember } from '../../evidence/cluster/measured-members.js';
 import { findLocal, findMemberOnHost } from '../../evidence/host/own-member.js';
-import type { Verdict } from '../../result/finding.js';
+import type { Verdict } from '../rule.js';
 
 const requestsMin = { count: 4, perSecond: 2 };
 const loggedMin = 30;

@@ -3,8 +3,7 @@ import { findValue } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { findDownMember } from '../../evidence/host/down-member.js';
 import { findLocal } from '../../evidence/host/own-member.js';
-import type { Verdict } from '../../result/finding.js';
-import { defineRule, reportOk } from '../rule.js';
+import { defineRule, reportOk, type Verdict } from '../rule.js';
 import { describeCorrection } from '../start/correction.js';
 
 const subject = 'this host';

@@ -12,9 +12,8 @@ import {
   nameSide,
   type SplitBrain,
 } from '../../evidence/split-brain/sides.js';
-import type { Verdict } from '../../result/finding.js';
 import { buildStep, joinAdvice } from '../advice.js';
-import { buildSubject, defineRule } from '../rule.js';
+import { buildSubject, defineRule, type Verdict } from '../rule.js';
 import { suggestRecover } from '../steps/advised-commands.js';
 import { saveSideCommand } from '../steps/save-side.js';
 

@@ -11,10 +11,9 @@ import { lacksInodes, usableBytes } from '../../evidence/disk/disk-space.js';
 import { formatFacts } from '../../evidence/facts.js';
 import { describeSqlSize } from '../../evidence/sql-store/size.js';
 import { backlogRevisions, nameStore } from '../../evidence/sql-store/store.js';
-import type { Verdict } from '../../result/finding.js';
 import type { Severity } from '../../result/severity.js';
 import { describeFailures } from '../cluster/silent-members.js';
-import { defineRule, reportOk, reportUnknown } from '../rule.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { showUsage } from '../steps/view-commands.js';
 
 const responseCodes = [

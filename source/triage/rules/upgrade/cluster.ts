@@ -13,9 +13,8 @@ import {
 import { findMemberOnHost } from '../../evidence/host/own-member.js';
 import { omitLeftOverMembers } from '../../evidence/membership/left-over-members.js';
 import { listResponding, type UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
-import type { Verdict } from '../../result/finding.js';
 import { type EtcdRule, judgeCluster } from '../judge-etcd.js';
-import { defineRule, reportOk, reportUnknown } from '../rule.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { findPresentMinor } from './versions.js';
 
 const healthCodes = ['upgrade-cluster-unhealthy', 'upgrade-member-stopped'] as const;

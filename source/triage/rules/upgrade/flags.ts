@@ -13,8 +13,8 @@ import { formatSetting } from '../../../messages/setting-text.js';
 import { parseCommandLine } from '../../evidence/configuration/command-line.js';
 import type { ConfiguredMember } from '../../evidence/configuration/member.js';
 import type { Target, UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
-import { type Verdict, wholeCluster } from '../../result/finding.js';
-import { defineRule, reportOk, reportUnknown } from '../rule.js';
+import { wholeCluster } from '../../result/finding.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { findPresentMinor } from './versions.js';
 
 const codes = ['upgrade-setting-refused', 'upgrade-setting-ignored'] as const;

@@ -7,8 +7,7 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { compareMembers } from '../../../host/member-data/member-data.js';
 import { onExamined } from '../../../messages/typed-command.js';
 import type { UpgradeData, UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
-import type { Verdict } from '../../result/finding.js';
-import { defineRule, reportOk, reportUnknown } from '../rule.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { findPresentMinor } from './versions.js';
 
 const codes = ['upgrade-left-over-members', 'upgrade-members-missing', 'upgrade-promotion-missing'] as const;

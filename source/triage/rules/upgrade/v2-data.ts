@@ -6,9 +6,8 @@ import { safeText } from '../../../base/text/safe-text.js';
 import { message, setting } from '../../../messages/message.js';
 import { shellCommand } from '../../../messages/typed-command.js';
 import type { UpgradeData, UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
-import type { Verdict } from '../../result/finding.js';
 import { addNote, placeAdvice } from '../advice.js';
-import { defineRule, reportOk, reportUnknown } from '../rule.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { findPresentMinor } from './versions.js';
 
 const codes = ['upgrade-v2-data', 'upgrade-v2-requests'] as const;

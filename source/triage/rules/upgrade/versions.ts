@@ -7,9 +7,8 @@ import { onExamined } from '../../../messages/typed-command.js';
 import { findDefects, findFixedVersion } from '../../evidence/cluster/defects.js';
 import { memberLabel } from '../../evidence/cluster/responding-members.js';
 import { listResponding, type UpgradeEvidence } from '../../evidence/upgrade/evidence.js';
-import type { Verdict } from '../../result/finding.js';
 import { patchBeforeUpgrade } from '../cluster/versions.js';
-import { defineRule, reportOk, reportUnknown } from '../rule.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 
 const codes = [
   'upgrade-target-older',

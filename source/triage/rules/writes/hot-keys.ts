@@ -21,8 +21,7 @@ import {
   notableHistoryBytes,
   type RecentWrites,
 } from '../../evidence/writes/evidence.js';
-import type { Verdict } from '../../result/finding.js';
-import { defineRule, reportOk, reportUnknown } from '../rule.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../rule.js';
 import { showLargestKeys } from '../steps/view-commands.js';
 
 const codes = ['fighting-writers', 'hot-key'] as const;

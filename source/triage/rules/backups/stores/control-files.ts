@@ -8,8 +8,8 @@ import {
 import { hostCommand, shellCommand } from '../../../../messages/typed-command.js';
 import type { StoreContents, StoreEvidence } from '../../../evidence/backups/stores.js';
 import type { LoggedLoss } from '../../../evidence/logs/evidence.js';
-import type { Verdict } from '../../../result/finding.js';
 import { buildStep, joinAdvice } from '../../advice.js';
+import type { Verdict } from '../../rule.js';
 
 const marker = 'etcd-cluster-created';
 const spec = 'etcd-cluster-spec';

@@ -3,8 +3,7 @@ import { safeText } from '../../../../base/text/safe-text.js';
 import { parseS3Url } from '../../../../etcd/s3/location.js';
 import { hostCommand } from '../../../../messages/typed-command.js';
 import type { LifecycleThreat, StoreContents } from '../../../evidence/backups/stores.js';
-import type { Verdict } from '../../../result/finding.js';
-import { reportOk } from '../../rule.js';
+import { reportOk, type Verdict } from '../../rule.js';
 
 type Code = 'lifecycle-rule-on-control-files' | 'lifecycle-rule-on-backups';
 

@@ -14,8 +14,8 @@ import {
 import type { BackupDirectory, ClusterEvidence } from '../../../evidence/cluster/evidence.js';
 import type { Facts } from '../../../evidence/facts.js';
 import { findHostEtcd } from '../../../evidence/host/own-member.js';
-import type { Advice, Verdict } from '../../../result/finding.js';
-import { reportOk, reportUnknown } from '../../rule.js';
+import type { Advice } from '../../../result/finding.js';
+import { reportOk, reportUnknown, type Verdict } from '../../rule.js';
 import { describeInterval, saveCommand } from '../backups.js';
 
 export const uploadCodes = [

@@ -10,7 +10,7 @@ import type {
   KubernetesEvidence,
 } from '../../../evidence/kubernetes/evidence.js';
 import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
-import type { Advice, Verdict } from '../../../result/finding.js';
+import type { Advice } from '../../../result/finding.js';
 import {
   authorityRenewal,
   customRenewal,
@@ -20,7 +20,7 @@ import {
   remarkOnUnused,
   suggestRenewal,
 } from '../../configuration/certificate-dates.js';
-import { defineRule, reportOk, reportUnknown } from '../../rule.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../rule.js';
 import { renewAuthorities, renewKubelet } from '../../steps/kubeadm-commands.js';
 
 const codes = [

@@ -7,8 +7,8 @@ import { findComponent, isHostApiServerDown } from '../../../evidence/kubernetes
 import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
 import { listOverdueWork } from '../../../evidence/kubernetes/overdue-work.js';
 import { isControllerSilent } from '../../../evidence/kubernetes/silent-controllers.js';
-import { joinSteps, type Verdict } from '../../../result/finding.js';
-import { defineRule, reportOk } from '../../rule.js';
+import { joinSteps } from '../../../result/finding.js';
+import { defineRule, reportOk, type Verdict } from '../../rule.js';
 import { rewriteKubeconfig } from '../../steps/kubeadm-commands.js';
 import type { KubernetesVerdict } from '../finding.js';
 import { explainKubeconfig, type KubeconfigFault, listRejectionTraits } from './kubeconfigs.js';

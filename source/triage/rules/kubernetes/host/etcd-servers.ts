@@ -8,8 +8,7 @@ import { findRespondingMembers } from '../../../evidence/cluster/responding-memb
 import { findHostEtcd, listListenedUrls, mayLeadTo } from '../../../evidence/host/own-member.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../../evidence/kubernetes/names.js';
-import type { Verdict } from '../../../result/finding.js';
-import { reportUnknown } from '../../rule.js';
+import { reportUnknown, type Verdict } from '../../rule.js';
 import type { KubernetesVerdict } from '../finding.js';
 
 export interface WrongEtcdServers extends Pick<Verdict, 'evidence' | 'next'> {

@@ -7,9 +7,9 @@ import { findRestartCost } from '../../../evidence/cluster/restart-cost.js';
 import type { IgnoredManifest, StaticPodEvidence } from '../../../evidence/kubernetes/evidence.js';
 import { hasUsualName } from '../../../evidence/kubernetes/host/manifest-files.js';
 import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
-import type { Verdict } from '../../../result/finding.js';
 import type { Severity } from '../../../result/severity.js';
 import { buildStep, joinAdvice } from '../../advice.js';
+import type { Verdict } from '../../rule.js';
 
 /** With these flags an API server can be ready, and still read or write the wrong data. */
 const storageFlag =

@@ -1,7 +1,8 @@
 import { clockTime } from '../../../../base/text/quantities.js';
 import { hostCommand } from '../../../../messages/typed-command.js';
 import type { KubernetesEvidence, MemoryKill } from '../../../evidence/kubernetes/evidence.js';
-import type { Advice, Verdict } from '../../../result/finding.js';
+import type { Advice } from '../../../result/finding.js';
+import type { Verdict } from '../../rule.js';
 
 export const killedForMemory = 'was killed for lack of memory';
 

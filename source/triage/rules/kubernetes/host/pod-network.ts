@@ -3,9 +3,8 @@ import { safeText } from '../../../../base/text/safe-text.js';
 import { hostCommand } from '../../../../messages/typed-command.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
 import { thisHost } from '../../../evidence/kubernetes/names.js';
-import type { Verdict } from '../../../result/finding.js';
 import { buildStep, joinAdvice } from '../../advice.js';
-import { defineRule } from '../../rule.js';
+import { defineRule, type Verdict } from '../../rule.js';
 
 const code = 'host-network-setting-off';
 export const podNetworkRule = defineRule('pod-network', 'nodes', [code], judgePodNetwork);

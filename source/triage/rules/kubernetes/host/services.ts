@@ -4,8 +4,7 @@ import { hostCommand } from '../../../../messages/typed-command.js';
 import { listFacts } from '../../../evidence/facts.js';
 import { findDownMember } from '../../../evidence/host/down-member.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
-import type { KubeletFault } from '../../../evidence/kubernetes/host/kubelet-fault.js';
-import { findKubeletFault } from '../../../evidence/kubernetes/host/kubelet-fault.js';
+import { findKubeletFault, type KubeletFault } from '../../../evidence/kubernetes/host/kubelet-fault.js';
 import {
   componentStates,
   describeRepeatedError,
@@ -14,10 +13,10 @@ import {
 } from '../../../evidence/kubernetes/host-state.js';
 import { thisHost } from '../../../evidence/kubernetes/names.js';
 import { hasCauseTrait, type StartCause } from '../../../evidence/start/cause.js';
-import type { Advice, Verdict } from '../../../result/finding.js';
+import type { Advice } from '../../../result/finding.js';
 import { hasTrait } from '../../../result/traits.js';
 import { buildStep, joinAdvice } from '../../advice.js';
-import { defineRule, reportOk } from '../../rule.js';
+import { defineRule, reportOk, type Verdict } from '../../rule.js';
 import { adviseOnCause } from '../../start/correction.js';
 import { showKubelet } from '../../steps/host-commands.js';
 import { renewKubelet } from '../../steps/kubeadm-commands.js';

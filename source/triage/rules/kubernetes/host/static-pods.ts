@@ -14,9 +14,9 @@ import type {
 import { findComponent, isHostApiServerDown } from '../../../evidence/kubernetes/host-state.js';
 import { formatNames, thisHost } from '../../../evidence/kubernetes/names.js';
 import { describeManifestDoubt, mayAdviseMove } from '../../../evidence/start/manifest-doubt.js';
-import type { Advice, Verdict } from '../../../result/finding.js';
+import type { Advice } from '../../../result/finding.js';
 import type { Severity } from '../../../result/severity.js';
-import { defineRule, reportOk } from '../../rule.js';
+import { defineRule, reportOk, type Verdict } from '../../rule.js';
 import { rewriteKubeconfig, rewriteManifest } from '../../steps/kubeadm-commands.js';
 import { isControllerDown } from '../controllers.js';
 import type { KubernetesVerdict } from '../finding.js';

@@ -6,8 +6,7 @@ import { onExamined } from '../../../../messages/typed-command.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../../evidence/kubernetes/names.js';
 import { formatResource } from '../../../evidence/kubernetes/storage.js';
-import type { Verdict } from '../../../result/finding.js';
-import { defineRule, reportUnknown } from '../../rule.js';
+import { defineRule, reportUnknown, type Verdict } from '../../rule.js';
 
 export const coverageRule = defineRule('coverage', 'objects', [], judgeCoverage);
 

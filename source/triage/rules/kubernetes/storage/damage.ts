@@ -4,8 +4,7 @@ import { safeText } from '../../../../base/text/safe-text.js';
 import { countChecked, sumCounts } from '../../../../keyspace/storage/kind-storage.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
 import { formatKeys, listLiveKinds } from '../../../evidence/kubernetes/storage.js';
-import type { Verdict } from '../../../result/finding.js';
-import { defineRule, reportOk } from '../../rule.js';
+import { defineRule, reportOk, type Verdict } from '../../rule.js';
 import { showDamaged } from '../../steps/view-commands.js';
 import { wholeListFails } from './kinds.js';
 

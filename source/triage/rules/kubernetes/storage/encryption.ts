@@ -20,9 +20,9 @@ import {
   formatResource,
   listLiveKinds,
 } from '../../../evidence/kubernetes/storage.js';
-import { type Verdict, wholeCluster } from '../../../result/finding.js';
+import { wholeCluster } from '../../../result/finding.js';
 import { addNote } from '../../advice.js';
-import { defineRule, reportOk, reportUnknown } from '../../rule.js';
+import { defineRule, reportOk, reportUnknown, type Verdict } from '../../rule.js';
 import { formatAtLeast } from './kinds.js';
 
 const codes = [

@@ -15,8 +15,7 @@ import { measureQuotaUse } from '../../../evidence/cluster/storage.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../../evidence/kubernetes/names.js';
 import { formatResource } from '../../../evidence/kubernetes/storage.js';
-import type { Verdict } from '../../../result/finding.js';
-import { defineRule, reportOk } from '../../rule.js';
+import { defineRule, reportOk, type Verdict } from '../../rule.js';
 import { isHostApiServerWaitingForLists } from '../host/api-server.js';
 
 const codes = ['event-flood', 'object-flood'] as const;

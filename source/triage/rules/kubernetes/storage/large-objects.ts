@@ -7,8 +7,7 @@ import { findClusterTime } from '../../../evidence/kubernetes/cluster-time.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
 import { formatNames } from '../../../evidence/kubernetes/names.js';
 import { listLiveKinds } from '../../../evidence/kubernetes/storage.js';
-import type { Verdict } from '../../../result/finding.js';
-import { defineRule, reportOk } from '../../rule.js';
+import { defineRule, reportOk, type Verdict } from '../../rule.js';
 
 export const largeObjectsRule = defineRule(
   'large-objects',

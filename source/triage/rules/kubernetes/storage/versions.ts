@@ -8,9 +8,9 @@ import { message } from '../../../../messages/message.js';
 import { type EtcdscopeCommand, onExamined } from '../../../../messages/typed-command.js';
 import type { KubernetesEvidence } from '../../../evidence/kubernetes/evidence.js';
 import { formatKeys, formatResource, listLiveKinds } from '../../../evidence/kubernetes/storage.js';
-import type { Advice, Verdict } from '../../../result/finding.js';
+import type { Advice } from '../../../result/finding.js';
 import { addNote, buildStep, joinAdvice } from '../../advice.js';
-import { defineRule, reportOk } from '../../rule.js';
+import { defineRule, reportOk, type Verdict } from '../../rule.js';
 import { showDamaged, showObjects } from '../../steps/view-commands.js';
 import { formatAtLeast, wholeListFails } from './kinds.js';
 

@@ -22,8 +22,8 @@ import {
   type Upgrade,
 } from '../../../evidence/kubernetes/upgrade/state.js';
 import { formatMinor, formatVersion } from '../../../evidence/kubernetes/upgrade/versions.js';
-import { type Advice, type Finding, listSteps, type Verdict } from '../../../result/finding.js';
-import { defineRule } from '../../rule.js';
+import { type Advice, type Finding, listSteps } from '../../../result/finding.js';
+import { defineRule, type Verdict } from '../../rule.js';
 
 const codes = ['upgrade-under-way', 'kube-version-skew'] as const;
 type Code = (typeof codes)[number];
