@@ -7,7 +7,12 @@ import { findMainManager } from '../../../etcd/connect/discovery/kops/managers.j
 import { readRancherFlags } from '../../../etcd/connect/discovery/rancher-flags.js';
 import type { HostEtcd } from '../../../etcd/distributions/installation.js';
 import { distributionOf } from '../../../etcd/distributions/registry.js';
-import { type ClusterIdentity, compareClusters } from '../../../etcd/identity/compare-clusters.js';
+import {
+  type ClusterIdentity,
+  compareClusters,
+  type Rescue,
+} from '../../../etcd/identity/compare-clusters.js';
+import { explainOtherCluster } from '../../../etcd/identity/other-cluster.js';
 import { readSnapshotIdentity } from '../../../etcd/identity/snapshot-identity.js';
 import { findNewestSnapshot, type OwnerCheck } from '../../../etcd/snapshots/list-snapshots.js';
 import { openSnapshotFile } from '../../../etcd/snapshots/snapshot-file.js';
@@ -19,7 +24,6 @@ import { directoryOf } from '../../../host/shell-words.js';
 import { findBackupAgeMaxMs } from '../../evidence/backups/backups.js';
 import type { BackupDirectory } from '../../evidence/cluster/evidence.js';
 import type { EarlierCheck } from '../../evidence/data-directories/earlier-data.js';
-import { type BackupOwner, isOwnBackup } from './backup-owner.js';
 
 export type Owner = BackupOwner & { readonly client: EtcdClient | undefined };
 
@@ -171,4 +175,27 @@ export async function findScheduledDirectory(
 export async function listKubesprayDirectories(host: HostFiles): Promise<readonly string[]> {
   const paths = await expandPlace(host, '/var/backups/etcd-*/snapshot.db');
   return (await filterAsync(paths, (path) => host.exists(path))).map(directoryOf).toSorted().toReversed();
+}
+
+/** The cluster whose backups count, and the rescues that led to it. */
+export interface BackupOwner {
+  readonly cluster: ClusterIdentity;
+  readonly rescues: readonly Rescue[];
+}
+
+/** A backup from before a rescue counts, unless it has writes that the rescue left out. */
+export function isOwnBackup(backup: ClusterIdentity, { cluster, rescues }: BackupOwner): boolean {
+  const { relation, rescuedRevision } = compareClusters(backup, cluster, rescues);
+  if (relation === 'same' || relation === 'ancestor') {
+    return true;
+  }
+  const hasOtherId =
+    backup.clusterId !== undefined &&
+    cluster.clusterId !== undefined &&
+    backup.clusterId !== cluster.clusterId;
+  return (
+    !hasOtherId &&
+    rescuedRevision === undefined &&
+    explainOtherCluster(backup, cluster, rescues) === undefined
+  );
 }

@@ -38,7 +38,7 @@ import {
   listOwnPeerUrls,
 } from '../../evidence/host/own-member.js';
 import type { SampledData } from '../data-directories/restored-copies.js';
-import type { BackupOwner } from './backup-owner.js';
+import type { BackupOwner } from './backup-directories.js';
 import { StoreMemory } from './stores/store-memory.js';
 
 export interface LocalEvidenceOptions {

@@ -1,4 +1,4 @@
-/** Finds the file that was changed shortly before the failure, among the files that the failing parts depend on. */
+/** Finds the file whose change may explain a failure, among the files that the failing parts depend on. */
 
 import { dayMs, minuteMs } from '../../../base/text/quantities.js';
 import { findCertificateDirectory } from '../../../host/credentials/directory.js';
@@ -8,11 +8,12 @@ import { type HostFiles, listNames, readText } from '../../../host/host-files.js
 import { configFile } from '../../../host/kubelet/kubeadm-paths.js';
 import { readKubeletSettings } from '../../../host/kubelet/settings.js';
 import { quoteLine } from '../../../host/logs/quote.js';
+import { findProcessStart, startSlackMs } from '../../../host/process-start.js';
 import { listRuntimeFiles, readContainerdFiles } from '../../../host/runtime-files.js';
 import { readUnitSources } from '../../../host/systemd/read-unit.js';
 import { findYamlValue } from '../../../host/yaml/yaml-value.js';
 import { quoteFileLine } from '../../evidence/changes/diff-lines.js';
-import type { FileChange, Part } from '../../evidence/changes/evidence.js';
+import type { FileChange, Part, UnloadedFile } from '../../evidence/changes/evidence.js';
 import { listFacts } from '../../evidence/facts.js';
 import { findUnit } from '../../evidence/kubernetes/host-state.js';
 import { cniDirectory } from '../kubernetes/host/pod-network.js';
@@ -176,4 +177,33 @@ async function listFiles({ host, own }: Comparison, part: Part): Promise<readonl
 async function listOfUnit(host: HostFiles, unit: string): Promise<readonly string[]> {
   const { paths, program } = await readUnitSources(host, unit);
   return program === undefined ? paths : [...paths, program];
+}
+
+/**
+ * Finds a process that fails because it still uses files that have been replaced, such as renewed certificates.
+ * Undefined unless the new files are known to be valid, because a restart with invalid files would make the outage
+ * worse.
+ */
+export async function findUnloadedFile(
+  { host, own, kubernetes, nowMs }: Comparison,
+  part: Part,
+): Promise<UnloadedFile | undefined> {
+  const kubeconfig = kubernetes?.kubeconfigs?.find(({ user }) => user === part);
+  const isSound =
+    kubernetes?.keyFaults?.length === 0 &&
+    (part === 'kube-apiserver'
+      ? kubernetes.hostApiServer?.readiness.kind === 'not-ready'
+      : kubeconfig?.outcome === 'works');
+  const startedAtMs = isSound ? await findProcessStart(host, part, nowMs) : undefined;
+  const paths = [
+    kubeconfig?.path ?? [],
+    own.programs.get(part)?.neededFiles.map(({ path }) => path) ?? [],
+  ].flat();
+  for (const path of startedAtMs === undefined ? [] : paths) {
+    const changedAtMs = (await readFileTimes(host, path))?.editedAtMs ?? 0;
+    if (startedAtMs !== undefined && changedAtMs > startedAtMs + startSlackMs) {
+      return { kind: 'unloaded', part, path, changedAtMs, startedAtMs, lines: [] };
+    }
+  }
+  return undefined;
 }

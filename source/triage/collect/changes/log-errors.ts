@@ -8,12 +8,15 @@ import type { HostFiles } from '../../../host/host-files.js';
 import { readComponentLog } from '../../../host/logs/component-log.js';
 import type { Entry } from '../../../host/logs/entry.js';
 import { readUnitJournal } from '../../../host/logs/journal.js';
+import { quoteLine } from '../../../host/logs/quote.js';
 import { findFailedRun, findRuns, type Run } from '../../../host/logs/runs.js';
 import { readUnitActivity } from '../../../host/units.js';
 import type { YamlDifference } from '../../../host/yaml/differences.js';
-import { textOf } from '../../../host/yaml/yaml-value.js';
+import { findYamlValue, textOf } from '../../../host/yaml/yaml-value.js';
 import { isStaticPod, type Part } from '../../evidence/changes/evidence.js';
 import { findRuntimeUnit } from '../services/kubelet-files.js';
+import { findStartError } from '../start/supervisor/pod-errors.js';
+import type { Comparison, PodFile } from './context.js';
 
 export interface Errors {
   /** The last error of a part that is down, and systemd's errors about its unit. */
@@ -136,4 +139,41 @@ export function locateLine(path: string, text: string, messages: readonly string
       .flatMap((numbers) => (numbers.length === 1 ? numbers : [])),
   );
   return [...ofPosition, ...ofWord].find((number) => number >= 1 && number <= lines.length);
+}
+
+export interface KubeletError {
+  readonly text: string;
+  /** True if waiting does not help. False for a failed probe, because the probes of a starting program fail too. */
+  readonly isFinal: boolean;
+}
+
+/** The kubelet repeats an error about a pod at least every five minutes. */
+const podErrorAgeMaxMs = 10 * 60_000;
+
+/** Finds the kubelet's own reason why a static pod does not run, in its journal or its Events. */
+export async function findKubeletError(
+  { host, history, node, nowMs }: Comparison,
+  file: PodFile,
+): Promise<KubeletError | undefined> {
+  const { program, manifest, changedAtMs = 0 } = file;
+  const sinceMs = Math.max(nowMs - podErrorAgeMaxMs, changedAtMs - 1_000);
+  const run = findRuns(await readUnitJournal(host, 'kubelet')).at(-1);
+  const entry = findStartError(run?.entries ?? [], { program, manifest: manifest.path, sinceMs });
+  if (entry !== undefined) {
+    return { text: quoteLine(entry), isFinal: true };
+  }
+  // The kubelet logs no failed probe unless it is verbose, but it writes an Event.
+  const event = ((await history.list(`events/kube-system/${program}-${node}.`)) ?? [])
+    .map((each) => (name: string) => String(findYamlValue(each, name) ?? ''))
+    .filter(
+      (read) =>
+        read('type') === 'Warning' &&
+        read('reason') !== 'BackOff' &&
+        Date.parse(read('lastTimestamp')) >= sinceMs,
+    )
+    .toSorted((one, other) => one('lastTimestamp').localeCompare(other('lastTimestamp')))
+    .at(-1);
+  return (
+    event && { text: quoteLine({ message: event('message') }), isFinal: event('reason').startsWith('OutOf') }
+  );
 }

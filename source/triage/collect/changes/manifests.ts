@@ -32,10 +32,9 @@ import { findHostEtcd } from '../../evidence/host/own-member.js';
 import { findComponent, leaseTakeoverMs } from '../../evidence/kubernetes/host-state.js';
 import { type Comparison, isShortlyBefore, type PodFile } from './context.js';
 import { findEditFault } from './edit-fault.js';
-import type { KubeletError } from './kubelet-error.js';
 import { findLastWorking } from './last-working.js';
-import { type Edit, findEdit, findOtherCause } from './operator-edit.js';
-import { listMissingArguments, nameArguments } from './recorded-arguments.js';
+import type { KubeletError } from './log-errors.js';
+import { type Edit, findEdit, findOtherCause, listMissingArguments, nameArguments } from './operator-edit.js';
 import { assessRevert } from './revert-risks.js';
 
 /**

@@ -18,11 +18,10 @@ import {
   type StaticPod,
   staticPods,
 } from '../../evidence/changes/evidence.js';
-import type { Observed } from '../../evidence/changes/parts.js';
-import { findLastRenewal, isReady } from '../../evidence/changes/parts.js';
+import { findLastRenewal, isReady, type Observed } from '../../evidence/changes/parts.js';
 import { findRespondingMembers } from '../../evidence/cluster/responding-members.js';
 import { readKubernetesHost } from '../kubernetes/host/read-host.js';
-import { findChangedFile } from './changed-file.js';
+import { findChangedFile, findUnloadedFile } from './changed-file.js';
 import {
   type Comparison,
   kubeletConfigKey,
@@ -33,10 +32,9 @@ import {
   podKey,
   systemNamespaceKey,
 } from './context.js';
-import { findKubeletError } from './kubelet-error.js';
+import { findKubeletError } from './log-errors.js';
 import { compareManifest, findPodFile, reportUncompared } from './manifests.js';
 import { listDataDirectories, ObjectHistory } from './object-history.js';
-import { findUnloadedFile } from './unloaded-file.js';
 
 export interface ChangePorts {
   readonly host: HostFiles;

@@ -53,9 +53,9 @@ import {
   webhookFields,
 } from './parse-objects.js';
 import { readPendingWork } from './pending-work.js';
+import { readLastScaleUp } from './pod-events.js';
 import type { ProbeStorage } from './probe-storage.js';
 import { ObjectReader, rangeOf } from './read-objects.js';
-import { readLastScaleUp } from './scale-up.js';
 import { readControlPlanePod } from './upgrade/read-objects.js';
 import {
   addFailure,

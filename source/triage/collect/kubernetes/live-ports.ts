@@ -4,7 +4,7 @@ import { scaleTimeout } from '../../../host/probe-budget.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { probeReadiness } from './host/api-server/readiness.js';
 import { observeHost } from './host/observe-host.js';
-import type { HostProbeOptions } from './host/probe-options.js';
+import type { HostProbeOptions } from './host/read-host.js';
 
 /** The probes that only make sense for a running cluster as it is now: not for a file, and not for the past. */
 export interface LivePorts extends Pick<HostProbeOptions, 'timeoutMs' | 'environment'> {

@@ -1,11 +1,14 @@
 import { explainError } from '../../../base/errors/explain-error.js';
 import { duration } from '../../../base/text/quantities.js';
 import { safeText } from '../../../base/text/safe-text.js';
+import type { Environment } from '../../../host/credentials/caller-kubeconfig.js';
+import type { HostFiles } from '../../../host/host-files.js';
 import { noteGap } from '../../../host/probe-budget.js';
 import { buildProbeFailure, type ProbeResult } from '../../../host/probe-result.js';
 import type { ClusterEvidence } from '../../evidence/cluster/evidence.js';
 import { isSilent } from '../../evidence/cluster/responding-members.js';
 import type { KubernetesEvidence } from '../../evidence/kubernetes/evidence.js';
+import { findUpgrade } from '../../evidence/kubernetes/upgrade/state.js';
 import { nameStore } from '../../evidence/sql-store/store.js';
 import { awaitUntil } from '../await-until.js';
 import {
@@ -15,7 +18,9 @@ import {
   type ObjectPorts,
   probeKubernetesHost,
 } from './collect.js';
+import { readKubernetesHost } from './host/read-host.js';
 import { noteUnreadObjects, unreadObjectsGap } from './read-objects.js';
+import { readHostUpgrade } from './upgrade/read-host.js';
 
 export interface KubernetesPorts extends HostProbePorts {
   /** Finds the registry. Undefined if etcd has none. */
@@ -109,4 +114,23 @@ export function omitObjects(
     storage: { survey: undefined },
     ...hostObservations,
   };
+}
+
+/**
+ * Collects the evidence about an upgrade for a diagnosis that reads no objects. Undefined unless this host is being
+ * upgraded.
+ */
+export async function observeUpgradingHost(
+  etcd: ClusterEvidence,
+  files: HostFiles,
+  environment: Environment,
+  nowMs: number,
+): Promise<KubernetesEvidence | undefined> {
+  const own = await readKubernetesHost(files);
+  if (own?.evidence.node === undefined) {
+    return undefined;
+  }
+  const hostUpgrade = await readHostUpgrade(own, { environment, nowMs });
+  const evidence = omitObjects({ host: own.evidence, etcd, hostUpgrade }, 'only etcd was checked', nowMs);
+  return findUpgrade(evidence).activity && evidence;
 }

@@ -1,10 +1,10 @@
 /** Reads the events that say why a pod waits. Events are many, so they are read in a few namespaces only. */
 
+import { minuteMs } from '../../../base/text/quantities.js';
 import { messageAt } from '../../../kubernetes/codec/message.js';
 import { type KubeMap, textAt } from '../../../kubernetes/codec/tree.js';
 import { readEventTimes } from '../../../kubernetes/objects/tables/events.js';
-import type { ObjectName } from '../../evidence/kubernetes/evidence.js';
-import { isReadInFull } from '../../evidence/kubernetes/evidence.js';
+import { isReadInFull, type ObjectName, type PodTally } from '../../evidence/kubernetes/evidence.js';
 import { timeAt } from './parse-objects.js';
 import { type ObjectReader, rangeOf } from './read-objects.js';
 
@@ -67,4 +67,20 @@ export async function readPodEvents(
     events: readings.flatMap(({ items }) => items).toSorted((a, b) => a.lastAtMs - b.lastAtMs),
     whole: namespaces.filter((_, at) => readings[at] !== undefined && isReadInFull(readings[at])),
   };
+}
+
+/** The API server keeps an event for this time by default. */
+const eventLifeMs = 60 * minuteMs;
+
+/** Finds out whether pods without a node may get a node from an autoscaler. */
+export async function readLastScaleUp(
+  reader: ObjectReader,
+  { items }: PodTally,
+  nowMs: number,
+): Promise<number | undefined> {
+  const namespaces = items
+    .filter(({ first, oldestMs }) => first.stage === 'pending' && nowMs - oldestMs <= eventLifeMs)
+    .map(({ first }) => first.namespace);
+  const { events } = await readPodEvents(reader, [...new Set(namespaces)].slice(0, eventNamespacesMax));
+  return events.findLast(({ meaning }) => meaning === 'node-ordered')?.lastAtMs;
 }

@@ -22,8 +22,7 @@ import {
   uploadMs,
 } from '../../../evidence/backups/stores.js';
 import type { EarlierCheck } from '../../../evidence/data-directories/earlier-data.js';
-import { findScheduledDirectory } from '../backup-directories.js';
-import { type BackupOwner, isOwnBackup } from '../backup-owner.js';
+import { type BackupOwner, findScheduledDirectory, isOwnBackup } from '../backup-directories.js';
 import { findGoodBackup } from './find-good-backup.js';
 import type { KnownStore } from './known-stores.js';
 import { findThreats } from './lifecycle-threats.js';

@@ -23,8 +23,7 @@ import type {
 import { findSilentNodes } from '../../../evidence/kubernetes/node-lifecycle.js';
 import { type ApiAccess, readApiAccess } from '../host/api-server/access.js';
 import { getAuthorized, isDenied } from '../host/api-server/readiness.js';
-import type { HostProbeOptions } from '../host/probe-options.js';
-import { type KubernetesHost, readKubernetesHost } from '../host/read-host.js';
+import { type HostProbeOptions, type KubernetesHost, readKubernetesHost } from '../host/read-host.js';
 import type { Reply } from '../host/request.js';
 
 type Ports = Pick<HostProbeOptions, 'timeoutMs' | 'signal'>;

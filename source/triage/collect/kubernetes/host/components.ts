@@ -19,8 +19,7 @@ import type { HostComponent } from '../../../evidence/kubernetes/evidence.js';
 import { findUnit, leaseTakeoverMs } from '../../../evidence/kubernetes/host-state.js';
 import { findRelevantError, findRepeatedError } from '../../logs/repeated-error.js';
 import { findMemoryKill } from './memory-kill.js';
-import type { HostProbeOptions } from './probe-options.js';
-import type { KubernetesHost } from './read-host.js';
+import type { HostProbeOptions, KubernetesHost } from './read-host.js';
 import { sendRequest } from './request.js';
 
 const defaultPorts = { 'kube-controller-manager': 10_257, 'kube-scheduler': 10_259 } as const;

@@ -8,8 +8,7 @@ import { readHostUpgrade } from '../upgrade/read-host.js';
 import { examineComponents } from './components.js';
 import { findKeyFaults } from './key-files.js';
 import { findPodNetworkFault } from './pod-network.js';
-import type { HostProbeOptions } from './probe-options.js';
-import type { KubernetesHost } from './read-host.js';
+import type { HostProbeOptions, KubernetesHost } from './read-host.js';
 import { tryKubeconfigs } from './try-kubeconfigs.js';
 
 /** Checks the components, kubeconfigs, keys, kernel settings and upgrade of a kubeadm host, or the units of a master. */

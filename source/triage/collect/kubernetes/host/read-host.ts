@@ -1,18 +1,34 @@
 import { isIP } from 'node:net';
+import { filterAsync } from '../../../../base/collections.js';
+import {
+  type FoundUnit,
+  isInUse,
+  listComponentUnits,
+} from '../../../../etcd/connect/discovery/component-units.js';
 import { findNodeInstallation } from '../../../../etcd/connect/discovery/discover.js';
 import { controlPlaneOf, distributionOf } from '../../../../etcd/distributions/registry.js';
+import type { Environment } from '../../../../host/credentials/caller-kubeconfig.js';
 import { findCertificateDirectory } from '../../../../host/credentials/directory.js';
 import { findKeyPath, kubeconfigPath, pairPath } from '../../../../host/credentials/kubeadm.js';
 import { readKubeconfig } from '../../../../host/credentials/kubeconfig.js';
 import { type HostFiles, hasAny } from '../../../../host/host-files.js';
+import { findFlagPath } from '../../../../host/host-path.js';
 import { HostReader } from '../../../../host/host-reader.js';
 import { readKubeletSettings } from '../../../../host/kubelet/settings.js';
+import { findLastFatalLine, readComponentLog } from '../../../../host/logs/component-log.js';
+import { describeRunEnd } from '../../../../host/logs/run-end.js';
 import { isLoopback } from '../../../../host/network/address-syntax.js';
-import type { ApiEndpoint, HostEvidence, KubeadmNode } from '../../../evidence/kubernetes/evidence.js';
+import { readLoadedState } from '../../../../host/systemd/loaded-state.js';
+import { readUnitSources } from '../../../../host/systemd/read-unit.js';
+import type {
+  ApiEndpoint,
+  ComponentUnit,
+  HostEvidence,
+  KubeadmNode,
+} from '../../../evidence/kubernetes/evidence.js';
 import { readHostCertificates } from './certificates.js';
 import { describeService, type HostProgram } from './manifest-program.js';
 import { readStaticPods } from './static-pods.js';
-import { examineUnit, listUsedUnits } from './units.js';
 
 export interface KubernetesHost {
   readonly files: HostFiles;
@@ -124,4 +140,51 @@ async function findApiEndpoint(
 function parseEndpoint(url = ''): ApiEndpoint {
   const [, address = '', port = '443'] = /^https:\/\/\[?([\da-f.:]+?)\]?(?::(\d+))?\/?$/iu.exec(url) ?? [];
   return { address, port: Number(port) };
+}
+
+export interface HostProbeOptions {
+  /** The time after which a component counts as not responding. */
+  readonly timeoutMs: number;
+  /** The caller's variables, which name a kubeconfig. */
+  readonly environment: Environment;
+  readonly nowMs: number;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Lists the control plane's units in use. A unit that was started but never enabled counts too, if the journal shows a run.
+ * @param hasInstaller true if an installer such as kubeadm has set up this host, so that such a run is history
+ */
+async function listUsedUnits(host: HostFiles, hasInstaller: boolean): Promise<readonly FoundUnit[]> {
+  const hasRun = async ({ program, unit }: FoundUnit) =>
+    (await readComponentLog(host, program, unit)).runs.length > 0;
+  return filterAsync(
+    await listComponentUnits(host),
+    async (found) => isInUse(found) || (!hasInstaller && (await hasRun(found))),
+  );
+}
+
+async function examineUnit(host: HostFiles, found: FoundUnit): Promise<ComponentUnit> {
+  const { program, unit, service, isActive, isDisabled } = found;
+  const [{ paths }, loaded] = await Promise.all([readUnitSources(host, unit), readLoadedState(host, unit)]);
+  const common = {
+    program,
+    unit,
+    files: await filterAsync(paths, (path) => host.exists(path)),
+    kubeconfig: findFlagPath(service, 'kubeconfig'),
+    isDisabled,
+    needsReload: loaded?.needsReload === true,
+  };
+  // The files of systemd do not show whether a restart is due.
+  const state = loaded?.activity ?? (isActive === undefined ? 'unknown' : isActive ? 'active' : 'stopped');
+  if (state === 'active' || state === 'unknown') {
+    return { ...common, state };
+  }
+  const end = (await readComponentLog(host, program, unit)).runs.at(-1)?.end;
+  return {
+    ...common,
+    state,
+    end: end && { reason: end.reason, text: describeRunEnd(end) },
+    lastLogLine: await findLastFatalLine(host, program, unit),
+  };
 }

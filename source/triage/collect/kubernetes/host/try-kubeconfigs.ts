@@ -22,10 +22,8 @@ import type {
 import { findKubeletFailure } from './api-server/kubelets.js';
 import { tryList } from './api-server/throttling.js';
 import { findFingerprints } from './certificates.js';
-import { openKubeconfig } from './kubeconfig-client.js';
-import type { HostProbeOptions } from './probe-options.js';
-import type { KubernetesHost } from './read-host.js';
-import { isCertificateError, type Reply } from './request.js';
+import type { HostProbeOptions, KubernetesHost } from './read-host.js';
+import { isCertificateError, openKubeconfig, type Reply } from './request.js';
 
 interface Candidate {
   readonly user: KubeconfigUser;

@@ -24,8 +24,7 @@ import {
   parseImageVersion,
   parseVersion,
 } from '../../../evidence/kubernetes/upgrade/versions.js';
-import type { HostProbeOptions } from '../host/probe-options.js';
-import type { KubernetesHost } from '../host/read-host.js';
+import type { HostProbeOptions, KubernetesHost } from '../host/read-host.js';
 
 type Ports = Pick<HostProbeOptions, 'nowMs' | 'environment'>;
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { createRescuedClusterId } from '../../../../../node-core/formats/membership/rescued-cluster.js';
 import { collectGaps, noteGap } from '../../../../../source/host/probe-budget.js';
-import { isOwnBackup } from '../../../../../source/triage/collect/backups/backup-owner.js';
+import { isOwnBackup } from '../../../../../source/triage/collect/backups/backup-directories.js';
 import { LocalEvidence } from '../../../../../source/triage/collect/backups/local-evidence.js';
 import { judgeSameCluster } from '../../../../../source/triage/rules/data-directories/same-cluster.js';
 import { emptyFolder } from '../../../../support/empty-folder.js';

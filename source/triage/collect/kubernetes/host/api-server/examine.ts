@@ -12,8 +12,7 @@ import { findUnit } from '../../../../evidence/kubernetes/host-state.js';
 import type { LivePorts } from '../../live-ports.js';
 import type { HostProgram } from '../manifest-program.js';
 import { findMemoryKill } from '../memory-kill.js';
-import type { HostProbeOptions } from '../probe-options.js';
-import type { KubernetesHost } from '../read-host.js';
+import type { HostProbeOptions, KubernetesHost } from '../read-host.js';
 import { readApiAccess } from './access.js';
 import { findMissingSocket, readApiServerLog } from './log.js';
 

@@ -9,8 +9,8 @@ import { isRepeatedProbe, noteGap } from '../../../../../host/probe-budget.js';
 import type { KubeletRequests, KubernetesEvidence } from '../../../../evidence/kubernetes/evidence.js';
 import { findOwnNodeName } from '../../../../evidence/kubernetes/host-state.js';
 import { findServingRequest, listSettledNodes } from '../../../../evidence/kubernetes/settled-nodes.js';
-import { describeReply, openKubeconfig, type ReadPath } from '../kubeconfig-client.js';
-import type { HostProbeOptions } from '../probe-options.js';
+import type { HostProbeOptions } from '../read-host.js';
+import { describeReply, openKubeconfig, type ReadPath } from '../request.js';
 
 /** Each request is a TLS handshake on the API server. */
 const kubeletsMax = 30;

@@ -15,8 +15,7 @@ import type {
   Throttling,
 } from '../../../../evidence/kubernetes/evidence.js';
 import { type ObjectReader, rangeOf } from '../../read-objects.js';
-import { describeReply, type ReadPath } from '../kubeconfig-client.js';
-import type { Reply } from '../request.js';
+import { describeReply, type ReadPath, type Reply } from '../request.js';
 import { openApiServer } from './read-pages.js';
 
 const listPath = '/api/v1/namespaces?limit=1';
